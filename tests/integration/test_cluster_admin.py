@@ -147,6 +147,33 @@ def test_trusted_members_change_each_other(folder):
         assert [(line["caller"], line["method"], line["status"]) for line in audited] == [("socket", "PATCH", 200)]
 
 
+@pytest.mark.parametrize("trusts", [("true", "true"), ("true", "false"), ("false", "false")], ids="-".join)
+def test_an_actor_is_changed_through_another_member(folder, trusts):
+    """Only a member that trusts its peers runs the whole request. Any other gets a command of remoting."""
+    cluster = Cluster(folder, 2)
+    ids = [cluster.id(number) for number in range(2)]
+    with cluster.start(0, f"--remoting.trust-loopback={trusts[0]}") as first, \
+            cluster.start(1, f"--remoting.trust-loopback={trusts[1]}") as second:
+        for node in (first, second):
+            node.ready()
+            wait_for_members(node, ids)
+        first.ctl("wait", "cluster", "--for", "settled", "--stable", "200ms")
+        first.ctl("spawn", "shop", "--kind", "demo.counter", "--node", ids[1])
+        first.ctl("spawn", "till", "--kind", "demo.counter", "--parent", "shop")
+        plans = [UnixConnection(node).ask("DELETE", "/v1/actors/shop?dryRun=true") for node in (first, second)]
+        first.ctl("actor", "restart", "shop/till")
+        first.ctl("kill", "shop", "-y")
+        second.ctl("get", "shop", code=3)
+
+        def callers():
+            return [line["caller"] for line in second.lines("request") if line["status"] in (201, 204)]
+        if trusts[1] == "true":
+            assert plans[0] == plans[1] and "and its child" in plans[0][1]
+            eventually("the audit log", lambda: callers() == ["socket"] * 3)
+        else:
+            assert plans[0][0] == 200 and not callers()
+
+
 def test_commands_find_the_actors_of_other_nodes(folder, etcd):
     cluster = Cluster(folder, 2, *etcd.store_flags, "--demo.kinds=true")
     with cluster.start(0, f"--plugin={build.plugin('cli_plugin')}") as first, cluster.start(1) as second:

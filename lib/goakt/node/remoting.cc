@@ -180,7 +180,8 @@ void Remoting::serve(ActorSystem& system, remoting::ServiceOptions options,
       parts_->service->handlers(),
       [parts = parts_.get()](remoting::AdminRequest request, auto respond) {
         MutexLock lock(parts->admin_mutex);
-        if (parts->admin_handler) parts->admin_handler(std::move(request), std::move(respond));
+        if (!parts->admin_handler) return respond({.is_declined = true});
+        parts->admin_handler(std::move(request), std::move(respond));
       });
   parts_->for_actors->use(parts_->client);
   parts_->server->serve(parts_->service);

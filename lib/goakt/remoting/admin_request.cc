@@ -42,7 +42,8 @@ wire::Encoded<AdminResponse> AdminRequest::encode(const HostPort&) const {
   message.set_max_response(max_response);
   return wire::expect<Response, goaktd::v1::AdminResponse>(std::move(message), [](auto& answer) {
     return AdminResponse{answer.status(), std::move(*answer.mutable_content_type()),
-                         std::move(*answer.mutable_body())};
+                         std::move(*answer.mutable_body()), read(answer.headers()),
+                         answer.declined()};
   });
 }
 
@@ -69,6 +70,8 @@ void handle_admin_requests(Handlers& handlers, AdminHandler handler) {
           answer.set_status(response.status);
           answer.set_content_type(response.content_type);
           answer.set_body(response.body);
+          write(response.headers, *answer.mutable_headers());
+          answer.set_declined(response.is_declined);
           shared->send(answer);
         });
       });

@@ -17,9 +17,12 @@ namespace goakt::remoting {
 class Handlers;
 
 struct AdminResponse {
-  int status = 0;  // of HTTP
-  std::string content_type;
-  std::string body;
+  int status = 0;  // of HTTP; 0 if the node has no admin API
+  std::string content_type = {};
+  std::string body = {};
+  std::map<std::string, std::string, std::less<>> headers = {};
+  // No route has run, because the node has no admin API, is starting, or does not trust the role.
+  bool is_declined = false;
 };
 
 // A node that does not know this request closes the connection.

@@ -59,7 +59,8 @@ std::optional<std::size_t> literals_matched(const Route& route,
   return literals;
 }
 
-HandlerResult call_handler(const Route& route, const Request& request) {
+HandlerResult call_handler(const Handler& handler, const Request& request) {
+  const Route& route = *request.route;
   if (request.body.size() > route.max_body)
     return problem(Problem::body_too_large, "the body has " + std::to_string(request.body.size()) +
                                                 " bytes; the limit is " +
@@ -68,7 +69,7 @@ HandlerResult call_handler(const Route& route, const Request& request) {
     return problem(Problem::invalid_argument,
                    "this request does not support dryRun; nothing was changed");
   try {
-    return route.handler(request);
+    return handler(request);
   } catch (const std::exception& error) {
     return problem(Problem::internal, error.what());
   }
@@ -104,6 +105,15 @@ std::string percent_encode(std::string_view text) {
       out.append({'%', kHex[byte >> 4], kHex[byte & 15]});
   }
   return out;
+}
+
+Handler handler_of(Preparer prepare) {
+  return [prepare = std::move(prepare)](const Request& request) -> HandlerResult {
+    Prepared prepared = prepare(request);
+    if (!prepared) return problem(std::move(prepared).error());
+    if (request.dry_run) return plan_response(*prepared);
+    return prepared->run();
+  };
 }
 
 Json list_json(Json items, std::string next) {
@@ -145,13 +155,7 @@ Route& Router::add(std::string_view method, std::string_view path, Role role, Ha
 
 Route& Router::change(std::string_view method, std::string_view path, Role role, Preparer prepare,
                       std::size_t max_body) {
-  const auto handler = [prepare = std::move(prepare)](const Request& request) -> HandlerResult {
-    Prepared prepared = prepare(request);
-    if (!prepared) return problem(std::move(prepared).error());
-    if (request.dry_run) return plan_response(*prepared);
-    return prepared->run();
-  };
-  Route& route = add(method, path, role, handler, max_body);
+  Route& route = add(method, path, role, handler_of(std::move(prepare)), max_body);
   route.plans = true;
   return route;
 }
@@ -161,10 +165,6 @@ Route& Router::add_async(std::string_view method, std::string_view path, Role ro
   Route& route = add(method, path, role, {});
   route.start = std::move(start);
   return route;
-}
-
-void Router::forward(const Route& like, Role role, Handler handler) {
-  add(like.method, like.path, role, std::move(handler)).plans = like.plans;
 }
 
 std::optional<ProblemDetails> Router::match(Request& request) const {
@@ -184,9 +184,7 @@ std::optional<ProblemDetails> Router::match(Request& request) const {
   request.route = route;
 
   // Callers without credentials do not even learn which resources exist.
-  if (request.role == Role::none && (route == nullptr || route->role != Role::none))
-    return ProblemDetails(Problem::unauthenticated, "credentials are missing or invalid")
-        .with_hint("use a token, with --token-file FILE, or the node's unix socket");
+  if (route == nullptr && request.role == Role::none) return check_role(request, Role::viewer);
   if (!most) return ProblemDetails(Problem::not_found, "no resource " + request.path);
   if (route == nullptr) {
     std::string allowed;
@@ -199,13 +197,7 @@ std::optional<ProblemDetails> Router::match(Request& request) const {
                           request.path + " supports " + allowed + ", not " + request.method)
         .with_allow(allowed);
   }
-  if (request.role < route->role)
-    return ProblemDetails(Problem::forbidden,
-                          "this needs the role " + std::string(role_name(route->role)) +
-                              ", the caller has " + std::string(role_name(request.role)))
-        .with_hint(
-            "use a token with this role, with --token-file FILE, or the node's unix socket: "
-            "--endpoint unix:///PATH");
+  if (auto refusal = check_role(request, route->role)) return refusal;
   for (std::size_t i = 0; i < path.size(); ++i) {
     const std::string& segment = route->segments[i];
     if (is_parameter(segment) &&
@@ -221,7 +213,24 @@ Response Router::dispatch(Request& request) const {
 }
 
 Response run_route(const Request& request) {
-  return response_of(call_handler(*request.route, request), request);
+  return run_route(request, request.route->handler);
+}
+
+Response run_route(const Request& request, const Handler& handler) {
+  return response_of(call_handler(handler, request), request);
+}
+
+std::optional<ProblemDetails> check_role(const Request& request, Role required) {
+  if (request.role >= required) return std::nullopt;
+  if (request.role == Role::none)
+    return ProblemDetails(Problem::unauthenticated, "credentials are missing or invalid")
+        .with_hint("use a token, with --token-file FILE, or the node's unix socket");
+  return ProblemDetails(Problem::forbidden,
+                        "this needs the role " + std::string(role_name(required)) +
+                            ", the caller has " + std::string(role_name(request.role)))
+      .with_hint(
+          "use a token with this role, with --token-file FILE, or the node's unix socket: "
+          "--endpoint unix:///PATH");
 }
 
 Response response_of(HandlerResult result, const Request& request) {

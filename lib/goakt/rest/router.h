@@ -3,12 +3,14 @@
 #include "goakt/httpd/responder.h"
 #include "goakt/rest/message.h"
 #include "goakt/rest/problem_details.h"
+#include "goakt/rest/target.h"
 
 #include <deque>
 #include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace goakt::rest {
@@ -35,6 +37,9 @@ using Prepared = tl::expected<PlannedChange, ProblemDetails>;
 // Checks a request without changing anything.
 using Preparer = std::function<Prepared(const Request&)>;
 
+// The handler that makes the change, or responds with its plan to a request with dryRun.
+Handler handler_of(Preparer prepare);
+
 // A list: {"items": [...]}, and "next", the cursor of the next page, if there is one.
 Json list_json(Json items, std::string next = {});
 
@@ -56,6 +61,37 @@ struct Route {
   // responses may answer in their place.
   bool is_call = false;
   std::vector<std::string> segments = {};  // of the path
+
+  // The rest says how the admin API serves a request about another node: see
+  // admin/forwarding/forwarder.h. By default, that node gets the whole request.
+  Target target = {};
+  bool forwards = true;
+  Handler by_remoting = {};
+  Handler from_records = {};
+
+  Route& about(Target what) {
+    target = what;
+    return *this;
+  }
+
+  // `handler` runs on the node that was asked, and reaches the request's `target_node` itself.
+  Route& never_forwarded() {
+    forwards = false;
+    return *this;
+  }
+
+  // For a node to which the request cannot be forwarded, `adapter` makes the equivalent calls of
+  // GoAkt's remoting protocol.
+  Route& or_by_remoting(Handler adapter) {
+    by_remoting = std::move(adapter);
+    return *this;
+  }
+
+  // For such a node, `reader` responds from the records of the cluster, without a connection.
+  Route& or_from_records(Handler reader) {
+    from_records = std::move(reader);
+    return *this;
+  }
 };
 
 // The routes of one port. Add them before the server starts; after that, it is thread-safe.
@@ -72,9 +108,6 @@ class Router {
                 std::size_t max_body = kSmallBody);
   // Adds a route that occupies no thread. HttpServer starts it, and limits its body.
   Route& add_async(std::string_view method, std::string_view path, Role role, AsyncHandler start);
-  // Adds a route with the method and path of `like`, whose handler passes requests on to another
-  // node. Therefore dry runs reach the handler.
-  void forward(const Route& like, Role role, Handler handler);
 
   // Sets the request's `route` and `params`, and returns the problem that refuses it for its path,
   // its method or the caller's role, if any. It does not use the body. The pattern with most
@@ -93,6 +126,10 @@ class Router {
 // Calls the `handler` of a request that match() has accepted. A body that is too large and an
 // exception result in a problem document.
 Response run_route(const Request& request);
+// The same with another handler in place of the route's.
+Response run_route(const Request& request, const Handler& handler);
+// Returns the problem `unauthenticated` or `forbidden` if the caller does not have the role.
+std::optional<ProblemDetails> check_role(const Request& request, Role required);
 // The response, or the document of the problem.
 Response response_of(HandlerResult result, const Request& request);
 

@@ -68,6 +68,53 @@ TEST_CASE("without TLS, a forwarded request has at most the role viewer") {
   CHECK(contains(text.str(), R"("path":"/v1/nodes/self/reload")"));
 }
 
+TEST_CASE("a node declines the changes of peers that it does not trust, also those of remoting") {
+  Running here{kRemoting};
+  Running there{kRemoting};
+  there.spawn("a");
+  const remoting::AdminRequest stop{.method = "DELETE", .path = "/v1/actors/a", .role = "admin"};
+  const auto untrusted = forward(here, there, stop);
+  CHECK(untrusted.status == 403);
+  CHECK(untrusted.is_declined);
+  const auto read = forward(here, there, {.method = "GET", .path = stop.path, .role = "admin"});
+  CHECK(read.status == 200);
+  CHECK_FALSE(read.is_declined);
+  there.stop_service();
+  CHECK(forward(here, there, stop).is_declined);
+}
+
+TEST_CASE("a forwarded request goes no further") {
+  Running here{kRemoting};
+  Running there{
+      {"remoting.enabled", "true"}, {"remoting.port", "0"}, {"remoting.trust-loopback", "true"}};
+  here.spawn("a");
+  const std::string back = here.node().id();
+  const auto status = [&](remoting::AdminRequest request) {
+    request.role = "admin";
+    return forward(here, there, std::move(request)).status;
+  };
+  CHECK(status({.method = "GET", .path = "/v1/actors/a", .query = {{"node", back}}}) == 404);
+  CHECK(status({.method = "GET", .path = "/v1/tree", .query = {{"node", back}}}) == 404);
+  CHECK(status({.method = "POST", .path = "/v1/nodes/" + back + "/ping"}) == 404);
+  CHECK(status({.method = "POST", .path = "/v1/nodes/self/ping"}) == 200);
+  CHECK(status({.method = "POST",
+                .path = "/v1/actors",
+                .body = R"({"name":"b","kind":"test.quiet","placement":"rr"})"}) == 400);
+}
+
+TEST_CASE("a route with a node, an actor or an operation in its path declares it as its target") {
+  const Running running;
+  for (const Route& route : running.service().router().routes()) {
+    const std::string name = route.method + " " + route.path;
+    CAPTURE(name);
+    if (name == "GET /v1/nodes/{node}" || name == "POST /v1/actors/{name}/move") continue;
+    if (route.path.starts_with("/v1/nodes/{")) CHECK(route.target.kind == Target::Kind::node);
+    if (route.path.starts_with("/v1/actors/{")) CHECK(route.target.kind == Target::Kind::actor);
+    if (route.path.starts_with("/v1/operations/{"))
+      CHECK(route.target.kind == Target::Kind::operation);
+  }
+}
+
 TEST_CASE("a request about all nodes has one document of each") {
   Running alone;
   auto client = alone.by_socket();

@@ -1,7 +1,6 @@
 #pragma once
 
 #include "goakt/admin/rest.h"
-#include "goakt/base/result.h"
 
 #include <optional>
 #include <string>
@@ -12,12 +11,12 @@ class Node;
 
 namespace goakt::admin {
 
-// Returns the remoting address of the other node that runs the actor of a request, if the request
-// may go to another datacenter, or else nothing. Replaces NAME@DATACENTER in the request by NAME.
+// Returns the remoting address of the other node that runs the actor `name` of a request, if the
+// request may go to another datacenter, or else nothing. Replaces NAME@DATACENTER by NAME.
 //
 // Without a datacenter in the name, only reads and messages leave this cluster: a repeated command
 // to stop an actor must not reach another one of the same name. Blocks during the search.
-tl::expected<std::optional<std::string>, ProblemDetails> route_to_datacenter(Request& request,
-                                                                             node::Node& node);
+OrProblem<std::optional<std::string>> route_to_datacenter(std::string& name, const Request& request,
+                                                          node::Node& node);
 
 }  // namespace goakt::admin

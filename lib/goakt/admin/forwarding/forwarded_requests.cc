@@ -14,15 +14,6 @@ namespace goakt::admin {
 
 namespace {
 
-// Returns true if only trusted nodes can connect.
-bool trusts_nodes(node::Node& node) {
-  const config::Settings settings = node.settings();
-  return settings.flag("remoting.insecure") ||
-         (settings.flag("remoting.trust-loopback") &&
-          is_loopback(settings.text("remoting.bind"))) ||
-         (node.remoting()->is_secured() && settings.flag("tls.client-auth"));
-}
-
 // The other node chooses the size of every field.
 std::size_t bytes_of_forwarded(const remoting::AdminRequest& request) {
   std::size_t bytes = request.method.size() + request.path.size() + request.body.size() +
@@ -33,17 +24,32 @@ std::size_t bytes_of_forwarded(const remoting::AdminRequest& request) {
   return bytes;
 }
 
+remoting::AdminResponse to_forwarded(Response response, bool is_declined = false) {
+  return {response.status,
+          std::move(response.content_type),
+          std::move(response.body),
+          {response.headers.begin(), response.headers.end()},
+          is_declined};
+}
+
 remoting::AdminResponse refusal_of_forwarded(const remoting::AdminRequest& forwarded) {
   Request request;
   request.path = forwarded.path;
   request.request_id = forwarded.request_id;
-  Response response =
+  return to_forwarded(
       ProblemDetails(Problem::rate_limited, "too many requests of other nodes wait for this node")
-          .to_response(request);
-  return {response.status, std::move(response.content_type), std::move(response.body)};
+          .to_response(request));
 }
 
 }  // namespace
+
+bool trusts_nodes(node::Node& node) {
+  const config::Settings settings = node.settings();
+  return settings.flag("remoting.insecure") ||
+         (settings.flag("remoting.trust-loopback") &&
+          is_loopback(settings.text("remoting.bind"))) ||
+         (node.remoting()->is_secured() && settings.flag("tls.client-auth"));
+}
 
 ForwardedRequests::ForwardedRequests(node::Node& node, RequestPipeline& pipeline)
     : node_(node), pipeline_(pipeline) {
@@ -51,8 +57,9 @@ ForwardedRequests::ForwardedRequests(node::Node& node, RequestPipeline& pipeline
   node_.remoting()->set_admin_handler([this](remoting::AdminRequest forwarded, auto respond) {
     Quota::Share share = in_pool_.take_request(bytes_of_forwarded(forwarded));
     if (!share) return respond(refusal_of_forwarded(forwarded));
-    workers_.submit([this, forwarded = std::move(forwarded), respond = std::move(respond),
-                     share = std::move(share)] { respond(handle(forwarded)); });
+    WorkerPool& workers = forwarded.method == "GET" ? readers_ : changers_;
+    workers.submit([this, forwarded = std::move(forwarded), respond = std::move(respond),
+                    share = std::move(share)] { respond(handle(forwarded)); });
   });
 }
 
@@ -78,7 +85,8 @@ remoting::AdminResponse ForwardedRequests::handle(remoting::AdminRequest forward
   Response response = pipeline_.handle_forwarded(request);
   // The id changes while the node joins.
   const auto id = [this] { return node_.has_started() ? node_.id() : "this node"; };
-  if (response.status == 403 && is_lowered) {
+  const bool lacks_trust = response.status == 403 && is_lowered;
+  if (lacks_trust) {
     response =
         ProblemDetails(Problem::forbidden,
                        "without TLS and client certificates between the nodes, " + id() +
@@ -101,7 +109,7 @@ remoting::AdminResponse ForwardedRequests::handle(remoting::AdminRequest forward
             .with_hint("request fewer items")
             .to_response(request);
   }
-  return {response.status, std::move(response.content_type), std::move(response.body)};
+  return to_forwarded(std::move(response), lacks_trust || !pipeline_.is_open());
 }
 
 }  // namespace goakt::admin

@@ -19,10 +19,13 @@ namespace goakt::admin {
 
 class RequestPipeline;
 
-// Handles the requests that other members forward to this node: see api/member_request.h.
+// Returns true if only trusted nodes can connect to this one: with TLS and client certificates,
+// remoting.insecure or remoting.trust-loopback. The node must have remoting.
+bool trusts_nodes(node::Node& node);
+
+// Handles the requests that other members forward to this node: see forwarder.h.
 //
-// If only trusted nodes can connect (TLS with client certificates, remoting.insecure or
-// remoting.trust-loopback), a request has the role that its caller has on the other node.
+// If this node trusts the others, a request has the role that its caller has on the other node.
 // Otherwise, any local user could claim any role, so it has at most that of a viewer.
 class ForwardedRequests {
  public:
@@ -34,14 +37,14 @@ class ForwardedRequests {
   ForwardedRequests& operator=(const ForwardedRequests&) = delete;
 
  private:
-  static constexpr std::size_t kThreads = 8;
-
   remoting::AdminResponse handle(remoting::AdminRequest forwarded);
 
   node::Node& node_;
   RequestPipeline& pipeline_;
   Quota in_pool_{Limit::admin_requests, Quota::kRequestBytes};
-  WorkerPool workers_{kThreads};
+  // A change may wait for an actor for a minute, which must not make this node look silent.
+  WorkerPool readers_{8};
+  WorkerPool changers_{64};
 };
 
 }  // namespace goakt::admin

@@ -1,22 +1,20 @@
 #include "goakt/admin/forwarding/forwarder.h"
 
+#include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/forwarding/datacenter_routing.h"
+#include "goakt/admin/forwarding/forwarded_requests.h"
 #include "goakt/admin/forwarding/member_request.h"
 #include "goakt/admin/forwarding/remoting_adapter.h"
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/routes/grains.h"
-#include "goakt/admin/routes/member_routes.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/base/host_port.h"
-#include "goakt/base/text.h"
 #include "goakt/maintenance/maintenance.h"
 #include "goakt/net/endpoint.h"
 #include "goakt/node/node.h"
-#include "goakt/wire/member_requests.h"
 
-#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -28,55 +26,55 @@ namespace {
 // How often one request follows an actor to another node.
 constexpr int kMaxFollowedMoves = 3;
 
-// The node that the request names in its query, or in its path if that node must handle it. Empty
-// if it names none. Any member handles GET /v1/nodes/{node}, because it also describes members that
-// do not respond.
-std::string named_node(const Request& request) {
-  constexpr std::string_view kNodes = "/v1/nodes/";
-  std::string_view path = request.path;
-  if (!path.starts_with(kNodes)) return std::string(request.query_value("node"));
-  path.remove_prefix(kNodes.size());
-  const auto slash = std::min(path.find('/'), path.size());
-  const std::string_view action = path.substr(slash);
-  const bool is_handled_there = action.size() > 1 || request.method == "PATCH";
-  std::string name;
-  if (!is_handled_there) return std::string(request.query_value("node"));
-  if (!percent_decode(path.substr(0, slash), name)) return {};
-  return name;
+// The remoting address of another node, or nothing for this one.
+using OtherNode = std::optional<std::string>;
+
+// The node that the request names itself, or an empty text.
+std::string_view named_node(const Request& request) {
+  return request.route->target.kind == Target::Kind::node ? request.param("node")
+                                                          : request.query_value("node");
 }
 
-// The top-level actor that the request is about: "shop" for /v1/actors/shop%2Ftill/ask, for
-// /v1/tree?root=shop, and for a list of its children or a new one. Empty if it is not about one
-// actor.
+// The actor that the request is about, or an empty text.
 std::string named_actor(const Request& request) {
-  constexpr std::string_view kActors = "/v1/actors/";
-  std::string_view path = request.path;
-  std::string name;
-  if (path == "/v1/tree") {
-    name = request.query_value("root");
-  } else if (path == "/v1/actors" && request.is_safe()) {
-    name = request.query_value("parent");
-  } else if (path == "/v1/actors") {
-    if (const auto body = Json::parse(request.body); body && body->is_object())
-      name = body->text("parent");
-  } else if (path.starts_with(kActors)) {
-    path.remove_prefix(kActors.size());
-    if (path.ends_with("/move")) return {};  // any member moves the actors of any other
-    if (!percent_decode(path.substr(0, path.find('/')), name)) return {};
-  }
-  if (name.starts_with('/')) name.erase(0, 1);  // requires an exact name
-  return name.substr(0, name.find('/'));
+  const Target& target = request.route->target;
+  if (target.kind != Target::Kind::actor) return {};
+  if (target.place == Target::Place::path) return std::string(request.param(target.key));
+  if (target.place == Target::Place::query) return std::string(request.query_value(target.key));
+  const auto body = Json::parse(request.body);
+  return body && body->is_object() ? body->text(target.key) : std::string();
 }
 
-// Returns the other member that has the operation of the request, as its id says, if it is present.
-std::optional<cluster::MemberInfo> find_operation_owner(const Request& request, node::Node& node) {
-  constexpr std::string_view kOperations = "/v1/operations/op-";
-  if (!request.path.starts_with(kOperations)) return std::nullopt;
-  const std::string_view id = std::string_view(request.path).substr(kOperations.size());
-  for (cluster::MemberInfo& member : known_members(node))
-    if (!member.self && member.is_present() && member.node &&
-        id.starts_with(manage::Operations::member_tag(member.node->remoting_address().text())))
-      return std::move(member);
+// Replaces the actor in the path or the query of the request.
+void rename_actor(Request& request, const std::string& name) {
+  const Route& route = *request.route;
+  const std::string key(route.target.key);
+  if (route.target.place == Target::Place::query) {
+    request.query[key] = name;
+    return;
+  }
+  request.params[key] = name;
+  request.path.clear();
+  for (const std::string& segment : route.segments)
+    request.path +=
+        "/" + (segment.starts_with('{')
+                   ? percent_encode(request.param(segment.substr(1, segment.size() - 2)))
+                   : segment);
+}
+
+// Returns "shop" for "shop/till", and for "/shop/till", which requires an exact name.
+std::string top_level_name(std::string_view name) {
+  if (name.starts_with('/')) name.remove_prefix(1);
+  return std::string(name.substr(0, name.find('/')));
+}
+
+// The id of an operation says which member has it.
+OtherNode find_operation_owner(std::string_view id, node::Node& node) {
+  for (const cluster::MemberInfo& member : known_members(node)) {
+    if (member.self || !member.is_present() || !member.node) continue;
+    std::string address = member.node->remoting_address().text();
+    if (id.starts_with("op-" + manage::Operations::member_tag(address))) return address;
+  }
   return std::nullopt;
 }
 
@@ -117,10 +115,54 @@ bool reports_missing_actor(const Response& response) {
   return details && details->text("code") == problem_code(Problem::actor_not_found);
 }
 
+// Sets `request.actor` if the actor is looked up in this cluster.
+OrProblem<OtherNode> find_node_of_named_actor(Request& request, node::Node& node) {
+  std::string name = named_actor(request);
+  if (request.route->target.place != Target::Place::body && !is_leaving(node)) {
+    const std::size_t size = name.size();
+    auto elsewhere = route_to_datacenter(name, request, node);
+    if (name.size() != size) rename_actor(request, name);
+    // The actors of this cluster are found by their names.
+    if (!elsewhere || (*elsewhere && !find_goaktd(node, **elsewhere))) return elsewhere;
+  }
+  const std::string actor = top_level_name(name);
+  if (actor.empty()) return std::nullopt;
+  // Nothing has been sent yet, so the client can safely turn to another endpoint.
+  if (is_leaving(node) && !node.find(actor))
+    return problem(Problem::stopping, "the node is leaving the cluster");
+  const auto other = node.find_other_node(actor);
+  if (!other && (request.method != "DELETE" || !runs_nowhere(other.error())))
+    return problem(other.error());
+  if (node.cluster() != nullptr) request.actor = actor;
+  return other.value_or(std::nullopt);
+}
+
+OrProblem<OtherNode> find_node_of_target(Request& request, node::Node& node) {
+  const Target::Kind kind = request.route->target.kind;
+  if (kind == Target::Kind::operation)
+    if (auto owner = find_operation_owner(request.param("id"), node)) return owner;
+  if (const std::string name(named_node(request)); !name.empty()) return find_peer(name, node);
+  if (kind == Target::Kind::actor) return find_node_of_named_actor(request, node);
+  if (kind != Target::Kind::grain) return std::nullopt;
+  const auto record = find_grain_elsewhere({request.param("kind"), request.param("name")}, node);
+  if (!record) return problem(record.error());
+  return *record ? OtherNode((*record)->owner.node.text()) : std::nullopt;
+}
+
+OrProblem<void> check_node_in_path(const Request& request, node::Node& node) {
+  if (request.route->target.kind != Target::Kind::node) return {};
+  return check_is_this_node(request.param("node"), node);
+}
+
+// Refuses a request that names another node than this one, or an unknown one.
+OrProblem<void> check_is_for_this_node(const Request& request, node::Node& node) {
+  if (auto details = check_scope(request, node)) return problem(*std::move(details));
+  return check_node_in_path(request, node);
+}
+
 // Asks the request's node where its actor is now, because this node may have cached an old address.
 // Returns a value for `target_node`.
-tl::expected<std::string, ProblemDetails> find_current_node(const Request& request,
-                                                            node::Node& node) {
+OrProblem<std::string> find_current_node(const Request& request, node::Node& node) {
   if (request.target_node.empty()) {
     const auto other = node.find_other_node(request.actor);
     if (!other) return problem(other.error());
@@ -128,11 +170,24 @@ tl::expected<std::string, ProblemDetails> find_current_node(const Request& reque
     if (!node.find(request.actor)) return problem(errors::actor_not_found(request.actor));
     return std::string();
   }
-  const auto found = peer_of(request, node).ask(wire::FindActor{request.actor});
-  if (!found && found.error().is(ErrorCode::address_not_found)) return problem(found.error());
-  if (!found) return problem(no_response(request.target_node, found.error()));
+  const auto found = remoting_adapter::look_up(request.actor, request, node);
+  if (!found) return problem(found.error());
   const bool is_here = found->host_port() == own_remoting_address(node);
   return std::string(is_here ? "" : found->host_port());
+}
+
+ProblemDetails too_many_waits() {
+  return {Problem::rate_limited, "too many requests are waiting for other nodes"};
+}
+
+ProblemDetails cannot_forward(const Request& request, const node::Node& node) {
+  return ProblemDetails(Problem::peer_unsupported, "remoting, the only connection to " +
+                                                       request.target_node +
+                                                       ", does not support this request")
+      .with_hint(node.cluster() == nullptr
+                     ? "use the admin API of that node: goaktctl --endpoint"
+                     : "only a goaktd that is a member supports it; the node may have left or "
+                       "failed: goaktctl members");
 }
 
 }  // namespace
@@ -146,89 +201,118 @@ std::optional<std::string> find_peer(const std::string& name, node::Node& node) 
   return member->node->remoting_address().text();
 }
 
-NodeRouter::NodeRouter(node::Node& node, const Router& here, AdminMetrics& admin_metrics)
-    : node_(node), here_(here) {
-  add_peer_routes(peer_routes_, here, node, admin_metrics);
-  add_member_routes(member_routes_, here, node, admin_metrics);
-}
-
-tl::expected<void, ProblemDetails> NodeRouter::route(Request& request) const {
+OrProblem<void> Forwarder::locate(Request& request) const {
   if (request.has_query("nodes")) {
     if (!request.is_safe() || query_flag(request, "watch"))
       return problem(Problem::invalid_argument, "nodes is for GET requests without watch");
-    return {};
+    return check_node_in_path(request, node_);
   }
-  const std::string name = named_node(request);
-  auto address = find_peer(name, node_);
-  if (const auto owner = find_operation_owner(request, node_))
-    address = owner->node->remoting_address().text();
-  if (name.empty() && !address && !is_leaving(node_)) {
-    auto elsewhere = route_to_datacenter(request, node_);
-    if (!elsewhere) return problem(std::move(elsewhere).error());
-    // The actors of this cluster are routed by their names.
-    if (*elsewhere && !find_goaktd(node_, **elsewhere)) address = *std::move(elsewhere);
-  }
-  if (const std::string actor = named_actor(request); !actor.empty() && name.empty() && !address) {
-    // Nothing has been sent yet, so the client can safely turn to another endpoint.
-    if (is_leaving(node_) && !node_.find(actor))
-      return problem(Problem::stopping, "the node is leaving the cluster");
-    auto other = node_.find_other_node(actor);
-    if (other)
-      address = *std::move(other);
-    else if (request.method != "DELETE" || !runs_nowhere(other.error()))
-      return problem(other.error());
-    if (node_.cluster() != nullptr) request.actor = actor;
-  }
-  if (const auto grain = grain_to_route(request); grain && name.empty() && !address) {
-    const auto record = find_grain_elsewhere(*grain, node_);
-    if (!record) return problem(record.error());
-    if (*record) address = (*record)->owner.node.text();
-  }
-  if (!address) {
-    if (auto details = check_scope(request, node_)) return problem(*std::move(details));
-    return {};
-  }
-  if (node_.remoting() == nullptr && request.role != Role::none) {
+  const auto other = find_node_of_target(request, node_);
+  if (!other) return problem(other.error());
+  if (!*other) return check_is_for_this_node(request, node_);
+  // Some routes are public, but the state of other nodes is not.
+  if (auto refusal = check_role(request, Role::viewer)) return problem(*std::move(refusal));
+  if (node_.remoting() == nullptr) {
     return problem(
         ProblemDetails(Problem::feature_disabled, "remoting is disabled on this node")
             .with_hint("set remoting.enabled = true on this node and on the other one; by "
                        "default only members of a cluster connect to each other"));
   }
-  if (const auto failed = find_failed(*address, node_); failed && request.role != Role::none)
+  if (const auto failed = find_failed(**other, node_))
     return problem(Problem::node_unreachable, *failed + " has failed");
-  if (const auto member = find_member(node_, name);
-      member && member->state == gossip::State::left && request.role != Role::none)
+  if (const auto member = find_member(node_, named_node(request));
+      member && member->state == gossip::State::left)
     return problem(Problem::node_unreachable, member->id + " has left the cluster");
-  request.target_node = *address;
+  request.target_node = **other;
   return {};
 }
 
-Response NodeRouter::dispatch(Request& request) const {
-  Response response = routes_for(request).dispatch(request);
-  // A change is not repeated, because the error may be that of the actor's own code.
-  if (request.actor.empty() || !request.is_safe()) return response;
+void Forwarder::locate_again(Request& request) const {
+  if (request.actor.empty()) return;
+  if (const auto other = node_.find_other_node(request.actor))
+    request.target_node = other->value_or("");
+}
+
+Response Forwarder::dispatch(Request& request) const {
+  if (request.actor.empty()) return dispatch_once(request);
+  // A change is not repeated, because its error may be that of the actor's own code. So it is
+  // forwarded only to a node that has just confirmed the address, and a read follows afterwards.
+  if (!request.is_safe()) {
+    if (is_forwarded_whole(request)) {
+      auto current = find_current_node(request, node_);
+      if (current)
+        request.target_node = *std::move(current);
+      else if (current.error().code() != Problem::actor_not_found)
+        return current.error().to_response(request);
+    }
+    return dispatch_once(request);
+  }
+  Response response = dispatch_once(request);
   for (int moves = 0; moves < kMaxFollowedMoves && reports_missing_actor(response); ++moves) {
     auto current = find_current_node(request, node_);
     if (!current && current.error().code() == Problem::actor_not_found) break;
     if (!current) return current.error().to_response(request);
     // It may be the same node, if the actor was starting there.
     request.target_node = *std::move(current);
-    response = routes_for(request).dispatch(request);
+    response = dispatch_once(request);
   }
   return response;
 }
 
-void NodeRouter::route_again(Request& request) const {
-  if (request.actor.empty()) return;
-  if (const auto other = node_.find_other_node(request.actor))
-    request.target_node = other->value_or("");
+Response Forwarder::dispatch_forwarded(Request& request) const {
+  if (const auto is_here = check_is_for_this_node(request, node_); !is_here)
+    return is_here.error().to_response(request);
+  // The route then tells an actor that has just left from one that does not exist.
+  if (named_node(request).empty() && node_.cluster() != nullptr)
+    request.actor = top_level_name(named_actor(request));
+  return run_route(request);
 }
 
-const Router& NodeRouter::routes_for(const Request& request) const {
-  if (request.has_query("nodes")) return member_routes_;
-  if (request.target_node.empty()) return here_;
-  return request.is_safe() && find_goaktd(node_, request.target_node) ? member_routes_
-                                                                      : peer_routes_;
+Response Forwarder::dispatch_once(const Request& request) const {
+  if (request.has_query("nodes"))
+    return run_route(request, [this](const Request& same) { return ask_nodes(same); });
+  if (request.target_node.empty()) return run_route(request);
+  return run_route(request, [this](const Request& same) { return ask_target_node(same); });
+}
+
+HandlerResult Forwarder::ask_nodes(const Request& request) const {
+  if (auto refusal = check_role(request, Role::viewer)) return problem(*std::move(refusal));
+  const auto slot = admin_metrics_.begin_wait();
+  if (!slot) return problem(too_many_waits());
+  return ask_listed_members(request, router_, node_);
+}
+
+bool Forwarder::is_forwarded_whole(const Request& request) const {
+  const Route& route = *request.route;
+  if (!route.forwards || !find_goaktd(node_, request.target_node)) return false;
+  // Members are usually configured alike, so this spares the other one a refusal in its audit log.
+  return request.is_safe() || !route.by_remoting || trusts_nodes(node_);
+}
+
+HandlerResult Forwarder::ask_target_node(const Request& request) const {
+  const Route& route = *request.route;
+  const auto member =
+      is_forwarded_whole(request) ? find_goaktd(node_, request.target_node) : std::nullopt;
+  if (!member && route.from_records) return route.from_records(request);
+  // A viewer only reads from members. Otherwise it could make this node connect to any address.
+  if (!member || !request.is_safe())
+    if (auto refusal = check_role(request, Role::operate)) return problem(*std::move(refusal));
+  if (!route.forwards) return route.handler(request);
+  if (!member)
+    return route.by_remoting ? route.by_remoting(request) : problem(cannot_forward(request, node_));
+
+  if (request.body.size() > kMaxForwardedBody)
+    return problem(ProblemDetails(Problem::body_too_large,
+                                  "the body has " + std::to_string(request.body.size()) +
+                                      " bytes; the limit for another node is " +
+                                      std::to_string(kMaxForwardedBody))
+                       .with_hint("use the admin API of that node: goaktctl --endpoint"));
+  const auto slot = admin_metrics_.begin_wait();
+  if (!slot) return problem(too_many_waits());
+  MemberResponse response = ask_member(request, *member, node_);
+  if (response.is_declined && !request.is_safe() && route.by_remoting)
+    return route.by_remoting(request);
+  return Response(std::move(response));
 }
 
 }  // namespace goakt::admin

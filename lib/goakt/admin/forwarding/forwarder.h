@@ -17,38 +17,41 @@ class AdminMetrics;
 // `name` is empty, means this node or is unknown.
 std::optional<std::string> find_peer(const std::string& name, node::Node& node);
 
-// Selects the routes that handle a request, by the node that it is about, or that runs the actor
-// that it is about:
+// Runs the route of a request on the node that the request is about, which follows from the query
+// parameters `node` and `nodes`, or else from the route's Target. It knows no route by name.
 //
-// - this node: the routes of this node;
-// - GET requests about members that are goaktd: routes/member_routes.h;
-// - all others: routes/peer_routes.h.
+// Another goaktd of the cluster gets the whole request, and runs the same route. Other nodes cannot
+// do that, and a member without trust in its peers makes no change for them. For those, the route
+// may have an adapter (remoting_adapter.h), which does only what any peer may do through remoting.
 //
-// Thread-safe.
-class NodeRouter {
+// All requests must have been matched to their routes. Thread-safe.
+class Forwarder {
  public:
-  // `node`, `here` and `admin_metrics` must outlive it.
-  NodeRouter(node::Node& node, const Router& here, AdminMetrics& admin_metrics);
+  // All arguments must outlive it.
+  Forwarder(node::Node& node, const Router& router, AdminMetrics& admin_metrics)
+      : node_(node), router_(router), admin_metrics_(admin_metrics) {}
 
-  // Sets the `target_node` and `actor` of a request that the routes of this node have authorized.
-  // Errors: node_not_found, feature_disabled if remoting is disabled, and those of check_scope().
-  tl::expected<void, ProblemDetails> route(Request& request) const;
-
-  // Handles a request after route(). If it only reads and its actor has moved since, it follows the
-  // actor, and `target_node` changes.
-  Response dispatch(Request& request) const;
-
+  // Sets the `target_node` and `actor` of a request of a client. Errors: node_not_found,
+  // feature_disabled if remoting is disabled, and those of check_scope().
+  OrProblem<void> locate(Request& request) const;
   // Updates the `target_node` of a request that is repeated, because the node of its actor may have
   // ended. Keeps it if the name cannot be resolved now.
-  void route_again(Request& request) const;
+  void locate_again(Request& request) const;
+  // Handles a request after locate(). If its actor has moved since, `target_node` changes.
+  Response dispatch(Request& request) const;
+
+  // Handles a request that another node has forwarded. It goes no further, so there are no loops.
+  Response dispatch_forwarded(Request& request) const;
 
  private:
-  const Router& routes_for(const Request& request) const;
+  Response dispatch_once(const Request& request) const;
+  HandlerResult ask_nodes(const Request& request) const;
+  HandlerResult ask_target_node(const Request& request) const;
+  bool is_forwarded_whole(const Request& request) const;
 
   node::Node& node_;
-  const Router& here_;
-  Router peer_routes_;
-  Router member_routes_;
+  const Router& router_;
+  AdminMetrics& admin_metrics_;
 };
 
 }  // namespace goakt::admin

@@ -1,6 +1,7 @@
 #include "goakt/admin/forwarding/member_request.h"
 
 #include "goakt/admin/resources/query_values.h"
+#include "goakt/admin/routes/members.h"
 #include "goakt/base/errors.h"
 #include "goakt/net/endpoint.h"
 #include "goakt/node/node.h"
@@ -17,8 +18,6 @@ namespace {
 
 constexpr std::chrono::seconds kSuspectTimeout{1};
 constexpr std::chrono::seconds kChangeTimeout{60};
-// The limit of one body, so that it fits into a frame of remoting.
-constexpr std::size_t kMaxBody = std::size_t{8} << 20;
 
 Duration timeout_of(const Request& request, const cluster::MemberInfo& member,
                     Duration read_timeout) {
@@ -55,26 +54,84 @@ Pending send_to(const cluster::MemberInfo& member, const remoting::AdminRequest&
   return node.remoting()->client().call(member.node->remoting_address(), request, timeout).start();
 }
 
-Response wait_for(Pending pending, const cluster::MemberInfo& member, const Request& request) {
+MemberResponse wait_for(Pending pending, const cluster::MemberInfo& member,
+                        const Request& request) {
   if (!pending.valid()) {
-    return ProblemDetails(Problem::peer_unsupported,
-                          member.id + " runs GoAkt (Go), which does not support this request")
-        .to_response(request);
+    return {ProblemDetails(Problem::peer_unsupported,
+                           member.id + " runs GoAkt (Go), which does not support this request")
+                .to_response(request)};
   }
   auto received = pending.get();
-  if (!received) return no_response(member.id, received.error()).to_response(request);
-  Response response;
+  if (!received) return {no_response(member.id, received.error()).to_response(request)};
+  if (received->status == 0) {
+    return {ProblemDetails(Problem::node_unreachable, member.id + " does not serve the admin API")
+                .to_response(request),
+            received->is_declined};
+  }
+  MemberResponse response;
   response.status = received->status;
   response.content_type = std::move(received->content_type);
   response.body = std::move(received->body);
+  response.is_declined = received->is_declined;
+  // Another node must not set cookies or policies for the origin of this one.
+  for (const char* const name : {"ETag", "Location", "Retry-After"})
+    if (const auto value = Request::value_of(received->headers, name); !value.empty())
+      response.set_header(name, std::string(value));
   return response;
 }
 
-// The request as another node should get it, without the parameters that choose the node.
+// The request as its node should get it. That may know itself by other names than this node uses.
 Request without_target(Request request) {
   if (request.method == "HEAD") request.method = "GET";
-  for (const char* const key : {"node", "nodes"}) request.query.erase(key);
+  if (request.query.erase("nodes") != 0 || request.query_value("node").empty())
+    request.query.erase("node");
+  else
+    request.query["node"] = "self";
   return request;
+}
+
+using Members = std::vector<cluster::MemberInfo>;
+
+// The members in a list such as "all" or "self,10.0.0.4:3320", each once.
+tl::expected<Members, ProblemDetails> listed_members(std::string_view list, node::Node& node) {
+  Members present = present_members(node);
+  if (list == "all") return present;
+  Members chosen;
+  while (!list.empty()) {
+    const std::string_view id = list.substr(0, list.find(','));
+    list.remove_prefix(std::min(id.size() + 1, list.size()));
+    const bool is_self = check_is_this_node(id, node).has_value();
+    const auto member = is_self ? std::nullopt : find_member(node, id);
+    const auto found = std::find_if(present.begin(), present.end(), [&](const auto& one) {
+      return is_self ? one.self : member && one.id == member->id;
+    });
+    if (found == present.end()) {
+      return problem(ProblemDetails(Problem::node_not_found,
+                                    "nodes: \"" + std::string(id) + "\" is not a present member")
+                         .with_hint("goaktctl members"));
+    }
+    if (std::none_of(chosen.begin(), chosen.end(),
+                     [&](const auto& one) { return one.id == found->id; }))
+      chosen.push_back(*found);
+  }
+  return chosen;
+}
+
+// {"node": "10.0.0.4:3320", "document": {...}}, or "problem" instead of "document".
+Json member_response_json(const std::string& id, const Response& response) {
+  Json json;
+  json.set("node", id);
+  if (response.is_stream()) {
+    json.set("problem",
+             ProblemDetails(Problem::peer_unsupported, "streams have one node only").to_json());
+  } else if (response.content_type == kJsonType) {  // also the report of a failing health check
+    json.set_raw("document", response.body);
+  } else if (response.status >= 300) {
+    json.set_raw("problem", response.body);
+  } else {
+    json.set("document", response.body);
+  }
+  return json;
 }
 
 }  // namespace
@@ -131,18 +188,19 @@ std::optional<cluster::MemberInfo> find_goaktd(node::Node& node,
   return std::nullopt;
 }
 
-Response ask_member(const Request& request, const cluster::MemberInfo& member, node::Node& node) {
+MemberResponse ask_member(const Request& request, const cluster::MemberInfo& member,
+                          node::Node& node) {
   const Request copy = without_target(request);
-  return wait_for(
-      send_to(member, forwarded(copy, kMaxBody), timeout_of(copy, member, kReadTimeout), node),
-      member, copy);
+  return wait_for(send_to(member, forwarded(copy, kMaxForwardedBody),
+                          timeout_of(copy, member, kReadTimeout), node),
+                  member, copy);
 }
 
 MemberResponses::MemberResponses(Request request, std::vector<cluster::MemberInfo> members,
                                  const Router& here, node::Node& node, Duration read_timeout)
     : request_(without_target(std::move(request))), members_(std::move(members)) {
   const auto copy = forwarded(
-      request_, std::min(kMaxBody, kMaxTotal / std::max<std::size_t>(members_.size(), 1)));
+      request_, std::min(kMaxForwardedBody, kMaxTotal / std::max<std::size_t>(members_.size(), 1)));
   for (const cluster::MemberInfo& member : members_)
     pending_.push_back(
         member.self ? Pending()
@@ -154,7 +212,25 @@ MemberResponses::MemberResponses(Request request, std::vector<cluster::MemberInf
 Response MemberResponses::next() {
   const cluster::MemberInfo& member = members_.at(next_);
   auto& pending = pending_[next_++];
-  return member.self ? std::move(own_) : wait_for(std::move(pending), member, request_);
+  if (member.self) return std::move(own_);
+  return wait_for(std::move(pending), member, request_);
+}
+
+HandlerResult ask_listed_members(const Request& request, const Router& here, node::Node& node) {
+  const auto members = listed_members(request.query_value("nodes"), node);
+  if (!members) return problem(members.error());
+  MemberResponses responses(request, *members, here, node);
+  Json items = Json::array();
+  for (const cluster::MemberInfo& member : *members) {
+    Response response = responses.next();
+    if (request.route->from_records && member.node && !member.node->goaktd) {
+      Request about_member = request;
+      about_member.target_node = member.node->remoting_address().text();
+      response = run_route(about_member, request.route->from_records);
+    }
+    items.push_back(member_response_json(member.id, response));
+  }
+  return json_response(list_json(std::move(items)));
 }
 
 }  // namespace goakt::admin

@@ -19,7 +19,7 @@ class Node;
 }
 
 // Requests that this node forwards to other members of its cluster. Only goaktd supports them; for
-// GoAkt (Go) see routes/peer_routes.h.
+// GoAkt (Go) see remoting_adapter.h.
 namespace goakt::admin {
 
 // The problem of a request to another node that has failed with that error: node-timeout or
@@ -39,8 +39,17 @@ std::optional<cluster::MemberInfo> find_goaktd(node::Node& node, std::string_vie
 // the request measures. A member that gossip suspects to have failed has only a second.
 inline constexpr std::chrono::seconds kReadTimeout{5};
 
+// The maximum size of the body of a forwarded request or its response, so that it fits into a
+// frame.
+inline constexpr std::size_t kMaxForwardedBody = std::size_t{8} << 20;
+
+struct MemberResponse : Response {
+  bool is_declined = false;  // as in remoting::AdminResponse
+};
+
 // Sends the request to another member and waits for the response: see MemberResponses::next().
-Response ask_member(const Request& request, const cluster::MemberInfo& member, node::Node& node);
+MemberResponse ask_member(const Request& request, const cluster::MemberInfo& member,
+                          node::Node& node);
 
 // The responses to one request, which several members handle at the same time.
 class MemberResponses {
@@ -66,5 +75,9 @@ class MemberResponses {
   std::vector<std::future<Result<remoting::AdminResponse>>> pending_;
   std::size_t next_ = 0;
 };
+
+// Responds to a GET request with the documents of the members in its query parameter `nodes`:
+// "all", or ids separated by commas.
+HandlerResult ask_listed_members(const Request& request, const Router& here, node::Node& node);
 
 }  // namespace goakt::admin

@@ -6,16 +6,10 @@
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/resources/spawn_body.h"
 #include "goakt/admin/resources/spawn_plan.h"
-#include "goakt/admin/resources/tell_and_ask.h"
-#include "goakt/admin/routes/grains.h"
-#include "goakt/admin/routes/member_routes.h"
-#include "goakt/admin/routes/members.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
-#include "goakt/base/text.h"
 #include "goakt/base/type_names.h"
-#include "goakt/net/endpoint.h"
 #include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remoting/actor_calls.h"
@@ -27,7 +21,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::admin {
+namespace goakt::admin::remoting_adapter {
 
 using remoting::CommandActor;
 
@@ -70,6 +64,11 @@ struct Found {
   Address address;
 };
 
+Peer peer_of(const Request& request, node::Node& node, Duration timeout = kCallTimeout) {
+  return {node.remoting()->client(), parse_host_port(request.target_node).value_or(HostPort()),
+          time_for_peer(request, timeout)};
+}
+
 Peer peer_at(const Address& actor, node::Node& node, Duration timeout) {
   return {node.remoting()->client(), wire::node_of(actor), timeout};
 }
@@ -105,7 +104,73 @@ HandlerResult document_of(const Request& request, const Found& actor, node::Node
   return json_response(*document, status);
 }
 
-Prepared ping_peer(const Request& request, node::Node& node) {
+// Collects up to `most` children, or all descendants with `deep`: parents before children and
+// sorted by name. A cursor is a position in this order, so it must be stable.
+Status walk(const Peer& peer, std::string_view above, bool deep, std::size_t most,
+            std::vector<Address>& actors) {
+  auto children = peer.ask(wire::GetChildren{std::string(above)});
+  if (!children) {
+    if (children.error().is(ErrorCode::address_not_found)) return {};
+    return unexpected(std::move(children).error());
+  }
+  std::sort(children->begin(), children->end(),
+            [](const Address& a, const Address& b) { return a.name() < b.name(); });
+  for (const Address& child : *children) {
+    if (actors.size() >= most) return {};
+    actors.push_back(child);
+    if (deep) GOAKT_CHECK(walk(peer, peer_name(child), deep, most, actors));
+  }
+  return {};
+}
+
+// Returns true if the request is fulfilled by an existing actor. Checked first, because a node
+// responds to a spawn request for an existing name as if it had spawned the actor.
+tl::expected<bool, ProblemDetails> exists_already(const Request& request, const Peer& peer,
+                                                  const manage::SpawnRequest& spawn,
+                                                  const std::string& full) {
+  const auto there = peer.ask(wire::FindActor{full});
+  if (!there && there.error().is(ErrorCode::address_not_found)) return false;
+  if (!there) return call_problem(request, there.error());
+  const auto kind = peer.ask(remoting::GetKind{full});
+  if (spawn.if_absent && kind && names::is_same_type(*kind, spawn.kind)) return true;
+  return problem(Problem::already_exists,
+                 "the actor " + full + " exists" + (kind ? " and is of kind " + *kind : ""));
+}
+
+// A command for an existing actor.
+Prepared plan_command(const Request& request, node::Node& node, const std::string& verb,
+                      CommandActor::Verb act) {
+  auto actor = find_peer_user_actor(request, node);
+  if (!actor) return problem(actor.error());
+  const std::string name(name_of(request));
+  return PlannedChange{
+      "actor." + verb, name,
+      "would " + verb + " " + name + " at " + std::string(actor->address.host_port()),
+      [&request, &node, actor = *std::move(actor), name, act]() -> HandlerResult {
+        const Peer peer = peer_at(actor.address, node, kCommandTimeout);
+        if (const Status done = peer.ask(CommandActor{act, name}); !done)
+          return call_problem(request, done.error());
+        return document_of(request, actor, node);
+      }};
+}
+
+}  // namespace
+
+OrProblem<Address> look_up(const std::string& actor, const Request& request, node::Node& node) {
+  auto address = peer_of(request, node).ask(wire::FindActor{actor});
+  if (!address) return call_problem(request, address.error());
+  return *std::move(address);
+}
+
+OrProblem<Pid> find_peer_pid(const Request& request, node::Node& node, Duration timeout) {
+  const auto actor = find_actor(request, node, timeout);
+  if (!actor) return problem(actor.error());
+  const auto pid = node.remoting()->client().pid_of(actor->address);
+  if (!pid) return problem(pid.error());
+  return *pid;
+}
+
+Prepared ping(const Request& request, node::Node& node) {
   const auto count = ping_count(request);
   if (!count) return problem(count.error());
   return PlannedChange{
@@ -127,32 +192,13 @@ Prepared ping_peer(const Request& request, node::Node& node) {
       }};
 }
 
-HandlerResult get_peer_actor(const Request& request, node::Node& node) {
+HandlerResult get_actor(const Request& request, node::Node& node) {
   const auto actor = find_actor(request, node);
   if (!actor) return problem(actor.error());
   return document_of(request, *actor, node);
 }
 
-// Collects up to `most` children, or all descendants with `deep`: parents before children and
-// sorted by name. A cursor is a position in this order, so it must be stable.
-Status walk(const Peer& peer, std::string_view above, bool deep, std::size_t most,
-            std::vector<Address>& actors) {
-  auto children = peer.ask(wire::GetChildren{std::string(above)});
-  if (!children) {
-    if (children.error().is(ErrorCode::address_not_found)) return {};
-    return unexpected(std::move(children).error());
-  }
-  std::sort(children->begin(), children->end(),
-            [](const Address& a, const Address& b) { return a.name() < b.name(); });
-  for (const Address& child : *children) {
-    if (actors.size() >= most) return {};
-    actors.push_back(child);
-    if (deep) GOAKT_CHECK(walk(peer, peer_name(child), deep, most, actors));
-  }
-  return {};
-}
-
-HandlerResult list_peer_actors(const Request& request, node::Node& node) {
+HandlerResult list_actors(const Request& request, node::Node& node) {
   for (const auto& [key, value] : request.query) {
     if (key != "state" && key != "role" && key != "filter" && key != "sort" && key != "system")
       continue;
@@ -197,7 +243,7 @@ HandlerResult list_peer_actors(const Request& request, node::Node& node) {
   return json_response(list_json(std::move(items), std::move(next)));
 }
 
-HandlerResult get_peer_tree(const Request& request, node::Node& node) {
+HandlerResult get_tree(const Request& request, node::Node& node) {
   const auto depth = query_number(request, "depth", 3, 0, 100);
   if (!depth) return problem(depth.error());
   const auto most = query_number(request, "maxChildren", 20, 1, 10'000);
@@ -228,23 +274,10 @@ HandlerResult get_peer_tree(const Request& request, node::Node& node) {
   return json_response(json);
 }
 
-// Returns true if the request is fulfilled by an existing actor. Checked first, because a node
-// responds to a spawn request for an existing name as if it had spawned the actor.
-tl::expected<bool, ProblemDetails> exists_already(const Request& request, const Peer& peer,
-                                                  const manage::SpawnRequest& spawn,
-                                                  const std::string& full) {
-  const auto there = peer.ask(wire::FindActor{full});
-  if (!there && there.error().is(ErrorCode::address_not_found)) return false;
-  if (!there) return call_problem(request, there.error());
-  const auto kind = peer.ask(remoting::GetKind{full});
-  if (spawn.if_absent && kind && names::is_same_type(*kind, spawn.kind)) return true;
-  return problem(Problem::already_exists,
-                 "the actor " + full + " exists" + (kind ? " and is of kind " + *kind : ""));
-}
-
-Prepared spawn_peer_actor(const Request& request, node::Node& node) {
+Prepared spawn_actor(const Request& request, node::Node& node) {
   auto spawn = read_spawn(request, node);
   if (!spawn) return problem(std::move(spawn).error());
+  // The placer respects cordons, which GoAkt's request to spawn does not report.
   if (spawn->parent.empty() && find_goaktd(node, request.target_node)) {
     spawn->node = request.target_node;
     return plan_spawn(request, *std::move(spawn), node);
@@ -274,7 +307,7 @@ Prepared spawn_peer_actor(const Request& request, node::Node& node) {
       }};
 }
 
-Prepared stop_peer_actor(const Request& request, node::Node& node) {
+Prepared stop_actor(const Request& request, node::Node& node) {
   const std::string name(name_of(request));
   const auto actor = find_peer_user_actor(request, node);
   if (!actor && query_flag(request, "ifExists") && actor.error().code() == Problem::actor_not_found)
@@ -293,113 +326,12 @@ Prepared stop_peer_actor(const Request& request, node::Node& node) {
       }};
 }
 
-// A command for an existing actor.
-Preparer on_peer_actor(node::Node& node, const char* verb, CommandActor::Verb act) {
-  return [&node, verb, act](const Request& request) -> Prepared {
-    auto actor = find_peer_user_actor(request, node);
-    if (!actor) return problem(actor.error());
-    const std::string name(name_of(request));
-    return PlannedChange{
-        std::string("actor.") + verb, name,
-        std::string("would ") + verb + " " + name + " at " +
-            std::string(actor->address.host_port()),
-        [&request, &node, actor = *std::move(actor), name, act]() -> HandlerResult {
-          const Peer peer = peer_at(actor.address, node, kCommandTimeout);
-          if (const Status done = peer.ask(CommandActor{act, name}); !done)
-            return call_problem(request, done.error());
-          return document_of(request, actor, node);
-        }};
-  };
+Prepared restart_actor(const Request& request, node::Node& node) {
+  return plan_command(request, node, "restart", CommandActor::Verb::restart);
 }
 
-// The maximum duration of each call before an ask: if its own timeout is shorter, that one.
-Duration timeout_before_ask(const Request& request) {
-  const auto body = Json::parse(request.body);
-  const std::string text = body ? body->text("timeoutMs") : std::string();
-  const double requested = parse_real(text).value_or(0);
-  if (!(requested >= 1 && requested < 1e3 * kCallTimeout.count())) return kCallTimeout;
-  return std::chrono::milliseconds(static_cast<std::int64_t>(requested));
+Prepared reinstate_actor(const Request& request, node::Node& node) {
+  return plan_command(request, node, "reinstate", CommandActor::Verb::reinstate);
 }
 
-tl::expected<Receiver, ProblemDetails> peer_receiver(const Request& request, node::Node& node,
-                                                     Duration timeout = kCallTimeout) {
-  const auto actor = find_actor(request, node, timeout);
-  if (!actor) return problem(actor.error());
-  const auto pid = node.remoting()->client().pid_of(actor->address);
-  if (!pid) return problem(pid.error());
-  const auto find_kind = [peer = actor->peer, name = peer_name(actor->address), &node] {
-    const auto kind = peer.ask(remoting::GetKind{name});
-    return kind ? node.kinds().find(*kind) : nullptr;
-  };
-  return actor_receiver(request, *pid, find_kind, node);
-}
-
-// The records of this cluster say nothing about the grains of other nodes.
-template <HandlerResult (*kRespond)(const Request&, std::string_view, node::Node&)>
-HandlerResult from_grain_records(const Request& request, node::Node& node) {
-  const auto member = find_member(node, node.member_id(request.target_node));
-  if (member && member->is_present() && node.store() != nullptr)
-    return kRespond(request, request.target_node, node);
-  return problem(Problem::peer_unsupported,
-                 "the grains of " + request.target_node + " are not registered in this cluster");
-}
-
-}  // namespace
-
-Peer peer_of(const Request& request, node::Node& node, Duration timeout) {
-  return {node.remoting()->client(), parse_host_port(request.target_node).value_or(HostPort()),
-          time_for_peer(request, timeout)};
-}
-
-void add_peer_routes(Router& router, const Router& here, node::Node& node,
-                     AdminMetrics& admin_metrics) {
-  const auto with = [&node](HandlerResult (*handler)(const Request&, node::Node&)) -> Handler {
-    return [&node, handler](const Request& request) { return handler(request, node); };
-  };
-  const auto prepared = [&node](Prepared (*prepare)(const Request&, node::Node&)) -> Preparer {
-    return [&node, prepare](const Request& request) { return prepare(request, node); };
-  };
-  router.change("POST", "/v1/nodes/{node}/ping", Role::operate, prepared(ping_peer));
-  router.add("GET", "/v1/actors", Role::operate, with(list_peer_actors));
-  router.change("POST", "/v1/actors", Role::operate, prepared(spawn_peer_actor));
-  router.add("GET", "/v1/actors/{name}", Role::operate, with(get_peer_actor));
-  router.change("DELETE", "/v1/actors/{name}", Role::operate, prepared(stop_peer_actor));
-  router.change("POST", "/v1/actors/{name}/restart", Role::operate,
-                on_peer_actor(node, "restart", CommandActor::Verb::restart));
-  router.change("POST", "/v1/actors/{name}/reinstate", Role::operate,
-                on_peer_actor(node, "reinstate", CommandActor::Verb::reinstate));
-  router.add("GET", "/v1/tree", Role::operate, with(get_peer_tree));
-  router.add("GET", kGrainsPath, Role::viewer, with(from_grain_records<list_registered_grains>));
-  router.add("GET", "/v1/grains/{kind}/{name}", Role::viewer,
-             with(from_grain_records<get_registered_grain>));
-  router.change(
-      "POST", "/v1/actors/{name}/messages", Role::operate,
-      [&node, &admin_metrics](const Request& request) -> Prepared {
-        const auto to = peer_receiver(request, node);
-        if (!to) return problem(to.error());
-        return plan_tell(request, *to, node, admin_metrics);
-      },
-      Router::kMessageBody);
-  router.change(
-      "POST", "/v1/actors/{name}/ask", Role::operate,
-      [&node, &admin_metrics](const Request& request) -> Prepared {
-        const auto to = peer_receiver(request, node, timeout_before_ask(request));
-        if (!to) return problem(to.error());
-        return plan_ask(request, *to, node, admin_metrics);
-      },
-      Router::kMessageBody);
-
-  const auto served = router.routes();
-  for (const Route& entry : here.routes()) {
-    const bool is_served = std::any_of(served.begin(), served.end(), [&](const auto& mine) {
-      return mine.method == entry.method && mine.path == entry.path;
-    });
-    if (is_served) continue;
-    router.forward(entry, std::max(entry.role, Role::operate),
-                   [&node, &admin_metrics](const Request& request) {
-                     return forward_request(request, node, admin_metrics);
-                   });
-  }
-}
-
-}  // namespace goakt::admin
+}  // namespace goakt::admin::remoting_adapter

@@ -1,29 +1,38 @@
 #pragma once
 
-#include "goakt/admin/forwarding/peer_actor.h"
+#include "goakt/actor/pid.h"
 #include "goakt/admin/rest.h"
+#include "goakt/base/address.h"
+#include "goakt/base/clock.h"
 
 #include <chrono>
+#include <string>
 
 namespace goakt::node {
 class Node;
 }
 
-namespace goakt::admin {
-
-class AdminMetrics;
+// What the admin API can do for a request's `target_node` with the remoting calls that every GoAkt
+// node supports. Routes name these functions in Route::or_by_remoting().
+namespace goakt::admin::remoting_adapter {
 
 // Longer than the other node waits in a lookup for an actor that is starting.
 inline constexpr std::chrono::seconds kCallTimeout{5};
 
-// Returns the request's `target_node`, which must be set, for calls with that timeout.
-Peer peer_of(const Request& request, node::Node& node, Duration timeout = kCallTimeout);
+// Asks the node for the address of an actor, which may be that of another member of its cluster.
+OrProblem<Address> look_up(const std::string& actor, const Request& request, node::Node& node);
+// Returns a handle of the actor {name}, for the routes that send messages.
+OrProblem<Pid> find_peer_pid(const Request& request, node::Node& node,
+                             Duration timeout = kCallTimeout);
 
-// Adds the routes of `here` for requests about another node. Those about actors use only remoting
-// calls that every GoAkt node supports. The others are forwarded if that node is a goaktd of this
-// cluster, and return peer-unsupported if not. All of them need the role operator, because a viewer
-// could otherwise make this node connect to any address.
-void add_peer_routes(Router& router, const Router& here, node::Node& node,
-                     AdminMetrics& admin_metrics);
+HandlerResult list_actors(const Request& request, node::Node& node);
+HandlerResult get_actor(const Request& request, node::Node& node);
+HandlerResult get_tree(const Request& request, node::Node& node);
 
-}  // namespace goakt::admin
+Prepared spawn_actor(const Request& request, node::Node& node);
+Prepared stop_actor(const Request& request, node::Node& node);
+Prepared restart_actor(const Request& request, node::Node& node);
+Prepared reinstate_actor(const Request& request, node::Node& node);
+Prepared ping(const Request& request, node::Node& node);
+
+}  // namespace goakt::admin::remoting_adapter

@@ -54,7 +54,7 @@ RequestPipeline::RequestPipeline(const config::Settings& settings, node::Node& n
     : node_(node),
       router_(router),
       admin_metrics_(admin_metrics),
-      node_router_(node, router, admin_metrics),
+      forwarder_(node, router, admin_metrics),
       access_(std::move(access)),
       // Writes are limited to two fifths: 20 of the default 50 requests per second.
       rate_limit_(static_cast<double>(settings.number("admin.rate")),
@@ -93,7 +93,7 @@ std::optional<Response> RequestPipeline::find_refusal(Request& request) {
   return authorize(request);
 }
 
-// The routes for other nodes never require less than those of this node, and check the rest.
+// A request about another node may need a higher role, which the forwarder checks.
 std::optional<Response> RequestPipeline::authorize(Request& request) const {
   auto refusal = refusal_of(router_, request);
   if (refusal && !is_open_ && !is_served_while_starting(request)) return starting_response(request);
@@ -116,7 +116,7 @@ Response RequestPipeline::handle_forwarded(Request& request) {
   const auto details = read_common_parameters(request);
   Response response = !is_open_ ? respond_while_starting(request)
                       : details ? details->to_response(request)
-                                : router_.dispatch(request);
+                                : forwarder_.dispatch_forwarded(request);
   record(request, response, std::chrono::steady_clock::now() - begin);
   return response;
 }
@@ -144,10 +144,10 @@ Response RequestPipeline::respond_while_starting(Request& request) const {
 }
 
 Response RequestPipeline::process(Request& request) {
-  if (is_console_path(request.path)) return console_routes_.dispatch(request);
+  if (is_console_path(request.path)) return run_route(request);
   if (!is_open_) return respond_while_starting(request);
-  if (const auto routed = node_router_.route(request); !routed)
-    return routed.error().to_response(request);
+  if (const auto located = forwarder_.locate(request); !located)
+    return located.error().to_response(request);
   if (const auto details = read_common_parameters(request)) return details->to_response(request);
   const std::string_view fields = request.query_value("fields");
   if (std::ranges::count(fields, ',') >= kMaxSelectedFields)
@@ -156,10 +156,10 @@ Response RequestPipeline::process(Request& request) {
                "fields must have at most " + std::to_string(kMaxSelectedFields) + " paths")
         .to_response(request);
   if (request.method == "GET" && query_flag(request, "watch")) {
-    HandlerResult reply = watch(request, node_router_, admin_metrics_);
+    HandlerResult reply = watch(request, forwarder_, admin_metrics_);
     return reply ? *std::move(reply) : reply.error().to_response(request);
   }
-  const auto run = [&] { return node_router_.dispatch(request); };
+  const auto run = [&] { return forwarder_.dispatch(request); };
   // Stored responses belong to a caller, so the caller must be authenticated. Dry runs are not
   // stored: the same key must work for the change itself.
   Response response = request.method == "POST" && request.role >= Role::viewer && !request.dry_run

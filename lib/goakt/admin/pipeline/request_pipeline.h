@@ -49,6 +49,8 @@ class RequestPipeline {
   // add_startup_routes() are served.
   void open_all_routes() { is_open_ = true; }
 
+  bool is_open() const { return is_open_; }
+
   // Reads and checks what the pipeline takes from a new configuration, without using it. The
   // returned function applies it. Errors: those of Access.
   [[nodiscard]] Result<std::function<void()>> prepare_reload(const config::Settings& settings);
@@ -72,7 +74,7 @@ class RequestPipeline {
   node::Node& node_;
   const Router& router_;
   AdminMetrics& admin_metrics_;
-  const NodeRouter node_router_;
+  const Forwarder forwarder_;
   Router console_routes_;
   Router startup_routes_;
   std::atomic<bool> is_open_{false};

@@ -26,8 +26,8 @@ struct WatchedObject {
 
 class WatchStream final : public ObjectStream {
  public:
-  WatchStream(Request request, const NodeRouter& router, std::chrono::milliseconds interval)
-      : request_(std::move(request)), router_(router), interval_(interval) {}
+  WatchStream(Request request, const Forwarder& forwarder, std::chrono::milliseconds interval)
+      : request_(std::move(request)), forwarder_(forwarder), interval_(interval) {}
 
  protected:
   bool poll() override {
@@ -39,8 +39,8 @@ class WatchStream final : public ObjectStream {
       return true;
     }
     next_ = now + interval_;
-    router_.route_again(request_);
-    const Response response = router_.dispatch(request_);
+    forwarder_.locate_again(request_);
+    const Response response = forwarder_.dispatch(request_);
     std::map<std::string, WatchedObject> seen;
     if (response.status == 200) {
       if (const auto document = Json::parse(response.body)) {
@@ -86,7 +86,7 @@ class WatchStream final : public ObjectStream {
   }
 
   Request request_;
-  const NodeRouter& router_;
+  const Forwarder& forwarder_;
   const std::chrono::milliseconds interval_;
   std::chrono::steady_clock::time_point next_{};
   std::map<std::string, WatchedObject> known_;
@@ -94,7 +94,8 @@ class WatchStream final : public ObjectStream {
 
 }  // namespace
 
-HandlerResult watch(const Request& request, const NodeRouter& router, AdminMetrics& admin_metrics) {
+HandlerResult watch(const Request& request, const Forwarder& forwarder,
+                    AdminMetrics& admin_metrics) {
   // Some documents are public, but strangers must not occupy the few streams of a node.
   if (request.role == Role::none)
     return problem(Problem::unauthenticated, "watching requires credentials");
@@ -102,13 +103,13 @@ HandlerResult watch(const Request& request, const NodeRouter& router, AdminMetri
   if (!interval) return problem(interval.error());
   Request asked = request;
   // Errors of the request are returned as a response, not in the stream.
-  Response first = router.dispatch(asked);
+  Response first = forwarder.dispatch(asked);
   if (first.status != 200 && first.status != 404) return first;
   if (first.is_stream() || first.content_type != kJsonType) {
     if (first.status == 200)
       return problem(Problem::invalid_argument, "only documents and lists can be watched");
   }
-  return open_stream<WatchStream>(request, admin_metrics, std::move(asked), router,
+  return open_stream<WatchStream>(request, admin_metrics, std::move(asked), forwarder,
                                   std::chrono::milliseconds(*interval));
 }
 

@@ -30,8 +30,6 @@ std::optional<ProblemDetails> check_maintenance(const node::Node& node) {
 Preparer with_maintenance(node::Node& node, MaintenancePreparer prepare) {
   return [&node, prepare](const Request& request) -> Prepared {
     if (auto missing = check_maintenance(node)) return problem(*std::move(missing));
-    if (const std::string_view id = request.param("node"); !id.empty())
-      if (const auto self = check_is_this_node(id, node); !self) return problem(self.error());
     const auto body = Json::parse(request.body.empty() ? "{}" : request.body);
     if (!body) return problem(body.error());
     Fields fields(*body);

@@ -117,12 +117,18 @@ constexpr std::pair<std::string_view, Placement> kPlacements[] = {
     {"least-load", Placement::least_load},
 };
 
+// Returns true if the request is for one particular node, and has come through another one.
+bool is_sent_to_node(const Request& request) {
+  return !request.target_node.empty() || request.is_forwarded;
+}
+
 // Reads the member "node". Returns false if this node cannot spawn the actor there.
 bool read_node(const std::string& text, const Request& request, manage::SpawnRequest& spawn,
                node::Node& node) {
   const auto other = find_peer(text, node);
   if (!request.target_node.empty()) return other == request.target_node;
   if (!other) return check_is_this_node(text, node).has_value();
+  if (request.is_forwarded) return false;
   spawn.node = *other;
   return find_goaktd(node, *other).has_value();
 }
@@ -152,7 +158,7 @@ void read_place(Fields& fields, const Request& request, manage::SpawnRequest& sp
     if (word == each) spawn.placement = placement;
   if (!spawn.parent.empty() && !spawn.node.empty())
     fields.add_error("node", "must be a query parameter if the actor has a parent");
-  if (spawn.options.singleton && (word || !spawn.node.empty() || !request.target_node.empty()))
+  if (spawn.options.singleton && (word || !spawn.node.empty() || is_sent_to_node(request)))
     fields.add_error("singleton", "cannot be combined with a node or a placement");
   if (spawn.placement == Placement::local) {
     if (request.target_node.empty())
@@ -161,7 +167,7 @@ void read_place(Fields& fields, const Request& request, manage::SpawnRequest& sp
   }
   if (!spawn.parent.empty())
     fields.add_error("placement", "is only for actors without a parent");
-  else if (!spawn.node.empty() || !request.target_node.empty())
+  else if (!spawn.node.empty() || is_sent_to_node(request))
     fields.add_error("placement", "cannot be combined with a node");
 }
 
@@ -180,7 +186,7 @@ void read_datacenter(Fields& fields, const Request& request, manage::SpawnReques
     spawn.name.resize(actor.size());
   }
   if (!selector.empty() &&
-      (!spawn.parent.empty() || !spawn.node.empty() || !request.target_node.empty() ||
+      (!spawn.parent.empty() || !spawn.node.empty() || is_sent_to_node(request) ||
        !spawn.options.role.empty() || spawn.options.singleton))
     fields.add_error("dc", "cannot be combined with a parent, a node, a role or a singleton");
 }

@@ -3,6 +3,7 @@
 #include "goakt/admin/forwarding/peer_actor.h"
 #include "goakt/admin/resources/actor_json.h"
 #include "goakt/admin/resources/spawn_body.h"
+#include "goakt/admin/routes/members.h"
 #include "goakt/base/address.h"
 #include "goakt/datacenter/selection.h"
 #include "goakt/maintenance/maintenance.h"
@@ -28,6 +29,7 @@ HandlerResult describe_new_actor(const Request& request, const Pid& pid, node::N
   Json document;
   if (pid.is_local()) {
     document = actor_document(pid, node);
+    if (request.is_forwarded) location += "?node=" + own_remoting_address(node);
   } else {
     const Address address = Address::parse(pid.path()).value_or(Address());
     const Peer peer{node.remoting()->client(), wire::node_of(address), kMemberTimeout};

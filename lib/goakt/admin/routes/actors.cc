@@ -1,5 +1,6 @@
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/messages.h"
+#include "goakt/admin/forwarding/remoting_adapter.h"
 #include "goakt/admin/resources/actor_filter.h"
 #include "goakt/admin/resources/actor_json.h"
 #include "goakt/admin/resources/cursor.h"
@@ -281,17 +282,37 @@ void add_actor_routes(Router& router, node::Node& node, std::shared_ptr<Rates> r
   const auto prepared = [&node](Prepared (*prepare)(const Request&, node::Node&)) -> Preparer {
     return [&node, prepare](const Request& request) { return prepare(request, node); };
   };
-  router.add("GET", "/v1/actors", Role::viewer, with(list_actors));
-  router.change("POST", "/v1/actors", Role::operate, prepared(spawn_actor));
-  router.add("GET", "/v1/actors/{name}", Role::viewer,
-             [&node, rates](const Request& request) { return get_actor(request, node, *rates); });
-  router.change("DELETE", "/v1/actors/{name}", Role::operate, prepared(stop_actor));
-  router.change("POST", "/v1/actors/{name}/restart", Role::operate,
-                on_actor(node, "restart", [](const Pid& pid) { return pid.restart_blocking(); }));
-  router.change("POST", "/v1/actors/{name}/reinstate", Role::operate,
-                on_actor(node, "reinstate", reinstate));
-  router.change("POST", "/v1/actors/{name}/passivate", Role::operate, prepared(passivate));
-  router.change("POST", "/v1/actors/{name}/passivation", Role::operate, prepared(passivation));
+  const auto adapted = [prepared](Prepared (*prepare)(const Request&, node::Node&)) {
+    return handler_of(prepared(prepare));
+  };
+  router.add("GET", "/v1/actors", Role::viewer, with(list_actors))
+      .about(Target::actor_in_query("parent"))
+      .or_by_remoting(with(remoting_adapter::list_actors));
+  router.change("POST", "/v1/actors", Role::operate, prepared(spawn_actor))
+      .about(Target::actor_in_body("parent"))
+      .or_by_remoting(adapted(remoting_adapter::spawn_actor));
+  router
+      .add("GET", "/v1/actors/{name}", Role::viewer,
+           [&node, rates](const Request& request) { return get_actor(request, node, *rates); })
+      .about(Target::actor("name"))
+      .or_by_remoting(with(remoting_adapter::get_actor));
+  router.change("DELETE", "/v1/actors/{name}", Role::operate, prepared(stop_actor))
+      .about(Target::actor("name"))
+      .or_by_remoting(adapted(remoting_adapter::stop_actor));
+  router
+      .change("POST", "/v1/actors/{name}/restart", Role::operate,
+              on_actor(node, "restart", [](const Pid& pid) { return pid.restart_blocking(); }))
+      .about(Target::actor("name"))
+      .or_by_remoting(adapted(remoting_adapter::restart_actor));
+  router
+      .change("POST", "/v1/actors/{name}/reinstate", Role::operate,
+              on_actor(node, "reinstate", reinstate))
+      .about(Target::actor("name"))
+      .or_by_remoting(adapted(remoting_adapter::reinstate_actor));
+  router.change("POST", "/v1/actors/{name}/passivate", Role::operate, prepared(passivate))
+      .about(Target::actor("name"));
+  router.change("POST", "/v1/actors/{name}/passivation", Role::operate, prepared(passivation))
+      .about(Target::actor("name"));
 }
 
 }  // namespace goakt::admin

@@ -111,14 +111,19 @@ HandlerResult upgrade_order(const Request& request, node::Node& node) {
 }  // namespace
 
 void add_drain_routes(Router& router, node::Node& node) {
-  router.change("POST", "/v1/nodes/{node}/cordon", Role::operate,
-                with_maintenance(node, change_cordon<true>));
-  router.change("POST", "/v1/nodes/{node}/uncordon", Role::operate,
-                with_maintenance(node, change_cordon<false>));
-  router.change("POST", "/v1/nodes/{node}/drain", Role::operate,
-                with_maintenance(node, drain_node));
-  router.change("POST", "/v1/nodes/{node}/leave", Role::admin,
-                with_maintenance(node, leave_cluster));
+  router
+      .change("POST", "/v1/nodes/{node}/cordon", Role::operate,
+              with_maintenance(node, change_cordon<true>))
+      .about(Target::node());
+  router
+      .change("POST", "/v1/nodes/{node}/uncordon", Role::operate,
+              with_maintenance(node, change_cordon<false>))
+      .about(Target::node());
+  router.change("POST", "/v1/nodes/{node}/drain", Role::operate, with_maintenance(node, drain_node))
+      .about(Target::node());
+  router
+      .change("POST", "/v1/nodes/{node}/leave", Role::admin, with_maintenance(node, leave_cluster))
+      .about(Target::node());
   router.add("GET", "/v1/cluster/upgrade-order", Role::viewer,
              [&node](const Request& request) { return upgrade_order(request, node); });
 }

@@ -9,6 +9,7 @@
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/resources/tell_and_ask.h"
 #include "goakt/admin/rest.h"
+#include "goakt/admin/routes/members.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/store/io/metered_store.h"
@@ -187,21 +188,53 @@ tl::expected<Receiver, ProblemDetails> grain_receiver(const Request& request, no
                   .is_paused = [&node] { return node.is_paused(); }};
 }
 
-}  // namespace
-
-std::optional<GrainId> grain_to_route(const Request& request) {
-  std::string_view path = request.path;
-  if (!path.starts_with(std::string(kGrainsPath) + "/")) return std::nullopt;
-  path.remove_prefix(kGrainsPath.size() + 1);
-  if (!request.is_safe()) {
-    constexpr std::string_view kDeactivate = "/deactivate";
-    if (!path.ends_with(kDeactivate)) return std::nullopt;
-    path.remove_suffix(kDeactivate.size());
-  }
-  std::string id;
-  if (!percent_decode(path, id)) return std::nullopt;
-  return GrainId(id);
+// GoAkt (Go) has no request that describes its grains, so the following functions respond from
+// their records. Those of this cluster say nothing about the grains of other nodes.
+std::optional<ProblemDetails> check_has_records(const Request& request, node::Node& node) {
+  const auto member = find_member(node, node.member_id(request.target_node));
+  if (member && member->is_present() && node.store() != nullptr) return std::nullopt;
+  return ProblemDetails(Problem::peer_unsupported, "the grains of " + request.target_node +
+                                                       " are not registered in this cluster");
 }
+
+HandlerResult list_registered_grains(const Request& request, node::Node& node) {
+  if (auto details = check_has_records(request, node)) return problem(*std::move(details));
+  const std::string& member = request.target_node;
+  const auto page = IdPage::of(request);
+  if (!page) return problem(page.error());
+  std::string prefix(cluster::kGrainPrefix);
+  const std::string after = page->after.empty() ? "" : prefix + GrainId(page->after).escaped();
+  // The store cannot list a range, so this is the only way to read less than all records.
+  if (const GrainId of_kind(request.query_value("kind"), "0"); of_kind.validate())
+    prefix.append(of_kind.kind()).append("/");
+  const auto entries = coro::block_on([&] { return node.store()->list(prefix); });
+  if (!entries) return records_unavailable(entries.error());
+  std::vector<Json> items;
+  for (const cluster::StoreEntry& entry : *entries) {
+    if (items.size() == page->limit) break;
+    const auto record =
+        entry.key > after ? cluster::ActorRecord::decode(entry.value) : std::nullopt;
+    if (!record || record->owner.node.text() != member) continue;
+    if (const auto id = GrainId::from_path(record->name()); id && is_listed(*id, request))
+      items.push_back(registered_grain(*id, *record, node));
+  }
+  return page->respond(std::move(items));
+}
+
+HandlerResult get_registered_grain(const Request& request, node::Node& node) {
+  if (auto details = check_has_records(request, node)) return problem(*std::move(details));
+  const std::string& member = request.target_node;
+  const GrainId id = requested_grain(request);
+  if (const Status valid = id.validate(); !valid) return problem(valid.error());
+  const auto record = find_grain_elsewhere(id, node);
+  if (!record) return problem(record.error());
+  if (*record && (*record)->owner.node.text() == member)
+    return json_response(registered_grain(id, **record, node));
+  return problem(Problem::not_found,
+                 "the grain " + id.to_string() + " is not active on " + node.member_id(member));
+}
+
+}  // namespace
 
 tl::expected<std::optional<cluster::ActorRecord>, ProblemDetails> find_grain_elsewhere(
     const GrainId& id, node::Node& node) {
@@ -230,60 +263,34 @@ ProblemDetails grain_not_active(const GrainId& id) {
       .with_hint("its next message activates it; goaktctl grain list shows the active ones");
 }
 
-HandlerResult list_registered_grains(const Request& request, std::string_view member,
-                                     node::Node& node) {
-  const auto page = IdPage::of(request);
-  if (!page) return problem(page.error());
-  std::string prefix(cluster::kGrainPrefix);
-  const std::string after = page->after.empty() ? "" : prefix + GrainId(page->after).escaped();
-  // The store cannot list a range, so this is the only way to read less than all records.
-  if (const GrainId of_kind(request.query_value("kind"), "0"); of_kind.validate())
-    prefix.append(of_kind.kind()).append("/");
-  const auto entries = coro::block_on([&] { return node.store()->list(prefix); });
-  if (!entries) return records_unavailable(entries.error());
-  std::vector<Json> items;
-  for (const cluster::StoreEntry& entry : *entries) {
-    if (items.size() == page->limit) break;
-    const auto record =
-        entry.key > after ? cluster::ActorRecord::decode(entry.value) : std::nullopt;
-    if (!record || record->owner.node.text() != member) continue;
-    if (const auto id = GrainId::from_path(record->name()); id && is_listed(*id, request))
-      items.push_back(registered_grain(*id, *record, node));
-  }
-  return page->respond(std::move(items));
-}
-
-HandlerResult get_registered_grain(const Request& request, std::string_view member,
-                                   node::Node& node) {
-  const GrainId id = requested_grain(request);
-  if (const Status valid = id.validate(); !valid) return problem(valid.error());
-  const auto record = find_grain_elsewhere(id, node);
-  if (!record) return problem(record.error());
-  if (*record && (*record)->owner.node.text() == member)
-    return json_response(registered_grain(id, **record, node));
-  return problem(Problem::not_found,
-                 "the grain " + id.to_string() + " is not active on " + node.member_id(member));
-}
-
 void add_grain_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics,
                       const std::shared_ptr<Rates>& rates) {
-  router.add("GET", kGrainsPath, Role::viewer,
-             [&node](const Request& request) { return list_grains(request, node); });
-  router.add("GET", "/v1/grains/{kind}/{name}", Role::viewer,
-             [&node, rates](const Request& request) -> HandlerResult {
-               const GrainId id = requested_grain(request);
-               const auto actor = find_active_grain(id, request, node);
-               if (!actor) return problem(actor.error());
-               return json_response(grain_document(id, *actor, node, *rates));
-             });
+  router
+      .add("GET", "/v1/grains", Role::viewer,
+           [&node](const Request& request) { return list_grains(request, node); })
+      .or_from_records(
+          [&node](const Request& request) { return list_registered_grains(request, node); });
+  router
+      .add("GET", "/v1/grains/{kind}/{name}", Role::viewer,
+           [&node, rates](const Request& request) -> HandlerResult {
+             const GrainId id = requested_grain(request);
+             const auto actor = find_active_grain(id, request, node);
+             if (!actor) return problem(actor.error());
+             return json_response(grain_document(id, *actor, node, *rates));
+           })
+      .about(Target::grain())
+      .or_from_records(
+          [&node](const Request& request) { return get_registered_grain(request, node); });
   router.change("POST", "/v1/grains/{kind}/{name}/activate", Role::operate,
                 [&node, &admin_metrics, rates](const Request& request) {
                   return with_missing_kind(activate_grain(request, node, admin_metrics, *rates));
                 });
-  router.change("POST", "/v1/grains/{kind}/{name}/deactivate", Role::operate,
-                [&node, &admin_metrics](const Request& request) {
-                  return deactivate_grain(request, node, admin_metrics);
-                });
+  router
+      .change("POST", "/v1/grains/{kind}/{name}/deactivate", Role::operate,
+              [&node, &admin_metrics](const Request& request) {
+                return deactivate_grain(request, node, admin_metrics);
+              })
+      .about(Target::grain());
   router.change(
       "POST", "/v1/grains/{kind}/{name}/messages", Role::operate,
       [&node, &admin_metrics](const Request& request) -> Prepared {

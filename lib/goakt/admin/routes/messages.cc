@@ -3,6 +3,7 @@
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/admin/admin_metrics.h"
+#include "goakt/admin/forwarding/remoting_adapter.h"
 #include "goakt/admin/resources/commit.h"
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/resources/tell_and_ask.h"
@@ -15,6 +16,7 @@
 #include "goakt/node/node.h"
 #include "goakt/rest/gateway/ask_problem.h"
 #include "goakt/rest/gateway/message_body.h"
+#include "goakt/schema/message_json.h"
 
 #include <algorithm>
 #include <deque>
@@ -194,21 +196,36 @@ Result<Pid> find_receiver(const Request& request, node::Node& node) {
   return moved;
 }
 
-// An actor of this node.
-Result<Receiver> local_receiver(const Request& request, node::Node& node) {
-  GOAKT_TRY(const Pid pid, find_receiver(request, node));
-  const auto kind = [pid, &node] { return node.kinds().find(pid.kind()); };
-  return actor_receiver(request, pid, kind, node);
+// The maximum duration of each call before an ask: if its own timeout is shorter, that one.
+Duration timeout_before_ask(const Request& request) {
+  constexpr auto kUsual = remoting_adapter::kCallTimeout;
+  const auto body = Json::parse(request.body);
+  const std::string text = body ? body->text("timeoutMs") : std::string();
+  const double requested = parse_real(text).value_or(0);
+  if (!(requested >= 1 && requested < 1e3 * kUsual.count())) return kUsual;
+  return std::chrono::milliseconds(static_cast<std::int64_t>(requested));
+}
+
+OrProblem<Receiver> named_receiver(const Request& request, node::Node& node) {
+  const OrProblem<Pid> pid =
+      request.target_node.empty()
+          ? find_receiver(request, node).map_error([](const Error& error) {
+              return ProblemDetails::from_error(error);
+            })
+          : remoting_adapter::find_peer_pid(request, node, timeout_before_ask(request));
+  if (!pid) return problem(pid.error());
+  const auto kind = [pid = *pid, &node] { return kind_of_actor(pid, node); };
+  return actor_receiver(request, *pid, kind, node);
 }
 
 Prepared tell(const Request& request, node::Node& node, AdminMetrics& admin_metrics) {
-  const auto to = local_receiver(request, node);
+  const auto to = named_receiver(request, node);
   if (!to) return problem(to.error());
   return plan_tell(request, *to, node, admin_metrics);
 }
 
 Prepared ask(const Request& request, node::Node& node, AdminMetrics& admin_metrics) {
-  const auto to = local_receiver(request, node);
+  const auto to = named_receiver(request, node);
   if (!to) return problem(to.error());
   return plan_ask(request, *to, node, admin_metrics);
 }
@@ -441,16 +458,26 @@ Prepared send_lines(const Request& request, node::Node& node, AdminMetrics& admi
 }  // namespace
 
 void add_message_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
-  router.change(
-      "POST", "/v1/actors/{name}/messages", Role::operate,
-      [&node, &admin_metrics](const Request& request) {
-        return tell(request, node, admin_metrics);
-      },
-      Router::kMessageBody);
-  router.change(
-      "POST", "/v1/actors/{name}/ask", Role::operate,
-      [&node, &admin_metrics](const Request& request) { return ask(request, node, admin_metrics); },
-      Router::kMessageBody);
+  router
+      .change(
+          "POST", "/v1/actors/{name}/messages", Role::operate,
+          [&node, &admin_metrics](const Request& request) {
+            return tell(request, node, admin_metrics);
+          },
+          Router::kMessageBody)
+      .about(Target::actor("name"))
+      .never_forwarded()
+      .is_call = true;
+  router
+      .change(
+          "POST", "/v1/actors/{name}/ask", Role::operate,
+          [&node, &admin_metrics](const Request& request) {
+            return ask(request, node, admin_metrics);
+          },
+          Router::kMessageBody)
+      .about(Target::actor("name"))
+      .never_forwarded()
+      .is_call = true;
   router.change(
       "POST", "/v1/messages", Role::operate,
       [&node, &admin_metrics](const Request& request) {

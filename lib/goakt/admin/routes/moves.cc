@@ -4,6 +4,8 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/text.h"
 #include "goakt/base/type_names.h"
+#include "goakt/datacenter/datacenters.h"
+#include "goakt/datacenter/selection.h"
 #include "goakt/maintenance/maintenance.h"
 #include "goakt/node/node.h"
 
@@ -77,7 +79,10 @@ Prepared move_actor(const Request& request, Fields& fields, node::Node& node) {
   ChosenMove move = read_move("actor.move", request, fields);
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
-  const std::string name(request.param("name"));
+  const auto [bare, place] = datacenter::split_name(request.param("name"));
+  const bool is_in_this_datacenter =
+      node.datacenters() != nullptr && node.datacenters()->is_self(place);
+  const std::string name(is_in_this_datacenter ? bare : request.param("name"));
   if (name.find('/') != std::string::npos)
     return problem(Problem::invalid_argument,
                    "only top-level actors can move, by their names, not " + name);

@@ -2,6 +2,7 @@
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/forwarding/member_request.h"
+#include "goakt/admin/forwarding/remoting_adapter.h"
 #include "goakt/admin/resources/actor_json.h"
 #include "goakt/admin/resources/each_actor.h"
 #include "goakt/admin/resources/query_values.h"
@@ -179,8 +180,9 @@ Prepared patch(const Request& request, node::Node& node) {
                        }};
 }
 
-// Measures the round trip to the runtime's own threads.
+// Measures the round trip to the runtime's own threads, or to another node.
 Prepared ping_node(const Request& request, node::Node& node) {
+  if (!request.target_node.empty()) return remoting_adapter::ping(request, node);
   const auto count = ping_count(request);
   if (!count) return problem(count.error());
   return PlannedChange{"node.ping", node.id(), "would ping " + std::to_string(*count) + " times",
@@ -208,10 +210,6 @@ std::string_view origin_text(config::Origin origin) {
     default:
       return origin == config::Origin::default_value ? "default" : "file";
   }
-}
-
-HandlerResult config_of(const Request&, node::Node& node) {
-  return json_response(config_json(node));
 }
 
 Json report_json(const config::ReloadReport& report) {
@@ -279,31 +277,25 @@ Json config_json(node::Node& node) {
 }
 
 void add_node_routes(Router& router, node::Node& node, AdminMetrics&) {
-  using Act = HandlerResult (*)(const Request&, node::Node&);
-  const auto here = [&node](Act act) -> Handler {
-    return [&node, act](const Request& request) -> HandlerResult {
-      if (const auto self = check_is_this_node(request.param("node"), node); !self)
-        return problem(self.error());
-      return act(request, node);
-    };
-  };
-  using Prepare = Prepared (*)(const Request&, node::Node&);
-  const auto changing = [&node](Prepare prepare) -> Preparer {
-    return [&node, prepare](const Request& request) -> Prepared {
-      if (const auto self = check_is_this_node(request.param("node"), node); !self)
-        return problem(self.error());
-      return prepare(request, node);
-    };
+  const auto changing = [&node](Prepared (*prepare)(const Request&, node::Node&)) -> Preparer {
+    return [&node, prepare](const Request& request) { return prepare(request, node); };
   };
   router.add("GET", "/v1/nodes", Role::viewer, [&router, &node](const Request& request) {
     return list_nodes(request, router, node);
   });
+  // Any member responds, because it also describes members that do not.
   router.add("GET", "/v1/nodes/{node}", Role::viewer,
              [&node](const Request& request) { return get_node(request, node); });
-  router.change("PATCH", "/v1/nodes/{node}", Role::operate, changing(patch));
-  router.change("POST", "/v1/nodes/{node}/ping", Role::viewer, changing(ping_node));
-  router.add("GET", "/v1/nodes/{node}/config", Role::operate, here(config_of));
-  router.change("POST", "/v1/nodes/{node}/reload", Role::admin, changing(reload));
+  router.change("PATCH", "/v1/nodes/{node}", Role::operate, changing(patch)).about(Target::node());
+  router.change("POST", "/v1/nodes/{node}/ping", Role::viewer, changing(ping_node))
+      .about(Target::node())
+      .never_forwarded();
+  router
+      .add("GET", "/v1/nodes/{node}/config", Role::operate,
+           [&node](const Request&) { return json_response(config_json(node)); })
+      .about(Target::node());
+  router.change("POST", "/v1/nodes/{node}/reload", Role::admin, changing(reload))
+      .about(Target::node());
 }
 
 }  // namespace goakt::admin

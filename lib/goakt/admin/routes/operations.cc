@@ -181,23 +181,32 @@ void add_operation_routes(Router& router, node::Node& node, AdminMetrics& admin_
   };
   router.add("GET", "/v1/operations", Role::viewer,
              [&node](const Request& request) { return list_operations(request, node); });
-  router.add("GET", "/v1/operations/{id}", Role::viewer,
-             on([](const Request&, const OperationPtr& operation) -> HandlerResult {
-               return json_response(operation_json(operation->status()));
-             }));
-  router.change("POST", "/v1/operations/{id}/cancel", Role::operate,
-                [&node](const Request& request) -> Prepared {
-                  const auto operation = find_operation(request, node);
-                  if (!operation) return problem(operation.error());
-                  return cancel(node, *operation);
-                });
-  router.add("GET", "/v1/operations/{id}/stream", Role::viewer,
-             on([&admin_metrics](const Request& request, const OperationPtr& operation) {
-               return open_stream<OperationStream>(request, admin_metrics, operation);
-             }));
-  router.add("GET", "/v1/operations/{id}/failures", Role::viewer, on(failures));
-  router.add("GET", "/v1/operations/{id}/result", Role::admin,
-             on([](const Request&, const OperationPtr& operation) { return result(operation); }));
+  router
+      .add("GET", "/v1/operations/{id}", Role::viewer,
+           on([](const Request&, const OperationPtr& operation) -> HandlerResult {
+             return json_response(operation_json(operation->status()));
+           }))
+      .about(Target::operation());
+  router
+      .change("POST", "/v1/operations/{id}/cancel", Role::operate,
+              [&node](const Request& request) -> Prepared {
+                const auto operation = find_operation(request, node);
+                if (!operation) return problem(operation.error());
+                return cancel(node, *operation);
+              })
+      .about(Target::operation());
+  router
+      .add("GET", "/v1/operations/{id}/stream", Role::viewer,
+           on([&admin_metrics](const Request& request, const OperationPtr& operation) {
+             return open_stream<OperationStream>(request, admin_metrics, operation);
+           }))
+      .about(Target::operation());
+  router.add("GET", "/v1/operations/{id}/failures", Role::viewer, on(failures))
+      .about(Target::operation());
+  router
+      .add("GET", "/v1/operations/{id}/result", Role::admin,
+           on([](const Request&, const OperationPtr& operation) { return result(operation); }))
+      .about(Target::operation());
 }
 
 }  // namespace goakt::admin

@@ -1,5 +1,6 @@
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/remote/remote.h"
+#include "goakt/admin/forwarding/remoting_adapter.h"
 #include "goakt/admin/resources/actor_json.h"
 #include "goakt/admin/resources/grain_json.h"
 #include "goakt/admin/resources/query_values.h"
@@ -115,8 +116,12 @@ HandlerResult get_tree(const Request& request, node::Node& node, Rates& rates) {
 }  // namespace
 
 void add_tree_routes(Router& router, node::Node& node, std::shared_ptr<Rates> rates) {
-  router.add("GET", "/v1/tree", Role::viewer,
-             [&node, rates](const Request& request) { return get_tree(request, node, *rates); });
+  router
+      .add("GET", "/v1/tree", Role::viewer,
+           [&node, rates](const Request& request) { return get_tree(request, node, *rates); })
+      .about(Target::actor_in_query("root"))
+      .or_by_remoting(
+          [&node](const Request& request) { return remoting_adapter::get_tree(request, node); });
 }
 
 }  // namespace goakt::admin

@@ -1,0 +1,41 @@
+#pragma once
+
+#include <cstdint>
+#include <string_view>
+
+namespace goakt::rest {
+
+// What the requests of a route are about, which decides the node that handles them. The query
+// parameters `node` and `nodes` choose other nodes for any route.
+struct Target {
+  enum class Kind : std::uint8_t { this_node, node, actor, grain, operation };
+  enum class Place : std::uint8_t { path, query, body };
+
+  Kind kind = Kind::this_node;
+  // Where a request has the name of an actor, and the name of that parameter or member.
+  Place place = Place::path;
+  std::string_view key = {};
+
+  // The node {node}.
+  static constexpr Target node() { return {Kind::node}; }
+
+  // The node of the actor with that name, or of its top-level ancestor. A request without the name
+  // is about this node.
+  static constexpr Target actor(std::string_view key) { return {Kind::actor, Place::path, key}; }
+
+  static constexpr Target actor_in_query(std::string_view key) {
+    return {Kind::actor, Place::query, key};
+  }
+
+  static constexpr Target actor_in_body(std::string_view key) {
+    return {Kind::actor, Place::body, key};
+  }
+
+  // The node on which the grain {kind}/{name} is active, or else this node.
+  static constexpr Target grain() { return {Kind::grain}; }
+
+  // The member that has the operation {id}, or this node if that has gone.
+  static constexpr Target operation() { return {Kind::operation}; }
+};
+
+}  // namespace goakt::rest
