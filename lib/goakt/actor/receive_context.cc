@@ -292,36 +292,13 @@ void ReceiveContext::forward(std::string_view name) {
 }
 
 internal::PendingOffload<Pid> ReceiveContext::spawn_on(std::string_view name, std::string_view kind,
-                                                       NodeChoice choice) {
-  return spawn_with(name, kind,
-                    {.placement = choice.placement,
-                     .node = std::string(choice.node),
-                     .actor = {.role = std::string(choice.role)}});
-}
-
-internal::PendingOffload<Pid> ReceiveContext::spawn_with(std::string_view name,
-                                                         std::string_view kind,
-                                                         const SpawnOnOptions& options) {
+                                                       internal::Named<SpawnOnOptions> options) {
   return {*this,
           [&system = system(), name = std::string(name), kind = std::string(kind),
-           options]() -> Result<Message> {
+           options = options.copy()]() -> Result<Message> {
             GOAKT_TRY(Pid pid, system.spawn_on(name, kind, options));
             return Message::of(std::move(pid));
           }};
-}
-
-internal::PendingOffload<Pid> ReceiveContext::spawn_singleton(std::string_view name,
-                                                              std::string_view kind) {
-  const KindOptions options;
-  return spawn_singleton(name, kind, options);
-}
-
-internal::PendingOffload<Pid> ReceiveContext::spawn_singleton(std::string_view name,
-                                                              std::string_view kind,
-                                                              const KindOptions& options) {
-  SpawnOnOptions singleton{.actor = options};
-  if (!options.singleton) singleton.actor.singleton.emplace();
-  return spawn_with(name, kind, singleton);
 }
 
 void ReceiveContext::stop(const Pid& pid) {

@@ -467,29 +467,10 @@ class GOAKT_API ReceiveContext {
   template <class A, class... Args>
   Result<PidOf<A>> spawn(std::string_view name, SpawnOptions options = {}, Args&&... args);
 
-  // For coroutine handlers: Result<Pid> pid = co_await ctx.spawn_on(name, kind, {.role = "gpu"}).
-  // As ActorSystem::spawn_on.
+  // As ActorSystem::spawn_on, for coroutine handlers: Result<Pid> pid = co_await
+  // ctx.spawn_on(name, kind, options). The options, if any, are a variable.
   internal::PendingOffload<Pid> spawn_on(std::string_view name, std::string_view kind,
-                                         NodeChoice choice = {});
-
-  // As above, with all options.
-  template <class Options>
-  internal::PendingOffload<Pid> spawn_on(
-      std::string_view name, std::string_view kind,
-      Options&& options) requires std::same_as<std::remove_cvref_t<Options>, SpawnOnOptions> {
-    static_assert(std::is_lvalue_reference_v<Options>,
-                  "name these options first: g++ 12 destroys such a temporary twice in a co_await "
-                  "expression");
-    return spawn_with(name, kind, options);
-  }
-
-  // The same for ActorSystem::spawn_singleton.
-  internal::PendingOffload<Pid> spawn_singleton(std::string_view name, std::string_view kind);
-  // As above, with options for the actor.
-  internal::PendingOffload<Pid> spawn_singleton(std::string_view name, std::string_view kind,
-                                                const KindOptions& options);
-  internal::PendingOffload<Pid> spawn_singleton(std::string_view name, std::string_view kind,
-                                                KindOptions&& options) = delete;
+                                         internal::Named<SpawnOnOptions> options = {});
 
   // Returns the direct child of that name. Error: actor_not_found.
   Result<Pid> child(std::string_view name) const { return self_.child(name); }
@@ -584,8 +565,6 @@ class GOAKT_API ReceiveContext {
   // Sets the sender and the metadata of a message that this actor sends.
   void address(Envelope& message) const;
   Task<Status> send_when_room(Pid to, Message message);
-  internal::PendingOffload<Pid> spawn_with(std::string_view name, std::string_view kind,
-                                           const SpawnOnOptions& options);
   // Returns an empty handle if there is no actor of that name.
   Pid find(std::string_view name) const;
   Result<Pid> resolve(std::string_view name) const;

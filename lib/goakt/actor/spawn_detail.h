@@ -175,6 +175,23 @@ GrainRecipe grain_recipe_of(std::string_view kind, GrainOptions options, const A
           }};
 }
 
+// What a node needs to create the actors of a registered Kind.
+struct KindRecipe {
+  const std::type_info* type = nullptr;  // the class, whose actors are all of this kind
+  // Exactly one of these is set: the actors are either spawned or activated by messages.
+  std::function<ActorRecipe(const SpawnOptions&)> make = {};
+  std::optional<GrainRecipe> grain = {};
+  std::optional<DurableKind> durable = {};  // set if the class derives from Durable
+};
+
+// Refuse options that are invalid, or cannot apply to such an actor.
+Status check_spawn_options(const SpawnOptions& options);
+Status check_spawn_on_options(const SpawnOnOptions& options);
+Status check_grain_options(const GrainOptions& options);
+
+// Returns the options that are set, and those of the kind for the others.
+GOAKT_API SpawnOptions with_defaults(const SpawnOptions& options, SpawnOptions of_kind);
+
 // ActorSystem::spawn, ReceiveContext::spawn and ActorSystem::register_grain without the static
 // type.
 GOAKT_API Result<Pid> spawn_recipe(ActorSystem& system, std::string_view name, ActorRecipe recipe,

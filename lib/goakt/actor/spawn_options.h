@@ -6,12 +6,10 @@
 
 #include <chrono>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 namespace goakt {
@@ -38,19 +36,11 @@ enum class DispatcherKind : std::uint8_t {
   blocking,  // a pool of threads that may block
 };
 
-// Makes an actor a singleton of the cluster, see ActorSystem::spawn_singleton. The values limit its
-// spawn; GoAkt has the same ones.
-struct Singleton {
-  // No further attempt begins after this time.
-  std::chrono::nanoseconds spawn_timeout = std::chrono::seconds(30);
-  // Before the second attempt. Later ones follow at longer intervals.
-  std::chrono::nanoseconds wait_interval = std::chrono::milliseconds(500);
-  // The maximum number of attempts after the first one.
-  int max_retries = 5;
-};
-
-// Options of one actor. Where an option is not set, that of the system applies; role and reentrancy
-// are inherited from the parent.
+// The options of an actor, however it comes into being: kinds, SpawnOnOptions and GrainOptions all
+// contain them. An option that has its default value is not set. For an actor that is spawned by
+// the name of its kind, the kind's option applies then, and for any actor at last that of the
+// system; role and reentrancy are inherited from the parent. An option that cannot apply is refused
+// with invalid_argument. docs/actors/options.md has the table.
 struct SpawnOptions {
   // When the actor is stopped to free its memory; see SystemOptions::passivation_timeout.
   std::optional<Passivation> passivation = {};
@@ -63,7 +53,8 @@ struct SpawnOptions {
   bool stashing = false;
   // Allows ReceiveContext::request, and determines what the actor handles while it waits.
   std::optional<Reentrancy> reentrancy = {};
-  // Objects that the actor finds by their ids. They travel with it to other nodes.
+  // Objects that the actor finds by their ids. They travel with it to other nodes. Each id is an
+  // option of its own, so the kind's dependencies with other ids remain.
   std::vector<std::shared_ptr<Dependency>> dependencies = {};
   std::optional<std::chrono::nanoseconds> init_timeout = {};  // must be positive
   // The actor may move to another node of the cluster.
@@ -78,22 +69,6 @@ struct SpawnOptions {
   bool keep_on_restart = false;
   // If an actor of that name is running, fail with actor_already_exists instead of returning it.
   bool unique = false;
-};
-
-// Options of an actor that is spawned by the name of its kind, on this node or another one. Options
-// that are not set have the values of the kind.
-struct KindOptions {
-  std::optional<Passivation> passivation = {};        // as in SpawnOptions
-  std::shared_ptr<const Supervisor> supervisor = {};  // as in SpawnOptions
-  bool stashing = false;  // true has an effect, false does not: some kinds need a stash
-  std::optional<Reentrancy> reentrancy = {};  // as in SpawnOptions
-  // In addition to those of the kind. One with the same id replaces the kind's.
-  std::vector<std::shared_ptr<Dependency>> dependencies = {};
-  std::optional<std::chrono::nanoseconds> init_timeout = {};  // as in SpawnOptions
-  bool relocatable = true;  // false has an effect, true does not: some kinds cannot move
-  std::string role = {};    // as in SpawnOptions
-  // The actor is a singleton: long-lived and relocatable, whatever the other options say.
-  std::optional<Singleton> singleton = {};
 };
 
 // How the member of the cluster is chosen that runs a new actor. Corresponds to GoAkt's
@@ -117,27 +92,36 @@ struct DatacenterSelector {
   bool empty() const { return name.empty() && region.empty() && zone.empty() && labels.empty(); }
 };
 
-// Options of ActorSystem::spawn_on.
+// Makes an actor one of which the cluster always has exactly one, until it is stopped on request.
+// It is long-lived and relocatable. It runs on the oldest member that has its kind and its role:
+// without a role, usually the leader. When that node stops or fails, it starts on the next one. The
+// values limit its spawn; GoAkt has the same ones.
+struct Singleton {
+  // No further attempt begins after this time.
+  std::chrono::nanoseconds spawn_timeout = std::chrono::seconds(30);
+  // Before the second attempt. Later ones follow at longer intervals.
+  std::chrono::nanoseconds wait_interval = std::chrono::milliseconds(500);
+  // The maximum number of attempts after the first one.
+  int max_retries = 5;
+};
+
+// Where ActorSystem::spawn_on runs an actor. Set at most one of `placement`, `node` and
+// `singleton`.
 struct SpawnOnOptions {
   // How the member is chosen among the eligible ones.
   Placement placement = Placement::round_robin;
-  // The remoting address of a member, HOST:PORT, or its id. `placement` has no effect then.
+  // The remoting address of a member, HOST:PORT, or its id.
   std::string node = {};
-  // Only members that have `actor.role`, if it is set, are chosen. With `actor.singleton`, it is
-  // the oldest one, whatever the other options say.
-  KindOptions actor = {};
+  // If such a singleton exists already, the spawn returns it.
+  std::optional<Singleton> singleton = {};
+  // Only members that have `actor.role`, if it is set, are chosen. The protocol between nodes has
+  // no mailbox, dispatcher, keep_on_restart or backoff of a supervisor, so only the kind can set
+  // these.
+  SpawnOptions actor = {};
   // If it is not empty, the actor runs in an active datacenter that matches: in this one if
   // possible. In another one, a random member runs it. Errors: datacenter_record_not_found,
   // no_eligible_node (all that match are drained), datacenter_not_ready, datacenter_stale_records.
   DatacenterSelector datacenter = {};
-};
-
-// The options of ctx.spawn_on that can be written in the call itself. Unlike SpawnOnOptions, they
-// are safe as a temporary in a co_await expression.
-struct NodeChoice {
-  Placement placement = Placement::round_robin;  // as in SpawnOnOptions
-  std::string_view node = {};                    // as in SpawnOnOptions
-  std::string_view role = {};                    // as SpawnOnOptions::actor.role
 };
 
 }  // namespace goakt

@@ -94,18 +94,10 @@ class GOAKT_API ActorSystem {
   // after the other. Without a cluster, that is this node. Blocks: in handlers, use ctx.spawn_on.
   // Errors: actor_already_exists; type_not_registered (no suitable member has the kind);
   // peer_not_found (no member has the role or the address); no_eligible_node (those that have are
-  // cordoned, or the policy excludes them); those of spawn() and of connections.
+  // cordoned, or the policy excludes them); cluster_disabled (a singleton needs an actor registry);
+  // those of spawn() and of connections.
   Result<Pid> spawn_on(std::string_view name, std::string_view kind,
                        const SpawnOnOptions& options = {}) const;
-
-  // Creates an actor of which the cluster always has exactly one, until it is stopped on request.
-  // It runs on the oldest member that has its kind and, if it is set, the role: without a role,
-  // usually the leader. When that node stops or fails, it starts on the next one. If such a
-  // singleton exists already, returns it. Blocks: in handlers, use ctx.spawn_singleton. Errors:
-  // cluster_disabled (the cluster has no actor registry), actor_already_exists (another actor has
-  // the name), and those of spawn_on().
-  Result<Pid> spawn_singleton(std::string_view name, std::string_view kind,
-                              KindOptions options = {}) const;
 
   // Makes the actor class A a kind of grain, under its member `kind`. Each activation constructs an
   // A from copies of `args`. Errors: actor_system_not_started, grain_kind_conflict (the kind is

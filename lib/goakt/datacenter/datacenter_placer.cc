@@ -52,17 +52,16 @@ Result<Pid> DatacenterPlacer::spawn(std::string_view name, std::string_view kind
   if (!options_.datacenters || !client)
     return fail(ErrorCode::datacenter_not_ready, "datacenter.enabled is not set on this node");
   // The record of a datacenter says nothing about its members but their addresses.
-  if (!options.node.empty() || !options.actor.role.empty() || options.actor.singleton)
+  if (!options.node.empty() || !options.actor.role.empty() || options.singleton)
     return fail(ErrorCode::invalid_argument,
                 "a datacenter cannot be combined with a node, a role or a singleton");
   GOAKT_TRY(const auto places, options_.datacenters->choose(options.datacenter, name));
   if (places.front().id == options_.datacenters->self().id())
     return options_.local->spawn(name, kind, options);
 
-  const remoting::RemoteSpawn actor{.name = std::string(name),
-                                    .kind = std::string(kind),
-                                    .options = options.actor,
-                                    .unique = true};
+  remoting::RemoteSpawn actor{
+      .name = std::string(name), .kind = std::string(kind), .options = options.actor};
+  actor.options.unique = true;
   for (std::size_t i = 0;; ++i) {
     auto address = spawn_in(places[i], actor, client, options_.timeout);
     if (address) return client->pid_of(*address);

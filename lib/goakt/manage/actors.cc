@@ -45,14 +45,16 @@ Status check_is_no_grain(const Kinds& kinds, const manage::SpawnRequest& request
 
 // Returns true if only this node can run the actor.
 bool is_bound_here(const manage::SpawnRequest& request) {
-  if (request.options.singleton || !request.datacenter.empty()) return false;
+  if (request.singleton || !request.datacenter.empty()) return false;
   return !request.parent.empty() || (request.placement == Placement::local &&
                                      request.node.empty() && request.options.role.empty());
 }
 
 SpawnOnOptions choice_of(const manage::SpawnRequest& request) {
-  return {.placement = request.placement,
+  const bool is_chosen = request.singleton || !request.node.empty();
+  return {.placement = is_chosen ? Placement::round_robin : request.placement,
           .node = request.node,
+          .singleton = request.singleton,
           .actor = request.options,
           .datacenter = request.datacenter};
 }
@@ -68,6 +70,7 @@ bool may_exist(const manage::SpawnRequest& request, const Error& error) {
 Result<std::optional<Pid>> Node::try_spawn(const manage::SpawnRequest& request) {
   GOAKT_CHECK(check_is_no_grain(*kinds_, request));
   GOAKT_CHECK(names::check_user_actor(request.name));
+  GOAKT_CHECK(internal::check_spawn_on_options(choice_of(request)));
   if (services_->has_names() && request.parent.empty())
     GOAKT_CHECK(cluster::check_cluster_name(request.name));
   if (is_bound_here(request)) GOAKT_CHECK(plugin::find_kind(*kinds_, request.kind));
@@ -89,7 +92,7 @@ Result<std::optional<Pid>> Node::try_spawn(const manage::SpawnRequest& request) 
 }
 
 Result<Pid> Node::spawn_here(const manage::SpawnRequest& request) {
-  GOAKT_TRY(PreparedSpawn spawn, plugin::prepare_actor(*kinds_, request.kind, request.options));
+  GOAKT_TRY(PreparedSpawn spawn, plugin::prepare_actor(*kinds_, request.kind, choice_of(request)));
   auto& [recipe, options] = spawn;
   if (request.parent.empty())
     return internal::spawn_recipe(*system_, request.name, std::move(recipe), std::move(options));
@@ -111,7 +114,7 @@ Result<Pid> Node::spawn(const manage::SpawnRequest& request) {
     if (!pid && pid.error().is(ErrorCode::type_not_registered))
       GOAKT_CHECK(plugin::find_kind(*kinds_, request.kind));
     // Checked after the attempt, because another request may spawn the same name at the same time.
-    if (pid || request.options.singleton || !may_exist(request, pid.error())) return pid;
+    if (pid || request.singleton || !may_exist(request, pid.error())) return pid;
     auto existing = find_existing(request);
     if (!existing && !existing.error().is(ErrorCode::actor_not_found)) return pid;
     if (existing) existing = accept_existing(request, *existing);
@@ -160,12 +163,11 @@ Result<Pid> Node::accept_existing(const manage::SpawnRequest& request, const Pid
       return unexpected(errors::actor_not_found(request.name));
     kind = std::move(known).value_or("");  // not known while the actor starts
     is_singleton =
-        request.options.singleton &&
+        request.singleton &&
         ask(remoting::IsInState{request.name, remoting::RemoteState::singleton}).value_or(false);
   }
   const bool is_same_kind = names::is_same_type(kind, request.kind);
-  if (is_same_kind && (request.options.singleton ? is_singleton : request.if_absent))
-    return existing;
+  if (is_same_kind && (request.singleton ? is_singleton : request.if_absent)) return existing;
   return fail(ErrorCode::actor_already_exists,
               is_same_kind || kind.empty() ? text : text + " and is of kind " + kind);
 }

@@ -76,7 +76,7 @@ NodeMeta describe_system(ActorSystem& system, const config::Settings& settings) 
 std::shared_ptr<cluster::ActorPlacer> make_placer(ActorSystem& system, const Kinds& kinds) {
   return std::make_shared<cluster::ActorPlacer>([&system, &kinds](
                                                     std::string_view name, std::string_view kind,
-                                                    const KindOptions& options) -> Result<Pid> {
+                                                    const SpawnOnOptions& options) -> Result<Pid> {
     GOAKT_TRY(PreparedSpawn spawn, plugin::prepare_actor(kinds, std::string(kind), options));
     return internal::spawn_recipe(system, name, std::move(spawn.recipe), std::move(spawn.options));
   });

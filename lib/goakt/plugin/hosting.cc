@@ -54,7 +54,7 @@ Result<const Kind*> find_kind(const Kinds& kinds, const std::string& name) {
 }
 
 Result<PreparedSpawn> prepare_actor(const Kinds& kinds, const std::string& kind,
-                                    const KindOptions& options) {
+                                    const SpawnOnOptions& options) {
   GOAKT_CHECK(find_kind(kinds, kind));
   SpawnOptions defaults;
   GOAKT_TRY(auto recipe, make_actor(kinds, kind, defaults));

@@ -31,7 +31,7 @@ void register_types(ActorSystem& system, const Kinds& kinds);
 // Prepares the spawn of an actor whose name must be free. Errors: those of find_kind(),
 // instance_not_an_actor.
 [[nodiscard]] Result<PreparedSpawn> prepare_actor(const Kinds& kinds, const std::string& kind,
-                                                  const KindOptions& options);
+                                                  const SpawnOnOptions& options);
 // See remoting::ServiceOptions::make_actor.
 [[nodiscard]] Result<internal::ActorRecipe> make_actor(const Kinds& kinds, std::string_view name,
                                                        SpawnOptions& defaults);

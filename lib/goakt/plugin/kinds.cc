@@ -39,6 +39,10 @@ Status Kinds::add(Kind kind) {
                 "\"" + kind.name +
                     "\" is not a valid name of a kind: use letters, digits, '.', '-' and '_'");
   }
+  if (Status valid = kind.grain ? internal::check_grain_options(kind.grain->options)
+                                : internal::check_spawn_options(kind.defaults);
+      !valid)
+    return unexpected(std::move(valid).error().while_doing("registering the kind " + kind.name));
   std::string key = names::normalize_type(kind.name);
   std::string from = kind.from;
   const auto [it, added] = by_name_.emplace(std::move(key), std::move(kind));

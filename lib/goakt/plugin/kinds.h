@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/extension.h"
+#include "goakt/actor/spawn_detail.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
@@ -16,7 +17,6 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <typeinfo>
 #include <utility>
 #include <vector>
 
@@ -27,16 +27,11 @@ class Serializers;
 }
 
 // A class of actors that operators and other nodes can spawn by name, or a class of grains.
-struct Kind {
+struct Kind : internal::KindRecipe {
   std::string name;  // as in `goaktctl spawn --kind`, for example "bank.crasher"
   std::string from;  // what registered the kind: the plugin's name, "demo" or "program"
   std::vector<const MessageType*> accepts;  // the handled message types; empty: any type
   SpawnOptions defaults;                    // for options that a spawn request does not set
-  // Prepares the construction of one actor. Plugin::actor sets it; a kind of grain has none.
-  std::function<internal::ActorRecipe(const SpawnOptions&)> make;
-  const std::type_info* type = nullptr;  // the class, whose actors are all of this kind
-  std::optional<internal::DurableKind> durable = {};  // set if the class derives from Durable
-  std::optional<internal::GrainRecipe> grain = {};    // set if messages activate its actors
 };
 
 // A class of dependencies that can be created from its marshalled form, for spawn requests of
@@ -88,7 +83,8 @@ class GOAKT_API Kinds {
   // A member of a cluster needs at least one discovery provider.
   explicit Kinds(Adapters adapters);
 
-  // Registers a kind. Error: invalid_argument if the name is already registered or is not valid.
+  // Registers a kind. Errors: invalid_argument if the name is already registered or is not valid,
+  // and those of invalid options.
   [[nodiscard]] Status add(Kind kind);
   // Registers a dependency type. Error: invalid_argument if the name is already registered.
   [[nodiscard]] Status add_dependency(DependencyType type);

@@ -24,9 +24,10 @@ Encoded<Address> encode_spawn(const RemoteSpawn& spawn, const HostPort& node, Qu
   query.set_port(node.port);
   query.set_actor_name(spawn.name);
   query.set_actor_type(spawn.kind);
-  if (spawn.unique) query.mutable_extension()->set_unique(true);
-  if (!spawn.options.passivation) query.mutable_extension()->set_kind_passivation(true);
-  GOAKT_CHECK(write_options(spawn.options, query));
+  if (spawn.options.unique) query.mutable_extension()->set_unique(true);
+  if (!spawn.options.passivation && !spawn.options.long_lived)
+    query.mutable_extension()->set_kind_passivation(true);
+  GOAKT_CHECK(write_options(spawn.options, spawn.singleton, query));
   return expect<Address, Answer>(
       std::move(query), [](const Answer& answer) { return wire::address_in(answer.address()); });
 }
@@ -56,15 +57,18 @@ Encoded<Address> RemoteSpawn::encode(const HostPort& node) const {
     if (!options.role.empty()) query.set_role(options.role);
     return encode_spawn<RemoteSpawnResponse>(*this, node, std::move(query));
   }
+  if (!options.role.empty())
+    return fail(ErrorCode::invalid_argument, "a child on another node has the role of its parent");
   RemoteSpawnChildRequest query;
   query.set_parent(parent);
   query.mutable_extension()->set_any_kind(true);
   return encode_spawn<RemoteSpawnChildResponse>(*this, node, std::move(query));
 }
 
-std::optional<std::string> encode_options(const KindOptions& options) {
+std::optional<std::string> encode_options(const SpawnOptions& options,
+                                          const std::optional<Singleton>& singleton) {
   internalpb::Actor record;
-  if (!write_options(options, record)) return std::nullopt;
+  if (!write_options(options, singleton, record)) return std::nullopt;
   record.clear_relocatable();
   return record.SerializeAsString();
 }

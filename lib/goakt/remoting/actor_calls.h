@@ -23,17 +23,18 @@ struct GOAKT_API RemoteSpawn {
   using Response = Address;
   std::string name = {};
   std::string kind = {};
-  std::string parent = {};   // on Go nodes of the same kind; empty: the user guardian
-  KindOptions options = {};  // the role has no effect with a parent
-  // If an actor of that name is running on the node, fail with actor_already_exists instead of
-  // returning it. Members of a cluster always fail, and other Go nodes always return it.
-  bool unique = false;
+  std::string parent = {};  // on Go nodes of the same kind; empty: the user guardian
+  // Those that SpawnOnOptions::actor may have; a child has no role. Members of a cluster always
+  // behave as with `unique`, and other Go nodes never do.
+  SpawnOptions options = {};
+  std::optional<Singleton> singleton = {};
   wire::Encoded<Response> encode(const HostPort& node) const;
 };
 
 // Returns an encoded internalpb.Actor that has only these options, without the role. Empty if a
 // dependency cannot be marshalled, so that the actor cannot be spawned on another node.
-GOAKT_API std::optional<std::string> encode_options(const KindOptions& options);
+GOAKT_API std::optional<std::string> encode_options(const SpawnOptions& options,
+                                                    const std::optional<Singleton>& singleton = {});
 
 // Only a stop fails if the actor does not exist, as in GoAkt.
 struct GOAKT_API CommandActor {

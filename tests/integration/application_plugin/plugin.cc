@@ -105,8 +105,8 @@ class Clerk final : public goakt::Actor {
       co_return text(got.text);
     }
     if (word == "spawn") {
-      const auto pid =
-          co_await ctx.spawn_on(argument, "app.clerk", {.role = "back"});  // await-ok: a NodeChoice
+      const goakt::SpawnOnOptions options{.actor = {.role = "back"}};
+      const auto pid = co_await ctx.spawn_on(argument, "app.clerk", options);
       co_return text(pid && !pid->is_local() ? "remote" : "not remote");
     }
     if (word == "visit") {
@@ -231,7 +231,7 @@ GOAKT_PLUGIN("app", plugin) {
       });
   plugin.metrics(visits, limit, lengths);
   plugin.actor<Clerk>("app.clerk", {}, settings);
-  plugin.grain<Front>({.role = "front"});
-  plugin.grain<Back>({.role = "back"});
+  plugin.grain<Front>({.actor = {.role = "front"}});
+  plugin.grain<Back>({.actor = {.role = "back"}});
   add_hooks(plugin, settings);
 }

@@ -119,8 +119,9 @@ GOAKT_PLUGIN("grains", plugin) {
   plugin.grain<Counter>("grains.spread", {.placement = goakt::Placement::round_robin});
   plugin.grain<Counter>("grains.random", {.placement = goakt::Placement::random});
   plugin.grain<Counter>("grains.balanced", {.placement = goakt::Placement::least_load});
-  plugin.grain<Counter>("grains.backend", {.role = "backend"});
-  plugin.grain<Counter>("grains.eager", {.deactivate_after = 0s, .role = "backend", .eager = true});
+  plugin.grain<Counter>("grains.backend", {.actor = {.role = "backend"}});
+  plugin.grain<Counter>("grains.eager",
+                        {.deactivate_after = 0s, .eager = true, .actor = {.role = "backend"}});
   if (std::getenv("GRAINS_DURABLE") != nullptr)
     plugin.grain<DurableCounter>({.deactivate_after = 200ms});
 }

@@ -275,7 +275,7 @@ TEST_CASE("the limit spares a grain whose handler is waiting") {
 }
 
 TEST_CASE("a bounded mailbox takes all messages that have waited for the activation") {
-  Stage stage({.mailbox = Mailbox::bounded(2, Overflow::fail)});
+  Stage stage({.actor = {.mailbox = Mailbox::bounded(2, Overflow::fail)}});
   for (const char* text : {"1", "2", "3", "4"}) stage.tell("a", text);
   stage.system.run();
   CHECK(stage.journal.read() == "+a 1 2 3 4");

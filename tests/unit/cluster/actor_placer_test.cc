@@ -46,16 +46,16 @@ struct Member {
     auto made = ActorSystem::create("sys", std::move(options));
     REQUIRE(made);
     system = *std::move(made);
-    placer = std::make_shared<ActorPlacer>(
-        [this](std::string_view name, std::string_view, const KindOptions& wanted) -> Result<Pid> {
-          if (is_starting && ++refused != 0) return fail(ErrorCode::cluster_quorum);
-          if (!refusal.empty()) return fail(ErrorCode::cluster_quorum, refusal);
-          SpawnOptions defaults;
-          auto made_recipe = make_worker(defaults);
-          auto [recipe, chosen] = prepare_spawn(*std::move(made_recipe), defaults, wanted);
-          chosen.unique = true;
-          return internal::spawn_recipe(*system, name, std::move(recipe), std::move(chosen));
-        });
+    placer = std::make_shared<ActorPlacer>([this](std::string_view name, std::string_view,
+                                                  const SpawnOnOptions& wanted) -> Result<Pid> {
+      if (is_starting && ++refused != 0) return fail(ErrorCode::cluster_quorum);
+      if (!refusal.empty()) return fail(ErrorCode::cluster_quorum, refusal);
+      SpawnOptions defaults;
+      auto made_recipe = make_worker(defaults);
+      auto [recipe, chosen] = prepare_spawn(*std::move(made_recipe), defaults, wanted);
+      chosen.unique = true;
+      return internal::spawn_recipe(*system, name, std::move(recipe), std::move(chosen));
+    });
     RemoteAccess(*system).set_placer(placer);
     REQUIRE(system->start());
     client = std::make_shared<remoting::Client>(*system, cable);
@@ -232,7 +232,7 @@ TEST_CASE("random placement uses all members that know the kind") {
 TEST_CASE("a singleton runs on the oldest member that has its kind and role") {
   Trio trio;
   const auto spawn = [&](std::size_t from, const std::string& name, const std::string& role) {
-    return trio.spawn(from, name, {.actor = {.role = role, .singleton = Singleton()}});
+    return trio.spawn(from, name, {.singleton = Singleton(), .actor = {.role = role}});
   };
   CHECK(spawn(2, "one", "") == "1");
   CHECK(spawn(1, "two", "") == "1");
@@ -245,8 +245,8 @@ TEST_CASE("a singleton runs on the oldest member that has its kind and role") {
   // While the oldest member cannot register names, the spawn waits for it.
   trio.all[0]->is_starting = true;
   const Singleton patient{.wait_interval = 1ms, .max_retries = 1'000};
-  auto waiting = std::async(
-      std::launch::async, [&] { return trio.spawn(1, "late", {.actor = {.singleton = patient}}); });
+  auto waiting =
+      std::async(std::launch::async, [&] { return trio.spawn(1, "late", {.singleton = patient}); });
   CHECK(eventually([&] { return trio.all[0]->refused >= 3; }));
   trio.all[0]->is_starting = false;
   CHECK(waiting.get() == "1");
@@ -254,7 +254,7 @@ TEST_CASE("a singleton runs on the oldest member that has its kind and role") {
 
 TEST_CASE("without an actor registry, there are no singletons") {
   ActorPlacer placer([](auto, auto, const auto&) -> Result<Pid> { return Pid(); });
-  const auto pid = placer.spawn("one", "kind", {.actor = {.singleton = Singleton()}});
+  const auto pid = placer.spawn("one", "kind", {.singleton = Singleton()});
   REQUIRE_FALSE(pid);
   CHECK(pid.error().is(ErrorCode::cluster_disabled));
 }

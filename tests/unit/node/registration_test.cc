@@ -34,6 +34,19 @@ TEST_CASE("invalid settings of a plugin are rejected when they are registered") 
             .starts_with("the setting shop.limit has an invalid default"));
 }
 
+TEST_CASE("options that cannot apply to a kind are refused when it is registered") {
+  struct Clerk final : Actor {
+    void receive(ReceiveContext&) override {}
+  };
+
+  CHECK(error_of([](Plugin& plugin) {
+          plugin.grain<Clerk>("clerk", {.actor = {.long_lived = true}});
+        }) == "registering the kind clerk: the option long_lived does not apply to grains");
+  CHECK(error_of([](Plugin& plugin) {
+          plugin.actor<Clerk>("clerk", {.passivation = Passivation::messages_count_based(0)});
+        }).starts_with("registering the kind clerk: "));
+}
+
 TEST_CASE("metrics that Prometheus would reject are rejected when they are registered") {
   const auto is_valid = [](const auto&... all) {
     return error_of([&](Plugin& plugin) { plugin.metrics(all...); }).empty();

@@ -58,23 +58,25 @@ struct Node {
     system->inject("test.Label", [] { return std::make_shared<Label>(); });
     REQUIRE(system->start());
     service = std::make_unique<Service>(
-        *system,
-        ServiceOptions{.make_actor = [](std::string_view kind,
-                                        SpawnOptions& defaults) -> Result<internal::ActorRecipe> {
-                         if (kind != "test.echo") return fail(ErrorCode::type_not_registered);
-                         auto recipe = internal::recipe_of<Echo>(defaults);
-                         recipe.kind = "test.echo";
-                         return recipe;
-                       },
-                       .kinds = [] { return std::vector<std::string>{"test.echo"}; }});
+        *system, ServiceOptions{.make_actor = [this](std::string_view kind, SpawnOptions& defaults)
+                                    -> Result<internal::ActorRecipe> {
+                                  if (kind != "test.echo")
+                                    return fail(ErrorCode::type_not_registered);
+                                  defaults = of_kind;
+                                  auto recipe = internal::recipe_of<Echo>(defaults);
+                                  recipe.kind = "test.echo";
+                                  return recipe;
+                                },
+                                .kinds = [] { return std::vector<std::string>{"test.echo"}; }});
   }
 
+  SpawnOptions of_kind;
   std::unique_ptr<ActorSystem> system;
   std::unique_ptr<Service> service;
 };
 
 // Returns the record of an actor that 10.0.0.9 has run.
-std::string record_of(const std::string& name, const KindOptions& options,
+std::string record_of(const std::string& name, const SpawnOptions& options,
                       const std::string& kind = "test.echo") {
   internalpb::Actor record;
   REQUIRE(record.ParseFromString(encode_options(options).value()));
@@ -208,7 +210,7 @@ TEST_CASE("spawning an unknown kind on another node fails") {
 TEST_CASE("a node starts the actors of another one again, with their options") {
   Fixture f;
   REQUIRE(f.ask(RemoteSpawn{.name = "runs", .kind = "test.echo"}));
-  KindOptions options{.passivation = Passivation::messages_count_based(7), .role = "web"};
+  SpawnOptions options{.passivation = Passivation::messages_count_based(7), .role = "web"};
   options.dependencies = {std::make_shared<Label>("red")};
   const auto failures =
       f.ask(wire::Relocate{"10.0.0.9:1",
@@ -225,6 +227,21 @@ TEST_CASE("a node starts the actors of another one again, with their options") {
   CHECK_FALSE(f.ask(wire::FindActor{"bound"}));
   const auto kinds = f.ask(wire::GetKinds());
   CHECK(kinds == std::vector<std::string>{"test.echo"});
+}
+
+TEST_CASE("options that the protocol lacks are neither lost nor ignored") {
+  Fixture f;
+  const auto patient = std::make_shared<Supervisor>();
+  patient->exponential_backoff(std::chrono::seconds(1), std::chrono::seconds(9));
+  f.there.of_kind = {.passivation = Passivation::messages_count_based(7), .supervisor = patient};
+  REQUIRE(f.ask(RemoteSpawn{.name = "one", .kind = "test.echo", .options = {.long_lived = true}}));
+  CHECK(*f.ask(GetPassivation{"one"}) == Passivation::long_lived());
+  CHECK_FALSE(f.ask(RemoteSpawn{"child", "test.echo", "one", {.role = "web"}}));
+
+  REQUIRE(f.ask(wire::Relocate{"10.0.0.9:1", {record_of("moved", f.there.of_kind)}}));
+  const auto facts = inspect(*f.there.system->actor_of("moved"));
+  REQUIRE((facts && facts->supervisor));
+  CHECK(facts->supervisor->max_delay() == patient->max_delay());
 }
 
 TEST_CASE("a remote actor is restarted and stopped, and only a stop reports that it is missing") {

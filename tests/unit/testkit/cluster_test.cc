@@ -85,7 +85,8 @@ class Agency final : public goakt::Actor {
   }
 
   goakt::Task<Result<Pid>> elect(const Elect&, goakt::ReceiveContext& ctx) {
-    co_return co_await ctx.spawn_singleton("chief", "echo");
+    const goakt::SpawnOnOptions options{.singleton = goakt::Singleton()};
+    co_return co_await ctx.spawn_on("chief", "echo", options);
   }
 
   const bool uses_keys_;

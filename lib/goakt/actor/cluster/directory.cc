@@ -18,15 +18,10 @@ Result<Pid> ActorSystem::spawn_on(std::string_view name, std::string_view kind,
                                   const SpawnOnOptions& options) const {
   if (!system_->running()) return fail(ErrorCode::actor_system_not_started);
   GOAKT_CHECK(names::check_user_actor(name));
+  GOAKT_CHECK(internal::check_spawn_on_options(options));
   if (!remotes_of(*system_).placer) return fail(ErrorCode::type_not_registered);
   internal::emit(internal::Immediate());
   return remotes_of(*system_).placer->spawn(name, kind, options);
-}
-
-Result<Pid> ActorSystem::spawn_singleton(std::string_view name, std::string_view kind,
-                                         KindOptions options) const {
-  if (!options.singleton) options.singleton.emplace();
-  return spawn_on(name, kind, {.actor = std::move(options)});
 }
 
 Pid RemoteAccess::find_moved(std::string_view name) const {

@@ -45,17 +45,14 @@ bool has_expired(const Message& message) {
   return is_expired_ask(*message.get());
 }
 
-Status check_grain_recipe(const System& system, const GrainRecipe& recipe,
-                          const SpawnOptions& options) {
+Status check_grain_recipe(const System& system, const GrainRecipe& recipe) {
+  const SpawnOptions& options = recipe.options.actor;
   const auto invalid = [&](const char* why) {
     return fail(ErrorCode::invalid_argument, "the kind of grain \"" + recipe.kind + "\" " + why);
   };
   if (!GrainId(recipe.kind, "0").validate())
     return invalid("must have letters, digits, '.', '-' and '_' only");
-  if (recipe.options.max_active == 0) return invalid("needs a max_active above zero");
-  if (recipe.options.deactivate_after.count() < 0 || recipe.options.activation_timeout.count() <= 0)
-    return fail(ErrorCode::invalid_timeout);
-  GOAKT_CHECK(check_spawn_options(options));
+  GOAKT_CHECK(check_grain_options(recipe.options));
   const auto durable = recipe.make().durable;
   if (!durable) return {};
   if (!equal_ignoring_case(durable->name, recipe.kind))
@@ -78,17 +75,16 @@ Status register_grain_recipe(ActorSystem& system, GrainRecipe recipe) {
 Status Grains::add_kind(GrainRecipe recipe) {
   if (!system_.running()) return fail(ErrorCode::actor_system_not_started);
   MutexLock lock(kinds_mutex_);
-  GrainOptions& options = recipe.options;
-  SpawnOptions of_cells{.long_lived = options.deactivate_after.count() == 0,
-                        .mailbox = options.mailbox,
-                        .stashing = options.stashing,
-                        .reentrancy = options.reentrancy,
-                        .dependencies = options.dependencies,
-                        .dispatcher = options.dispatcher};
   if (find_kind(recipe.kind) != nullptr)
     return fail(ErrorCode::grain_kind_conflict,
                 "the kind of grain \"" + recipe.kind + "\" is registered already");
-  GOAKT_CHECK(check_grain_recipe(system_, recipe, of_cells));
+  GOAKT_CHECK(check_grain_recipe(system_, recipe));
+  SpawnOptions& options = recipe.options.actor;
+  SpawnOptions of_cells = options;
+  of_cells.long_lived = recipe.options.deactivate_after.count() == 0;
+  // These are read from the kind, so that they take no memory in each cell.
+  of_cells.supervisor = nullptr;
+  of_cells.role.clear();
   recipe.kind = GrainId(recipe.kind, "0").kind();
   if (!options.supervisor) {
     auto restarts = std::make_shared<Supervisor>();

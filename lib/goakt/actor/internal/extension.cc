@@ -21,7 +21,7 @@ const Supervisor& supervisor_of(const Cell& cell) {
   if (const auto* extension = extension_or_null(cell);
       extension != nullptr && extension->supervisor)
     return *extension->supervisor;
-  if (cell.has(kGrain)) return *grain_options_of(cell).supervisor;
+  if (cell.has(kGrain)) return *grain_options_of(cell).actor.supervisor;
   if (const auto& system_default = cell.system->options.default_supervisor) return *system_default;
   return kDefault;
 }

@@ -364,23 +364,6 @@ void start_independently(std::size_t count, const std::function<void(std::size_t
 
 }  // namespace
 
-Status check_spawn_options(const SpawnOptions& o) {
-  if (o.init_timeout && o.init_timeout->count() <= 0) return fail(ErrorCode::invalid_timeout);
-  if (o.passivation && o.passivation->kind() == Passivation::Kind::time_based &&
-      o.passivation->timeout().count() <= 0)
-    return unexpected(errors::invalid_passivation_strategy(o.passivation->describe()));
-  if (o.passivation && o.passivation->kind() == Passivation::Kind::messages_count_based &&
-      o.passivation->messages() == 0)
-    return unexpected(errors::invalid_passivation_strategy(o.passivation->describe()));
-  if (o.reentrancy && o.reentrancy->mode > ReentrancyMode::stash_non_reentrant)
-    return fail(ErrorCode::invalid_reentrancy_mode);
-  for (const auto& dependency : o.dependencies) {
-    if (!dependency) return fail(ErrorCode::dependency_not_found, "dependency must not be null");
-    GOAKT_CHECK(names::check_id(dependency->id()));
-  }
-  return {};
-}
-
 Result<Pid> create_unstarted(System& system, SpawnRequest request) {
   Cell& cell = make_cell(system, request);
   cell.flags.fetch_or(kRestarting, std::memory_order_relaxed);

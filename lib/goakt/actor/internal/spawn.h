@@ -34,8 +34,6 @@ std::vector<Result<Pid>> spawn_actors(System& system, std::vector<SpawnRequest> 
 // Error: system_shutting_down.
 Result<Pid> create_unstarted(System& system, SpawnRequest request);
 
-Status check_spawn_options(const SpawnOptions& options);
-
 // Returns the actor whose first start the calling thread is running, unless that start waits and
 // the thread runs the turn of another actor meanwhile. Async-signal-safe.
 const Cell* starting_actor() noexcept;

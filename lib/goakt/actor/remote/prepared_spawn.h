@@ -1,12 +1,12 @@
 #pragma once
 
+#include "goakt/actor/spawn_detail.h"
 #include "goakt/actor/spawn_options.h"
-#include "goakt/actor/system.h"
 #include "goakt/base/export.h"
 
 namespace goakt {
 
-// The arguments of ActorSystem::spawn_recipe for an actor that is spawned by the name of its kind.
+// The arguments of internal::spawn_recipe for an actor that is spawned by the name of its kind.
 struct PreparedSpawn {
   internal::ActorRecipe recipe;
   SpawnOptions options;
@@ -14,6 +14,6 @@ struct PreparedSpawn {
 
 // Applies the options of a spawn request to the recipe and the default options of a kind.
 GOAKT_API PreparedSpawn prepare_spawn(internal::ActorRecipe recipe, SpawnOptions defaults,
-                                      const KindOptions& requested);
+                                      const SpawnOnOptions& requested);
 
 }  // namespace goakt

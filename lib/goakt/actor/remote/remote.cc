@@ -300,17 +300,18 @@ Passivation RemoteAccess::passivation_of(const Pid& pid) {
   return Passivation::time_based(timeout);
 }
 
-KindOptions RemoteAccess::options_of(const Pid& pid) {
-  KindOptions options{.passivation = passivation_of(pid), .relocatable = pid.is_relocatable()};
+SpawnOnOptions RemoteAccess::options_of(const Pid& pid) {
+  SpawnOnOptions options{
+      .actor = {.passivation = passivation_of(pid), .relocatable = pid.is_relocatable()}};
   const auto* x = internal::extension_or_null(*internal::PidAccess::cell(pid));
   if (x == nullptr) return options;
-  options.supervisor = x->supervisor;
-  options.stashing = x->stashing;
-  options.reentrancy = x->reentrancy;
-  options.dependencies = x->dependencies;
-  options.init_timeout = x->init_timeout;
-  options.role = x->role;
   options.singleton = x->singleton;
+  options.actor.supervisor = x->supervisor;
+  options.actor.stashing = x->stashing;
+  options.actor.reentrancy = x->reentrancy;
+  options.actor.dependencies = x->dependencies;
+  options.actor.init_timeout = x->init_timeout;
+  options.actor.role = x->role;
   return options;
 }
 

@@ -282,7 +282,7 @@ class GOAKT_API RemoteAccess {
   static Passivation passivation_of(const Pid& pid);
   // The options with which an actor like this one can be spawned on another node. Call it while the
   // actor starts.
-  static KindOptions options_of(const Pid& pid);
+  static SpawnOnOptions options_of(const Pid& pid);
 
  private:
   // Calls `send` with the origin of a new ask.

@@ -48,7 +48,7 @@ Json grain_document(const GrainId& id, const Pid& actor, node::Node& node, Rates
   Json json = live_grain(id, actor, actor_document(actor, node, &rates), node);
   const GrainOptions& options = *GrainAccess(node.system()).options_of(id.kind());
   json.set("eager", options.eager);
-  if (!options.role.empty()) json.set("role", options.role);
+  if (!options.actor.role.empty()) json.set("role", options.actor.role);
   if (options.deactivate_after.count() != 0)
     json.set("deactivateAfterMs", options.deactivate_after.count());
   return json;

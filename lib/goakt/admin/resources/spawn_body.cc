@@ -105,7 +105,7 @@ void read_singleton(Fields& fields, manage::SpawnRequest& spawn) {
   if (const auto retries = fields.integer("maxRetries", 1, 1'000))
     singleton.max_retries = static_cast<int>(*retries);
   if (!fields.flag("singleton").value_or(false)) return;
-  spawn.options.singleton = singleton;
+  spawn.singleton = singleton;
   if (!spawn.parent.empty()) fields.add_error("singleton", "is only for actors without a parent");
   if (!spawn.options.relocatable) fields.add_error("relocatable", "must be true for a singleton");
 }
@@ -137,8 +137,7 @@ bool read_node(const std::string& text, const Request& request, manage::SpawnReq
 // if the request names no place, and otherwise rejects a cordoned node.
 void respect_rules(bool names_place, manage::SpawnRequest& spawn, node::Node& node) {
   maintenance::Maintenance* const maintenance = node.maintenance();
-  if (maintenance == nullptr || !spawn.parent.empty() || !spawn.node.empty() ||
-      spawn.options.singleton)
+  if (maintenance == nullptr || !spawn.parent.empty() || !spawn.node.empty() || spawn.singleton)
     return;
   const bool is_cordoned = !maintenance->placement().accepts_actors();
   const auto rules = maintenance->rules()->cached();
@@ -158,7 +157,7 @@ void read_place(Fields& fields, const Request& request, manage::SpawnRequest& sp
     if (word == each) spawn.placement = placement;
   if (!spawn.parent.empty() && !spawn.node.empty())
     fields.add_error("node", "must be a query parameter if the actor has a parent");
-  if (spawn.options.singleton && (word || !spawn.node.empty() || is_sent_to_node(request)))
+  if (spawn.singleton && (word || !spawn.node.empty() || is_sent_to_node(request)))
     fields.add_error("singleton", "cannot be combined with a node or a placement");
   if (spawn.placement == Placement::local) {
     if (request.target_node.empty())
@@ -187,7 +186,7 @@ void read_datacenter(Fields& fields, const Request& request, manage::SpawnReques
   }
   if (!selector.empty() &&
       (!spawn.parent.empty() || !spawn.node.empty() || is_sent_to_node(request) ||
-       !spawn.options.role.empty() || spawn.options.singleton))
+       !spawn.options.role.empty() || spawn.singleton))
     fields.add_error("dc", "cannot be combined with a parent, a node, a role or a singleton");
 }
 
@@ -210,7 +209,7 @@ manage::SpawnRequest read_actor(Fields& fields, const Kinds& kinds) {
   spawn.name = fields.required_text("name");
   spawn.kind = fields.required_text("kind");
   spawn.parent = fields.text("parent").value_or("");
-  KindOptions& options = spawn.options;
+  SpawnOptions& options = spawn.options;
   options.role = fields.text("role").value_or("");
   options.relocatable = fields.flag("relocatable").value_or(true);
   options.stashing = fields.flag("stash").value_or(false);
@@ -241,9 +240,8 @@ tl::expected<manage::SpawnRequest, ProblemDetails> read_spawn(const Request& req
   read_datacenter(fields, request, spawn, node);
   if (!spawn.datacenter.empty() && node.datacenters() == nullptr)
     return problem(datacenters_disabled(node));
-  if (spawn.options.singleton && node.cluster() == nullptr)
-    return problem(unsupported("singletons", node));
-  if (spawn.options.singleton && node.relocator() == nullptr)
+  if (spawn.singleton && node.cluster() == nullptr) return problem(unsupported("singletons", node));
+  if (spawn.singleton && node.relocator() == nullptr)
     return problem(
         Problem::feature_disabled,
         "singletons need an actor registry, which this cluster does not have: cluster.store");

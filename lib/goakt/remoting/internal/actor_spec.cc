@@ -77,7 +77,13 @@ void write_supervisor(const Supervisor& supervisor, internalpb::SupervisorSpec& 
   }
 }
 
-std::shared_ptr<const Supervisor> read_supervisor(const internalpb::SupervisorSpec& from) {
+std::shared_ptr<const Supervisor> read_supervisor(const internalpb::SupervisorSpec& from,
+                                                  std::shared_ptr<const Supervisor> of_kind) {
+  if (of_kind) {
+    internalpb::SupervisorSpec written;
+    write_supervisor(*of_kind, written);
+    if (written.SerializeAsString() == from.SerializeAsString()) return of_kind;
+  }
   auto supervisor = std::make_shared<Supervisor>();
   supervisor->strategy(strategy_of(from.strategy()));
   if (from.has_timeout() || from.max_retries() != 0)

@@ -21,7 +21,10 @@ void write_passivation(const Passivation& passivation, internalpb::PassivationSt
 std::optional<Passivation> read_passivation(const internalpb::PassivationStrategy& from);
 
 void write_supervisor(const Supervisor& supervisor, internalpb::SupervisorSpec& to);
-std::shared_ptr<const Supervisor> read_supervisor(const internalpb::SupervisorSpec& from);
+// The message has no backoff. If it otherwise equals `of_kind`, which may be null, that is
+// returned, so that an actor that moves keeps the whole supervisor of its kind.
+std::shared_ptr<const Supervisor> read_supervisor(const internalpb::SupervisorSpec& from,
+                                                  std::shared_ptr<const Supervisor> of_kind = {});
 
 void write_reentrancy(const Reentrancy& reentrancy, internalpb::ReentrancyConfig& to);
 Reentrancy read_reentrancy(const internalpb::ReentrancyConfig& from);
@@ -33,12 +36,14 @@ Singleton read_singleton(const internalpb::SingletonSpec& from);
 // Sets the fields that requests which spawn actors have in common with internalpb.Actor, except the
 // role. Error: that of a dependency that cannot be marshalled.
 template <class Message>
-Status write_options(const KindOptions& options, Message& to) {
+Status write_options(const SpawnOptions& options, const std::optional<Singleton>& singleton,
+                     Message& to) {
   if constexpr (requires { to.mutable_singleton(); })
-    if (options.singleton) write_singleton(*options.singleton, *to.mutable_singleton());
+    if (singleton) write_singleton(*singleton, *to.mutable_singleton());
   // Always set, because GoAkt passivates an actor without a strategy after two minutes.
-  write_passivation(options.passivation.value_or(Passivation::long_lived()),
-                    *to.mutable_passivation_strategy());
+  write_passivation(
+      options.passivation && !options.long_lived ? *options.passivation : Passivation::long_lived(),
+      *to.mutable_passivation_strategy());
   if (options.init_timeout) wire::set_duration(*to.mutable_init_timeout(), *options.init_timeout);
   to.set_relocatable(options.relocatable);
   to.set_enable_stash(options.stashing);

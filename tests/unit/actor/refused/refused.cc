@@ -99,7 +99,9 @@ class Alarm final : public Durable<google::protobuf::BoolValue> {
   auto captured = co_await ctx.ask<Number>(
       pid, [&](Text& t) { t = text; }, 1s);
   auto by_name = co_await ctx.ask<Number, Text>("name", 1s, "in place");
-  auto placed = co_await ctx.spawn_on("a", "b", {.placement = {}});  // await-ok: a NodeChoice
+  const SpawnOnOptions options{.node = "c"};
+  auto placed = co_await ctx.spawn_on("a", "b", options);
+  auto anywhere = co_await ctx.spawn_on("a", "b");
 #elif CASE == 1  // expect: name this message first, or build it in place
   auto reply = co_await ctx.ask<Number>(pid, Text{"temporary"}, 1s);  // await-ok: refused
 #elif CASE == 2  // expect: capture by reference, or name the function first

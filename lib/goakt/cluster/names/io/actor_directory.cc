@@ -42,13 +42,13 @@ std::unique_ptr<RunClaimer> make_run_claimer(const RemoteAccess& runtime, Store*
 }
 
 ActorRecord record_of(const Pid& actor, Address address, bool is_relocatable) {
-  const KindOptions options = RemoteAccess::options_of(actor);
-  auto encoded = remoting::encode_options(options);
+  const SpawnOnOptions options = RemoteAccess::options_of(actor);
+  auto encoded = remoting::encode_options(options.actor, options.singleton);
   ActorRecord record;
   record.address = std::move(address);
   record.kind = actor.kind();
-  record.relocatable = is_relocatable && options.relocatable && encoded;
-  if (!options.role.empty()) record.role = options.role;
+  record.relocatable = is_relocatable && options.actor.relocatable && encoded;
+  if (!options.actor.role.empty()) record.role = options.actor.role;
   if (encoded) record.options = *std::move(encoded);
   return record;
 }

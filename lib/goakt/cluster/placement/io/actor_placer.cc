@@ -30,7 +30,7 @@ NewActor new_actor(std::string_view name, std::string_view kind, const SpawnOnOp
   if (options.placement == Placement::random) actor.placement = Strategy::random;
   if (options.placement == Placement::local) actor.placement = Strategy::local;
   if (options.placement == Placement::least_load) actor.placement = Strategy::least_load;
-  if (const auto& limits = options.actor.singleton) {
+  if (const auto& limits = options.singleton) {
     actor.is_singleton = true;
     actor.retry = {limits->wait_interval, limits->spawn_timeout};
     actor.max_retries = limits->max_retries;
@@ -119,9 +119,9 @@ Result<Pid> ActorPlacer::spawn(std::string_view name, std::string_view kind,
   const auto cluster = this->cluster();
   // Another member would report an internal error, and one of GoAkt would accept the name.
   if (cluster && cluster->store) GOAKT_CHECK(check_cluster_name(name));
-  if (options.actor.singleton && (!cluster || !cluster->store))
+  if (options.singleton && (!cluster || !cluster->store))
     return fail(ErrorCode::cluster_disabled, "singletons need a cluster with an actor registry");
-  if (!cluster) return spawn_here_(name, kind, options.actor);
+  if (!cluster) return spawn_here_(name, kind, options);
 
   Pid result;
   const auto keep = [&](Result<Pid> pid) -> Status {
@@ -131,11 +131,12 @@ Result<Pid> ActorPlacer::spawn(std::string_view name, std::string_view kind,
   remoting::Client& client = *cluster->client;
   // All of these run on this thread, and so does the pre_start of an actor on this node.
   const auto start = [&](const KnownMember& member, const wire::Callback<void>& done) {
-    if (member.is_self) return done(keep(spawn_here_(name, kind, options.actor)));
-    const remoting::RemoteSpawn actor{.name = std::string(name),
-                                      .kind = std::string(kind),
-                                      .options = options.actor,
-                                      .unique = true};
+    if (member.is_self) return done(keep(spawn_here_(name, kind, options)));
+    remoting::RemoteSpawn actor{.name = std::string(name),
+                                .kind = std::string(kind),
+                                .options = options.actor,
+                                .singleton = options.singleton};
+    actor.options.unique = true;
     done(keep(spawn_remotely(member, client, actor)));
   };
   const auto rules = [&] {

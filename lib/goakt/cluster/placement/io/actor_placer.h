@@ -25,7 +25,7 @@ class GOAKT_API ActorPlacer final : public Placer {
  public:
   // Spawns a top-level actor on this node. Error: actor_already_exists if the name is taken.
   using SpawnHere = std::function<Result<Pid>(std::string_view name, std::string_view kind,
-                                              const KindOptions& options)>;
+                                              const SpawnOnOptions& options)>;
 
   explicit ActorPlacer(SpawnHere spawn_here);
   ~ActorPlacer() override;

@@ -206,7 +206,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     grain.kind = id.kind();
     grain.placement = Strategy::random;
     if (const GrainOptions* const options = grains_.options_of(id.kind())) {
-      grain.role = options->role;
+      grain.role = options->actor.role;
       if (options->placement == Placement::round_robin) grain.placement = Strategy::round_robin;
       if (options->placement == Placement::least_load) grain.placement = Strategy::least_load;
     }
@@ -275,7 +275,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
 
   Status check_can_run(const GrainId& id) const {
     const GrainOptions* const options = grains_.options_of(id.kind());
-    if (options == nullptr || !has_role(self_.roles, options->role))
+    if (options == nullptr || !has_role(self_.roles, options->actor.role))
       return fail(ErrorCode::type_not_registered);
     if (const NodeState state = cluster.states->own().state; state != NodeState::active)
       return fail(ErrorCode::no_eligible_node, self_.id() + " is " + std::string(to_string(state)));
@@ -297,7 +297,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     record.address = wire::grain_address(id, runtime_.system().name(), node.host, node.port)
                          .with_incarnation(Uuid::random(random_));
     record.kind = id.kind();
-    if (!options.role.empty()) record.role = options.role;
+    if (!options.actor.role.empty()) record.role = options.actor.role;
     record.is_eager = options.eager;
     return record;
   }

@@ -52,9 +52,10 @@ const Passivation kPassivationInGoAkt = Passivation::time_based(std::chrono::min
 // Reads the options of a RemoteSpawnRequest, a RemoteSpawnChildRequest or an actor's record. `kind`
 // has those of the actor's kind.
 template <class Q>
-RequestResult<KindOptions> read_options(const LocalNode& node, const Q& query,
-                                        const SpawnOptions& kind) {
-  KindOptions options;
+RequestResult<SpawnOnOptions> read_options(const LocalNode& node, const Q& query,
+                                           const SpawnOptions& kind) {
+  SpawnOnOptions requested;
+  SpawnOptions& options = requested.actor;
   bool has_passivation = true;
   if constexpr (requires { query.extension(); })
     has_passivation = !query.extension().kind_passivation();
@@ -68,10 +69,11 @@ RequestResult<KindOptions> read_options(const LocalNode& node, const Q& query,
   options.relocatable = query.relocatable();
   options.stashing = query.enable_stash();
   if (query.has_reentrancy()) options.reentrancy = read_reentrancy(query.reentrancy());
-  if (query.has_supervisor()) options.supervisor = read_supervisor(query.supervisor());
+  if (query.has_supervisor())
+    options.supervisor = read_supervisor(query.supervisor(), kind.supervisor);
   if constexpr (requires { query.role(); }) options.role = query.role();
   if constexpr (requires { query.singleton(); })
-    if (query.has_singleton()) options.singleton = read_singleton(query.singleton());
+    if (query.has_singleton()) requested.singleton = read_singleton(query.singleton());
   for (const internalpb::Dependency& dependency : query.dependencies()) {
     auto made = node.system.make_dependency(dependency.type_name(), dependency.bytea());
     if (!made)
@@ -79,7 +81,7 @@ RequestResult<KindOptions> read_options(const LocalNode& node, const Q& query,
                     dependency_failure(node, dependency.type_name(), made.error()));
     options.dependencies.push_back(*std::move(made));
   }
-  return options;
+  return requested;
 }
 
 template <class Q>
@@ -88,12 +90,12 @@ RequestResult<PreparedSpawn> prepare(const LocalNode& node, const Q& query) {
   SpawnOptions kind;
   auto recipe = node.options.make_actor(query.actor_type(), kind);
   if (!recipe) return spawn_failure(recipe.error());
-  GOAKT_REQUEST_TRY(const KindOptions requested, read_options(node, query, kind));
+  GOAKT_REQUEST_TRY(const SpawnOnOptions requested, read_options(node, query, kind));
   if (requested.singleton && !node.options.kinds)
     return spawn_failure(Error(ErrorCode::cluster_disabled));
   PreparedSpawn prepared = prepare_spawn(*std::move(recipe), std::move(kind), requested);
   // The other node then checks whether the actor that has the name is the singleton.
-  prepared.options.unique = query.extension().unique() || requested.singleton;
+  if (query.extension().unique() || requested.singleton) prepared.options.unique = true;
   return prepared;
 }
 
@@ -158,7 +160,7 @@ RequestResult<PreparedSpawn> prepare_relocated(const LocalNode& node,
   if (!recipe) return spawn_failure(recipe.error());
   if (record.has_reliable_delivery())
     return reject(RemoteCode::failed_precondition, "goaktd does not support reliable delivery");
-  GOAKT_REQUEST_TRY(const KindOptions requested, read_options(node, record, kind));
+  GOAKT_REQUEST_TRY(const SpawnOnOptions requested, read_options(node, record, kind));
   PreparedSpawn prepared = prepare_spawn(*std::move(recipe), std::move(kind), requested);
   prepared.options.unique = true;
   return prepared;
