@@ -138,7 +138,7 @@ def test_bad_input(folder):
             ({"Content-Type": "text/xml"}, text, (415, "unsupported-media")),
             ({"Content-Type": PROTOBUF}, b"", (400, "invalid-message")),
             ({"Content-Type": f"{PROTOBUF}; type=api.Add"}, b"\x08", (400, "invalid-message")),
-            ({"Content-Type": f"{PROTOBUF}; type=goakt::WakeUp"}, b"", (400, "invalid-message")),
+            ({"Content-Type": f"{PROTOBUF}; type=goakt::internal::WakeUp"}, b"", (400, "invalid-message")),
             ({"Content-Type": f"{PROTOBUF}; type=api.Nothing"}, b"", (424, "unhandled-message")),
             ({"Idempotency-Key": "k" * 129}, text, (400, "invalid-argument")),
             ({"Idempotency-Key": ""}, text, (400, "invalid-argument")),

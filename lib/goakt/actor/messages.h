@@ -60,4 +60,14 @@ struct NoMessage {};
 // The reply of a handler that returns a successful Status.
 struct Ack {};
 
+namespace internal {
+
+// Makes a durable actor fetch its due messages. It travels like a tell, but no handler gets it, and
+// it never becomes a dead letter: the next poll makes up for its loss.
+struct WakeUp {
+  static constexpr bool kControl = true;
+};
+
+}  // namespace internal
+
 }  // namespace goakt

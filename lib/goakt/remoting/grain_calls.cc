@@ -1,6 +1,5 @@
 #include "goakt/remoting/grain_calls.h"
 
-#include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/grain.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/system.h"
@@ -38,7 +37,7 @@ class GoGrainRoute final : public RemoteRoute, public std::enable_shared_from_th
 
   Status deliver(const Address& to, Envelope* envelope) override {
     Message message(envelope);
-    if (message.is<WakeUp>()) return {};
+    if (message.is<goakt::internal::WakeUp>()) return {};
     if (message.is<ActivateGrain>()) {  // It has a record, so it is active.
       if (RemoteAccess::is_ask(*envelope))
         RemoteAccess::answer(envelope->origin, Message::make<Ack>());

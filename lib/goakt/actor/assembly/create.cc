@@ -1,6 +1,7 @@
 #include "goakt/actor/cluster/cluster_names.h"
 #include "goakt/actor/cluster/departure.h"
 #include "goakt/actor/cluster/directory.h"
+#include "goakt/actor/durability/durable_grains.h"
 #include "goakt/actor/extension.h"
 #include "goakt/actor/grains/grains.h"
 #include "goakt/actor/internal/hooks.h"
@@ -67,6 +68,7 @@ internal::Hooks features_of(internal::System& system) {
   hooks.schedules =
       std::make_unique<internal::Scheduler>(system.clock, system.timers, system.ports.directory);
   hooks.topics = std::make_unique<internal::Topics>(system);
+  hooks.durability = std::make_unique<internal::DurableGrains>(system);
   return hooks;
 }
 

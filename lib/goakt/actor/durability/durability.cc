@@ -91,9 +91,9 @@ class PendingLoad : public PendingReply {
 
 }  // namespace
 
-Durability::Durability(Cell& cell, const DurableKind& kind)
+Durability::Durability(Cell& cell, const DurableKind& kind, std::shared_ptr<state::Client> client)
     : cell_(cell),
-      client_(cell.system->state_client),
+      client_(std::move(client)),
       kind_(kind),
       id_(std::string(kind.name).append("/").append(grain_id_of(cell).name())),
       gate_(cell) {}
@@ -399,7 +399,8 @@ bool Durability::has_stray_change() const {
   return !kind_.state->codec->serialize(object().state_value(), bytes) || bytes != encoded_;
 }
 
-void Durability::end_message(ReceiveContext& ctx) {
+bool Durability::end_message(ReceiveContext& ctx) {
+  if (!handling_) return false;
   using Access = ReceiveAccess;
   const GateScope open(nullptr);
   Handling handling = *std::exchange(handling_, std::nullopt);
@@ -473,6 +474,7 @@ void Durability::end_message(ReceiveContext& ctx) {
                                    rejection ? std::optional(rejection->message()) : std::nullopt});
   }
   end_step(std::move(changes));
+  return true;
 }
 
 void Durability::end_step(state::Transaction changes) {

@@ -5,6 +5,7 @@
 #include "goakt/actor/durable.h"
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/output.h"
 #include "goakt/actor/receive_context.h"
 #include "goakt/actor/task.h"
@@ -23,50 +24,44 @@ namespace goakt::internal {
 // Connects a durable actor to the store: runs the requests of its state::Activation, turns each
 // message into a transaction, and opens its OutputGate. It lasts as long as the grain's cell,
 // and has a new activation after each restart. For the thread that runs the actor's turn.
-class Durability final : public Gate {
+class Durability final : public Transactions, public Gate {
  public:
-  Durability(Cell& cell, const DurableKind& kind);
+  Durability(Cell& cell, const DurableKind& kind, std::shared_ptr<state::Client> client);
   Durability(const Durability&) = delete;
   Durability& operator=(const Durability&) = delete;
-  ~Durability();
+  ~Durability() override;
 
   // -- Start and stop
 
-  // Begins an activation and sets the state of the object. Errors: state_unavailable,
-  // state_unreadable, request_canceled.
-  Task<Status> load(ReceiveContext& ctx);
-  // Returns true if all steps are confirmed. Otherwise calls finish_stop() later.
-  bool drain();
+  Task<Status> load(ReceiveContext& ctx) override;
+  bool drain() override;
   // Ends the activation and restarts the actor. `cause` is what is known of its last request.
   void abort(const Error& cause);
 
-  // Returns the gate for the actor's code. It is null in hooks whose state is committed.
-  Gate* gate() { return handling_ || !activation_ ? this : nullptr; }
+  // -- Output
+
+  // The state that pre_start and post_stop of an activation see is committed.
+  Gate* gate() override { return handling_ || !activation_ ? this : nullptr; }
 
   void hold(Output output) override;
 
   // -- Messages
 
-  void wake();
+  bool is_busy() const override;
+  void wake() override;
 
-  bool has_due_message() const { return activation_ && activation_->has_message(); }
+  bool has_due_message() const override { return activation_ && activation_->has_message(); }
 
-  // Returns true if messages or their output wait outside the mailbox.
-  bool is_busy() const;
+  Envelope* begin_due_message() override;
+  Envelope* begin_message(Envelope* message) override;
 
-  // Both return the message for the handler, or null if there is nothing to handle.
-  Envelope* begin_due_message();
-  Envelope* begin_message(Envelope* message);
-
-  // Sets what the durable messages of the handler inherit. It may be null.
-  void set_context(const MessageContext* context) {
+  void set_context(const MessageContext* context) override {
     handling_->context = ContextRef::share(context);
   }
 
-  bool is_handling() const { return handling_.has_value(); }
-
-  // Returns true while a message waits for the reply that may be stored under its key.
-  bool is_looking_up() const { return activation_ && activation_->is_looking_up(); }
+  // Ends a step. Throws if the handler has made a change.
+  void before_wait() override;
+  bool end_message(ReceiveContext& ctx) override;
 
   // KIND/NAME, with the kind as the class spells it and the name without escapes.
   const std::string& id() const { return id_; }
@@ -75,11 +70,6 @@ class Durability final : public Gate {
   std::optional<std::int64_t> due_message() const {
     return handling_ ? handling_->due_message : std::nullopt;
   }
-
-  // Ends a step because the handler is going to wait. Throws if it has made a change.
-  void before_wait();
-  // Takes the place of conclude() (runner.h).
-  void end_message(ReceiveContext& ctx);
 
   // -- Changes. They throw outside a handler.
 
@@ -118,6 +108,9 @@ class Durability final : public Gate {
   };
 
   DurableActor& object() const { return static_cast<DurableActor&>(*cell_.actor); }
+
+  // Returns true while a message waits for the reply that may be stored under its key.
+  bool is_looking_up() const { return activation_ && activation_->is_looking_up(); }
 
   Status restore(state::Value stored);
   Envelope* begin_keyed(Message message);
@@ -168,13 +161,7 @@ state::Value value_of(const Message& message);
 
 // Returns null unless the actor is durable.
 inline Durability* durability_of(const Cell& cell) {
-  return GOAKT_UNLIKELY(cell.has(kDurable)) ? extension_or_null(cell)->durability.get() : nullptr;
-}
-
-// Returns the gate for code of the actor, or null.
-inline Gate* gate_of(const Cell& cell) {
-  Durability* const durability = durability_of(cell);
-  return durability == nullptr ? nullptr : durability->gate();
+  return static_cast<Durability*>(transactions_of(cell));
 }
 
 }  // namespace goakt::internal

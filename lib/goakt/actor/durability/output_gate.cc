@@ -5,7 +5,6 @@
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/supervision.h"
-#include "goakt/actor/remote/remote_cell.h"
 
 namespace goakt::internal {
 
@@ -67,8 +66,7 @@ struct Discard {
 }  // namespace
 
 void OutputGate::hold(Delivery delivery, bool is_handled_tell) {
-  hold(
-      Parcel{delivery.to, std::move(delivery.message), remote_actor(delivery.to), is_handled_tell});
+  hold(Parcel{delivery.to, std::move(delivery.message), pin(delivery.to), is_handled_tell});
 }
 
 const Result<Message>* OutputGate::staged_reply(std::uint64_t origin) const {

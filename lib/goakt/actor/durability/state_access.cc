@@ -1,22 +1,25 @@
 #include "goakt/actor/durability/state_access.h"
 
 #include "goakt/actor/durability/durability.h"
+#include "goakt/actor/durability/durable_grains.h"
 #include "goakt/actor/grains/grains.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/messages.h"
 
 namespace goakt {
 
 state::Client* state_client(const ActorSystem& system) {
-  return internal::System::of(system).state_client.get();
+  const auto& hooks = *internal::System::of(system).hooks.durability;
+  return static_cast<const internal::DurableGrains&>(hooks).client();
 }
 
 void wake_durable(ActorSystem& system, std::string_view id) {
   if (!internal::System::of(system).running()) return;
   const internal::NonBlockingScope non_blocking;
   static_cast<void>(
-      grains_of(internal::System::of(system)).send(GrainId(id), Message::make<WakeUp>()));
+      grains_of(internal::System::of(system)).send(GrainId(id), Message::make<internal::WakeUp>()));
 }
 
 bool discard_activation(const Pid& actor) {

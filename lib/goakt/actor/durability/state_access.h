@@ -18,12 +18,6 @@ class Client;
 // Returns null if the system has no engine.
 GOAKT_API state::Client* state_client(const ActorSystem& system);
 
-// Makes a durable actor fetch its due messages. It travels like a tell, but no handler gets it, and
-// it never becomes a dead letter: the next poll makes up for its loss.
-struct WakeUp {
-  static constexpr bool kControl = true;
-};
-
 // Sends a WakeUp to the grain with the id KIND/NAME, and activates it if necessary.
 GOAKT_API void wake_durable(ActorSystem& system, std::string_view id);
 

@@ -14,7 +14,6 @@
 #include "goakt/actor/remote/remote_cell.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/text.h"
-#include "goakt/state/client.h"
 
 #include <algorithm>
 #include <chrono>
@@ -55,13 +54,7 @@ Status check_grain_recipe(const System& system, const GrainRecipe& recipe) {
   GOAKT_CHECK(check_grain_options(recipe.options));
   const auto durable = recipe.make().durable;
   if (!durable) return {};
-  if (!equal_ignoring_case(durable->name, recipe.kind))
-    return invalid("must be the `kind` of its durable class");
-  if (!system.state_client)
-    return invalid("is durable, and needs an engine in SystemOptions::state");
-  if (options.stashing || (options.reentrancy && options.reentrancy->mode != ReentrancyMode::off))
-    return invalid("is durable, and cannot have a stash or reentrancy");
-  return {};
+  return system.hooks.durability->admit(recipe.kind, *durable, options);
 }
 
 }  // namespace
@@ -105,11 +98,6 @@ Status Grains::add_kind(GrainRecipe recipe) {
   info.grain_options = &owned_kinds_->recipe.options;
   owned_kinds_->info = &info;
   first_kind_.store(owned_kinds_.get(), std::memory_order_release);
-  // Stored reminders fire even if nobody calls a grain. The first poll leaves time to register the
-  // other kinds, and a member of a cluster begins to poll when it has joined.
-  if (example.durable && !system_.ports.grains)
-    system_.timers.after(state::Client::kPollInterval,
-                         [this] { system_.state_client->start_polling(); });
   return {};
 }
 

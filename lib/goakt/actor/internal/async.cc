@@ -1,11 +1,11 @@
 #include "goakt/actor/internal/async.h"
 
-#include "goakt/actor/durability/durability.h"
 #include "goakt/actor/internal/ask.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/reply_slot.h"
@@ -291,8 +291,8 @@ bool PendingReply::ready() const noexcept {
 }
 
 void PendingReply::suspend(std::coroutine_handle<> waiting) {
-  if (Durability* const durability = durability_of(*PidAccess::cell(state_->self)))
-    durability->before_wait();
+  if (Transactions* const transactions = transactions_of(*PidAccess::cell(state_->self)))
+    transactions->before_wait();
   state_->waiting = waiting;
   state_->receive->waiting_for = state_.get();
   if (state_->receive->holds_messages)

@@ -1,6 +1,5 @@
 #include "goakt/actor/internal/dead_letters.h"
 
-#include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/reply_slot.h"

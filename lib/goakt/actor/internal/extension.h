@@ -39,7 +39,6 @@ namespace goakt::internal {
 
 struct AsyncReceive;
 struct RequestRecord;
-class Durability;
 
 // The second half of a restart. pre_start is tried in rounds, each with GoAkt's number of tries.
 struct StartTries {
@@ -82,8 +81,7 @@ struct CellExtension {
 
   std::unique_ptr<TimerHooks> timers;
   std::unique_ptr<ActivationTime> activation_time;  // of a grain, if there is a tracer
-  // Not shared; this type of pointer needs no definition of the class.
-  std::shared_ptr<Durability> durability;
+  std::unique_ptr<Transactions> transactions;       // of a durable actor
 
   PidSet watchers;
   PidSet watched;
@@ -134,6 +132,17 @@ CellExtension& extension_of(Cell& cell);
 
 inline CellExtension* extension_or_null(const Cell& cell) {
   return cell.extension.load(std::memory_order_acquire);
+}
+
+// Returns null unless the actor is durable.
+inline Transactions* transactions_of(const Cell& cell) {
+  return GOAKT_UNLIKELY(cell.has(kDurable)) ? extension_or_null(cell)->transactions.get() : nullptr;
+}
+
+// Returns the gate for code of the actor (output.h), or null.
+inline Gate* gate_of(const Cell& cell) {
+  Transactions* const transactions = transactions_of(cell);
+  return transactions == nullptr ? nullptr : transactions->gate();
 }
 
 // The supervisor that applies: the actor's own, else the system's, else GoAkt's default.

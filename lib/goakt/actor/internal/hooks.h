@@ -2,6 +2,7 @@
 
 #include "goakt/actor/internal/completion.h"
 #include "goakt/actor/pid.h"
+#include "goakt/actor/task.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/result.h"
@@ -17,8 +18,10 @@
 #include <string_view>
 
 namespace goakt {
+class ReceiveContext;
 struct Arrival;
-}
+struct SpawnOptions;
+}  // namespace goakt
 
 // All that the core knows of its features (docs/design/034-the-core-and-its-features.md). A feature
 // implements these interfaces in its own folder, and actor/assembly installs it.
@@ -28,7 +31,9 @@ struct Arrival;
 // runs the actor's turn or spawns it. One that takes a Pid, an id or a name is thread-safe.
 namespace goakt::internal {
 
+class Gate;
 struct Cell;
+struct DurableKind;
 
 // -- The life of the system
 
@@ -131,6 +136,50 @@ class GrainHooks : public Feature {
   virtual void release(Cell& cell) = 0;
 };
 
+// -- Durable actors: cells with the flag kDurable
+
+// Turns each message of one actor into a transaction: CellExtension::transactions. For the thread
+// that runs the actor's turn.
+class Transactions {
+ public:
+  virtual ~Transactions() = default;
+
+  // Sets the state of the object, before each pre_start. Errors: state_unavailable,
+  // state_unreadable, request_canceled.
+  virtual Task<Status> load(ReceiveContext& ctx) = 0;
+  // Before post_stop. Returns true if no commit is open, and otherwise calls finish_stop() later.
+  virtual bool drain() = 0;
+  // Returns what takes the output of the actor's code now (output.h), or null if it may leave.
+  virtual Gate* gate() = 0;
+  // Returns true if messages or their output wait outside the mailbox.
+  virtual bool is_busy() const = 0;
+
+  // Durable messages and reminders come from the database, and bypass the mailbox. The first
+  // function is called for a WakeUp (messages.h).
+  virtual void wake() = 0;
+  virtual bool has_due_message() const = 0;
+
+  // Both begin a transaction and return the message for the handler. They return null if there is
+  // nothing to handle; a message that has to wait is then in CellExtension::stash.
+  virtual Envelope* begin_due_message() = 0;
+  virtual Envelope* begin_message(Envelope* message) = 0;
+  // The handler is about to run. What it stores inherits this context, which may be null.
+  virtual void set_context(const MessageContext* context) = 0;
+  // A coroutine of the actor is going to wait. Throws if it must not.
+  virtual void before_wait() = 0;
+  // Takes the place of conclude() (runner.h). Returns false if no transaction is open.
+  virtual bool end_message(ReceiveContext& ctx) = 0;
+};
+
+class DurabilityHooks : public Feature {
+ public:
+  // A durable class is being registered as the kind of grain `name`. Error: invalid_argument if it
+  // cannot run in this system, or with these options.
+  virtual Status admit(std::string_view name, const DurableKind& kind,
+                       const SpawnOptions& options) = 0;
+  virtual std::unique_ptr<Transactions> attach(Cell& cell, const DurableKind& kind) = 0;
+};
+
 // -- Actors on other nodes: handles whose cells have the flag kRemote
 
 // What happens to a message that its receiver does not accept.
@@ -208,7 +257,7 @@ struct Hooks {
   std::unique_ptr<GrainHooks> grains;
   std::unique_ptr<ScheduleHooks> schedules;
   std::unique_ptr<Feature> topics;
-  std::unique_ptr<Feature> durability;
+  std::unique_ptr<DurabilityHooks> durability;
 
   // Calls a function of Feature for each of them, in this order.
   template <class... Args>

@@ -1,9 +1,10 @@
 #include "goakt/actor/internal/lifecycle.h"
 
-#include "goakt/actor/durability/durability.h"
 #include "goakt/actor/internal/admission.h"
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/runner.h"
@@ -86,7 +87,7 @@ void retire(Cell& cell, CellExtension& x) {
     x.dependencies = {};
   }
   x.timers.reset();
-  x.durability.reset();
+  x.transactions.reset();
   x.watchers = {};
   x.watched = {};
   x.behaviours = {};
@@ -220,7 +221,8 @@ void begin_stop(Cell& cell, StopMode mode, CompletionPtr completion) {
 }
 
 void finish_stop(Cell& cell) {
-  if (Durability* const durability = durability_of(cell); durability && !durability->drain())
+  if (Transactions* const transactions = transactions_of(cell);
+      transactions && !transactions->drain())
     return;
   if (Status status = call_post_stop(cell); !status) {
     CellExtension& x = extension_of(cell);

@@ -1,8 +1,9 @@
 #include "goakt/actor/internal/passivator.h"
 
-#include "goakt/actor/durability/durability.h"
 #include "goakt/actor/grain.h"
 #include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/system.h"
 
@@ -48,7 +49,8 @@ bool is_busy(const Cell& cell) {
   const CellExtension* x = extension_or_null(cell);
   // A timer that is due at the same time must not keep a grain alive.
   if (cell.depth() > 0 && last_work_of(cell) == last_activity_of(cell)) return true;
-  if (const Durability* durability = durability_of(cell); durability && durability->is_busy())
+  if (const Transactions* transactions = transactions_of(cell);
+      transactions && transactions->is_busy())
     return true;
   if (x != nullptr && (x->async != nullptr || x->requests != nullptr ||
                        (x->timers && !x->timers->empty() && are_timers_work(cell))))

@@ -1,7 +1,5 @@
 #include "goakt/actor/internal/runner.h"
 
-#include "goakt/actor/durability/durability.h"
-#include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/internal/admission.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
@@ -263,42 +261,42 @@ void Runner::handle_traced(Cell& cell, Envelope* message) {
   conclude(cell, ctx_);
 }
 
-// `message` is the result of Durability::begin_message or begin_due_message.
-void Runner::handle_durable(Cell& cell, Durability& durability, Envelope* message) {
+// `message` is the result of Transactions::begin_message or begin_due_message.
+void Runner::handle_durable(Cell& cell, Transactions& transactions, Envelope* message) {
   if (message == nullptr) return;
   note_handling(message->type);
   if (is_traced(cell, *message)) Access::span(ctx_) = begin_handler_span(cell, *message);
-  durability.set_context(message->context);
+  transactions.set_context(message->context);
   Access::envelope(ctx_) = message;
   Access::outcome(ctx_) = 0;
   {
-    const GateScope gated(durability.gate());
+    const GateScope gated(transactions.gate());
     call_behaviour(cell, ctx_, *message);
   }
   conclude(cell, ctx_);
 }
 
 void Runner::handle_any(Cell& cell, Envelope* message) {
-  Durability* const durability = durability_of(cell);
-  if (durability == nullptr) return handle(cell, message);
-  handle_durable(cell, *durability, durability->begin_message(message));
+  Transactions* const transactions = transactions_of(cell);
+  if (transactions == nullptr) return handle(cell, message);
+  handle_durable(cell, *transactions, transactions->begin_message(message));
 }
 
 // Durable messages bypass the mailbox, so a deactivation leaves them in their rows.
-bool Runner::handle_next_durable(Cell& cell, Durability& durability) {
+bool Runner::handle_next_durable(Cell& cell, Transactions& transactions) {
   const bool has_started = cell.local_head == nullptr || cell.local_head->type != kPostStart;
-  if (has_started && durability.has_due_message()) {
+  if (has_started && transactions.has_due_message()) {
     count_processed(cell);
-    handle_durable(cell, durability, durability.begin_due_message());
+    handle_durable(cell, transactions, transactions.begin_due_message());
     return true;
   }
   Envelope* const message = next_message(cell);
   if (message == nullptr) return false;
   if (drop_if_expired(cell, message)) return true;
-  Envelope* const begun = durability.begin_message(message);
-  // A message that waits for the lookup of its key comes here again.
-  if (has_started && !durability.is_looking_up()) count_processed(cell);
-  handle_durable(cell, durability, begun);
+  Envelope* const begun = transactions.begin_message(message);
+  // A message that is set aside comes here again.
+  if (has_started && extension_of(cell).stash.empty()) count_processed(cell);
+  handle_durable(cell, transactions, begun);
   return true;
 }
 
@@ -306,8 +304,8 @@ bool Runner::handle_next_durable(Cell& cell, Durability& durability) {
 template <bool kPlain>
 [[gnu::always_inline]] inline bool Runner::handle_next(Cell& cell) {
   if constexpr (!kPlain)
-    if (Durability* const durability = durability_of(cell))
-      return handle_next_durable(cell, *durability);
+    if (Transactions* const transactions = transactions_of(cell))
+      return handle_next_durable(cell, *transactions);
   Envelope* const message = next_message(cell);
   if (message == nullptr) return false;
   if (drop_if_expired(cell, message)) return true;
@@ -329,7 +327,7 @@ void Runner::handle_control(Cell& cell, Envelope* message) {
       begin_stop(cell, StopMode::stop, nullptr);
   } else if (message->type == &message_type<WakeUp>()) {
     discard_control(message);
-    if (Durability* const durability = durability_of(cell)) durability->wake();
+    if (Transactions* const transactions = transactions_of(cell)) transactions->wake();
   } else if (message->type == &message_type<PausePassivation>()) {
     discard_control(message);
     cell.flags.fetch_or(kPassivationPaused, std::memory_order_relaxed);
@@ -559,9 +557,8 @@ void note_handling(const MessageType* type) {
 void conclude(Cell& cell, ReceiveContext& ctx) {
   Envelope* message = Access::envelope(ctx);
   end_span(Access::span(ctx), Access::error(ctx).get());
-  Durability* const durability = durability_of(cell);
-  if (durability != nullptr && durability->is_handling() && message != nullptr)
-    return durability->end_message(ctx);
+  Transactions* const transactions = transactions_of(cell);
+  if (transactions != nullptr && message != nullptr && transactions->end_message(ctx)) return;
   if (message != nullptr && (Access::outcome(ctx) & (Access::kForward | Access::kTaken)) != 0)
     keep_from_expiring(*message);
   if (GOAKT_UNLIKELY(Access::error(ctx) != nullptr)) {
@@ -632,8 +629,8 @@ void append_local(Cell& cell, Envelope* first, Envelope* last, std::int64_t coun
 
 bool has_waiting(const Cell& cell) {
   if (cell.local_head != nullptr) return true;
-  if (const Durability* durability = durability_of(cell);
-      durability && durability->has_due_message())
+  if (const Transactions* transactions = transactions_of(cell);
+      transactions && transactions->has_due_message())
     return true;
   const CellExtension* x = extension_or_null(cell);
   if (x == nullptr || x->queue == nullptr) return false;

@@ -11,8 +11,6 @@
 
 namespace goakt::internal {
 
-class Durability;
-
 class System;
 
 // Runs turns, one after the other, on the thread that owns it. The state that a turn needs of its
@@ -37,8 +35,8 @@ class Runner {
   void handle(Cell& cell, Envelope* message);
   void handle_traced(Cell& cell, Envelope* message);
   void handle_any(Cell& cell, Envelope* message);
-  void handle_durable(Cell& cell, Durability& durability, Envelope* message);
-  bool handle_next_durable(Cell& cell, Durability& durability);
+  void handle_durable(Cell& cell, Transactions& transactions, Envelope* message);
+  bool handle_next_durable(Cell& cell, Transactions& transactions);
   template <bool kPlain>
   bool handle_next(Cell& cell);
   void handle_control(Cell& cell, Envelope* message);

@@ -1,9 +1,10 @@
 #include "goakt/actor/internal/spawn.h"
 
-#include "goakt/actor/durability/durability.h"
 #include "goakt/actor/extension.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dispatch/signal_stack.h"
+#include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/runner.h"
@@ -118,7 +119,7 @@ void apply_options(Cell& cell, SpawnRequest& request) {
   if (request.recipe.starts_async) flags |= kStartsAsync;
   if (const auto& kind = request.recipe.durable) {
     flags |= kDurable | kStartsAsync;
-    extension_of(cell).durability = std::make_shared<Durability>(cell, *kind);
+    extension_of(cell).transactions = cell.system->hooks.durability->attach(cell, *kind);
   }
   if (needs_extension(request, *cell.parent)) {
     CellExtension& x = extension_of(cell);
@@ -154,7 +155,7 @@ void apply_options(Cell& cell, SpawnRequest& request) {
 // Releases the cell of an actor that has never run.
 void discard_cell(Cell& cell) {
   detach(cell, &CellExtension::subscriptions);
-  if (CellExtension* x = extension_or_null(cell)) x->durability.reset();
+  if (CellExtension* x = extension_or_null(cell)) x->transactions.reset();
   std::int64_t count;
   close_admission(cell);
   drain_to_dead_letters(cell, cell.inbox.close(count), error_text(ErrorCode::dead));

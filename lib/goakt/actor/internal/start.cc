@@ -1,10 +1,11 @@
 #include "goakt/actor/internal/start.h"
 
-#include "goakt/actor/durability/durability.h"
 #include "goakt/actor/grain.h"
 #include "goakt/actor/internal/admission.h"
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/supervision.h"
@@ -22,8 +23,8 @@ namespace goakt::internal {
 namespace {
 
 Task<Status> run_hooks(Cell& cell, ReceiveContext& ctx) {
-  if (Durability* const durability = durability_of(cell)) {
-    Status loaded = co_await durability->load(ctx);
+  if (Transactions* const transactions = transactions_of(cell)) {
+    Status loaded = co_await transactions->load(ctx);
     if (!loaded) co_return loaded;
   }
   if (Status started = call_pre_start(cell); !started) co_return started;

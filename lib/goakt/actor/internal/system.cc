@@ -1,6 +1,5 @@
 #include "goakt/actor/internal/system.h"
 
-#include "goakt/actor/durability/state_client.h"
 #include "goakt/actor/extension.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/extension.h"
@@ -12,7 +11,6 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/names.h"
 #include "goakt/base/thread_role.h"
-#include "goakt/state/client.h"
 
 #include <algorithm>
 #include <sched.h>
@@ -242,7 +240,6 @@ Status System::start() {
                                std::make_unique<Guardian>(), nothing, Directive::escalate);
   dead_letter_actor = &make_guardian(*this, system_guardian, names::kDeadletter,
                                      std::make_unique<Guardian>(), nothing, Directive::resume);
-  state_client = make_state_client(*this);
   hooks.notify(&Feature::on_start);
   passivator.start();
   state.store(State::running, std::memory_order_release);
@@ -284,7 +281,6 @@ Status System::stop() {
   dispatcher.normal().drain_lanes();
   timers.stop();
   hooks.notify(&Feature::on_stopped);
-  if (state_client) state_client->close();
   watchdog.stop();
   // A thread cannot end until its handler or blocking call returns. After the deadline, only the
   // destructor waits for it. Idle threads need a moment even if no time is left.

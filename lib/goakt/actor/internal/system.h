@@ -35,10 +35,6 @@ namespace goakt {
 struct ClusterPorts;
 }
 
-namespace goakt::state {
-class Client;
-}
-
 namespace goakt::internal {
 
 class HookExecution;
@@ -124,8 +120,6 @@ class System {
   EventStream events;
   DeadLetters dead_letters;
   Hooks hooks;
-  std::shared_ptr<goakt::state::Client>
-      state_client;  // null without an engine; constant after the start
   std::atomic<std::uint64_t> spawn_sequence{0};
   std::atomic<std::int64_t> user_actors{0};
   std::atomic<std::uint64_t> late_replies{0};

@@ -1,6 +1,5 @@
 #include "goakt/remoting/internal/payloads.h"
 
-#include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/grain.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/address.h"
@@ -37,7 +36,7 @@ Result<Message> runtime_message(wire::Sentinel sentinel) {
 
 Result<wire::OutgoingPayload> encode(const wire::Serializers& serializers, const Message& message) {
   if (message.is<Ack>()) return wire::OutgoingPayload::raw_view(kAckPayload);
-  if (message.is<WakeUp>()) return wire::OutgoingPayload::raw_view(kWakeUpPayload);
+  if (message.is<goakt::internal::WakeUp>()) return wire::OutgoingPayload::raw_view(kWakeUpPayload);
   if (message.is<ActivateGrain>()) return wire::OutgoingPayload::raw_view(kActivatePayload);
   if (message.is<PoisonPill>()) return wire::encode(wire::PoisonPill());
   if (const auto* ended = message.as<Terminated>()) {
@@ -51,7 +50,7 @@ Result<wire::OutgoingPayload> encode(const wire::Serializers& serializers, const
 Result<Message> decode(const wire::Serializers& serializers, std::string_view payload,
                        wire::UnknownTypes unknown) {
   if (payload == kAckPayload) return Message::make<Ack>();
-  if (payload == kWakeUpPayload) return Message::make<WakeUp>();
+  if (payload == kWakeUpPayload) return Message::make<goakt::internal::WakeUp>();
   if (payload == kActivatePayload) return Message::make<ActivateGrain>();
   if (auto message = wire::Serializers::decode_protobuf(payload)) return *std::move(message);
   GOAKT_TRY(wire::Incoming incoming, serializers.decode_other(payload, unknown));

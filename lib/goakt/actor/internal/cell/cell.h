@@ -20,6 +20,7 @@ struct Behaviour;
 namespace goakt::internal {
 
 class ActorFactory;
+struct Cell;
 struct CellExtension;
 struct KindInfo;
 class System;
@@ -54,7 +55,7 @@ enum Flag : std::uint32_t {
   kStoppedForMove = 1u << 24,     // as kRestarting, but counts as running
   kMoved = 1u << 25,              // runs on another node; this cell forwards (forwarders.h)
   kArrived = 1u << 26,            // is new on this node; earlier messages may be on their way
-  kDurable = 1u << 27,            // its state is kept in a database (durability.h)
+  kDurable = 1u << 27,            // its state is kept in a database (hooks.h)
   kStartsAsync = 1u << 28,        // its start may have to wait (start.h)
   kGrain = 1u << 29,              // is activated by its messages (grain_lifecycle.h)
 };

@@ -1,11 +1,15 @@
-#include "goakt/actor/durability/state_client.h"
+#include "goakt/actor/durability/durable_grains.h"
 
+#include "goakt/actor/durability/durability.h"
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system.h"
+#include "goakt/base/text.h"
 #include "goakt/state/client.h"
 
+#include <string>
 #include <utility>
 
 namespace goakt::internal {
@@ -34,8 +38,6 @@ class SeededPool final : public state::Pool {
   const std::unique_ptr<state::Connection> connection_;
 };
 
-}  // namespace
-
 std::shared_ptr<state::Client> make_state_client(System& system) {
   state::Options options = system.options.state;
   if (!options.pool) {
@@ -54,6 +56,39 @@ std::shared_ptr<state::Client> make_state_client(System& system) {
   };
   return std::make_shared<state::Client>(
       std::move(options), state::Client::Host{system.clock, system.options.logger, timers, wake});
+}
+
+}  // namespace
+
+void DurableGrains::on_start() {
+  client_ = make_state_client(system_);
+}
+
+void DurableGrains::on_stopped() {
+  if (client_) client_->close();
+}
+
+Status DurableGrains::admit(std::string_view name, const DurableKind& kind,
+                            const SpawnOptions& options) {
+  const auto invalid = [&](const char* why) {
+    return fail(ErrorCode::invalid_argument,
+                "the kind of grain \"" + std::string(name) + "\" " + why);
+  };
+  if (!equal_ignoring_case(kind.name, name))
+    return invalid("must be the `kind` of its durable class");
+  if (!client_) return invalid("is durable, and needs an engine in SystemOptions::state");
+  // A rollback needs one message at a time, in the order of the mailbox.
+  if (options.stashing || (options.reentrancy && options.reentrancy->mode != ReentrancyMode::off))
+    return invalid("is durable, and cannot have a stash or reentrancy");
+  // Stored reminders fire even if nobody calls a grain. The first poll leaves time to register the
+  // other kinds, and a member of a cluster begins to poll when it has joined.
+  if (!system_.ports.grains)
+    system_.timers.after(state::Client::kPollInterval, [this] { client_->start_polling(); });
+  return {};
+}
+
+std::unique_ptr<Transactions> DurableGrains::attach(Cell& cell, const DurableKind& kind) {
+  return std::make_unique<Durability>(cell, kind, client_);
 }
 
 }  // namespace goakt::internal

@@ -1,0 +1,37 @@
+#pragma once
+
+#include "goakt/actor/internal/hooks.h"
+#include "goakt/base/result.h"
+
+#include <memory>
+#include <string_view>
+
+namespace goakt::state {
+class Client;
+}
+
+namespace goakt::internal {
+
+class System;
+
+// What the durable grains of one actor system share: the client of their database. In a seeded
+// system, its requests run as turns.
+class DurableGrains final : public DurabilityHooks {
+ public:
+  explicit DurableGrains(System& system) : system_(system) {}
+
+  // Null before the start, and if SystemOptions::state has no engine.
+  state::Client* client() const { return client_.get(); }
+
+  void on_start() override;
+  void on_stopped() override;
+  Status admit(std::string_view name, const DurableKind& kind,
+               const SpawnOptions& options) override;
+  std::unique_ptr<Transactions> attach(Cell& cell, const DurableKind& kind) override;
+
+ private:
+  System& system_;
+  std::shared_ptr<state::Client> client_;  // constant after the start
+};
+
+}  // namespace goakt::internal
