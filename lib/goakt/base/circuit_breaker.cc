@@ -184,13 +184,11 @@ std::optional<Error> CircuitBreaker::caller_error(const Caller& caller) const {
 }
 
 Error CircuitBreaker::panic(std::exception_ptr exception) const {
-  std::string what = "unknown exception";
+  std::string what;
   try {
     std::rethrow_exception(std::move(exception));
-  } catch (const std::exception& error) {
-    what = error.what();
   } catch (...) {
-    // It does not derive from std::exception, so it has no message.
+    what = Thrown::current().what;
   }
   return circuit_error(ErrorCode::circuit_panic, state(),
                        "panic during execution: " + errors::panic(what).message());

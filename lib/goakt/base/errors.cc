@@ -1,7 +1,11 @@
 #include "goakt/base/errors.h"
 
 #include <algorithm>
+#include <cstdlib>
+#include <cxxabi.h>
+#include <exception>
 #include <string>
+#include <typeinfo>
 
 namespace goakt::errors {
 
@@ -103,3 +107,24 @@ std::string in_one_line(std::string_view message) {
 }
 
 }  // namespace goakt::errors
+
+namespace goakt {
+
+Thrown Thrown::current() {
+  Thrown thrown{"unknown exception", "unknown"};
+  if (const std::type_info* const type = abi::__cxa_current_exception_type()) {
+    char* const name = abi::__cxa_demangle(type->name(), nullptr, nullptr, nullptr);
+    thrown.type = name != nullptr ? name : type->name();
+    std::free(name);
+  }
+  try {
+    throw;
+  } catch (const std::exception& exception) {
+    thrown.what = exception.what();
+  } catch (...) {
+    // It does not derive from std::exception, so it has no message.
+  }
+  return thrown;
+}
+
+}  // namespace goakt

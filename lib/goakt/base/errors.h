@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/error.h"
+#include "goakt/base/result.h"
 
 #include <cstddef>
 #include <string>
@@ -44,3 +45,37 @@ GOAKT_API Error remote_send_failure(Error cause);
 GOAKT_API std::string in_one_line(std::string_view message);
 
 }  // namespace goakt::errors
+
+namespace goakt {
+
+// What is known of an exception of an application.
+struct Thrown {
+  // Describes the exception that is being handled. Call it within a catch block only.
+  GOAKT_API static Thrown current();
+
+  std::string what;
+  std::string type;  // such as "std::runtime_error"
+};
+
+// Returns the Result of a function that may throw. A thrown Error is returned as it is, and any
+// other exception as the Error that `describe(const Thrown&)` returns.
+template <class Function, class Describe>
+auto guarded(const Function& function, const Describe& describe) -> decltype(function()) {
+  try {
+    return function();
+  } catch (const Error& error) {
+    return unexpected(error.clone());
+  } catch (...) {
+    return unexpected(describe(Thrown::current()));
+  }
+}
+
+// As above, with the error "exception: WHAT".
+template <class Function>
+auto guarded(const Function& function) {
+  return guarded(function, [](const Thrown& thrown) {
+    return Error(ErrorCode::internal, "exception: " + thrown.what);
+  });
+}
+
+}  // namespace goakt

@@ -1,12 +1,13 @@
 #include "goakt/daemon/plugin_loader.h"
 
+#include "goakt/base/errors.h"
+
 #include <algorithm>
 #include <array>
 #include <cerrno>
 #include <csignal>
 #include <cstring>
 #include <dlfcn.h>
-#include <exception>
 #include <fcntl.h>
 #include <filesystem>
 #include <sys/mman.h>
@@ -200,16 +201,15 @@ std::string plugin_path(const std::string& name, const std::string& folder) {
 Status register_plugin(Kinds& kinds, const std::string& name,
                        const std::function<void(Plugin&)>& body) {
   Plugin plugin(kinds, name);
-  try {
+  const auto run = [&]() -> Status {
     body(plugin);
-  } catch (const std::exception& error) {
-    return fail(ErrorCode::invalid_argument,
-                std::string("its registration threw an exception: ") + error.what());
-  } catch (...) {
-    return fail(ErrorCode::invalid_argument, "its registration threw an exception");
-  }
-  if (!plugin.status()) return unexpected(plugin.status().error().clone());
-  return {};
+    if (!plugin.status()) return unexpected(plugin.status().error().clone());
+    return {};
+  };
+  return guarded(run, [](const Thrown& thrown) {
+    return Error(ErrorCode::invalid_argument,
+                 "its registration threw an exception: " + thrown.what);
+  });
 }
 
 Status load_plugin(const std::string& path, Kinds& kinds) {

@@ -1,6 +1,7 @@
 #include "goakt/plugin/application.h"
 
 #include "goakt/base/checked_time.h"
+#include "goakt/base/errors.h"
 #include "goakt/plugin/internal/timed_call.h"
 
 #include <algorithm>
@@ -24,7 +25,7 @@ std::vector<std::function<void()>> read_sections(const Kinds& kinds,
     for (const std::string& key : section.required)
       if (settings.text(key).empty()) errors.push_back(settings.diagnostic(key, "must be set"));
     if (errors.size() != before) continue;
-    const Status read = call_guarded([&]() -> Status {
+    const Status read = guarded([&]() -> Status {
       GOAKT_TRY(steps.emplace_back(), section.read(settings));
       return {};
     });
@@ -98,7 +99,7 @@ Status Application::call(const std::string& what, std::string_view timeout_key,
                          std::function<Status()> code, const std::function<bool()>& is_cancelled) {
   bool was_cancelled = false;
   std::optional<Status> result =
-      options_.runs_inline ? call_guarded(code)
+      options_.runs_inline ? guarded(code)
                            : call_within(initial_.duration(timeout_key), std::move(code), [&] {
                                return was_cancelled = is_cancelled && is_cancelled();
                              });

@@ -1,5 +1,6 @@
 #include "goakt/plugin/readiness_monitor.h"
 
+#include "goakt/base/errors.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/plugin/internal/timed_call.h"
@@ -25,7 +26,7 @@ struct ReadinessMonitor::State {
     while (!is_stopped) {
       running_since = SystemClock::instance().now();
       lock.unlock();
-      const Status result = call_guarded(check);
+      const Status result = guarded(check);
       if (!result && !has_failed) log.log(LogLevel::warn, "readiness check failed", result.error());
       if (result && has_failed) log.info("readiness check succeeded again");
       has_failed = !result;

@@ -5,7 +5,6 @@
 #include "goakt/wire/internal/protobuf_message.h"
 
 #include <algorithm>
-#include <exception>
 #include <utility>
 
 namespace goakt::wire {
@@ -24,17 +23,11 @@ Error no_serializer(const Message& message) {
 
 // Serializers of applications may throw.
 template <class Convert>
-auto without_exceptions(const PayloadType& type, const Convert& convert) -> decltype(convert()) {
-  const auto failed = [&](std::string_view why) {
-    return not_serializable(("the serializer of " + type.name + " has thrown: ").append(why));
-  };
-  try {
-    return convert();
-  } catch (const std::exception& error) {
-    return failed(error.what());
-  } catch (...) {
-    return failed("an unknown exception");
-  }
+auto call_serializer(const PayloadType& type, const Convert& convert) {
+  return guarded(convert, [&](const Thrown& thrown) {
+    return Error(ErrorCode::invalid_message,
+                 "the serializer of " + type.name + " has thrown: " + thrown.what);
+  });
 }
 
 }  // namespace
@@ -70,7 +63,7 @@ Result<OutgoingPayload> Serializers::encode(const Message& message) const {
   const auto found = by_type_.find(&message.type());
   if (found == by_type_.end()) return unexpected(no_serializer(message));
   const PayloadType& type = *found->second;
-  GOAKT_TRY(std::string body, without_exceptions(type, [&] { return type.encode(message); }));
+  GOAKT_TRY(std::string body, call_serializer(type, [&] { return type.encode(message); }));
   return OutgoingPayload::named(type.name, std::move(body));
 }
 
@@ -94,7 +87,7 @@ Result<Incoming> Serializers::decode_other(std::string_view payload, UnknownType
     found = by_name_.find(names::normalize_type(named->type_name));
   if (found != by_name_.end()) {
     const PayloadType& type = found->second;
-    GOAKT_TRY(Message message, without_exceptions(type, [&] { return type.decode(named->body); }));
+    GOAKT_TRY(Message message, call_serializer(type, [&] { return type.decode(named->body); }));
     return Incoming(std::move(message));
   }
   if (named && unknown == UnknownTypes::keep) {

@@ -9,10 +9,6 @@
 #include "goakt/base/errors.h"
 
 #include <algorithm>
-#include <cstdlib>
-#include <cxxabi.h>
-#include <exception>
-#include <typeinfo>
 #include <utility>
 
 // Supervision. When a handler fails, its turn suspends the actor at once and reports to the parent,
@@ -177,36 +173,17 @@ void actor_failed(Cell& cell, Error error, const Envelope* message) {
        [report = std::move(report)](Cell& parent) mutable { apply_directive(parent, report); });
 }
 
-namespace {
-
-std::string demangled(const std::type_info* type) {
-  if (type == nullptr) return "unknown";
-  int status = 0;
-  char* name = abi::__cxa_demangle(type->name(), nullptr, nullptr, &status);
-  std::string result = status == 0 && name != nullptr ? name : type->name();
-  std::free(name);
-  return result;
-}
-
-}  // namespace
-
 std::string failure_place(const Cell& cell, const Envelope& message) {
   return cell.kind->name + " handling " + std::string(message.type->name);
 }
 
 Error current_exception_error(std::string_view place) {
-  std::string cause;
-  try {
-    throw;
-  } catch (Error& error) {
-    return std::move(error);
-  } catch (const std::exception& e) {
-    cause = std::string(e.what()) + " (" + demangled(&typeid(e)) + ")";
-  } catch (...) {
-    cause = "exception of type " + demangled(abi::__cxa_current_exception_type());
-  }
-  if (!place.empty()) cause.append(" at ").append(place);
-  return errors::panic(cause);
+  const auto as_panic = [place](const Thrown& thrown) {
+    std::string cause = thrown.what + " (" + thrown.type + ")";
+    if (!place.empty()) cause.append(" at ").append(place);
+    return errors::panic(cause);
+  };
+  return guarded([]() -> Status { throw; }, as_panic).error();
 }
 
 void fail_ask(const Envelope& message, Error error) {

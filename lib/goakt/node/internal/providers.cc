@@ -1,9 +1,9 @@
 #include "goakt/node/internal/providers.h"
 
+#include "goakt/base/errors.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/text.h"
 
-#include <exception>
 #include <map>
 #include <utility>
 
@@ -37,15 +37,15 @@ Result<std::unique_ptr<discovery::Provider>> make_provider(const std::string& na
                                                            const discovery::Factory& make,
                                                            const discovery::Self& self,
                                                            const config::Settings& settings) {
-  std::string cause = "its factory returned no provider";
-  try {
-    if (auto made = make(self, settings); !made || *made) return made;
-  } catch (const std::exception& error) {
-    cause = std::string("its factory threw an exception: ") + error.what();
-  } catch (...) {
-    cause = "its factory threw an exception";
-  }
-  return fail(ErrorCode::invalid_argument, "discovery.providers: " + name + ": " + cause);
+  const auto invalid = [&](const std::string& cause) {
+    return Error(ErrorCode::invalid_argument, "discovery.providers: " + name + ": " + cause);
+  };
+  auto made = guarded([&] { return make(self, settings); },
+                      [&](const Thrown& thrown) {
+                        return invalid("its factory threw an exception: " + thrown.what);
+                      });
+  if (made && !*made) return unexpected(invalid("its factory returned no provider"));
+  return made;
 }
 
 }  // namespace

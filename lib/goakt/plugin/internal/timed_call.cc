@@ -1,14 +1,13 @@
 #include "goakt/plugin/internal/timed_call.h"
 
 #include "goakt/base/checked_time.h"
+#include "goakt/base/errors.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/plugin/application.h"
 
 #include <atomic>
 #include <chrono>
-#include <exception>
 #include <future>
-#include <string>
 #include <thread>
 #include <utility>
 
@@ -25,18 +24,6 @@ void add_error(Status& all, Status one) {
   all = all ? std::move(one) : unexpected(std::move(all).error().and_also(std::move(one).error()));
 }
 
-Status call_guarded(const std::function<Status()>& function) {
-  try {
-    return function();
-  } catch (const Error& error) {
-    return unexpected(error.clone());
-  } catch (const std::exception& error) {
-    return fail(ErrorCode::internal, std::string("exception: ") + error.what());
-  } catch (...) {
-    return fail(ErrorCode::internal, "exception");
-  }
-}
-
 bool has_abandoned_calls() {
   return abandoned_calls != 0;
 }
@@ -45,7 +32,7 @@ std::optional<Status> call_within(Duration timeout, std::function<Status()> func
                                   const std::function<bool()>& is_cancelled) {
   constexpr std::chrono::milliseconds kPollInterval{100};
   const TimePoint deadline = time_after(SystemClock::instance().now(), timeout);
-  std::packaged_task<Status()> task(std::bind_front(call_guarded, std::move(function)));
+  std::packaged_task<Status()> task([function = std::move(function)] { return guarded(function); });
   std::future<Status> result = task.get_future();
   std::thread thread([run = std::move(task)]() mutable {
     name_thread("goakt-hook", ThreadRole::application);

@@ -12,11 +12,9 @@ namespace goakt::plugin {
 // Adds the error of a step, if it has one, to those of the steps before it.
 void add_error(Status& all, Status one);
 
-// Returns the result of a function of an application; an exception is an error.
-Status call_guarded(const std::function<Status()>& function);
-
-// As above, on a thread of its own. Returns nothing after `timeout`, or when `is_cancelled` returns
-// true. The thread then keeps running: see has_abandoned_calls().
+// Calls a function of an application on a thread of its own; an exception is an error. Returns
+// nothing after `timeout`, or when `is_cancelled` returns true. The thread then keeps running: see
+// has_abandoned_calls().
 std::optional<Status> call_within(Duration timeout, std::function<Status()> function,
                                   const std::function<bool()>& is_cancelled);
 
