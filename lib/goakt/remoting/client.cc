@@ -1,6 +1,5 @@
 #include "goakt/remoting/client.h"
 
-#include "goakt/actor/inspection/virtual_time.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/async/first_result.h"
 #include "goakt/base/checked_time.h"
@@ -94,8 +93,7 @@ void Client::begin(const HostPort& node, std::shared_ptr<wire::AnyCall> call, Du
 }
 
 bool Client::prepare_wait(const std::function<bool()>& is_ready, Duration timeout) {
-  // A seeded system has no other thread that could receive the response.
-  return !runtime_.options().seed || run_until(runtime_.system(), is_ready, timeout);
+  return runtime_.prepare_wait(is_ready, timeout);
 }
 
 void Client::send(const std::string& host, std::uint16_t port,

@@ -223,6 +223,10 @@ bool RemoteAccess::are_actors_paused() const {
   return system_.pause.has_begun();
 }
 
+bool RemoteAccess::prepare_wait(const std::function<bool()>& is_ready, Duration timeout) const {
+  return !system_.dispatcher.seeded() || system_.run_until(is_ready, timeout);
+}
+
 void RemoteAccess::at(TimePoint time, std::function<void()> task) const {
   system_.timers.at(time, std::move(task));
 }

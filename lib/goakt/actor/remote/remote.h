@@ -223,6 +223,11 @@ class GOAKT_API RemoteAccess {
   void pause_actors_at(TimePoint time) const;
   bool are_actors_paused() const;
 
+  // Call it before a thread blocks for at most `timeout`. A seeded system has no other thread that
+  // could end the wait, so it runs here until `is_ready` returns true. Returns false if the timeout
+  // has passed on its clock instead. Does nothing in other systems.
+  [[nodiscard]] bool prepare_wait(const std::function<bool()>& is_ready, Duration timeout) const;
+
   // Runs a short task at that time on the timer thread.
   void at(TimePoint time, std::function<void()> task) const;
   // Runs a task on a thread of that pool, unless the system stops first.

@@ -13,22 +13,28 @@ namespace goakt::coro {
 // Awaits what begin() returns, a Task or a Pending of a Result, on this thread. It has a strand of
 // its own, whose coroutines and calls run on this thread too, so they may block. After
 // `timeout`, the result is request_timeout.
+//
+// The last two arguments are for virtual time. The coroutines read `clock`, and `prepare_wait` is
+// called before each wait, with a function that tells whether it is over. If that returns false,
+// the result is system_shutting_down.
 template <class Begin>
-auto block_on(const Begin& begin, std::optional<Duration> timeout = {})
+auto block_on(const Begin& begin, std::optional<Duration> timeout = {},
+              Clock& clock = SystemClock::instance(),
+              const std::function<bool(const std::function<bool()>&)>& prepare_wait = {})
     -> decltype(begin().await_resume()) {
   using T = typename decltype(begin().await_resume())::value_type;
   const auto tasks = std::make_shared<TaskQueue>();
-  const auto strand =
-      std::make_shared<Strand>(SystemClock::instance(), std::bind_front(&TaskQueue::add, tasks));
+  const auto strand = std::make_shared<Strand>(clock, std::bind_front(&TaskQueue::add, tasks));
   std::optional<Result<T>> result;
   const auto finish = [&](Result<T> value) {
     if (!result) result.emplace(std::move(value));
   };
   if (timeout) tasks->add(*timeout, [&] { finish(fail(ErrorCode::request_timeout)); });
   strand->serve<T>(finish, begin);
-  while (!result) tasks->take()();
+  while (!result && (!prepare_wait || prepare_wait([&] { return !tasks->empty(); })))
+    tasks->take()();
   tasks->stop();
-  strand->close();
+  strand->close();  // sets the result if there is none
   return *std::move(result);
 }
 

@@ -35,6 +35,11 @@ class TaskQueue {
     return nullptr;
   }
 
+  bool empty() {
+    MutexLock lock(mutex_);
+    return tasks_.empty();
+  }
+
   void stop() {
     Tasks dropped;  // destroyed without the mutex
     MutexLock lock(mutex_);

@@ -1,6 +1,6 @@
 #include "goakt/cluster/placement/io/actor_placer.h"
 
-#include "goakt/actor/inspection/virtual_time.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/errors.h"
@@ -14,6 +14,7 @@
 #include "goakt/wire/member_requests.h"
 
 #include <chrono>
+#include <functional>
 #include <optional>
 #include <utility>
 
@@ -49,21 +50,16 @@ Result<Pid> spawn_remotely(const KnownMember& member, remoting::Client& client,
   return client.pid_of(address);
 }
 
-// As coro::block_on(). A seeded system has no other thread, so it runs meanwhile.
 template <class Begin>
 Status run_spawn(const RemoteAccess& runtime, const Begin& begin) {
-  if (!runtime.options().seed) return coro::block_on(begin);
-  const auto post = [runtime](Duration delay, std::function<void()> task) {
-    runtime.at(runtime.clock().now() + delay,
-               [runtime, task] { runtime.run_in(ThreadPool::placement, task); });
-  };
-  const auto strand = std::make_shared<coro::Strand>(runtime.clock(), post);
-  std::optional<Status> result;
-  strand->template serve<void>([&](Status value) { result.emplace(std::move(value)); }, begin);
-  const auto has_ended = [&] { return result || !runtime.system().is_running(); };
-  run_until(runtime.system(), has_ended, Duration::max());
-  strand->close();  // sets the result if the spawn has not ended
-  return *std::move(result);
+  return coro::block_on(begin, {}, runtime.clock(), [&](const std::function<bool()>& has_task) {
+    bool has_stopped = false;
+    const auto is_ready = [&] {
+      has_stopped = !runtime.system().is_running();
+      return has_stopped || has_task();
+    };
+    return runtime.prepare_wait(is_ready, Duration::max()) && !has_stopped;
+  });
 }
 
 }  // namespace
@@ -85,10 +81,10 @@ void ActorPlacer::close() {
 }
 
 Status ActorPlacer::wait(Duration duration) {
-  if (const auto open = cluster(); open && open->client->runtime().options().seed) {
-    const auto is_closed = [this] { return !cluster(); };
-    run_until(open->client->runtime().system(), is_closed, std::exchange(duration, {}));
-  }
+  const auto is_closed = [this] { return !cluster(); };
+  if (const auto open = cluster();
+      open && !open->client->runtime().prepare_wait(is_closed, duration))
+    return {};
   const auto until = std::chrono::steady_clock::now() + duration;
   MutexLock lock(mutex_);
   while (cluster_ && std::chrono::steady_clock::now() < until) closed_.wait_until(lock, until);
