@@ -14,6 +14,7 @@
 #include <cmath>
 #include <filesystem>
 #include <string_view>
+#include <utility>
 
 namespace goakt::bench {
 
@@ -47,19 +48,20 @@ struct Asks {
 // Keeps one ask in flight.
 class Caller final : public Actor {
  public:
-  Caller(Pid writer, Finish* finish) : writer_(writer), finish_(finish) {}
+  Caller(GrainId writer, Finish* finish) : writer_(std::move(writer)), finish_(finish) {}
 
  private:
   Task<void> call(const Asks& asks, ReceiveContext& ctx) {
     for (std::uint64_t i = 0; i < asks.count; ++i) {
-      auto pending = ctx.ask<Empty, Empty>(writer_, kTimeout);
+      const Empty empty;
+      auto pending = ctx.ask<Empty>(writer_, empty, kTimeout);
       auto reply = co_await std::move(pending);
       if (!reply) give_up(reply.error());
     }
     finish_->one_done();
   }
 
-  Pid writer_;
+  GrainId writer_;
   Finish* finish_;
 
  public:
@@ -77,10 +79,12 @@ double measure_actors(Run& run, const state::Options& store) {
   SystemOptions options;
   options.state = store;
   const auto system = start_system(std::move(options));
-  std::vector<Pid> writers;
+  must(system->register_grain<Writer>());
+  std::vector<GrainId> writers;
   std::vector<Pid> callers;
   for (std::size_t i = 0; i < kActors; ++i) {
-    writers.push_back(must(system->spawn<Writer>(name_of(i))));
+    writers.push_back(GrainOf<Writer>(name_of(i)));
+    must(system->ask(writers[i], ActivateGrain(), kTimeout));
     callers.push_back(must(system->spawn<Caller>("caller-" + name_of(i), {}, writers[i], &finish)));
   }
   run.report_rate("", "op/s", kAsks, [&](std::uint64_t count) {
@@ -91,7 +95,8 @@ double measure_actors(Run& run, const state::Options& store) {
   const double batch = state_client(*system)->metrics().batch_size.mean();
   run.report("batch", batch, "saves");
   run.report_nanoseconds("one", kSingleAsks, [&](std::uint64_t count) {
-    for (std::uint64_t i = 0; i < count; ++i) must(writers[0].ask<Empty>(Empty(), kTimeout));
+    for (std::uint64_t i = 0; i < count; ++i)
+      must(system->ask<Empty>(writers[0], Empty(), kTimeout));
   });
   must(system->stop());
   return batch;

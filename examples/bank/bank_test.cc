@@ -100,7 +100,8 @@ TEST_CASE("a branch makes each transfer once, whichever actors crash") {
     kit.register_grain<bank::Account>();
     std::vector<AccountId> accounts;
     for (int i = 0; i < 3; ++i) accounts.push_back(open(kit, bank::account_name(i), 100'000));
-    const auto branch = kit.spawn<bank::Branch>("branch");
+    kit.register_grain<bank::Branch>();
+    const goakt::GrainOf<bank::Branch> branch("branch");
     kit.ask(branch, goakt::make<bank::Orders>([](bank::Orders& m) {
               m.set_transfers(700);
               m.set_accounts(3);

@@ -97,30 +97,28 @@ for n in 1 2 3; do start $n; done
 ctl wait nodes --for 'members>=3' --for settled --wait-timeout 60s -q || die "the nodes did not find each other"
 
 say "deposit $balance into each of $accounts accounts; their first messages activate them, on all nodes in turn"
-ctl spawn office --kind bank.office >/dev/null
-show ask office --type bank.Open --json "{\"accounts\":$accounts,\"balance\":$balance}" --ask-timeout 60s
+show grain ask bank.office/main --type bank.Open --json "{\"accounts\":$accounts,\"balance\":$balance}" --ask-timeout 60s
 # The audit waits for the activations, so that the table shows them.
-ctl ask office --type bank.Audit --json '{}' --ask-timeout 60s &>/dev/null || true
+ctl grain ask bank.office/main --type bank.Audit --json '{}' --ask-timeout 60s &>/dev/null || true
 show members
 
 say "$transfers transfers; meanwhile, one node is killed and another one leaves"
 for n in 0 1 2; do
-  ctl spawn "branch-$n" --kind bank.branch --placement rr >/dev/null
-  ctl ask "branch-$n" --type bank.Orders \
+  ctl grain ask "bank.branch/$n" --type bank.Orders \
     --json "{\"transfers\":$((transfers * (n + 1) / 3 - transfers * n / 3)),\"accounts\":$accounts}" >/dev/null
 done
 
-# Reads the totals of the bank, and the number of actors and grains of each node. An audit can fail while accounts move.
+# Reads the totals of the bank, and the number of grains of each node. An audit can fail while accounts move.
 look() {
   local report
-  until report=$(ctl ask office --type bank.Audit --json '{}' --ask-timeout 30s \
+  until report=$(ctl grain ask bank.office/main --type bank.Audit --json '{}' --ask-timeout 30s \
     -o jq='.message | "\(.transfers // 0) \(.balances // 0)"' 2>"$work/audit.log"); do
     [ $((SECONDS - started)) -lt 300 ] || die "the audit fails: $(cat "$work/audit.log")"
     sleep 0.1
   done
   read -r done balances <<<"$report"
   [ "$done" -le "$transfers" ] || die "the accounts have paid $done transfers instead of $transfers"
-  read -r -a actors < <(ctl members -o jq='[.items[] | {(.remotingPort | tostring): (.actors + .grains)}] | add
+  read -r -a actors < <(ctl members -o jq='[.items[] | {(.remotingPort | tostring): .grains}] | add
     | "\(."5152" // "-") \(."5252" // "-") \(."5352" // "-")"')
   running=$((${actors[0]/-/0} + ${actors[1]/-/0} + ${actors[2]/-/0}))
 }
@@ -151,8 +149,7 @@ look
 while [ "$next" != nothing ] || [ "$done" -lt "$transfers" ] || [ "$balances" -ne $money ]; do
   row
   if [ $next = kill ] && [ "$done" -ge $((transfers / 5)) ]; then
-    all=$running
-    account=$(ctl grain list --node self --endpoint "unix://$work/2.sock" -o jq='.items[0].name')
+    account=$(ctl grain list --kind bank.account --node self --endpoint "unix://$work/2.sock" -o jq='.items[0].name')
     event "deposit 500 into $account, which runs on node 2"
     deposit 2
     first_reply=$reply
@@ -164,7 +161,7 @@ while [ "$next" != nothing ] || [ "$done" -lt "$transfers" ] || [ "$balances" -n
     deposit 1
     [ "$reply" = "$first_reply" ] || die "the repeated call has another reply"
     next=restart
-  elif [ $next = restart ] && [ "${actors[1]}" = - ] && [ $running -ge "$all" ]; then
+  elif [ $next = restart ] && [ "${actors[1]}" = - ] && [ $running -gt $accounts ]; then
     recovery=$((SECONDS - killed))
     event "all accounts of node 2 run on other nodes; start node 2 again"
     start 2
@@ -211,7 +208,7 @@ if [ "$once" != --once ]; then
   printf 'In another terminal, try:\n\n'
   printf '  export GOAKTCTL_ENDPOINTS=%s\n' "$GOAKTCTL_ENDPOINTS"
   printf '  %s\n' "$build/bin/goaktctl members" "$build/bin/goaktctl tree" \
-    "$build/bin/goaktctl ask office --type bank.Audit --json '{}'" "kill -9 ${nodes[2]}"
+    "$build/bin/goaktctl grain ask bank.office/main --type bank.Audit --json '{}'" "kill -9 ${nodes[2]}"
   wait "${nodes[1]}"
   exit
 fi

@@ -7,17 +7,15 @@
 
 #include <memory>
 
-// The plugin that `goaktd --plugins.load=bank.so` loads. An account is activated by its first
-// message. The other actors are created with `goaktctl spawn NAME --kind KIND`.
+// The plugin that `goaktd --plugins.load=bank.so` loads. A grain is activated by its first message.
+// The crasher is created with `goaktctl spawn NAME --kind bank.crasher`.
 GOAKT_PLUGIN("bank", plugin) {
   // By default, all accounts would run on the node of the office, which sends the first message.
   plugin.grain<bank::Account>({.placement = goakt::Placement::round_robin});
+  plugin.grain<bank::Branch>({.placement = goakt::Placement::round_robin});
+  plugin.grain<bank::Office>();
 
   const auto restart = std::make_shared<goakt::Supervisor>();
   restart->any_error(goakt::Directive::restart);
-  // Unlike a grain, a spawned actor gets its durable messages only while it runs.
-  const goakt::SpawnOptions always_running{.long_lived = true, .supervisor = restart};
-  plugin.actor<bank::Office>(bank::Office::kind, always_running);
-  plugin.actor<bank::Branch>(bank::Branch::kind, always_running);
   plugin.actor<bank::Crasher>("bank.crasher", {.supervisor = restart, .keep_on_restart = true});
 }
