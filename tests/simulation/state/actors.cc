@@ -1,6 +1,5 @@
 #include "tests/simulation/state/actors.h"
 
-#include "goakt/actor/cluster/move.h"
 #include "goakt/actor/durability/durability.h"
 #include "goakt/actor/durable.h"
 #include "goakt/actor/system.h"
@@ -9,6 +8,7 @@
 
 #include <google/protobuf/wrappers.pb.h>
 
+#include <array>
 #include <chrono>
 #include <cstdint>
 #include <cstdlib>
@@ -99,15 +99,15 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
  public:
   static constexpr auto handles = goakt::handlers(&Subject::handle, &Subject::handle_slowly);
 
-  Subject(Scene* scene, ActorIndex actor, Pid observer)
-      : scene_(*scene),
-        ledger_(scene->ledger),
-        actor_(actor),
-        observer_(observer),
-        created_at_(ledger_.position(actor)) {}
+  Subject(Scene* scene, Pid observer)
+      : scene_(*scene), ledger_(scene->ledger), observer_(observer) {
+    for (ActorIndex actor = 0; actor < kMaxActors; ++actor)
+      created_at_[actor] = ledger_.position(actor);
+  }
 
-  Status pre_start(goakt::Context&) override {
-    life_ = ledger_.on_start(actor_, seen(), created_at_);
+  Status pre_start(goakt::Context& ctx) override {
+    actor_ = index_of(ctx.grain().name());
+    life_ = ledger_.on_start(actor_, seen(), created_at_[actor_]);
     return {};
   }
 
@@ -120,8 +120,10 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
   }
 
   Status post_stop(goakt::Context& ctx) override {
-    if (durability_of(*goakt::internal::PidAccess::cell(ctx.self()))->has_due_message())
-      count(goakt::is_moving(ctx.self()) ? Race::move_with_messages : Race::stop_with_messages);
+    const goakt::internal::Cell& cell = *goakt::internal::PidAccess::cell(ctx.self());
+    if (durability_of(cell)->has_due_message())
+      count(cell.has(goakt::internal::kPassivating) ? Race::deactivation_with_messages
+                                                    : Race::stop_with_messages);
     // A hook has no request of its own, so its output may be outdated.
     const Run hook{.life = life_, .saw = seen(), .may_be_outdated = true};
     if (scene_.chance(0.5)) static_cast<void>(observer_.tell(Output{ledger_.add(hook)}));
@@ -232,9 +234,9 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
 
   Scene& scene_;
   Ledger& ledger_;
-  const ActorIndex actor_;
   const Pid observer_;
-  const std::size_t created_at_;  // Ledger::position
+  std::array<std::size_t, kMaxActors> created_at_{};  // Ledger::position of each actor
+  ActorIndex actor_ = 0;
   Id life_ = 0;
 };
 
@@ -265,11 +267,10 @@ Pid spawn_observer(goakt::ActorSystem& system, Scene& scene) {
   return *system.spawn<Observer>(kObserver, {}, &scene);
 }
 
-Result<Pid> spawn_durable(goakt::ActorSystem& system, Scene& scene, ActorIndex actor, Pid observer,
-                          const goakt::SpawnOptions& options) {
-  if (has_cached_reads(actor))
-    return system.spawn<CachedSubject>(name_of(actor), options, &scene, actor, observer);
-  return system.spawn<VerifiedSubject>(name_of(actor), options, &scene, actor, observer);
+Status register_durable(goakt::ActorSystem& system, Scene& scene, bool has_cached_reads,
+                        Pid observer, const goakt::GrainOptions& options) {
+  return has_cached_reads ? system.register_grain<CachedSubject>(options, &scene, observer)
+                          : system.register_grain<VerifiedSubject>(options, &scene, observer);
 }
 
 goakt::Message message_of(Scene& scene, Id letter) {

@@ -1,7 +1,7 @@
 #pragma once
 
+#include "goakt/actor/grain.h"
 #include "goakt/actor/pid.h"
-#include "goakt/actor/spawn_options.h"
 #include "goakt/message/envelope.h"
 #include "tests/simulation/state/scene.h"
 
@@ -12,9 +12,9 @@ namespace sim::state {
 // Spawns the actor that gets the tells, asks and publications of the durable ones.
 goakt::Pid spawn_observer(goakt::ActorSystem& system, Scene& scene);
 
-// Spawns a durable actor, which blocks. The seed decides what each of its handlers does.
-Result<goakt::Pid> spawn_durable(goakt::ActorSystem& system, Scene& scene, ActorIndex actor,
-                                 goakt::Pid observer, const goakt::SpawnOptions& options);
+// Registers the kind with cached reads, or the other one. The seed decides what each handler does.
+Status register_durable(goakt::ActorSystem& system, Scene& scene, bool has_cached_reads,
+                        goakt::Pid observer, const goakt::GrainOptions& options);
 
 // Returns the message for a letter. The handler of some of them waits first.
 goakt::Message message_of(Scene& scene, Id letter);

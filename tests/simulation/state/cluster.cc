@@ -6,7 +6,7 @@
 #include <chrono>
 #include <functional>
 #include <memory>
-#include <span>
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -28,8 +28,10 @@ Cluster::Cluster(std::uint64_t seed) : scene(seed) {
   // The runtime draws its back-offs from this generator. Tokens are only compared.
   Rng::local() = Rng(seed);
   const auto make_node = [this](MachineId machine) {
-    return std::make_unique<Node>(scene, database_, machine, ++processes_,
-                                  std::bind_front(&Cluster::wake_others, this, machine));
+    return std::make_unique<Node>(
+        scene, database_, machine, ++processes_,
+        std::bind_front(&Cluster::wake_others, this, machine),
+        [this](ActorIndex actor) { return owners_of(actor).empty() || scene.trouble(rivals_); });
   };
   for (std::size_t left = 2 + scene.below(2); left > 0; --left)
     machines_.push_back(scene.world.add(make_node, scene.world.up_to(2h)));
@@ -57,7 +59,7 @@ void Cluster::run() {
 std::vector<MachineId> Cluster::owners_of(ActorIndex actor) {
   std::vector<MachineId> owners;
   for (const MachineId machine : machines_)
-    if (scene.world.is_up(machine) && node(machine).has(actor)) owners.push_back(machine);
+    if (scene.world.is_up(machine) && node(machine).pid(actor)) owners.push_back(machine);
   return owners;
 }
 
@@ -85,8 +87,7 @@ void Cluster::repeat(Duration longest_interval, void (Cluster::*action)()) {
 void Cluster::send_letters() {
   const ActorIndex actor = scene.below(scene.actors);
   const std::vector<MachineId> owners = owners_of(actor);
-  if (owners.empty()) return;
-  const MachineId machine = owners[scene.below(owners.size())];
+  const MachineId machine = owners.empty() ? any_machine() : owners[scene.below(owners.size())];
   // Another writer comes between a commit and its response only if it is this close.
   if (scene.chance(rivals_ / 3))
     scene.world.after(scene.world.up_to(2 * scene.latency),
@@ -118,7 +119,7 @@ void Cluster::disturb() {
   } else if (choice < 30) {
     command("stops", [](const goakt::Pid& pid) { static_cast<void>(pid.stop()); });
   } else if (choice < 45) {
-    post(machine, 0s, [actor](Node& owner) { owner.move(actor); });
+    post(machine, 0s, [actor](Node& owner) { owner.deactivate(actor); });
   } else if (choice < 60) {
     command("discards", [](const goakt::Pid& pid) { goakt::discard_activation(pid); });
   } else if (choice < 75) {
@@ -132,7 +133,7 @@ void Cluster::disturb() {
   }
 }
 
-// Does what blocks: starts and stops of nodes, and spawns.
+// Does what blocks: starts and stops of nodes. Also offers each node the actors that it lacks.
 void Cluster::manage() {
   World& world = scene.world;
   const MachineId machine = any_machine();
@@ -145,8 +146,8 @@ void Cluster::manage() {
     return world.crash(machine);
   }
   for (ActorIndex actor = 0; actor < scene.actors; ++actor)
-    if (!node(machine).is_frozen() && (owners_of(actor).empty() || scene.chance(rivals_)))
-      node(machine).spawn(actor);
+    if (!node(machine).pid(actor))
+      post(machine, 0s, [actor](Node& other) { other.wake(id_of(actor)); });
 }
 
 // -- Afterwards
@@ -160,8 +161,15 @@ void Cluster::settle() {
   const TimePoint served_from = std::max(world.now(), database_.up_from()) + scene.timeout;
   wait_until("the faults have not ended", [&] {
     return world.now() > served_from && database_.is_quiet() &&
-           std::ranges::none_of(machines_, [&](MachineId id) { return node(id).is_disturbed(); });
+           std::ranges::none_of(machines_, [&](MachineId id) { return node(id).is_frozen(); });
   });
+  // A deactivation can lose a wake-up, and the next poll is too late for punctuality.
+  for (const MachineId machine : machines_) {
+    if (!node(machine).deactivates_idle()) continue;
+    node(machine).stop();
+    world.crash(machine);
+    world.start(machine);
+  }
   for (ActorIndex actor = 0; actor < scene.actors; ++actor)
     if (ledger.was_unreadable(actor, ledger.position(actor)))
       wait_until("an operator cannot repair a state", [&] {
@@ -170,20 +178,21 @@ void Cluster::settle() {
         return false;
       });
 
-  // No asks are made yet, so that the messages that wait depend on wake-ups and polls alone.
+  // No asks are made yet, so that messages and their activations depend on wake-ups and polls
+  // alone.
   wait_until("asks or durable messages remain", [&] {
-    bool has_owners = true;
-    for (ActorIndex actor = 0; actor < scene.actors; ++actor) has_owners &= has_one_owner(actor);
-    return has_owners && is_idle();
+    bool is_settled = true;
+    for (ActorIndex actor = 0; actor < scene.actors; ++actor) is_settled &= has_no_rival(actor);
+    return is_settled && is_idle();
   });
   const auto all_reply = [&] {
     for (ActorIndex actor = 0; actor < scene.actors; ++actor)
-      wait_until("an actor does not reply", [&, has_asked = false]() mutable {
-        if (!has_one_owner(actor) || !is_idle()) return false;
-        const MachineId owner = owners_of(actor).front();
-        if (has_asked && node(owner).has_replied(actor)) return true;
-        post(owner, 0s, [actor](Node& asked) { asked.ask(actor); });
-        has_asked = true;
+      wait_until("an actor does not reply", [&, asked = std::optional<MachineId>()]() mutable {
+        if (!has_no_rival(actor) || !is_idle()) return false;
+        if (asked && node(*asked).has_replied(actor)) return true;
+        const std::vector<MachineId> owners = owners_of(actor);
+        asked = owners.empty() ? any_machine() : owners.front();
+        post(*asked, 0s, [actor](Node& owner) { owner.ask(actor); });
         return false;
       });
   };
@@ -192,17 +201,12 @@ void Cluster::settle() {
   all_reply();
 }
 
-// If that is not so, begins to change it. An actor that may be passivated is replaced.
-bool Cluster::has_one_owner(ActorIndex actor) {
+// If that is not so, begins to stop all owners but the first.
+bool Cluster::has_no_rival(ActorIndex actor) {
   const std::vector<MachineId> owners = owners_of(actor);
-  if (owners.empty()) {
-    node(any_machine()).spawn(actor);
-    return false;
-  }
-  const bool keeps_first = node(owners.front()).is_long_lived(actor);
-  for (const MachineId machine : std::span(owners).subspan(keeps_first ? 1 : 0))
-    post(machine, 0s, [actor](Node& owner) { static_cast<void>(owner.pid(actor).stop()); });
-  return keeps_first && owners.size() == 1;
+  for (std::size_t i = 1; i < owners.size(); ++i)
+    post(owners[i], 0s, [actor](Node& owner) { static_cast<void>(owner.pid(actor).stop()); });
+  return owners.size() <= 1;
 }
 
 bool Cluster::is_idle() {

@@ -11,16 +11,16 @@
 
 namespace sim::state {
 
-// Two or three actor systems with durable actors and one database. There is no registry, so each of
-// them may run any actor. Nodes freeze, crash and stop; actors restart, stop, move and are
-// passivated; the database fails; operators replace states.
+// Two or three actor systems with durable actors and one database. Their registry makes mistakes,
+// so an actor may be active on several. Nodes freeze, crash and stop; actors restart, stop and are
+// deactivated; the database fails; operators replace states.
 //
 // ledger.h lists most invariants. The others:
 //
-//   lifecycle   A spawn does not wait for the end of an outage. Each system stops, and has neither
-//               open asks nor pending bytes then.
-//   progress    When the faults have ended and each actor has one owner, all asks end, all actors
-//               reply, and all durable messages and reminders take effect.
+//   lifecycle   An activation does not wait for the end of an outage. Each system stops, and has
+//               neither open asks nor pending bytes then.
+//   progress    When the faults have ended and no actor has several owners, all asks end, all
+//               actors reply, and all durable messages and reminders take effect.
 class Cluster {
  public:
   explicit Cluster(std::uint64_t seed);
@@ -45,14 +45,14 @@ class Cluster {
   void disturb();
   void manage();
   void settle();
-  bool has_one_owner(ActorIndex actor);
+  bool has_no_rival(ActorIndex actor);
   bool is_idle();
   void wait_until(const char* failure, const std::function<bool()>& is_done);
 
   Database database_{scene};
   std::vector<MachineId> machines_;
   Id processes_ = 0;
-  // The probability that an actor is spawned although it has an owner.
+  // The probability that an actor is activated although it has an owner.
   const double rivals_ = scene.one_of({0.0, 0.1, 0.6});
 };
 

@@ -27,10 +27,6 @@ Id number_in(const db::Value& value) {
   return number.ParseFromString(value.bytes) ? number.value() : 0;
 }
 
-ActorIndex index_of(std::string_view id) {
-  return static_cast<ActorIndex>(id.back() - '0');
-}
-
 std::string describe(const Run& run) {
   std::string text = "life " + std::to_string(run.life) + ", letter " + std::to_string(run.letter) +
                      ", sees " + std::to_string(run.saw);
@@ -85,8 +81,14 @@ void Ledger::on_result(Id id, const Status& result, Id author) {
   }
   if (is(ErrorCode::state_outcome_unknown) || is(ErrorCode::system_shutting_down)) return;
   if (ask.key != 0 && author != 0) use_key(ask.key, author);
-  if (ask.key != 0 && ask.run == 0 && !is(ErrorCode::dead)) return check_replay(id, result, author);
-  if (ask.run == 0) return require(is(ErrorCode::dead), "errors", "no handler has run for ask", id);
+  // The activation has not begun, or has ended before it could handle the ask.
+  if (ask.run == 0 && (is(ErrorCode::dead) || is(ErrorCode::grain_activation_failure) ||
+                       is(ErrorCode::init_failure) || is(ErrorCode::state_unreadable))) {
+    ask.is_never_applied = true;
+    return;
+  }
+  if (ask.key != 0 && ask.run == 0) return check_replay(id, result, author);
+  if (ask.run == 0) return require(false, "errors", "no handler has run for ask", id);
   const RunRecord& run = runs_[ask.run - 1];
   // While the system stops, the target of a forward may stop first.
   require(run.refusal ? is(*run.refusal) : result || (run.forwards && is(ErrorCode::dead)),

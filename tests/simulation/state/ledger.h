@@ -44,6 +44,11 @@ inline std::string id_of(ActorIndex actor) {
   return (has_cached_reads(actor) ? "cached/" : "verified/") + name_of(actor);
 }
 
+// The inverse of name_of() and id_of().
+inline ActorIndex index_of(std::string_view id) {
+  return static_cast<ActorIndex>(id.back() - '0');
+}
+
 // A message for a durable actor. What is sent is only its number.
 struct Letter {
   enum class Kind : std::uint8_t { ask, tell, message, reminder };
@@ -105,9 +110,10 @@ Id run_in(const db::Value& state);
 //                  used again.
 //   linearizable   The state that an output shows was the current one at some time since its
 //                  handler ran. This does not apply to kinds with cached reads.
-//   errors         An ask has the result of its handler, or an error of the store. If that says
-//                  that it was not applied, it never is, and no output of its handler leaves. No
-//                  ask or tell is handled twice, and no ask after it has expired.
+//   errors         An ask has the result of its handler, or an error of the store or of an
+//                  activation. If that says that it was not applied, it never is, and no output of
+//                  its handler leaves. No ask or tell is handled twice, and no ask after it has
+//                  expired.
 //   order          Asks and tells are handled, and output leaves, in order.
 //   dead letters   A tell that has no effect because of the store becomes a dead letter.
 //   messages       A durable message takes effect once, and overtakes only those of its sender that
@@ -132,7 +138,7 @@ class Ledger {
   // Returns the keys that were used for an actor, the oldest first.
   const std::vector<Id>& keys_of(ActorIndex actor) const { return actors_[actor].keys; }
 
-  // The letter has entered the mailbox of its actor in that process.
+  // The letter has been sent to its actor in that process.
   void on_sent(Id letter, Id process);
   // `author` is the run that the reply or rejection names, or 0.
   void on_result(Id letter, const Status& result, Id author);

@@ -1,7 +1,8 @@
 #include "tests/simulation/state/node.h"
 
-#include "goakt/actor/cluster/move.h"
 #include "goakt/actor/durability/state_access.h"
+#include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/grains/grain_directory.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system.h"
@@ -21,45 +22,44 @@ using namespace std::chrono_literals;
 
 namespace {
 
-goakt::SpawnOptions random_options(Scene& scene) {
+goakt::GrainOptions random_options(Scene& scene) {
   using goakt::Directive;
   const auto supervisor = std::make_shared<goakt::Supervisor>();
   supervisor->any_error(
       scene.one_of({Directive::restart, Directive::restart, Directive::resume, Directive::stop}));
   if (scene.chance(0.3)) supervisor->exponential_backoff(10ms, 200ms);
-  goakt::SpawnOptions options{.supervisor = supervisor};
-  if (scene.trouble(0.1)) options.passivation = goakt::Passivation::time_based(500ms);
-  if (scene.trouble(0.1)) options.passivation = goakt::Passivation::messages_count_based(10);
-  return options;
+  return {.deactivate_after = scene.trouble(0.2) ? 500ms : 0ms,
+          .actor = {.supervisor = supervisor}};
 }
 
-// Refuses the messages that follow an actor to its new node, which makes dead letters of them.
-class DeadEnd final : public goakt::RemoteRoute {
- public:
-  explicit DeadEnd(Ledger& ledger) : ledger_(ledger) {}
-
-  Status deliver(const goakt::Address&, goakt::Envelope* message) override {
-    // The event of this dead letter has only the type of the message.
-    if (const auto letter = letter_in(goakt::Message(message))) ledger_.on_dead_letter(*letter);
-    return goakt::fail(ErrorCode::dead);
-  }
-
-  void watch(const goakt::Address&, const goakt::Pid&, std::function<void(Status)> done) override {
-    done({});
-  }
-
-  void unwatch(const goakt::Address&, const goakt::Pid&) override {}
-
-  void command(const goakt::Address&, goakt::RemoteCommand, Duration,
-               std::function<void(Status)> done) override {
-    if (done) done({});
-  }
-
- private:
-  Ledger& ledger_;
-};
+goakt::GrainId grain_id(ActorIndex actor) {
+  return goakt::GrainId(id_of(actor));
+}
 
 }  // namespace
+
+// Takes the place of a registry. It passes no message on, but refuses those for another owner.
+class Node::Directory final : public goakt::GrainDirectory {
+ public:
+  explicit Directory(Node& node) : node_(node) {}
+
+  void locate(const goakt::GrainId& id, std::function<void(Result<Owner>)> done) override {
+    done(node_.activate(index_of(id.escaped())).map([] { return Owner(); }));
+  }
+
+  Owner cached(const goakt::GrainId&) override { return {}; }
+
+  void forget(const goakt::GrainId&) override {}
+
+  void activate_here(const goakt::GrainId&, std::function<void(Result<goakt::Pid>)> done) override {
+    done(goakt::fail(ErrorCode::dead));
+  }
+
+  void release(const goakt::GrainId&) override {}
+
+ private:
+  Node& node_;
+};
 
 class Node::Clock final : public goakt::Clock {
  public:
@@ -81,12 +81,14 @@ class Node::Clock final : public goakt::Clock {
   Node& node_;
 };
 
-Node::Node(Scene& scene, Database& database, MachineId machine, Id process, Wake wake_remote)
+Node::Node(Scene& scene, Database& database, MachineId machine, Id process, Wake wake_remote,
+           MayActivate may_activate)
     : scene_(scene),
       database_(database),
       machine_(machine),
       process_(process),
       wake_remote_(std::move(wake_remote)),
+      may_activate_(std::move(may_activate)),
       pool_(database.connect(machine)) {}
 
 Node::~Node() = default;
@@ -104,44 +106,68 @@ void Node::start(TimePoint now) {
                    .pool = pool_};
   options.clock = std::make_shared<Clock>(*this);
   options.seed = scene_.world.random()();
-  system_ = *goakt::ActorSystem::create("sim", std::move(options));
-  const auto note_dead_letter = [this](const goakt::Event& event) {
-    if (const auto* dead = std::get_if<goakt::Deadletter>(&event))
-      if (const auto letter = letter_in(*dead->message)) scene_.ledger.on_dead_letter(*letter);
+  system_ = *goakt::RemoteAccess::create_system("sim", std::move(options),
+                                                {.grains = std::make_shared<Directory>(*this)});
+  const auto observe = [this](const goakt::Event& event) {
+    on_event(event);
     return false;
   };
-  scene_.ledger.require(system_->subscribe({.filter = note_dead_letter}) && system_->start(),
-                        "lifecycle", "a system has not started");
+  scene_.ledger.require(system_->subscribe({.filter = observe}) && system_->start(), "lifecycle",
+                        "a system has not started");
   observer_ = spawn_observer(*system_, scene_);
+  register_kinds();
+  goakt::state_client(*system_)->start_polling();
   next_turn_ = now;
 }
 
-// -- Calls that block
-
-void Node::spawn(ActorIndex actor) {
-  log("spawns " + name_of(actor));
-  Ledger& ledger = scene_.ledger;
-  const std::size_t position = ledger.position(actor);
-  const TimePoint began = scene_.world.now();
-  const TimePoint up_from = database_.up_from();
-  const goakt::SpawnOptions options = random_options(scene_);
-  const Result<goakt::Pid> pid = spawn_durable(*system_, scene_, actor, observer_, options);
-  end_blocking();
-  // It may wait for a stop, for its own deadline, and for the request that is in flight then.
-  ledger.require(frozen_until_ > began ||
-                     std::min(scene_.world.now(), up_from) < began + 4 * scene_.timeout + 1s,
-                 "lifecycle", "a spawn has waited for the end of an outage");
-  if (pid) {
-    if (std::exchange(actors_[actor], *pid) != *pid) is_long_lived_[actor] = !options.passivation;
-    return;
+void Node::register_kinds() {
+  for (const bool has_cached_reads : {false, true}) {
+    const goakt::GrainOptions options = random_options(scene_);
+    deactivates_idle_ |= options.deactivate_after != 0ms;
+    scene_.ledger.require(
+        register_durable(*system_, scene_, has_cached_reads, observer_, options).has_value(),
+        "lifecycle", "a kind is refused");
   }
-  const goakt::Error& error = pid.error();
-  log("has not spawned " + name_of(actor) + ": " + error.message());
-  ledger.require(error.is(ErrorCode::state_unreadable)
-                     ? ledger.was_unreadable(actor, position)
-                     : error.is(ErrorCode::state_unavailable) || error.is(ErrorCode::init_failure),
-                 "start", "a spawn has the wrong error");
 }
+
+void Node::on_event(const goakt::Event& event) {
+  if (const auto* dead = std::get_if<goakt::Deadletter>(&event))
+    if (const auto letter = letter_in(*dead->message)) scene_.ledger.on_dead_letter(*letter);
+  if (const auto* started = std::get_if<goakt::ActorStarted>(&event))
+    for (ActorIndex actor = 0; actor < scene_.actors; ++actor)
+      if (started->actor_path.ends_with(id_of(actor))) activations_[actor].database_up_from.reset();
+}
+
+// -- Activations
+
+Status Node::activate(ActorIndex actor) {
+  if (!may_activate_(actor)) return goakt::fail(ErrorCode::dead);
+  log("activates " + name_of(actor));
+  activations_[actor] = {scene_.ledger.position(actor), scene_.world.now(), database_.up_from()};
+  GOAKT_CHECK(goakt::GrainAccess(*system_).activate(grain_id(actor)));
+  return {};
+}
+
+// An activation may wait for its own deadline, and for the request that is in flight then.
+void Node::check_activations() {
+  for (ActorIndex actor = 0; actor < scene_.actors; ++actor)
+    if (const auto& [position, began, up_from] = activations_[actor]; up_from && pid(actor))
+      scene_.ledger.require(frozen_until_ > began || std::min(scene_.world.now(), *up_from) <
+                                                         began + 4 * scene_.timeout + 1s,
+                            "lifecycle", "an activation has waited for the end of an outage");
+}
+
+goakt::Pid Node::pid(ActorIndex actor) const {
+  return goakt::GrainAccess(*system_).find(grain_id(actor));
+}
+
+void Node::deactivate(ActorIndex actor) {
+  if (!pid(actor)) return;
+  log("deactivates " + name_of(actor));
+  goakt::GrainAccess(*system_).deactivate(grain_id(actor), scene_.one_of<Duration>({20ms, 3s}));
+}
+
+// -- Calls that block
 
 void Node::stop() {
   log("stops");
@@ -185,33 +211,6 @@ void Node::freeze(Duration how_long) {
   scene_.world.pause(machine_, how_long);
 }
 
-void Node::move(ActorIndex actor) {
-  const goakt::Pid pid = actors_[actor];
-  if (!pid || scene_.is_calm) return;
-  log("moves " + name_of(actor));
-  ++moves_;
-  const auto on_stopped = [this, actor, pid](const Result<goakt::ActorSnapshot>& snapshot) {
-    scene_.world.post(machine_, scene_.world.up_to(500ms),
-                      [this, actor, pid, has_stopped = snapshot.has_value()] {
-                        --moves_;
-                        if (has_stopped) end_move(actor, pid);
-                      });
-  };
-  goakt::begin_move(pid, scene_.one_of<Duration>({20ms, 3s}), on_stopped);
-}
-
-void Node::end_move(ActorIndex actor, const goakt::Pid& pid) {
-  const bool has_moved = scene_.chance(0.5);
-  log((has_moved ? "has moved " : "keeps ") + name_of(actor));
-  if (!has_moved) return goakt::cancel_move(pid);
-  goakt::finish_move(pid, "goakt://sim@elsewhere:1/" + name_of(actor),
-                     std::make_shared<DeadEnd>(scene_.ledger), [] {});
-}
-
-bool Node::has(ActorIndex actor) const {
-  return system_->actor_exists(name_of(actor));
-}
-
 // A retry repeats one of the latest keys, whose first attempt may still be open, or an older one.
 Id Node::add_letter(Letter::Kind kind, ActorIndex actor) {
   Letter letter{kind, actor};
@@ -227,17 +226,18 @@ Id Node::add_letter(Letter::Kind kind, ActorIndex actor) {
 void Node::ask(ActorIndex actor) {
   const Id letter = add_letter(Letter::Kind::ask, actor);
   has_replied_[actor] = false;
-  if (!actors_[actor]) return;
-  auto reply = goakt::AskFuture::ask(actors_[actor], message_of(scene_, letter), 24h);
+  const std::size_t position =
+      pid(actor) ? activations_[actor].position : scene_.ledger.position(actor);
+  auto reply = goakt::AskFuture::ask(*system_, grain_id(actor), message_of(scene_, letter), 24h);
   if (!reply) return;
   scene_.ledger.on_sent(letter, process_);
   const TimePoint expiry = scene_.trouble(0.1) ? scene_.world.now() + 100ms : TimePoint::max();
-  asks_.push_back({letter, std::move(*reply), expiry});
+  asks_.push_back({letter, std::move(*reply), expiry, position});
 }
 
 void Node::tell(ActorIndex actor) {
   const Id letter = add_letter(Letter::Kind::tell, actor);
-  if (actors_[actor] && actors_[actor].tell(message_of(scene_, letter)))
+  if (system_->tell(grain_id(actor), message_of(scene_, letter)))
     scene_.ledger.on_sent(letter, process_);
 }
 
@@ -252,8 +252,8 @@ bool Node::is_idle() const {
 // -- Turns
 
 std::optional<TimePoint> Node::wakeup() const {
-  const TimePoint next =
-      std::min(next_turn_.value_or(TimePoint::max()), internal::System::of(*system_).timers.next());
+  const TimePoint next = std::min(next_turn_.value_or(TimePoint::max()),
+                                  goakt::internal::System::of(*system_).timers.next());
   return next == TimePoint::max() ? std::nullopt : std::optional(next);
 }
 
@@ -262,6 +262,7 @@ void Node::advance(TimePoint now) {
   next_turn_.reset();
   if (!system_->run_until_idle(1 + scene_.below(4))) next_turn_ = now + scene_.world.up_to(1ms);
   collect_replies();
+  check_activations();
 }
 
 void Node::run(TimePoint now, const std::function<void()>& task) {
@@ -275,7 +276,11 @@ void Node::collect_replies() {
       Result<goakt::Message> reply = ask.reply.get();
       const Id author = author_of(reply);
       const Status result = std::move(reply).map([](const goakt::Message&) {});
-      has_replied_[scene_.ledger.letter(ask.letter).to] = result.has_value();
+      const ActorIndex actor = scene_.ledger.letter(ask.letter).to;
+      has_replied_[actor] = result.has_value();
+      if (!result && result.error().is(ErrorCode::state_unreadable))
+        scene_.ledger.require(scene_.ledger.was_unreadable(actor, ask.position), "start",
+                              "a readable state is reported as unreadable to ask", ask.letter);
       scene_.ledger.on_result(ask.letter, result, author);
       return true;
     }

@@ -1,12 +1,14 @@
 #pragma once
 
 #include "goakt/actor/ask_future.h"
+#include "goakt/actor/event_stream.h"
 #include "goakt/actor/pid.h"
 #include "tests/simulation/state/database.h"
 #include "tests/simulation/state/scene.h"
 #include "tests/simulation/world.h"
 
 #include <array>
+#include <cstddef>
 #include <functional>
 #include <list>
 #include <memory>
@@ -22,13 +24,14 @@ namespace sim::state {
 class Node final : public Machine {
  public:
   using Wake = std::function<void(std::string_view id)>;
+  using MayActivate = std::function<bool(ActorIndex)>;
 
   // `process` differs from that of all other nodes of the run.
-  Node(Scene& scene, Database& database, MachineId machine, Id process, Wake wake_remote);
+  Node(Scene& scene, Database& database, MachineId machine, Id process, Wake wake_remote,
+       MayActivate may_activate);
   ~Node() override;
 
   // These block.
-  void spawn(ActorIndex actor);
   void stop();
   // From now on nothing of the process reaches the database, and no response reaches the process.
   void crash();
@@ -37,20 +40,14 @@ class Node final : public Machine {
 
   bool is_frozen() const { return scene_.world.now() < frozen_until_; }
 
-  // Begins a live move, which may fail. After a success the actor is left to the next spawn.
-  void move(ActorIndex actor);
+  // Returns true if it deactivates actors that are idle.
+  bool deactivates_idle() const { return deactivates_idle_; }
 
-  // Returns true until the last freeze and the last move have ended.
-  bool is_disturbed() const { return is_frozen() || moves_ != 0; }
+  // Returns an empty handle unless the actor is active. It may be starting or stopping.
+  goakt::Pid pid(ActorIndex actor) const;
 
-  // Returns true if the actor has not stopped. It may be restarting.
-  bool has(ActorIndex actor) const;
-
-  // Returns true if the actor is never passivated.
-  bool is_long_lived(ActorIndex actor) const { return is_long_lived_[actor]; }
-
-  const goakt::Pid& pid(ActorIndex actor) const { return actors_[actor]; }
-
+  // As a drain does.
+  void deactivate(ActorIndex actor);
   void ask(ActorIndex actor);
   void tell(ActorIndex actor);
   void wake(std::string_view id);
@@ -78,17 +75,29 @@ class Node final : public Machine {
 
  private:
   class Clock;
+  class Directory;
+
+  // The latest activation of an actor.
+  struct Activation {
+    std::size_t position = 0;  // Ledger::position when it began
+    TimePoint began{};
+    std::optional<TimePoint> database_up_from = {};  // as it was then; reset when it has started
+  };
 
   struct Ask {
     Id letter;
     goakt::AskFuture reply;
     TimePoint expiry;
+    std::size_t position;  // Ledger::position, from which on its activation may have loaded
   };
 
   Id add_letter(Letter::Kind kind, ActorIndex actor);
   void sleep(Duration duration);
   void end_blocking();
-  void end_move(ActorIndex actor, const goakt::Pid& pid);
+  void register_kinds();
+  Status activate(ActorIndex actor);
+  void on_event(const goakt::Event& event);
+  void check_activations();
   void collect_replies();
   void log(const std::string& text);
 
@@ -97,16 +106,16 @@ class Node final : public Machine {
   const MachineId machine_;
   const Id process_;
   const Wake wake_remote_;
+  const MayActivate may_activate_;
   const std::shared_ptr<db::Pool> pool_;
   std::unique_ptr<goakt::ActorSystem> system_;
   goakt::Pid observer_;
-  std::array<goakt::Pid, kMaxActors> actors_;
-  std::array<bool, kMaxActors> is_long_lived_{};
+  std::array<Activation, kMaxActors> activations_;
+  bool deactivates_idle_ = false;
   std::array<bool, kMaxActors> has_replied_{};
   std::list<Ask> asks_;
   std::optional<TimePoint> next_turn_;
   TimePoint frozen_until_{};
-  int moves_ = 0;  // that have not ended
   // Set by a crash. The system then stops in a time of its own.
   std::optional<Duration> since_crash_;
 };
