@@ -42,9 +42,9 @@ NEEDS = {
     r"prod.token": "mkdir -p .config/goaktctl; echo t > .config/goaktctl/prod.token; chmod 600 .config/goaktctl/prod.token",
     r"zfunc|fish/completions": "mkdir -p .zfunc .config/fish/completions",
     r"config check": "touch goaktd.toml base.toml site.toml",
-    r"account/4711": "goaktctl spawn 4711 --kind durable.counter -q; "
-        "goaktctl ask 4711 --type durable.Add --json '{}' -q",
-    r"4711/17|interest": "goaktctl ask 4711 --type durable.Remind --json '{\"name\":\"interest\",\"delayMs\":3600000}' -q",
+    r"account/4711": "goaktctl grain ask durable.counter/4711 --type durable.Add --json '{}' -q",
+    r"4711/17|interest": "goaktctl grain ask durable.counter/4711 --type durable.Remind "
+        "--json '{\"name\":\"interest\",\"delayMs\":3600000}' -q",
     r"grain (get|deactivate) ": "goaktctl grain activate grains.counter/4711 -q",
     r"op-3f2a": "goaktctl bench tell --for 5s --detach -q",
 }

@@ -12,7 +12,7 @@ import pytest
 from faults.durable_checker import violations
 from faults.durable_cluster import KINDS, NODES, DurableCluster, rounds
 from faults.runs import RECOVERY, announce, keeping_evidence, seed_of, wait_for_none
-from support.ledger import Ledger, Outcome, read_feed, spawn
+from support.ledger import Ledger, Outcome, activate, read_feed
 from support.network import Network
 from support.postgres import Postgres
 from support.waiting import eventually
@@ -56,11 +56,11 @@ def silent_accounts(cluster, ledger):
 
 
 def run(cluster, ledger, seed, kinds, seconds):
-    """Nobody spawns an account again, so each must survive all faults."""
+    """The accounts begin on all nodes. After each round, each must reply through each node."""
     wait_for_none(cluster.obstacles)
     for number, account in enumerate(ACCOUNTS):
         node = cluster.nodes[number % len(NODES)]
-        eventually(f"{account} is spawned", lambda node=node, account=account: spawn(node, account)[0] in (200, 201))
+        eventually(f"{account} is active", lambda node=node, account=account: activate(node, account) == 200)
     occurred, schedule, end = collections.Counter(), rounds(seed, kinds), time.monotonic() + seconds
     with clients(cluster, ledger, seed):
         while time.monotonic() < end or len(occurred) < len(kinds):

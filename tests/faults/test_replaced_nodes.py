@@ -102,7 +102,7 @@ class Phase:
                                                     f"SELECT 1 FROM goakt.replies WHERE key = '{transfer.id}'")
 
     async def call(self, account, transfer):
-        path, body = grain_path(f"{ledger.GRAIN_KIND}/{account}") + "/ask", json.dumps(ledger.message(transfer)).encode()
+        path, body = grain_path(f"{ledger.KIND}/{account}") + "/ask", json.dumps(ledger.message(transfer)).encode()
         headers = {"Request-Timeout": 1000 * DEADLINE // 2, **({"Idempotency-Key": transfer.id} if transfer else {})}
         begin = time.monotonic()
         for slot in self.slots:

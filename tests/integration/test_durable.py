@@ -11,10 +11,9 @@ import threading
 import pytest
 
 from support import build
-from support.actors import actors_of
 from support.admin import metric, request, status_of
 from support.certificates import make_certificate, tls_flags
-from support.cluster import CRASH_DETECTION, Cluster, events, start_node, three_nodes, wait_for_members
+from support.cluster import CRASH_DETECTION, Cluster, start_node, three_nodes, wait_for_members
 from support.etcd import SHORT_LEASE
 from support.findings import check_says, check_says_healthy
 from support.network import PORTS, closed_port
@@ -53,14 +52,23 @@ def cluster_of(folder, size, *flags):
     return cluster
 
 
-def spawn(node, name, *flags, code=0):
-    return node.ctl("spawn", name, "--kind", KIND, *flags, code=code)
+def activate(node, name, *flags, code=0):
+    """A grain that is not active is activated on the node that is asked."""
+    return node.ctl("grain", "activate", f"{KIND}/{name}", *flags, code=code)
+
+
+def deactivate(node, name):
+    node.ctl("grain", "deactivate", f"{KIND}/{name}", "--if-active")
+
+
+def active_on(node):
+    return [grain["name"] for grain in request(node, "GET", "/v1/grains?node=self")[1]["items"] if grain["state"] == "active"]
 
 
 def call(node, actor, kind, /, **message):
     """Returns the status and the document of an ask, which is never repeated."""
     while True:
-        status, document = request(node, "POST", f"/v1/actors/{actor}/ask",
+        status, document = request(node, "POST", f"/v1/grains/{KIND}/{actor}/ask",
                                    {"type": f"durable.{kind}", "message": message, "timeoutMs": 30_000})
         if status != 429 or document["code"] != "rate-limited":
             return status, document
@@ -98,7 +106,6 @@ def test_without_configuration_the_state_is_back_after_a_kill(folder):
     environment = {"STATE_DIRECTORY": str(folder / "data")}
     for expected in (5, 10):
         with running(Node(folder, PLUGIN, environment=environment)) as node:
-            spawn(node, "a")
             assert ask(node, "a", "Add", amount=5) == expected
     assert (folder / "data/state.db").exists()
 
@@ -110,27 +117,25 @@ def test_a_node_without_durable_kinds_opens_a_database_only_on_request(folder, f
         assert ("goakt_state_up 1" in node.ctl("api", "GET", "/metrics")) == bool(flags)
 
 
-def test_restart_passivation_and_stop_keep_the_state(folder):
+def test_a_restart_and_a_deactivation_keep_the_state(folder):
     with alone(folder) as node:
-        spawn(node, "a")
         ask(node, "a", "Add", amount=1)
-        node.ctl("actor", "restart", "a")
+        assert call(node, "a", "Add", amount=100, then="throw")[0] != 200
         assert ask(node, "a", "Add", amount=1) == 2
-        node.ctl("kill", "a", "-y")
-        spawn(node, "a", "--passivate-after", "100ms")
-        eventually("the passivation", lambda: "a" not in actors_of(node))
-        spawn(node, "a")
+        assert request(node, "GET", f"/v1/grains/{KIND}/a")[1]["metrics"]["restarts"] == 1
+        deactivate(node, "a")
         assert ask(node, "a") == 2
         assert metric(node, "goakt_state_batch_size_count") == metric(node, 'goakt_state_batch_size_bucket{le="1"}') == 2
         assert metric(node, "goakt_state_pending_bytes") == metric(node, "goakt_state_conflicts_total") == 0
 
 
 def test_a_reminder_that_becomes_due_during_an_outage_fires_afterwards(folder):
-    with alone(folder, *configured("a")) as node:
+    with alone(folder) as node:
         ask(node, "a", "Remind", name="later", delayMs=3_600_000, amount=7)
     assert sql(folder, "UPDATE messages SET due = 0, wake = 0 RETURNING name") == [("later",)]
-    with alone(folder, *configured("a")) as node:
-        wait_for_value(node, "a", 7)
+    with alone(folder) as node:
+        eventually("the reminder activates its grain", lambda: sql(folder, "SELECT id FROM messages") == [])
+        assert ask(node, "a") == 7
         ask(node, "a", "Remind", name="soon", delayMs=100, amount=1)
         wait_for_value(node, "a", 8)
 
@@ -138,25 +143,24 @@ def test_a_reminder_that_becomes_due_during_an_outage_fires_afterwards(folder):
 @pytest.mark.parametrize("column, value, reason", [("state", b"\xff", "corrupt"), ("type", "other.Type", "other.Type")])
 def test_an_actor_with_unreadable_state_does_not_start_and_overwrites_nothing(folder, column, value, reason):
     with alone(folder, "--system.actor-init-max-retries=1") as node:
-        spawn(node, "a")
         ask(node, "a", "Add", amount=1)
-        node.ctl("kill", "a", "-y")
+        deactivate(node, "a")
         sql(folder, f"UPDATE actors SET {column} = ?", value)
         before = sql(folder, "SELECT version, type, state FROM actors")
-        status, problem = request(node, "POST", "/v1/actors", {"name": "a", "kind": KIND})
+        status, problem = request(node, "POST", f"/v1/grains/{KIND}/a/activate", {"dryRun": False})
         assert (status, problem["code"]) == (424, "state-unreadable") and reason in problem["detail"]
-        assert "a" not in actors_of(node)
+        assert active_on(node) == []
         node.stop()
     assert sql(folder, "SELECT version, type, state FROM actors") == before
 
 
 def test_a_durable_message_that_crashes_a_single_node_twice_is_quarantined(folder):
-    with alone(folder, *configured("a")) as node:
-        ask(node, "a", "Transfer", to="b", amount=1, then="crash")
-    for _ in range(2):
-        with Node(folder, PLUGIN, shared(folder), *configured("b"), **crashing()) as node:
-            node.ends(-signal.SIGSEGV)
-    with alone(folder, *configured("a", "b")) as node:
+    with alone(folder, **crashing()) as node:
+        call(node, "a", "Transfer", to="b", amount=1, then="crash")
+        node.ends(-signal.SIGSEGV)
+    with Node(folder, PLUGIN, shared(folder), **crashing()) as node:
+        node.ends(-signal.SIGSEGV)
+    with alone(folder) as node:
         [message] = request(node, "GET", "/v1/state/messages")[1]["items"]
         assert message["error"] == "quarantined after repeated crashes: SIGSEGV while handling durable.Add"
         assert "due" not in message
@@ -166,19 +170,39 @@ def test_a_durable_message_that_crashes_a_single_node_twice_is_quarantined(folde
 
 
 @pytest.mark.slow
-def test_a_durable_message_that_crashes_two_members_has_its_actor_quarantined(folder, etcd):
+def test_a_durable_message_that_crashes_two_members_is_quarantined(folder, etcd):
     cluster = cluster_of(folder, 3, *etcd.store_flags, SHORT_LEASE)
     cluster.process = crashing()
     cluster.environment = cluster.process.pop("environment")
-    with three_nodes(cluster, [], ["--cluster.roles=work"], ["--cluster.roles=work"]) as (first, second, third):
-        spawn(first, "a")
-        spawn(second, "b", "--role", "work")
-        ask(first, "a", "Transfer", to="b", amount=1, then="crash")
-        eventually("the quarantine", lambda: events(first, "actor.quarantined") == ["b"], CRASH_DETECTION)
-        for node in (second, third):
-            node.ends(-signal.SIGSEGV)
-        assert "quarantined" in spawn(first, "b", code=4)
-        assert ask(first, "a") == -1 and sql(folder, "SELECT id FROM messages") == [(f"{KIND}/b",)]
+    with three_nodes(cluster) as nodes:
+        def survivors():
+            return [node for node in nodes if node.process.poll() is None]
+
+        call(nodes[0], "a", "Transfer", to="b", amount=1, then="crash")
+        eventually("two crashes", lambda: len(survivors()) == 1, 2 * CRASH_DETECTION)
+        [survivor] = survivors()
+        assert [node.process.returncode for node in nodes if node is not survivor] == [-signal.SIGSEGV] * 2
+        [message] = request(survivor, "GET", "/v1/state/messages")[1]["items"]
+        assert message["to"] == f"{KIND}/b" and "quarantined" in message["error"]
+        for name, reply in (("a", {"value": -1}), ("b", {})):
+            eventually(f"{name} replies", lambda name=name, reply=reply: call(survivor, name, "Get")[1].get("message") == reply,
+                       CRASH_DETECTION)
+
+
+def test_a_member_without_the_kind_wakes_its_grains_and_cannot_have_one_spawned(folder):
+    cluster = Cluster(folder, 2, shared(folder), "--state.engine=sqlite", "--remoting.insecure=true")
+    cluster.seeds = cluster.gossip[:1]
+    with running(cluster.start(0, PLUGIN)) as first, running(cluster.start(1)) as second:
+        wait_for_members(second, [cluster.id(0), cluster.id(1)])
+        refused = second.try_ctl("spawn", "a", "--kind", KIND, "--placement", "rr")
+        assert refused.returncode != 0 and "is a kind of grain, which cannot be spawned" in refused.stderr, refused.stderr
+
+        ask(first, "a", "Remind", name="later", delayMs=3_600_000, amount=7)
+        deactivate(first, "a")
+        sql(folder, "CREATE TRIGGER no_poll AFTER UPDATE OF due ON messages BEGIN UPDATE messages SET wake = 9e18; END")
+        second.ctl("state", "retry", f"{KIND}/a/1")
+        eventually("the reminder activates its grain", lambda: sql(folder, "SELECT id FROM messages") == [])
+        assert ask(second, "a") == 7
 
 
 def test_a_cluster_refuses_a_database_for_each_member(folder):
@@ -203,6 +227,7 @@ def test_a_renamed_system_gets_its_store_by_a_command(folder):
         eventually("the node is not ready", lambda: status_of(node.ready(), "/readyz") == 503)
         node.ctl("state", "reassign", "-y")
     with running(Node(folder / "new", *renamed)) as node:
+        assert active_on(node) == ["a"]
         assert ask(node, "a") == 3
 
 
@@ -233,17 +258,18 @@ def test_durable_messages_and_errors_reach_other_nodes(folder):
     make_certificate(folder, "nodes")
     cluster = cluster_of(folder, 3, *tls_flags(folder, "nodes", authority="nodes"), "--state.max-size=1KiB")
     with three_nodes(cluster) as (first, second, third):
-        spawn(first, "a")
+        activate(first, "a")
+        activate(second, "b")
         assert ask(third, "a", "Transfer", to="b", amount=1) == -1
-        spawn(second, "b")
         wait_for_value(third, "b", 1)
 
         # No poll finds these messages, so only the wake-up of the sender's node delivers them.
         sql(folder, "CREATE TRIGGER no_poll AFTER INSERT ON messages BEGIN UPDATE messages SET wake = 9e18; END")
-        for value, target in ((2, 2), (3, 1), (4, 0)):
+        for value, target in ((2, third), (3, second), (4, first)):
             ask(first, "a", "Transfer", to="b", amount=1)
             wait_for_value(third, "b", value)
-            third.ctl("actor", "move", "b", "--to", cluster.id(target))
+            deactivate(third, "b")
+            activate(target, "b")
         sql(folder, "DROP TRIGGER no_poll")
 
         status, problem = call(third, "a", "Pad", bytes=2000)
@@ -259,25 +285,27 @@ def test_durable_messages_and_errors_reach_other_nodes(folder):
 
 def test_a_message_of_an_operator_succeeds_only_after_its_commit(folder):
     message = "--type", "durable.Add", "--json", '{"amount": 1}'
-    line = {"to": "a", "type": "durable.Add", "message": {"amount": 1}}
+    line = {"to": f"grain/{KIND}/a", "type": "durable.Add", "message": {"amount": 1}}
     (folder / "lines").write_text(f"{json.dumps(line)}\n" * 300)
     cluster = cluster_of(folder, 2, "--state.timeout=10m")
     with running(cluster.start(0)) as first, running(cluster.start(1)) as second:
         wait_for_members(first, [cluster.id(0), cluster.id(1)])
         for name in "ab":
-            spawn(first, name, "--node", cluster.id(0))
+            activate(first, name)
         for node in (first, second):
             with locked(folder):
-                sent = node.try_ctl("send", "b", *message, "--timeout", "500ms")
+                sent = node.try_ctl("grain", "send", f"{KIND}/b", *message, "--timeout", "500ms")
                 assert (sent.returncode, sent.stdout) == (7, "")
-                _, result = request(node, "POST", "/v1/messages", {**line, "to": "b"}, headers={"Request-Timeout": "200"})
+                _, result = request(node, "POST", "/v1/messages", {**line, "to": f"grain/{KIND}/b"},
+                                    headers={"Request-Timeout": "200"})
                 assert result["problem"]["status"] == 504
-            assert node.ctl("send", "a", *message).strip() == "committed"
+            assert node.ctl("grain", "send", f"{KIND}/a", *message).strip() == "committed"
             assert node.ctl("send", "-f", str(folder / "lines")).count('"status":"committed"') == 300
-            assert "refused as ordered" in node.ctl("send", "a", "--type", "durable.Add", "--json", '{"then": "reject"}', code=12)
+            assert "refused as ordered" in node.ctl("grain", "send", f"{KIND}/a", "--type", "durable.Add", "--json",
+                                                    '{"then": "reject"}', code=12)
         second.kill()
         first.kill()
-    with alone(folder, *configured("a")) as node:
+    with alone(folder) as node:
         assert ask(node, "a") == 602
 
 
@@ -287,11 +315,10 @@ def test_a_dead_letter_is_kept_until_its_replay_is_committed(folder, key):
         def letters():
             return [one["id"] for one in request(node, "GET", "/v1/deadletters")[1]["items"] if one["replayable"]]
 
-        spawn(node, "a")
         ask(node, "a", "Add", amount=1)
         # The tell of this schedule finds the actor fenced.
         sql(folder, "UPDATE actors SET version = version + 5")
-        node.ctl("schedule", "once", "a", "--in", "1ms", "--type", "durable.Add", "--json", '{"amount": 10}', *key)
+        node.ctl("schedule", "once", f"GoAktGrain.{KIND}/a", "--in", "1ms", "--type", "durable.Add", "--json", '{"amount": 10}', *key)
         [letter] = eventually("the dead letter", letters)
         assert ask(node, "a") == 1
         with locked(folder):
@@ -306,10 +333,9 @@ def test_findings_and_health_report_the_database_and_its_messages(folder):
     cluster = cluster_of(folder, 2, "--state.timeout=1s")
     with running(cluster.start(0)) as first, running(cluster.start(1)) as second:
         wait_for_members(first, [cluster.id(0), cluster.id(1)])
-        spawn(first, "a")
         ask(first, "a", "Transfer", to="a", amount=1, then="reject")
         ask(first, "a", "Transfer", to="nobody", amount=1)
-        sql(folder, "UPDATE messages SET due = 1 WHERE id = ?", f"{KIND}/nobody")
+        sql(folder, "UPDATE messages SET due = 1 WHERE id = ?", "durable.missing/nobody")
         check_says(second, {"messages-failed": "have failed", "messages-delayed": "has been due"})
         eventually("the metric", lambda: metric(second, "goakt_state_message_delay_seconds") > 60)
         with concurrent.futures.ThreadPoolExecutor(1) as pool, locked(folder):
@@ -328,15 +354,15 @@ def test_a_member_with_another_database_loads_nothing_until_all_have_restarted(f
     cluster.seeds = cluster.gossip[:1]
     with running(cluster.start(0, shared(folder, "old.db"))) as first, cluster.start(1, shared(folder)) as second:
         second.ready().said("this node runs no durable actors")
-        spawn(first, "a")
+        activate(first, "a")
         assert ask(second, "a", "Add", amount=1) == 1
-        assert "uses another one" in spawn(second, "b", "--retries", "0", code=6)
+        assert "uses another one" in activate(second, "b", "--retries", "0", code=6)
         assert "uses another one" in second.ctl("health", code=11)
         assert "uses another one" in second.ctl("state", "get", f"{KIND}/a", "--retries", "0", code=6)
         assert check_says(first, {"state-store": cluster.id(0)})["state-store"]["subject"] == cluster.id(1)
         assert sql(folder, "SELECT id FROM actors") == []
     with running(cluster.start(0, shared(folder))) as first, running(cluster.start(1, shared(folder))) as second:
-        spawn(second, "a")
+        activate(second, "a")
         assert ask(first, "a") == 0
 
 
@@ -345,14 +371,14 @@ def test_a_member_uses_no_database_until_the_others_have_reported_theirs(folder,
     hosts = network.hosts[:2]
     flags = (PLUGIN, "--cluster.split-brain.strategy=off", "--state.timeout=3s")
     with start_node(folder, hosts, 0, flags=(*flags, shared(folder))) as first, contextlib.ExitStack() as stack:
-        spawn(first.ready(), "a")
+        activate(first.ready(), "a")
         with closed_port(hosts[0], hosts[1:], PORTS["remoting"]), closed_port(hosts[1], hosts[:1], PORTS["remoting"]):
             second = stack.enter_context(start_node(folder, hosts, 1, flags=(*flags, shared(folder, database)))).ready()
             eventually("the health fails", lambda: "has not reported which database it uses" in second.try_ctl("health").stdout)
             assert ask(first, "a", "Add", amount=1) == 1
         if database == "state.db":
             eventually("the database is used", lambda: status_of(second, "/readyz") == 200)
-            spawn(second, "b")
+            activate(second, "b")
         else:
             second.said("this node runs no durable actors")
         assert ask(first, "a", "Add", amount=1) == 2
@@ -364,35 +390,35 @@ def test_of_members_that_start_together_with_different_databases_one_is_refused(
         nodes = [first.ready(), second.ready()]
         [refused] = eventually("the refusal", lambda: [node for node in nodes if node.lines("this node runs no durable actors")])
         nodes.remove(refused)
-        spawn(nodes[0], "a")
+        activate(nodes[0], "a")
 
 
 def test_a_key_is_recognized_through_other_nodes_and_after_a_kill(folder):
     def add(node, key, amount, route="ask", **more):
         body = {"type": "durable.Add", "message": {"amount": amount, **more}, **({"timeoutMs": 30_000} if route == "ask" else {})}
-        status, document = request(node, "POST", f"/v1/actors/a/{route}", body, headers={"Idempotency-Key": key})
+        status, document = request(node, "POST", f"/v1/grains/{KIND}/a/{route}", body, headers={"Idempotency-Key": key})
         return document.get("message", {}).get("value") or document.get("errorType") or document.get("code") or status
 
-    def add_by_remoting(node, key, amount, **more):
-        """The lines of a batch are sent as tells and asks, not as forwarded requests."""
-        line = {"to": "a", "type": "durable.Add", "message": {"amount": amount}, "meta": {"goaktd-idempotency-key": key}, **more}
+    def add_in_batch(node, key, amount, **more):
+        line = {"to": f"grain/{KIND}/a", "type": "durable.Add", "message": {"amount": amount},
+                "meta": {"goaktd-idempotency-key": key}, **more}
         (folder / "line").write_text(json.dumps(line) + "\n")
         return json.loads(node.ctl("send", "-f", str(folder / "line")).splitlines()[0])
 
     cluster = cluster_of(folder, 2)
     with running(cluster.start(0)) as first, running(cluster.start(1)) as second:
         wait_for_members(first, [cluster.id(0), cluster.id(1)])
-        spawn(second, "a")
+        activate(second, "a")
         assert [add(first, "k1", 1), add(second, "k1", 1)] == [1, 1]
-        assert add_by_remoting(first, "k1", 1, ask=30_000)["message"] == {"value": 1}
-        add_by_remoting(first, "k2", 10)
+        assert add_in_batch(first, "k1", 1, ask=30_000)["message"] == {"value": 1}
+        add_in_batch(first, "k2", 10)
         wait_for_value(second, "a", 11)
         assert add(first, "k3", 100, "messages") == 202
         wait_for_value(second, "a", 111)
         assert add(first, "k4", 5, then="reject") == "durable.Refused"
         second.kill()
         first.kill()
-    with alone(folder, *configured("a")) as node:
+    with alone(folder) as node:
         assert [add(node, "k2", 10), add(node, "k3", 100), add(node, "k1", 1)] == [11, 111, 1]
         assert add(node, "k4", 5) == "idempotency-mismatch"
         assert ask(node, "a") == 111 and request(node, "GET", "/v1/state")[1]["idempotencyKeys"] == 4
@@ -400,12 +426,12 @@ def test_a_key_is_recognized_through_other_nodes_and_after_a_kill(folder):
 
 def test_keys_expire_after_the_configured_time(folder):
     with alone(folder, *configured("a"), "--state.key-retention=1ms") as node:
-        node.ctl("ask", "a", "--type", "durable.Add", "--json", '{"amount": 1}')
+        node.ctl("grain", "ask", f"{KIND}/a", "--type", "durable.Add", "--json", '{"amount": 1}')
         assert sql(folder, "SELECT version FROM actors") == [(1,)]
         eventually("the key is removed", lambda: sql(folder, "SELECT key FROM replies") == [])
 
 
-def test_moves_and_a_drain_under_load_fail_no_call(folder):
+def test_deactivations_a_drain_and_a_stop_under_load_fail_no_call(folder):
     cluster = cluster_of(folder, 3)
     names = ["a", "b", "c"]
     with three_nodes(cluster) as (first, second, third), concurrent.futures.ThreadPoolExecutor() as pool:
@@ -418,13 +444,13 @@ def test_moves_and_a_drain_under_load_fail_no_call(folder):
                 assert ask(first, name, "Add", amount=1) == value
             return value
 
-        for name in names:
-            spawn(second, name)
+        for name, node in zip(names, (second, third, second)):
+            activate(node, name)
         callers = [pool.submit(count_up, name) for name in names]
         try:
-            for target in (2, 1, 2):
-                for name in names:
-                    second.ctl("actor", "move", name, "--to", cluster.id(target))
+            for name in 2 * names:
+                deactivate(second, name)
+            second.ctl("drain", "self", "-y")
             third.stop()
         finally:
             done.set()
@@ -432,11 +458,11 @@ def test_moves_and_a_drain_under_load_fail_no_call(folder):
 
 
 @pytest.mark.slow
-def test_an_actor_is_relocated_with_its_state_after_a_kill(folder, etcd):
+def test_an_eager_grain_is_activated_with_its_state_after_a_kill(folder, etcd):
     cluster = cluster_of(folder, 2, *etcd.store_flags, SHORT_LEASE)
     with running(cluster.start(0)) as first, running(cluster.start(1)) as second:
-        spawn(second, "a")
+        activate(second, "a")
         assert ask(first, "a", "Add", amount=3) == 3
         second.kill()
-        eventually("the relocation", lambda: "a" in actors_of(first), CRASH_DETECTION)
+        eventually("the activation", lambda: "a" in active_on(first), CRASH_DETECTION)
         assert ask(first, "a") == 3

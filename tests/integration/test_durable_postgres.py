@@ -14,7 +14,7 @@ from support.admin import UnixConnection, metric, request, status_of
 from support.certificates import make_loopback_certificate
 from support.cluster import Cluster
 from support.findings import check_says, check_says_healthy
-from support.ledger import GRAIN_KIND, KIND, Call, Ledger, Outcome, message, node_flags, spawn
+from support.ledger import KIND, Call, Ledger, Outcome, activate, message, node_flags
 from support.mounts import small_disk
 from support.node import Node, run_goaktd
 from support.pgbouncer import PgBouncer
@@ -49,7 +49,7 @@ class Bank(Ledger):
         """Sends transfers without waiting for replies, and returns their ids. They move no money, so none is refused."""
         transfers = [self.new_transfer("b", 0) for _ in range(count)]
         self.calls += [Call("a", transfer, time.monotonic(), math.inf, Outcome.UNKNOWN) for transfer in transfers]
-        assert spawn(node, "teller", kind="ledger.teller")[0] in (200, 201)
+        assert request(node, "POST", "/v1/actors", {"name": "teller", "kind": "ledger.teller", "ifAbsent": True})[0] in (200, 201)
         with contextlib.closing(UnixConnection(node)) as connection:
             connection.request("POST", "/v1/messages", "".join(json.dumps({"to": "teller", **message(one)}) + "\n" for one in transfers),
                                {"Content-Type": "application/x-ndjson"})
@@ -87,7 +87,7 @@ def node_with(accounts, folder, url, *flags):
     with Node(folder, *node_flags(url), *flags) as node:
         node.ready()
         for account in accounts:
-            eventually(f"{account} is spawned", lambda account=account: spawn(node, account)[0] in (200, 201))
+            eventually(f"{account} is active", lambda account=account: activate(node, account) == 200)
         yield node
 
 
@@ -97,7 +97,7 @@ def member_with(accounts, folder, url, *flags):
     with Cluster(folder, 1, *node_flags(url), *flags).start(0) as node:
         node.ready()
         for account in accounts:
-            eventually(f"{account} is spawned", lambda account=account: spawn(node, account)[0] in (200, 201))
+            eventually(f"{account} is active", lambda account=account: activate(node, account) == 200)
         yield node
 
 
@@ -125,7 +125,7 @@ def test_a_slow_database_holds_back_replies_and_then_messages(folder, database, 
         with proxy.holding_responses():
             unconfirmed = bank.transfer(node, timeout=1)
             told = bank.tell(node, 1030)
-            eventually("1,024 messages are unconfirmed", lambda: request(node, "GET", "/v1/actors/a")[1]["metrics"]["mailbox"] == 7)
+            eventually("1,024 messages are unconfirmed", lambda: request(node, "GET", f"/v1/grains/{KIND}/a")[1]["metrics"]["mailbox"] == 7)
             expired = bank.transfer(node, timeout=1)
             assert unconfirmed.outcome == expired.outcome == Outcome.UNKNOWN
         applied = bank.audit(node, database)
@@ -139,9 +139,9 @@ def test_no_tell_is_lost_while_the_table_is_locked(folder, database, bank):
         with database.holding("LOCK goakt.actors"):
             told = bank.tell(node, 100)
             read = pool.submit(bank.ask, node, "b")
-            activation = pool.submit(request, node, "POST", f"/v1/grains/{GRAIN_KIND}/new/activate", {"dryRun": False})
+            activation = pool.submit(activate, node, "new")
             eventually("a save, a verify and a load fail", lambda: (folder / "postgres.log").read_text().count("lock timeout") >= 3)
-        outcomes = read.result().outcome, activation.result()[0]
+        outcomes = read.result().outcome, activation.result()
         assert len(told - bank.audit(node, database)) == 0
         assert outcomes == (Outcome.DONE, 200)
         assert request(node, "GET", "/v1/deadletters")[1]["items"] == []
@@ -248,6 +248,8 @@ def test_an_owner_that_was_frozen_neither_replies_nor_writes_after_another_has_l
             node_with("ab", folder / "second", database.url, LONG_TIMEOUT) as second:
         for transfer in (None, bank.new_transfer("b")):
             bank.pay(first)
+            # Both nodes activate b for its credits, which causes conflicts, too.
+            eventually("the credits arrive", lambda: database.sql("SELECT id FROM goakt.messages") == "")
             conflicts = metric(first, "goakt_state_conflicts_total")
             first.send(signal.SIGSTOP)
             bank.pay(second)
@@ -317,7 +319,7 @@ def test_a_database_that_was_wiped_or_replaced_is_refused(folder, database, bank
 
         with node_with("c", folder / "other", database.url, LONG_TIMEOUT):
             bank.wait_until_unavailable(node, "the store has the id")
-            assert spawn(node, "d")[0] in (503, 504)
+            assert activate(node, "d") in (503, 504)
         assert database.sql("SELECT id FROM goakt.actors") == f"{KIND}/c"
 
         database.sql("ALTER SCHEMA goakt RENAME TO other", "ALTER SCHEMA original RENAME TO goakt")
@@ -374,7 +376,7 @@ def test_a_second_system_needs_its_own_schema_or_a_command(folder, database, ban
             mail.ctl("state", "reassign", "-y")
             bank.wait_until_unavailable(shop, "belongs to the actor system")
             for account in "ab":
-                eventually("the spawn", lambda account=account: spawn(mail, account)[0] in (200, 201))
+                eventually("the activation", lambda account=account: activate(mail, account) == 200)
             bank.audit(mail, database)
 
 
@@ -387,7 +389,7 @@ def test_a_promoted_standby_that_lacks_commits_is_reported_as_data_loss(folder, 
                 assert bank.ask(node, account, bank.new_transfer("nobody")).outcome == Outcome.DONE
             eventually("the standby has both", lambda: standby.sql("SELECT sum(version) FROM goakt.actors") == "2")
             standby.stop()
-            assert spawn(node, "b")[0] == 201
+            assert activate(node, "b") == 200
             for account in "ab":
                 assert bank.ask(node, account, bank.new_transfer("nobody")).outcome == Outcome.DONE
             database.stop()
@@ -396,7 +398,7 @@ def test_a_promoted_standby_that_lacks_commits_is_reported_as_data_loss(folder, 
             standby.promote()
 
             assert bank.ask(node, "c").balance == (1, -1)
-            status, problem = request(node, "POST", "/v1/actors/a/ask", message(None))
+            status, problem = request(node, "POST", f"/v1/grains/{KIND}/a/ask", message(None))
             assert status == 503 and "has lost committed changes" in problem["detail"], problem
             assert bank.ask(node, "b", bank.new_transfer("nobody")).outcome != Outcome.DONE
             assert (metric(node, "goakt_state_losses_total"), metric(node, "goakt_state_conflicts_total")) == (2, 0)

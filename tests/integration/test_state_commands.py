@@ -22,16 +22,13 @@ def durable_flags(folder):
 
 
 @contextlib.contextmanager
-def node_with(folder, *names, flags=()):
+def started(folder, flags=()):
     with Node(folder, *durable_flags(folder), *flags) as node:
-        node.ready()
-        for name in names:
-            node.ctl("spawn", name, "--kind", "durable.counter")
-        yield node
+        yield node.ready()
 
 
 def ask(node, name, message, /, **fields):
-    reply = node.ctl("ask", name, "--type", f"durable.{message}", "--json", json.dumps(fields), "-o", "json")
+    reply = node.ctl("grain", "ask", f"durable.counter/{name}", "--type", f"durable.{message}", "--json", json.dumps(fields), "-o", "json")
     return json.loads(reply)["message"].get("value", 0)
 
 
@@ -40,8 +37,9 @@ def stored(node, actor):
 
 
 def wait_for_restart(node, name):
-    eventually("the actor has restarted", lambda: (actor := json.loads(node.ctl("get", name, "-o", "json")))["state"] == "running"
-               and actor["metrics"]["restarts"] == 1)
+    eventually("the actor has restarted", lambda: (
+        grain := json.loads(node.ctl("grain", "get", f"durable.counter/{name}", "-o", "json")))["state"] == "active"
+        and grain["metrics"]["restarts"] == 1)
 
 
 def test_repairs_through_another_member_reach_the_running_actor(folder):
@@ -50,7 +48,6 @@ def test_repairs_through_another_member_reach_the_running_actor(folder):
         for node in (first, second):
             wait_for_members(node.ready(), [cluster.id(0), cluster.id(1)])
         for name in "ab":
-            first.ctl("spawn", name, "--kind", "durable.counter", "--placement", "local")
             ask(first, name, "Add", amount=5)
         second.ctl("state", "put", A, '{"value": 70}', "--if-version", str(stored(second, A)["version"]), "-y")
         # It has received no message, so only the wake-up can have restarted it.
@@ -64,7 +61,7 @@ def test_repairs_through_another_member_reach_the_running_actor(folder):
 
 
 def test_a_failed_message_is_listed_and_dropped_and_a_reminder_is_retried(folder):
-    with node_with(folder, "a", "b") as node:
+    with started(folder) as node:
         ask(node, "a", "Remind", name="later", delayMs=3_600_000, amount=100)
         ask(node, "a", "Transfer", to="b", amount=3, then="reject")
         [failed] = eventually("a failed message", lambda: rows(node, "state", "messages", "--failed")[0])
@@ -79,7 +76,7 @@ def test_a_failed_message_is_listed_and_dropped_and_a_reminder_is_retried(folder
 
 
 def test_a_repair_of_a_busy_actor_loses_no_acknowledged_change(folder):
-    with node_with(folder, "a") as node:
+    with started(folder) as node:
         names = [f"r{number}" for number in range(3)]
         for name in names:
             ask(node, "a", "Remind", name=name, delayMs=3_600_000)
@@ -87,7 +84,7 @@ def test_a_repair_of_a_busy_actor_loses_no_acknowledged_change(folder):
 
         def add():
             while not done.is_set():
-                statuses.append(request(node, "POST", "/v1/actors/a/ask", {"type": "durable.Add", "message": {"amount": 1}})[0])
+                statuses.append(request(node, "POST", f"/v1/grains/{A}/ask", {"type": "durable.Add", "message": {"amount": 1}})[0])
 
         adder = threading.Thread(target=add)
         adder.start()
@@ -108,7 +105,7 @@ def test_a_follower_gets_each_event_once_although_the_node_restarts(folder):
     def amounts():
         return [json.loads(line)["message"]["amount"] for line in output.read_text(encoding="utf-8").split("\n")[:-1]]
 
-    with node_with(folder, "a") as node, open(output, "w", encoding="utf-8") as file:
+    with started(folder) as node, open(output, "w", encoding="utf-8") as file:
         for amount in (1, 2):
             ask(node, "a", "Add", amount=amount, then="record")
         follower = subprocess.Popen(
@@ -119,7 +116,7 @@ def test_a_follower_gets_each_event_once_although_the_node_restarts(folder):
             eventually("the first events", lambda: amounts() == [2, 3])
             node.kill()
             node.log_path.unlink()
-            with node_with(folder, "a") as again:
+            with started(folder) as again:
                 ask(again, "a", "Add", amount=4, then="record")
                 eventually("the next event", lambda: 4 in amounts())
         finally:
@@ -129,7 +126,7 @@ def test_a_follower_gets_each_event_once_although_the_node_restarts(folder):
 
 
 def test_a_reader_learns_that_its_next_events_have_expired(folder):
-    with node_with(folder, "a", flags=["--state.event-retention=1s"]) as node:
+    with started(folder, flags=["--state.event-retention=1s"]) as node:
         for _ in range(2):
             ask(node, "a", "Add", amount=1, then="record")
         eventually("the events have expired", lambda: not rows(node, "state", "events")[0])
@@ -140,9 +137,9 @@ def test_a_reader_learns_that_its_next_events_have_expired(folder):
 
 def test_a_restored_backup_has_the_state_and_the_messages_on_their_way(folder):
     backup = folder / "backup.db"
-    with node_with(folder / "node", "a") as node:
+    with started(folder / "node") as node:
         ask(node, "a", "Add", amount=10, then="record")
-        ask(node, "a", "Transfer", to="b", amount=3)
+        ask(node, "b", "Remind", name="later", delayMs=3_600_000, amount=3)
         node.ctl("state", "backup", str(backup))
         assert backup.stat().st_mode & 0o777 == 0o600
         ask(node, "a", "Add", amount=100, then="record")
@@ -151,14 +148,17 @@ def test_a_restored_backup_has_the_state_and_the_messages_on_their_way(folder):
     for file in [*node.folder.glob("state.db*"), node.log_path]:
         file.unlink()
     shutil.copy(backup, node.folder / "state.db")
-    with node_with(folder / "node", "a", "b") as node:
-        assert ask(node, "a", "Get") == 7
-        eventually("the transfer arrives", lambda: ask(node, "b", "Get") == 3)
+    with started(folder / "node") as node:
+        assert ask(node, "a", "Get") == 10
+        [waiting] = rows(node, "state", "messages")[0]
+        node.ctl("state", "retry", waiting["id"])
+        eventually("the reminder activates its grain", lambda: not rows(node, "state", "messages")[0])
+        assert ask(node, "b", "Get") == 3
         assert "the feed ends at position 1" in node.ctl("state", "events", "--after", "2", code=3)
 
 
 def test_state_of_an_unknown_type_is_shown_as_base64(folder):
-    with node_with(folder, "a") as node:
+    with started(folder) as node:
         ask(node, "a", "Add", amount=5)
     with Node(folder / "plain", "--state.engine=sqlite", f"--state.sqlite.path={folder}/state.db") as node:
         assert stored(node.ready(), A)["state"] == {"@type": "durable.Count", "@raw": "CAU="}
@@ -167,7 +167,7 @@ def test_state_of_an_unknown_type_is_shown_as_base64(folder):
 
 def test_the_objects_have_their_documented_schemas_and_fill_all_columns(folder):
     components = yaml.safe_load((build.SOURCE / "docs/openapi.yaml").read_text(encoding="utf-8"))["components"]
-    with node_with(folder, "a") as node:
+    with started(folder) as node:
         ask(node, "a", "Add", amount=1, then="record")
         ask(node, "a", "Remind", name="later", delayMs=3_600_000)
         ask(node, "a", "Transfer", to="a", amount=1, then="reject")

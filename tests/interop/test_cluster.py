@@ -54,9 +54,10 @@ def test_a_goaktd_does_not_change_its_metadata_beside_a_go_member(folder):
     log = folder / "go.log"
     flags = (f"--plugin={build.plugin('durable_plugin')}", f"--state.sqlite.path={folder}/state.db", NO_DRAIN, *PATIENT_MAP)
     with mixed_cluster(folder, "go", *flags, go_flags=["-log", log]) as (node, go):
-        node.ctl("spawn", "counter", "--kind", "durable.counter")
+        node.ctl("grain", "activate", "durable.counter/a")
+        node.ctl("spawn", "ours", "--kind", "main.echo")
         node.ctl("cordon", "self")
-        eventually("the Go member finds the actor", lambda: go.finds("counter"))
+        eventually("the Go member finds the actor", lambda: go.finds("ours"))
         node.stop()
         eventually("the Go member notices the leave", lambda: "Node left" in log.read_text(encoding="utf-8"))
     assert "Node updated" not in log.read_text(encoding="utf-8")

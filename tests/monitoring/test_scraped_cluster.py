@@ -100,7 +100,7 @@ def test_all_queries_of_the_dashboard_and_all_operands_of_the_rules_return_data(
 
     def call_and_query():
         number = next(numbers)
-        cluster.call(number % len(cluster.nodes), f"/v1/grains/{ledger.GRAIN_KIND}/account-{number}/ask",
+        cluster.call(number % len(cluster.nodes), f"/v1/grains/{ledger.KIND}/account-{number}/ask",
                      ledger.message(ledger.Transfer(f"transfer-{number}", "bank", 1)))
         if missing:
             for expression, series in cluster.prometheus.query_all(list(missing)).items():

@@ -11,8 +11,6 @@ from support.admin import NOT_SENT, request
 from support.waiting import DEADLINE
 
 KIND = "ledger.account"
-# The same class as a kind of grain.
-GRAIN_KIND = "ledger.grain"
 # An account refuses a transfer that would leave it with a greater debt.
 OVERDRAFT = 100
 
@@ -62,9 +60,9 @@ def node_flags(url=None):
     return (*flags, f"--state.postgres.url={url}") if url else flags
 
 
-def spawn(node, account, **options):
-    """Returns the status and the document of the response."""
-    return request(node, "POST", "/v1/actors", {"name": account, "kind": KIND, "ifAbsent": True, **options})
+def activate(node, account):
+    """Returns the status of the response. An account that is not active is activated on that node."""
+    return request(node, "POST", f"/v1/grains/{KIND}/{account}/activate", {"dryRun": False})[0]
 
 
 def message(transfer, padding=""):
@@ -76,7 +74,7 @@ def message(transfer, padding=""):
 def ask(node, account, transfer=None, timeout=DEADLINE / 2, padding=""):
     """Makes the transfer or reads the balance, and returns the Call. Never repeats the request."""
     begin = time.monotonic()
-    status, document = request(node, "POST", f"/v1/actors/{account}/ask",
+    status, document = request(node, "POST", f"/v1/grains/{KIND}/{account}/ask",
                                {**message(transfer, padding), "timeoutMs": int(1000 * timeout)}, 2 * timeout)
     return Call(account, transfer, begin, time.monotonic(), *interpret(status, document))
 

@@ -10,10 +10,15 @@
 
 namespace {
 
-constexpr std::string_view kSpawned = "ledger.account";
-constexpr std::string_view kGrain = "ledger.grain";
+// No node registers this kind, so the credits for "nobody" wait.
+class Missing final : public goakt::Durable<ledger::Balance> {
+  void credit(const ledger::Credit&) {}
 
-template <const std::string_view& Kind>
+ public:
+  static constexpr std::string_view kind = "ledger.missing";
+  static constexpr auto handles = goakt::handlers(&Missing::credit);
+};
+
 class Account final : public goakt::Durable<ledger::Balance> {
   static constexpr int kOverdraft = 100;
 
@@ -24,7 +29,10 @@ class Account final : public goakt::Durable<ledger::Balance> {
     ledger::Credit credit;
     credit.set_id(m.id());
     credit.set_amount(m.amount());
-    send<Account>(m.to(), credit);
+    if (m.to() == "nobody")
+      send<Missing>(m.to(), credit);
+    else
+      send<Account>(m.to(), credit);
     if (state().amount() < -kOverdraft)
       return goakt::fail("ledger.Refused", "refused at " + text(before));
     return state();
@@ -47,14 +55,16 @@ class Account final : public goakt::Durable<ledger::Balance> {
   }
 
  public:
-  static constexpr std::string_view kind = Kind;
+  static constexpr std::string_view kind = "ledger.account";
   static constexpr auto handles =
       goakt::handlers(&Account::transfer, &Account::credit, &Account::read);
 };
 
 // Tells its transfers to the account "a". The admin API would wait for their commits.
 class Teller final : public goakt::Actor {
-  void transfer(const ledger::Transfer& m, goakt::ReceiveContext& ctx) { ctx.tell("a", m); }
+  void transfer(const ledger::Transfer& m, goakt::ReceiveContext& ctx) {
+    ctx.tell(goakt::GrainOf<Account>("a"), m);
+  }
 
   ledger::Read read(const ledger::Read& m) { return m; }
 
@@ -66,7 +76,6 @@ class Teller final : public goakt::Actor {
 }  // namespace
 
 GOAKT_PLUGIN("ledger", plugin) {
-  plugin.actor<Account<kSpawned>>();
   plugin.actor<Teller>();
-  plugin.grain<Account<kGrain>>();
+  plugin.grain<Account>();
 }

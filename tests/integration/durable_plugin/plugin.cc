@@ -14,6 +14,15 @@ namespace {
 
 using namespace durable;
 
+// No node registers this kind, so its durable messages wait.
+class Missing final : public goakt::Durable<Count> {
+  void add(const Add&) {}
+
+ public:
+  static constexpr std::string_view kind = "durable.missing";
+  static constexpr auto handles = goakt::handlers(&Missing::add);
+};
+
 class Counter final : public goakt::Durable<Count> {
   Count get(const Get&) const { return state(); }
 
@@ -31,7 +40,10 @@ class Counter final : public goakt::Durable<Count> {
     Add credit;
     credit.set_amount(order.amount());
     credit.set_then(order.then());
-    send<Counter>(order.to(), credit);
+    if (order.to() == "nobody")
+      send<Missing>(order.to(), credit);
+    else
+      send<Counter>(order.to(), credit);
     return state();
   }
 
@@ -67,5 +79,5 @@ class Counter final : public goakt::Durable<Count> {
 }  // namespace
 
 GOAKT_PLUGIN("durable", plugin) {
-  plugin.actor<Counter>();
+  plugin.grain<Counter>({.deactivate_after = std::chrono::milliseconds(0), .eager = true});
 }

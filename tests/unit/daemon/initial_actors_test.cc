@@ -1,5 +1,6 @@
 #include "goakt/daemon/initial_actors.h"
 
+#include "goakt/actor/grains/grain_access.h"
 #include "goakt/plugin/plugin.h"
 
 #include <doctest/doctest.h>
@@ -162,6 +163,29 @@ TEST_CASE("no hook runs and no actor starts after the node has stopped") {
   const Started started(R"({"name": "a", "kind": "test.idle"})", std::move(kinds));
   CHECK(started.start().starts_with("plugin shop: "));
   CHECK(runs == 1);
+}
+
+TEST_CASE("a grain of the list is activated, and has the options of its kind") {
+  const auto grain_kinds = [] {
+    Kinds kinds;
+    Plugin plugin(kinds, "test");
+    plugin.grain<Idle>("test.idle", {});
+    plugin.grain<Failing>("test.failing", {});
+    return kinds;
+  };
+  const Started started(R"({"name": "a", "kind": "Test.Idle"})", grain_kinds());
+  CHECK(started.start() == "ready");
+  CHECK(GrainAccess(started.node->system()).find(GrainId("test.idle/a")).is_running());
+
+  const std::string failure =
+      Started(R"({"name": "b", "kind": "test.failing"})", grain_kinds()).start();
+  CHECK(failure.starts_with("actors: b: cannot be started"));
+  CHECK(failure.find("the ledger is locked") != std::string::npos);
+
+  const auto actors = read_initial_actors(
+      settings_with(R"({"name": "c", "kind": "test.idle", "long-lived": true})"), grain_kinds());
+  REQUIRE(actors.errors.size() == 1);
+  CHECK(actors.errors[0].message() == "actors: c: a grain has only a name and a kind");
 }
 
 TEST_CASE("unknown kinds, invalid supervisors and dependencies are found without a node") {

@@ -1,6 +1,8 @@
 #pragma once
 
+#include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/durable.h"
+#include "goakt/actor/grains/grain_access.h"
 #include "goakt/state/engine.h"
 #include "goakt/state/memory.h"
 #include "goakt/state/pool.h"
@@ -86,6 +88,11 @@ struct CachedJournal final : Journal {
   static constexpr Reads reads = Reads::cached;
 };
 
+// A second kind. Its durable messages wait until a test registers it.
+struct Diary final : Journal {
+  static constexpr std::string_view kind = "diary";
+};
+
 // A script that succeeds.
 inline Script script(std::function<void(Journal&, ReceiveContext&)> run) {
   return {[run = std::move(run)](Journal& self, ReceiveContext& ctx) {
@@ -150,13 +157,13 @@ struct Fixture {
   }
 
   // Returns what the database has for the actor.
-  std::string stored(const std::string& name = "a") const {
-    const auto row = *database->connection->get_actor("journal/" + name);
+  std::string stored(const std::string& name = "a", const std::string& kind = "journal") const {
+    const auto row = *database->connection->get_actor(kind + "/" + name);
     StringValue value;
     return row && value.ParseFromString(row->state.bytes) ? value.value() : "(none)";
   }
 
-  // Does what another node does when it starts the actor and writes.
+  // Does what another node does when it activates the grain and writes.
   void store(state::Value value) const {
     const std::string_view id = "journal/a";
     const state::Loaded row = database->connection->load({&id, 1})->front();
@@ -170,13 +177,22 @@ struct Fixture {
     store({"google.protobuf.StringValue", text_of(text).SerializeAsString()});
   }
 
+  // Activates a grain without a message for its handlers, and returns its actor. The first call for
+  // a kind registers it.
   template <class A = Journal>
   PidOf<A> start(std::string_view name = "a", Directive directive = Directive::resume) {
-    auto supervisor = std::make_shared<Supervisor>();
-    supervisor->any_error(directive);
-    const auto pid = kit.spawn<A>(name, {.supervisor = supervisor});
+    const GrainAccess grains(kit.system());
+    if (grains.options_of(A::kind) == nullptr) {
+      auto supervisor = std::make_shared<Supervisor>();
+      supervisor->any_error(directive);
+      kit.register_grain<A>({.deactivate_after = 0s, .actor = {.supervisor = supervisor}});
+    }
+    const GrainOf<A> grain(name);
+    wake_durable(kit.system(), grain.to_string());
     kit.run();
-    return pid;
+    const Pid actor = grains.find(grain);
+    REQUIRE(actor.is_running());
+    return PidOf<A>(actor);
   }
 
   std::string read(const Pid& actor) { return kit.ask<Note>(actor, Read{}).text; }
@@ -187,6 +203,7 @@ struct Fixture {
 
   const std::shared_ptr<Database> database = std::make_shared<Database>();
   TestKit kit;
+  const GrainOf<Journal> grain_a{"a"};
 };
 
 }  // namespace durable_test

@@ -1,11 +1,14 @@
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/grains/grain_access.h"
+#include "goakt/state/engine.h"
+#include "goakt/state/memory.h"
 #include "goakt/testkit/testkit.h"
 
 #include <doctest/doctest.h>
 #include <google/protobuf/wrappers.pb.h>
 
 #include <chrono>
+#include <memory>
 #include <string>
 
 namespace durable_grains_test {
@@ -86,11 +89,36 @@ TEST_CASE("a durable message to an id that no grain can have is not stored") {
   CHECK(given.error().is(ErrorCode::invalid_grain_identity));
 }
 
-TEST_CASE("a durable class that is a grain cannot be spawned, or have another kind") {
+TEST_CASE("a durable class cannot be registered under another kind") {
   TestKit kit;
   CHECK_FALSE(kit.system().register_grain<Purse>("wallet", {}));
-  REQUIRE(kit.system().register_grain<Purse>());
-  CHECK_FALSE(kit.system().spawn<Purse>("ann"));
+}
+
+// Release 1.2 has stored spawned actors under such ids.
+TEST_CASE("a stored id has the kind as its class spells it, and the name without escapes") {
+  const auto engine = state::open_memory();
+  TestKit kit(1, {.state = {.engine = engine}});
+  kit.register_grain<Purse>();
+  for (const std::string name : {"Ann", "x--a_5f", "a_b.c-d"}) {
+    kit.ask(GrainId("purse", name), amount_of(1));
+    CHECK(must(engine->connect()->get_actor("Purse/" + name)).has_value());
+  }
+}
+
+TEST_CASE("a stored reminder fires in a new system in which nobody calls a grain") {
+  const auto clock = std::make_shared<FakeClock>();
+  const auto engine = state::open_memory(clock);
+  Purse::added = 0;
+  {
+    TestKit earlier(1, {.state = {.engine = engine}});
+    earlier.register_grain<Purse>();
+    earlier.ask(GrainOf<Purse>("ann"), Postpone());
+  }
+  clock->advance(2min);
+  TestKit kit(1, {.state = {.engine = engine}});
+  kit.register_grain<Purse>();
+  kit.advance(1s);
+  CHECK(Purse::added == 7);
 }
 
 }  // namespace durable_grains_test

@@ -1,7 +1,7 @@
 #include "goakt/actor/durable.h"
 
-#include "goakt/actor/cluster/move.h"
 #include "goakt/actor/durability/state_access.h"
+#include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/held_message.h"
 #include "goakt/state/client.h"
 #include "goakt/state/memory.h"
@@ -17,7 +17,6 @@
 #include <chrono>
 #include <functional>
 #include <memory>
-#include <optional>
 #include <stdexcept>
 #include <string>
 #include <thread>
@@ -26,16 +25,15 @@
 
 namespace durable_test {
 
-TEST_CASE_FIXTURE(Fixture, "the state is back after a stop, a restart and a passivation") {
-  auto actor = start();
+TEST_CASE_FIXTURE(Fixture, "the state is back after a stop, a restart and a deactivation") {
+  const auto actor = start();
   kit.tell(actor, text_of("1"));
   kit.run();
   REQUIRE(actor.restart_blocking());
   CHECK(read(actor) == "1");
   REQUIRE(actor.stop_blocking());
-  actor = kit.spawn<Journal>("a", {.passivation = Passivation::messages_count_based(1)});
-  kit.ask(actor, text_of("2"));
-  kit.run_until([&] { return !kit.system().actor_exists("a"); });
+  kit.ask(grain_a, text_of("2"));
+  kit.deactivate(grain_a);
   CHECK(read(start()) == "12");
 }
 
@@ -255,16 +253,19 @@ TEST_CASE_FIXTURE(Fixture, "the outcome is unknown after an effect that waits fo
 struct Forwarder final : Journal {
   void pass_on(const Read&, ReceiveContext& ctx) {
     if (writes) append("x");
-    ctx.forward("a");
+    ctx.forward(next);
   }
 
   static inline bool writes = false;
+  static inline Pid next;
+  static constexpr std::string_view kind = "forwarder";
   static constexpr auto handles = handlers(&Forwarder::pass_on);
 };
 
 TEST_CASE_FIXTURE(Fixture, "the refusal of a forwarded ask does not deny the forwarder's change") {
   const auto fenced = start();
   const auto forwarder = start<Forwarder>("b");
+  Forwarder::next = fenced;
   for (const bool writes : {false, true}) {
     Forwarder::writes = writes;
     store("new");
@@ -272,7 +273,7 @@ TEST_CASE_FIXTURE(Fixture, "the refusal of a forwarded ask does not deny the for
     CHECK(error.code() == (writes ? ErrorCode::state_outcome_unknown : ErrorCode::state_conflict));
     CHECK(read(fenced) == "new");
   }
-  CHECK(stored("b") == "x");
+  CHECK(stored("b", "forwarder") == "x");
 }
 
 TEST_CASE_FIXTURE(Fixture, "a read is not confirmed by a save that was sent before it") {
@@ -318,9 +319,9 @@ TEST_CASE_FIXTURE(Fixture, "while the database is down, asks fail at once and te
   CHECK(read(actor) == "123");
 }
 
-TEST_CASE_FIXTURE(Fixture, "an actor whose work waits for the database is not passivated") {
-  const auto actor = kit.spawn<Journal>("a", {.passivation = Passivation::time_based(10s)});
-  kit.run();
+TEST_CASE_FIXTURE(Fixture, "a grain whose work waits for the database is not idle") {
+  kit.register_grain<Journal>({.deactivate_after = 10s});
+  const auto actor = start();
   database->hold();
   SUBCASE("a change is unconfirmed") {}
   SUBCASE("a tell is set aside") {
@@ -331,7 +332,7 @@ TEST_CASE_FIXTURE(Fixture, "an actor whose work waits for the database is not pa
   CHECK(actor.is_running());
   database->resume();
   kit.advance(1min);
-  CHECK_FALSE(kit.system().actor_exists("a"));
+  CHECK_FALSE(kit.is_active(grain_a));
   CHECK(stored() == "1");
 }
 
@@ -370,26 +371,14 @@ TEST_CASE_FIXTURE(Fixture, "a stop waits for open commits, but not for ever") {
   CHECK(read(start()) == stored());
 }
 
-TEST_CASE_FIXTURE(Fixture, "a move while the database is down fails, and loses no tell") {
+TEST_CASE_FIXTURE(Fixture, "tells that a deactivation cannot commit become dead letters") {
   const auto actor = start();
   database->hold();
   for (const char* text : {"1", "2"}) kit.tell(actor, text_of(text));
-  std::optional<Result<ActorSnapshot>> moved;
-  begin_move(actor, 10s, [&](Result<ActorSnapshot> result) { moved = std::move(result); });
-  kit.advance(1min);
-  REQUIRE(moved);
-  CHECK((!*moved && moved->error().is(ErrorCode::request_timeout)));
-  SUBCASE("the actor continues when the database is back") {
-    database->resume();
-    CHECK(read(actor) == "12");
-    CHECK(kit.dead_letters().empty());
-  }
-  SUBCASE("a stop does not wait for ever") {
-    static_cast<void>(actor.stop());
-    kit.advance(1min);
-    CHECK(kit.dead_letters().size() == 2);
-    database->resume();
-  }
+  kit.deactivate(grain_a);
+  kit.run();
+  CHECK(kit.dead_letters().size() == 2);
+  database->resume();
 }
 
 TEST_CASE_FIXTURE(Fixture, "a handler may wait before its first change, but not after it") {
@@ -440,27 +429,27 @@ TEST_CASE_FIXTURE(Fixture, "large durable messages arrive without waiting for a 
   StringValue padded = text_of("x");
   padded.GetReflection()->MutableUnknownFields(&padded)->AddLengthDelimited(9, large);
   for (int i = 0; i < 9; ++i)
-    kit.ask(sender,
-            script([&](Journal& self, ReceiveContext&) { self.send<Journal>("b", padded); }));
-  start("b");
-  CHECK(stored("b") == "xxxxxxxxx");
+    kit.ask(sender, script([&](Journal& self, ReceiveContext&) { self.send<Diary>("b", padded); }));
+  start<Diary>("b");
+  CHECK(stored("b", "diary") == "xxxxxxxxx");
 }
 
-TEST_CASE_FIXTURE(Fixture, "what would bypass the gate is refused") {
-  struct Eager final : Journal {
-    Status pre_start(Context&) override {
-      append("x");
-      return {};
-    }
-  };
+struct Hasty final : Journal {
+  Status pre_start(Context&) override {
+    append("x");
+    return {};
+  }
 
-  CHECK(kit.system().spawn<Eager>("eager").error().message().ends_with("only in a handler"));
-  CHECK_FALSE(kit.system().spawn<Journal>("b", {.stashing = true}));
-  CHECK_FALSE(kit.system().spawn<Journal>("b", {.keep_on_restart = true}));
+  static constexpr std::string_view kind = "hasty";
+};
+
+TEST_CASE_FIXTURE(Fixture, "what would bypass the gate is refused") {
+  kit.register_grain<Hasty>();
+  CHECK(kit.ask_error(GrainOf<Hasty>("a"), Read{}, 1min).message().ends_with("only in a handler"));
+  CHECK_FALSE(kit.system().register_grain<Diary>({.actor = {.stashing = true}}));
   const auto actor = start();
   TestProbe probe = kit.probe();
   kit.ask(actor, script([&](Journal&, ReceiveContext& ctx) {
-            CHECK_FALSE(ctx.spawn<Journal>("child"));
             CHECK_FALSE(ctx.enable_reentrancy({ReentrancyMode::allow_all}));
             CHECK(probe.pid().ask(Read{}, 1s).error().is(ErrorCode::invalid_argument));
             CHECK_FALSE(AskFuture::ask(probe.pid(), Message::of(Read{}), 1s));
@@ -478,7 +467,8 @@ TEST_CASE_FIXTURE(Fixture, "an actor whose state cannot be read does not start")
     value = {"google.protobuf.Int64Value", ""};
   }
   store(value);
-  CHECK(kit.system().spawn<Journal>("a").error().is(ErrorCode::state_unreadable));
+  kit.register_grain<Journal>();
+  CHECK(kit.ask_error(grain_a, text_of("x")).is(ErrorCode::state_unreadable));
   kit.run();
   const auto row = *database->connection->get_actor("journal/a");
   CHECK((row && row->state.type == value.type && row->state.bytes == value.bytes));
@@ -489,9 +479,10 @@ TEST_CASE_FIXTURE(Fixture, "an actor does not start while its state cannot be lo
   database->connection = sqlite.connect();
   store("kept");
   sqlite.sql("UPDATE meta SET layout = layout + 1");  // The engine refuses all requests.
-  const auto refused = kit.system().spawn<Journal>("a");
-  CHECK((!refused && refused.error().is(ErrorCode::state_unavailable)));
+  kit.register_grain<Journal>();
+  CHECK(kit.ask_error(grain_a, text_of("x"), 1min).is(ErrorCode::state_unavailable));
   sqlite.sql("UPDATE meta SET layout = layout - 1");
+  kit.advance(1s);
   CHECK(read(start()) == "kept");
 }
 
@@ -513,16 +504,17 @@ TEST_CASE_FIXTURE(Fixture, "upgrade converts a state of another type") {
   CHECK(stored() == "42x");
 }
 
-TEST_CASE_FIXTURE(Fixture, "durable messages wait for their receiver, and keep their order") {
+TEST_CASE_FIXTURE(Fixture, "durable messages wait for their kind, and keep their order") {
   kit.ask(start(), script([](Journal& self, ReceiveContext&) {
-            for (int i = 0; i < 600; ++i) self.send<Journal>("b", text_of(i % 2 == 0 ? "x" : "y"));
+            for (int i = 0; i < 600; ++i) self.send<Diary>("b", text_of(i % 2 == 0 ? "x" : "y"));
           }));
   kit.advance(1min);
   CHECK(kit.dead_letters().empty());
-  start("b");
+  kit.register_grain<Diary>();
+  kit.advance(6s);
   std::string expected;
   for (int i = 0; i < 300; ++i) expected += "xy";
-  CHECK(stored("b") == expected);
+  CHECK(stored("b", "diary") == expected);
   CHECK(messages().empty());
 }
 
@@ -569,7 +561,7 @@ TEST_CASE_FIXTURE(Fixture, "a reminder fires once and not early, unless it is ca
             self.remind(&self, text_of("cancelled"), 1s, "cancelled");
             self.cancel_reminder("cancelled");
           }));
-  kit.crash(actor);
+  kit.crash(grain_a);
   kit.advance(9'999ms);
   CHECK(read(actor) == "");
   kit.advance(1s);
@@ -623,10 +615,11 @@ TEST_CASE_FIXTURE(Fixture, "an erased actor leaves only its events") {
 TEST_CASE("a crash in the test kit loses no acknowledged change") {
   int lost = 0;
   with_seeds(50, [&](TestKit& kit) {
-    const auto actor = kit.spawn<Journal>("a");
+    kit.register_grain<Journal>();
+    const GrainOf<Journal> actor("a");
     kit.ask(actor, text_of("acknowledged"));
     for (int i = 0; i < 5; ++i) kit.tell(actor, text_of("x"));
-    kit.run_until([&] { return actor.processed_count() == 6; });
+    kit.run_until([&] { return GrainAccess(kit.system()).find(actor).processed_count() == 6; });
     kit.crash(actor);
     const std::string text = kit.ask(actor, Read{}).text;
     CHECK(text.starts_with("acknowledged"));
@@ -640,8 +633,13 @@ TEST_CASE("durable messages take effect once while threads restart the actors") 
   const auto engine = state::open_memory();
   const auto system = *ActorSystem::create("test", {.workers = 2, .state = {.engine = engine}});
   REQUIRE(system->start());
-  const auto sender = *system->spawn<Journal>("a");
-  const auto receiver = *system->spawn<Journal>("b");
+  REQUIRE(system->register_grain<Journal>());
+  const auto activate = [&](const GrainId& grain) {
+    REQUIRE(system->ask(grain, ActivateGrain(), 1min));
+    return PidOf<Journal>(GrainAccess(*system).find(grain));
+  };
+  const auto sender = activate(GrainOf<Journal>("a"));
+  const auto receiver = activate(GrainOf<Journal>("b"));
   {
     const std::jthread restarts([&](const std::stop_token& stopped) {
       while (!stopped.stop_requested()) {

@@ -45,6 +45,7 @@ class Register : public Durable<StringValue> {
 };
 
 struct BriefRegister final : Register {
+  static constexpr std::string_view kind = "brief";
   static constexpr Duration key_retention = 10s;
 };
 
@@ -132,10 +133,10 @@ TEST_CASE_FIXTURE(KeyFixture, "an ask that repeats a tell gets the result of the
   for (int i = 0; i < 2; ++i) kit.tell(actor, with_key("k1", text_of("a")));
   CHECK(ask("k1", "a") == "a");
 
-  actor = start<Journal>("b");
+  actor = start<Diary>("b");
   kit.tell(actor, with_key("k1", text_of("a")));
   kit.ask<Ack>(actor, with_key("k1", text_of("a")));
-  CHECK(stored("b") == "a");
+  CHECK(stored("b", "diary") == "a");
   kit.tell(actor, with_key("k2", text_of("!")));
   kit.expect_dead_letter<StringValue>();
   Journal::refuses = false;
@@ -234,11 +235,11 @@ TEST_CASE_FIXTURE(KeyFixture, "a reply before a wait is stored before it leaves"
 }
 
 TEST_CASE_FIXTURE(KeyFixture, "a forwarded message keeps its key") {
-  const Pid target = start<Journal>("b");
+  const Pid target = start<Diary>("b");
   Register::then = [&](ReceiveContext& ctx) { ctx.forward(target); };
   for (int i = 0; i < 2; ++i) kit.ask<Ack>(actor, with_key("k1", text_of("read")));
   CHECK(Register::runs == 2);
-  CHECK(stored("b") == "read");
+  CHECK(stored("b", "diary") == "read");
 
   kit.ask<Ack>(actor, with_key("k2", text_of("a")));
   CHECK(error("k2", "a").is(ErrorCode::no_reply));

@@ -4,6 +4,7 @@
 
 #include "goakt/actor/durable.h"
 #include "goakt/actor/system.h"
+#include "goakt/plugin/plugin.h"
 
 #include <google/protobuf/wrappers.pb.h>
 
@@ -86,6 +87,17 @@ class Alarm final : public Durable<google::protobuf::BoolValue> {
 [[maybe_unused]] void spawns(ActorSystem& system) {
   static_cast<void>(system.spawn<Wrong>("wrong"));
   static_cast<void>(system.spawn<Generic>("generic"));
+}
+
+[[maybe_unused]] void registers([[maybe_unused]] ActorSystem& system,
+                                [[maybe_unused]] Plugin& plugin) {
+#if CASE == 0
+  plugin.grain<Alarm>();
+#elif CASE == 40  // expect only: register it with plugin.grain<A>()
+  static_cast<void>(system.spawn<Alarm>("alarm"));
+#elif CASE == 41  // expect only: register it with plugin.grain<A>()
+  plugin.actor<Alarm>();
+#endif
 }
 
 [[maybe_unused]] Task<> awaits(ReceiveContext& ctx, PidOf<Account> account, Pid pid) {
