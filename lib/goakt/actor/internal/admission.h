@@ -10,6 +10,10 @@
 #include <atomic>
 #include <cstdint>
 
+// Bounded mailboxes.
+//
+// Invariant: `room` is the capacity less the places that are taken. It is negative only for
+// messages that were accepted earlier, such as those of a stash, and no sender gets a place then.
 namespace goakt::internal {
 
 // Counts the free places of a bounded mailbox. A sender takes a place before it adds a message; the

@@ -9,6 +9,10 @@
 #include <string>
 #include <string_view>
 
+// The asks of threads that block until the reply, and the detection of ask cycles.
+//
+// Invariant: an actor that waits for a reply, and holds back its messages meanwhile, names the
+// actor that it waits for in CellExtension::awaits.
 namespace goakt::internal {
 
 struct ReplySlot;

@@ -12,6 +12,11 @@
 #include <memory>
 #include <string>
 
+// Coroutine handlers and reentrant requests: what an actor waits for between its turns.
+//
+// Invariants:
+// - They continue only in turns of their actor, and none outlasts a stop or a restart.
+// - The mask kMaskAwaiting is set exactly while CellExtension::awaiting is not zero.
 namespace goakt::internal {
 
 // A running coroutine handler. Only the thread that runs its actor's turn may use it.

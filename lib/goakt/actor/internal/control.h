@@ -10,6 +10,9 @@
 // The control queue of an actor: functions and control messages that run in the actor's own turn,
 // before all user messages. Whatever one thread wants to do to another's actor goes through it, so
 // that nothing runs beside a handler. Thread-safe.
+//
+// Invariant: a control task either runs once in a turn of its actor or is destroyed without
+// running. So its destructor can report that the actor is gone.
 namespace goakt::internal {
 
 // Appends an envelope to the control queue and schedules the actor. In its turn the actor calls

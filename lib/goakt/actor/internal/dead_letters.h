@@ -15,6 +15,10 @@
 #include <utility>
 #include <vector>
 
+// Messages that no handler has got or accepted.
+//
+// Invariant: an ask that becomes a dead letter is completed, so its caller does not wait for the
+// timeout.
 namespace goakt::internal {
 
 // Keeps the most recent dead letters and counts all of them. Thread-safe.

@@ -16,6 +16,11 @@ class ActorSystem;
 
 // How a message gets into the mailbox of its target. Thread-safe. The origin of the message must be
 // set (origin.h).
+//
+// Invariants:
+// - The messages of one sender enter the mailbox of one receiver in the order in which they were
+//   sent.
+// - Only a thread outside the runtime ever waits for room in a mailbox.
 namespace goakt::internal {
 
 class System;

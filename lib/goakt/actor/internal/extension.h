@@ -35,6 +35,10 @@ struct Behaviour;
 struct GrainOptions;
 }  // namespace goakt
 
+// What the runtime knows of an actor beyond the fixed members of its cell.
+//
+// Invariant: a plain actor has no extension. A cell that has got one keeps it until the cell is
+// reused.
 namespace goakt::internal {
 
 struct AsyncReceive;

@@ -15,6 +15,13 @@
 
 // The states of an actor between its spawn (spawn.h) and its end. All functions but request_stop()
 // run in the actor's own turn.
+//
+// Invariants:
+// - An actor that stops calls post_stop after all its children have stopped, and never beside a
+//   handler.
+// - A stop waits by returning from the turn, never by blocking its thread.
+// - An actor has left the table of names before its parent, its watchers or the caller of the stop
+//   learn of its end.
 namespace goakt::internal {
 
 // Asks the actor to stop or to restart. Thread-safe. `completion` may be null; it is finished when

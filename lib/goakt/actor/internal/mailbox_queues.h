@@ -10,7 +10,9 @@
 
 // The queues behind the mailbox types of mailbox.h. An unbounded FIFO mailbox needs none: it uses
 // the list in the actor's cell. Not thread-safe.
-
+//
+// Invariant: a queue owns its envelopes. It only orders them; capacity and overflow are left to
+// admission.h.
 namespace goakt::internal {
 
 class FifoQueue final : public MailboxQueue {

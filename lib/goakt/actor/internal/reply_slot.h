@@ -10,6 +10,9 @@
 #include <memory>
 #include <optional>
 
+// The rendezvous of an ask and its reply.
+//
+// Invariant: each use of a slot is completed at most once, and only the waiting side releases it.
 namespace goakt::internal {
 
 struct Cell;

@@ -9,6 +9,12 @@
 #include <functional>
 #include <string_view>
 
+// The turn of an actor, and its mailbox behind the inbox.
+//
+// Invariants:
+// - A turn looks at the control queue before each user message.
+// - No user message is handled while Cell::masked is not zero.
+// - After the inbox has become idle, or the actor has ended, the cell belongs to other threads.
 namespace goakt::internal {
 
 class System;

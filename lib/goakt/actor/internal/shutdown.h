@@ -9,6 +9,9 @@
 #include <thread>
 #include <vector>
 
+// The shutdown hooks of applications.
+//
+// Invariant: they run one at a time, and none begins after one has been abandoned.
 namespace goakt::internal {
 
 class System;

@@ -9,6 +9,12 @@
 #include <string_view>
 #include <vector>
 
+// The creation of actors.
+//
+// Invariants:
+// - The name is reserved, in a cluster also claimed, before pre_start runs.
+// - A new actor has the flag kStarting, and the spawning thread owns its turn, until it can handle
+//   messages.
 namespace goakt::internal {
 
 class System;

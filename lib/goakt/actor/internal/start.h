@@ -7,6 +7,8 @@
 
 // One attempt to start an actor: the load of its durable state, pre_start and pre_start_async. Only
 // an actor with the flag kStartsAsync can have to wait.
+//
+// Invariant: messages wait in the mailbox until an attempt has succeeded or the actor has ended.
 namespace goakt::internal {
 
 // For a restart. Calls `done` in the actor's turn, possibly before it returns; `done` may end the

@@ -7,6 +7,10 @@
 #include <string>
 #include <string_view>
 
+// The failures of actors.
+//
+// Invariant: unless its directive is to resume, an actor that has failed handles no user message
+// until it is restarted or reinstated.
 namespace goakt::internal {
 
 // Handles the failure of an actor in its own turn: suspends the actor and reports to its parent,

@@ -35,6 +35,11 @@ namespace goakt {
 struct ClusterPorts;
 }
 
+// The core of an actor system. Its features are behind hooks.h.
+//
+// Invariants:
+// - System::state only advances: a system that has stopped does not start again.
+// - The system outlives its threads and timers, so their tasks may refer to it.
 namespace goakt::internal {
 
 class HookExecution;

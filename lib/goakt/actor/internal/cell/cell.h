@@ -17,6 +17,13 @@ class Actor;
 struct Behaviour;
 }  // namespace goakt
 
+// The control block of an actor. This folder has data structures only, and runs no code of actors.
+//
+// Invariants:
+// - The thread that has activated the inbox of a cell is its runner, until it makes the inbox idle.
+//   Only the runner uses the members that are neither atomic nor guarded by a lock.
+// - The generation increases when a cell is allocated and when it is released. A handle is valid
+//   while its generation is that of the cell.
 namespace goakt::internal {
 
 class ActorFactory;

@@ -17,6 +17,10 @@
 #include <thread>
 #include <vector>
 
+// The threads that run actors.
+//
+// Invariant: an actor that is scheduled, or a message in a lane, always has a worker that is awake
+// or about to be woken.
 namespace goakt::internal {
 
 class WorkerPool;
