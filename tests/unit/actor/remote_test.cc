@@ -175,6 +175,29 @@ TEST_CASE("watch and unwatch of an actor on another node are sent to that node")
                                                    "watch " + pair, "unwatch " + pair});
 }
 
+TEST_CASE("a node that leaves ends a watch, also after the watcher has ended another one") {
+  Fixture f;
+  HandleTable table(f.access, 4);
+  const Pid other = f.add(table, "other");
+  std::vector<std::string> ended;
+  const auto watcher =
+      f.seeded.system->spawn_function("watcher", [&](ReceiveContext& ctx) -> Status {
+        if (const auto* end = ctx.message<Terminated>()) {
+          ended.push_back(end->path);
+          return {};
+        }
+        ctx.watch(f.pid);
+        ctx.watch(other);
+        ctx.unwatch(other);
+        return {};
+      });
+  REQUIRE(watcher->tell(Text{"watch"}));
+  f.seeded.run();
+  f.access.node_left("10.0.0.1:9");
+  f.seeded.run();
+  CHECK(ended == std::vector<std::string>{kFar});
+}
+
 TEST_CASE("an actor whose watch cannot begin gets Terminated") {
   Fixture f;
   f.route->is_down = true;

@@ -5,6 +5,8 @@
 
 #include <doctest/doctest.h>
 
+#include <stdexcept>
+
 namespace goakt::error_test {
 namespace {
 
@@ -48,6 +50,19 @@ TEST_CASE("GOAKT_TRY passes an error on and otherwise declares the value") {
   CHECK(*quarter(8) == 2);
   REQUIRE_FALSE(quarter(6).has_value());
   CHECK(quarter(6).error().message() == "odd");
+}
+
+TEST_CASE("a guard returns a thrown Error as it is, and describes other exceptions") {
+  const auto describe = [](const Thrown& thrown) {
+    return Error(ErrorCode::panic, thrown.type + ": " + thrown.what);
+  };
+  const auto error_of = [&](auto exception) {
+    return guarded([&]() -> Status { throw std::move(exception); }, describe).error();
+  };
+  CHECK(error_of(Error(ErrorCode::dead)).code() == ErrorCode::dead);
+  CHECK(error_of(std::range_error("far")).message() == "std::range_error: far");
+  CHECK(error_of(7).message() == "int: unknown exception");
+  CHECK(guarded([] { return Result<int>(7); }).value_or(0) == 7);
 }
 
 }  // namespace
