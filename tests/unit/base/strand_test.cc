@@ -92,4 +92,21 @@ TEST_CASE("a thread that blocks on a call gives up at its timeout") {
   CHECK(result.error().is(ErrorCode::request_timeout));
 }
 
+TEST_CASE("a thread that blocks on a call runs its response, unless it may not wait for it") {
+  std::function<void(Result<int>)> respond;
+  const auto call = [&] {
+    return coro::Strand::current().call<int>([&](auto done) { respond = std::move(done); });
+  };
+  FakeClock clock;
+  const Result<int> answered = coro::block_on(call, {}, clock, [&](const auto& is_over) {
+    CHECK_FALSE(is_over());
+    respond(7);
+    return is_over();
+  });
+  CHECK(answered.value_or(0) == 7);
+  const Result<int> refused = coro::block_on(call, {}, clock, [](const auto&) { return false; });
+  REQUIRE_FALSE(refused);
+  CHECK(refused.error().is(ErrorCode::system_shutting_down));
+}
+
 }  // namespace strand_test
