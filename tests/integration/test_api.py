@@ -12,7 +12,7 @@ import ssl
 import threading
 
 from support import build
-from support.admin import create_actor, metric
+from support.admin import create_actor, metric, request
 from support.api import Api, grain_path, response_on
 from support.certificates import issue_certificate, make_authority, make_loopback_certificate
 from support.cluster import PATIENT_MAP, Cluster, wait_for_members
@@ -112,8 +112,8 @@ def test_bad_input(folder):
         for path, expected in {
             "/v1/grains/nothing/a/ask": (404, "kind-not-found"),
             "/v1/grains/demo.echo/a/ask": (404, "kind-not-found"),
-            "/v1/grains/tally//ask": (400, "invalid-argument"),
-            "/v1/grains//a/ask": (400, "invalid-argument"),
+            "/v1/grains/tally//ask": (404, "not-found"),
+            "/v1/grains//a/ask": (404, "not-found"),
             "/v1/grains/tally/%00/ask": (400, "invalid-argument"),
             "/v1/grains/tally/%ff/ask": (400, "invalid-argument"),
             f"/v1/grains/tally/{'a' * 256}/ask": (400, "invalid-argument"),
@@ -233,6 +233,18 @@ def test_statuses_and_keys_are_the_same_on_any_node(folder):
         eventually("a known outcome", lambda: other.ask("tally/slow", "api.Add", {"Request-Timeout": "5000"}).status in (200, 503))
 
 
+def test_a_key_means_the_same_on_both_ports(folder):
+    with serving(folder) as (node, api):
+        body, key = {"type": "api.Add", "message": {"amount": 5}}, {"Idempotency-Key": "once"}
+        for grain, sums in (("ledger/a", [5, 5, 5]), ("tally/a", [5, 10, 15])):
+            by_operator = [request(node, "POST", f"/v1/grains/{grain}/ask", body, headers=key)[1]["message"]["value"] for _ in range(2)]
+            assert [*by_operator, add(api, grain, 5, key)] == sums
+        for age in ({}, {"Idempotency-Age": "1"}):
+            line = request(node, "POST", "/v1/messages", {"to": "grain/ledger/b", **body}, headers={**key, **age})[1]
+            assert line == {"line": 1, "status": "committed"}
+        assert add(api, "ledger/b") == 5
+
+
 def test_the_outcome_is_unknown_if_a_handler_is_fenced_after_its_ask(folder):
     with two_nodes(folder) as (nodes, apis):
         for number, api in enumerate(apis):
@@ -328,9 +340,13 @@ def test_feed(folder):
             assert api.ask(f"ledger/{name}", "api.Bump").status == 204
             for event in map(next, followers):
                 assert event.pop("time")
-                assert event == {"position": position, "actor": f"ledger/{name}", "messageType": "api.Bump", "message": {}}
+                assert event == {"kind": "StoredEvent", "position": position, "actor": f"ledger/{name}", "messageType": "api.Bump",
+                                 "message": {}}
         page = api.get("/v1/state/events?after=1&limit=1").json()
         assert ([event["position"] for event in page["items"]], page["next"]) == ([2], 2)
+        assert request(node, "GET", "/v1/state/events?after=1&limit=1") == (200, page)
+        resumed = api.request("GET", "/v1/state/events?after=0&maxAge=1ms", None, {"Accept": "text/event-stream", "Last-Event-ID": "2"})
+        assert re.findall(rb"(?m)^(?:id|event): (.*)", resumed.body) == [b"3", b"end"]
         assert api.get("/v1/state/events?after=3").json() == {"items": [], "next": 3}
         assert Api(api.port, token).get("/v1/state/events").json() == {"items": [], "next": 3}
         for query in ("after=-1", "after=x", "limit=0", "folow"):

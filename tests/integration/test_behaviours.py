@@ -145,10 +145,10 @@ ask_row("a handler that returns a Status", "check", {"reply": "ack"}, {"reply": 
 ask_row("a rejection", "reject", *OUT_OF_STOCK)
 ask_row("an error that wraps another", "wrap",
         {"codes": ["invalid_id", "user"], "message": "invalid id\nnone left", "hint": HANDLER_HINT},
-        problem(400, "invalid-argument", "invalid id\nnone left", hint=HANDLER_HINT))
+        problem(424, "actor-error", "invalid id\nnone left", hint=HANDLER_HINT))
 ask_row("a handler that fails its actor", "fail", *OUT_OF_STOCK)
 ask_row("a handler that throws", "throw", error("panic", PANIC), problem(424, "actor-error", PANIC))
-ask_row("a handler that does not reply", "silent", error("no_reply", NO_REPLY), problem(424, "actor-error", NO_REPLY))
+ask_row("a handler that does not reply", "silent", error("no_reply", NO_REPLY), {"reply": {}})
 ask_row("no handler", "unhandled", error("unhandled", "unhandled message"),
         problem(424, "unhandled-message", "unhandled message", hint=f"the kind {PLAYER} has no handler for behaviours.Done"))
 ask_row("an ask to a suspended actor", "reply", error("suspended", "actor is suspended"),

@@ -17,9 +17,8 @@ namespace goaktctl {
 namespace {
 
 constexpr std::string_view kKeyHelp =
-    "key of the request: for ten minutes, a request with the same key and message is not executed "
-    "again, and gets the first response; a durable grain recognizes it at any node, for "
-    "state.key-retention";
+    "key of the message: a durable grain applies it once and repeats its first reply, through any "
+    "node, for state.key-retention; other receivers ignore the key";
 
 std::optional<Json> post_message(Session& session, std::string target, const Json& body,
                                  std::string key, int& exit) {

@@ -290,10 +290,12 @@ Command state_events_command() {
       .run = [o](Session& session) -> int {
         if (o->follow && o->paging.limit != 0)
           return session.usage("--limit cannot be used with --follow");
-        const Query query = Query("/v1/state/events").add("after", o->after);
+        Query query("/v1/state/events");
         const Schema& schema = schema_of("StoredEvent");
-        return o->follow ? print_stream(session, schema, query)
-                         : print_pages(session, schema, query, o->paging);
+        if (o->follow) return print_stream(session, schema, query.add("after", o->after));
+        o->paging.is_feed = true;
+        o->paging.page = o->after;
+        return print_pages(session, schema, query, o->paging);
       },
       .exits = {Exit::not_found},
   };

@@ -27,6 +27,7 @@ class PageFetcher {
         order_(paging.nodes.empty() ? std::string() : paging.order),
         page_size_(paging.page_size),
         limit_(limit),
+        is_feed_(paging.is_feed),
         next_{{paging.nodes, paging.page}} {}
 
   bool at_end() const { return next_.empty() || count_ >= limit_; }
@@ -36,7 +37,8 @@ class PageFetcher {
     const Page page = std::move(next_.front());
     next_.pop_front();
     Query query = query_;
-    query.add("limit", std::min(page_size_, limit_ - count_)).add("page", page.token);
+    query.add("limit", std::min(page_size_, limit_ - count_))
+        .add(is_feed_ ? "after" : "page", page.token);
     const auto responses = send(std::move(query), page.nodes, exit);
     if (!responses) return std::nullopt;
     std::vector<Json> items;
@@ -44,7 +46,7 @@ class PageFetcher {
       const auto own = response.items("items");
       items.insert(items.end(), own.begin(), own.end());
       if (page.token.empty()) approximate_total_ += response.count("approxTotal").value_or(0);
-      if (auto token = response.text("next"); !token.empty())
+      if (auto token = response.text("next"); !token.empty() && !(is_feed_ && own.empty()))
         next_.push_back({page.nodes.empty() ? page.nodes : std::vector{response.text("node")},
                          std::move(token)});
     }
@@ -129,6 +131,7 @@ class PageFetcher {
   const std::string order_;
   const std::int64_t page_size_;
   const std::int64_t limit_;
+  const bool is_feed_;
   std::deque<Page> next_;
   std::int64_t count_ = 0;
   std::uint64_t approximate_total_ = 0;

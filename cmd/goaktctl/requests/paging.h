@@ -29,6 +29,8 @@ struct Paging {
   std::vector<std::string> nodes = {};
   // The member by which the items of several nodes are ordered; a leading minus reverses the order.
   std::string order = {};
+  // The list is a feed: `page` is sent as the parameter `after`, and it ends with an empty page.
+  bool is_feed = false;
 };
 
 // Appends the flags of Paging to those of a command. The flags refer to `paging`, which must

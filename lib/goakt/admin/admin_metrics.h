@@ -22,9 +22,10 @@ namespace goakt::admin {
 class AdminMetrics {
  public:
   AdminMetrics(std::size_t max_streams, std::size_t max_waits)
-      : streams_(Limit::admin_streams, max_streams), waits_(Limit::admin_waits, max_waits) {}
+      : streams(Limit::admin_streams, max_streams), waits_(Limit::admin_waits, max_waits) {}
 
   RequestMetrics requests;
+  Quota streams;  // Each open stream has one.
   // Refused requests that have no entry in the audit log, because there were too many.
   std::atomic<std::uint64_t> unaudited_refusals = 0;
   // Writes the metrics of the layers above the admin API. Set it before the first request.
@@ -34,15 +35,8 @@ class AdminMetrics {
   // the limit is reached.
   using Slot = Quota::Share;
 
-  Slot open_stream() { return streams_.take(); }
-
   // For a request that waits for a reply of an actor.
   Slot begin_wait() { return waits_.take(); }
-
-  // The number of open streams.
-  std::size_t streams() const { return streams_.used(); }
-
-  std::size_t max_streams() const { return streams_.capacity(); }
 
   // The certificates of the admin API; null without TLS. Set them before the first request.
   void set_tls(std::shared_ptr<const net::TlsContext> tls) { tls_ = std::move(tls); }
@@ -51,7 +45,6 @@ class AdminMetrics {
 
  private:
   std::shared_ptr<const net::TlsContext> tls_;
-  Quota streams_;
   Quota waits_;
 };
 

@@ -77,9 +77,9 @@ Status Service::serve(net::ServerSocket listener, const config::Settings& settin
   // Streams and waiting requests occupy threads. Their numbers are limited, so that admin.threads
   // remain for all other requests.
   options.threads = static_cast<std::size_t>(settings.number("admin.threads")) +
-                    admin_metrics_.max_streams() + kMaxWaits;
+                    admin_metrics_.streams.capacity() + kMaxWaits;
   if (!listener.is_unix()) {
-    options.limits.connections = kTcpConnections + admin_metrics_.max_streams();
+    options.limits.connections = kTcpConnections + admin_metrics_.streams.capacity();
     options.tls = tls_;
   }
   // stop() waits for the workers in any case, so their responses can as well be sent.

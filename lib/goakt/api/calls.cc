@@ -1,25 +1,23 @@
 #include "goakt/api/calls.h"
 
-#include "goakt/actor/cluster/directory.h"
 #include "goakt/actor/messages.h"
-#include "goakt/admin/resources/query_values.h"
-#include "goakt/api/body.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/names.h"
-#include "goakt/message/context.h"
 #include "goakt/node/node.h"
-#include "goakt/problem/ask_outcome.h"
-#include "goakt/rest/gateway/ask_problem.h"
-#include "goakt/rest/router.h"
+#include "goakt/rest/gateway/call.h"
+#include "goakt/rest/query.h"
+#include "goakt/schema/message_json.h"
 
 #include <algorithm>
-#include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
+#include <string>
 #include <utility>
 
 namespace goakt::api {
 
+using rest::MessageBody;
 using rest::problem;
 using rest::ProblemDetails;
 
@@ -54,100 +52,76 @@ class InFlight {
 };
 
 void begin_span(Exchange& exchange, const ActorSystem& system) {
-  const httpd::Request& request = exchange.request;
+  const rest::Request& request = exchange.request;
   exchange.span = Span::of_request(system, "POST", request.header(TraceParent::kHeader),
                                    request.header(TraceParent::kStateHeader));
   if (!exchange.span.is_recording()) return;
-  exchange.span.rename("POST " + std::string(exchange.route));
+  exchange.span.rename("POST " + request.route->path);
   exchange.span.set("http.request.method", "POST");
-  exchange.span.set("http.route", exchange.route);
-  exchange.span.set("url.path", request.path());
+  exchange.span.set("http.route", request.route->path);
+  exchange.span.set("url.path", request.path);
 }
 
-// Returns the value of a header that is a number of milliseconds, or nothing if it is absent.
-OrProblem<std::optional<std::chrono::milliseconds>> milliseconds_of(const httpd::Request& request,
-                                                                    std::string_view header,
-                                                                    std::int64_t min,
-                                                                    std::int64_t max) {
-  const std::string_view text = request.header(header);
-  if (text.empty()) return std::nullopt;
-  const auto number = admin::parse_integer(text);
-  if (number && *number >= min && *number <= max) return std::chrono::milliseconds(*number);
-  return problem(Problem::invalid_argument, "the header " + std::string(header) + " must be from " +
-                                                std::to_string(min) + " to " + std::to_string(max) +
-                                                " milliseconds");
+rest::OrProblem<Ref> receiver_of(const rest::Request& request) {
+  const std::string_view kind = request.param("kind");
+  const std::string_view name = request.param("name");
+  Ref to = kind.empty() ? Ref(name) : Ref(GrainId(kind, name));
+  const Status valid =
+      to.grain() != nullptr ? to.grain()->validate() : names::check_user_actor(name);
+  if (!valid) return problem(valid.error());
+  return to;
 }
 
-// What the headers of a call ask for.
-struct CallHeaders {
-  std::optional<std::chrono::milliseconds> timeout;
-  std::string key;  // for idempotency; empty if there is none
-  std::chrono::milliseconds age = {};
-};
-
-OrProblem<CallHeaders> read_headers(const httpd::Request& request) {
-  const auto timeout = milliseconds_of(request, "request-timeout", 1, Calls::kMaxTimeout.count());
-  if (!timeout) return problem(timeout.error());
-  const auto age = milliseconds_of(request, "idempotency-age", 0, UINT32_MAX);
-  if (!age) return problem(age.error());
-  const std::string_view key = request.header("idempotency-key");
-  // It is probably a variable that was not set, and the caller relies on it.
-  if (key.empty() && request.count("idempotency-key") != 0)
-    return problem(Problem::invalid_argument, "the Idempotency-Key is empty");
-  if (const Status allowed = check_idempotency_key(key); !allowed) return problem(allowed.error());
-  return CallHeaders{*timeout, std::string(key), age->value_or(std::chrono::milliseconds())};
+// A response has the format of its request.
+rest::HandlerResult reply_response(const Message& reply, const MessageBody& asked) {
+  const std::string_view type = reply.type_name();
+  const auto unsendable = [type] {
+    return problem(Problem::actor_error, "the message was handled, but its reply " +
+                                             std::string(type) + " is no valid protobuf message");
+  };
+  if (!rest::is_protobuf_name(type) ||
+      (reply.type().codec == nullptr && !reply.is<UnknownMessage>()))
+    return unsendable();
+  rest::Response response;
+  if (asked.format == MessageBody::Format::protobuf) {
+    auto bytes = reply.serialize();
+    if (!bytes) return unsendable();
+    response.content_type.assign(rest::kProtobufType).append("; type=").append(type);
+    response.body = *std::move(bytes);
+    return response;
+  }
+  std::string json = schema::json_from_message(*asked.types, reply, schema::Defaults::printed);
+  if (asked.format == MessageBody::Format::wrapped_json)
+    json = std::string(R"({"type":")").append(type).append(R"(","message":)").append(json) + "}";
+  response.body = std::move(json += '\n');
+  return response;
 }
 
 }  // namespace
 
-// A request until its response. Once its message has been sent, the ask owns it.
-struct Calls::Call final : RemoteAskHandler {
-  Call(Exchange of_call, Target to, std::shared_ptr<const schema::MessageTypes> known)
+// A request until its response.
+struct Calls::Call final : rest::MessageCall {
+  explicit Call(Exchange&& of_call)
       : exchange(std::move(of_call)),
-        in_flight(std::in_place, exchange.counters(), exchange.request.body.size()),
-        target(std::move(to)),
-        types(std::move(known)) {}
+        in_flight(std::in_place, exchange.counters(), exchange.request.body.size()) {}
 
-  OrProblem<Body> parse_for(const Kind* receiver) const {
-    return read_body(exchange.request, target.type, receiver, *types);
-  }
-
-  void on_started(std::uint64_t) override {}
-
-  void on_reply(Result<Message> reply) override {
-    const std::unique_ptr<Call> self(this);
-    finish(response_to(reply));
-  }
-
-  OrProblem<httpd::Response> response_to(const Result<Message>& reply) const {
-    if (!reply && !is_success_without_reply(reply.error()))
-      return problem(rest::problem_of_ask(reply.error()));
-    if (!reply || !target.wants_reply || reply->is<Ack>()) return httpd::Response{.status = 204};
-    return write_reply(*reply, format, *types);
-  }
-
-  void finish(OrProblem<httpd::Response> response) {
+  void finish(rest::OrProblem<Message> reply) override {
     in_flight.reset();  // First, because the client's next call may need the place.
-    if (response)
-      exchange.respond(*std::move(response));
-    else
-      exchange.fail(response.error());
+    if (!reply) return exchange.respond(problem(std::move(reply).error()));
+    if (!wants_reply || reply->is<Ack>()) return exchange.respond(rest::no_content());
+    exchange.respond(reply_response(*reply, body));
   }
 
   Exchange exchange;
   std::optional<InFlight> in_flight;
-  const Target target;
-  const std::shared_ptr<const schema::MessageTypes> types;
-  CallHeaders headers;
-  TimePoint deadline;
-  Format format = Format::wrapped_json;
+  const bool wants_reply = !exchange.request.route->path.ends_with("/messages");
 };
 
 Calls::Calls(node::Node& node, std::size_t max_calls)
     : node_(node),
       runtime_(node.system()),
       max_calls_(max_calls),
-      remote_kinds_(std::make_shared<RemoteKinds>(node)) {}
+      remote_kinds_(std::make_shared<rest::KindCache>(node)) {}
 
 template <class Step>
 void Calls::continue_parsing(std::unique_ptr<Call> call, Step step) {
@@ -160,45 +134,44 @@ void Calls::continue_parsing(std::unique_ptr<Call> call, Step step) {
   });
 }
 
-void Calls::start(Exchange exchange, Target target) {
+void Calls::start(Exchange&& exchange) {
   begin_span(exchange, node_.system());
-  auto call = std::make_unique<Call>(std::move(exchange), std::move(target), node_.types());
+  auto call = std::make_unique<Call>(std::move(exchange));
   if (at_limit(Limit::api_calls, !call->in_flight->fits(max_calls_)))
     return call->finish(
         problem(ProblemDetails(Problem::rate_limited, "too many calls are in flight on this node")
                     .with_hint("api.max-calls sets the limit")));
-  const Target& to = call->target;
-  const Status valid = to.grain ? to.grain->validate() : names::check_user_actor(to.actor);
-  if (!valid) return call->finish(problem(valid.error()));
-  auto headers = read_headers(call->exchange.request);
-  if (!headers) return call->finish(problem(std::move(headers).error()));
-  call->headers = *std::move(headers);
+  const rest::Request& request = call->exchange.request;
+  auto to = receiver_of(request);
+  if (!to) return call->finish(problem(std::move(to).error()));
+  const auto timeout =
+      rest::header_milliseconds(request, "request-timeout", 0, 1, kMaxTimeout.count());
+  if (!timeout) return call->finish(problem(timeout.error()));
+  auto key = rest::CallKey::of(request);
+  if (!key) return call->finish(problem(std::move(key).error()));
+  call->to = *std::move(to);
+  call->key = *std::move(key);
   call->deadline = runtime_.clock().now() +
-                   (call->headers.timeout ? Duration(*call->headers.timeout)
-                                          : std::min<Duration>(node_.ask_timeout(), kMaxTimeout));
-  continue_parsing(std::move(call), std::bind_front(&Calls::send_if_kind_is_known, this));
+                   (*timeout != 0 ? Duration(std::chrono::milliseconds(*timeout))
+                                  : std::min<Duration>(node_.ask_timeout(), kMaxTimeout));
+  continue_parsing(std::move(call), std::bind_front(&Calls::read_body, this));
 }
 
-void Calls::send_if_kind_is_known(std::unique_ptr<Call> call) {
-  const Target& to = call->target;
-  const bool is_remote = is_on_another_node(to);
-  const auto kind = is_remote ? remote_kinds_->cached(to.actor) : local_kind_of(to);
+void Calls::read_body(std::unique_ptr<Call> call) {
+  auto body = MessageBody::of_caller(call->exchange.request, node_.types());
+  if (!body) return call->finish(problem(std::move(body).error()));
+  call->body = *std::move(body);
+  call->body.context = call->exchange.span.context();
+  auto kind = rest::local_kind_of(call->to, node_);
+  if (!kind) kind = remote_kinds_->find(*call->to.name(), call->body.type);
   if (!kind) return send_after_lookup(std::move(call));
-  auto body = call->parse_for(*kind);
-  // A cached kind refuses no message, because the name may belong to another actor by now.
-  if (is_remote && !body && body.error().code() == Problem::unhandled_message)
-    return send_after_lookup(std::move(call));
-  send(std::move(call), *kind, std::move(body));
-}
-
-bool Calls::is_on_another_node(const Target& target) const {
-  return !target.grain && node_.store() != nullptr && !runtime_.find({}, target.actor);
+  send(std::move(call), *kind);
 }
 
 // The first of the result and the deadline takes the call. Both do so on the connection's loop,
 // because the threads of the cluster must not parse messages.
 void Calls::send_after_lookup(std::unique_ptr<Call> call) {
-  const std::string name = call->target.actor;
+  const std::string name = *call->to.name();
   const TimePoint deadline = call->deadline;
   auto post = call->exchange.responder().executor();
   const auto waiting = std::make_shared<std::unique_ptr<Call>>(std::move(call));
@@ -217,65 +190,19 @@ void Calls::send_after_lookup(std::unique_ptr<Call> call) {
 
 void Calls::send_with_kind(std::unique_ptr<Call> call, const Result<const Kind*>& kind) {
   if (!kind)
-    return call->finish(problem(Problem::cluster_unavailable,
-                                "the actor registry does not respond: " + kind.error().message()));
+    return call->finish(
+        problem(Problem::cluster_unavailable, "looking up the actor: " + kind.error().message()));
   continue_parsing(std::move(call), [this, kind = *kind](std::unique_ptr<Call> ready) {
-    auto body = ready->parse_for(kind);
-    send(std::move(ready), kind, std::move(body));
+    send(std::move(ready), kind);
   });
 }
 
-void Calls::send(std::unique_ptr<Call> call, const Kind* kind, OrProblem<Body> body) const {
-  const CallHeaders& headers = call->headers;
-  const bool is_key_kept = !headers.key.empty() && call->target.grain;
-  if (headers.age > (is_key_kept ? key_retention(kind) : Duration::zero()))
-    return call->finish(
-        problem(ProblemDetails(Problem::idempotency_mismatch,
-                               "the receiver would not recognize a repetition of this age, so "
-                               "the message could be applied twice")
-                    .with_hint("only durable grains keep keys, for state.key-retention")));
-  if (!body) return call->finish(problem(std::move(body).error()));
+void Calls::send(std::unique_ptr<Call> call, const Kind* kind) const {
+  auto prepared = call->prepare(kind, node_.system());
+  if (!prepared) return call->finish(problem(std::move(prepared).error()));
   std::string().swap(call->exchange.request.body);
-  call->format = body->format;
-  Message message = std::move(body->message);
-  if (!headers.key.empty()) message = std::move(message).with_idempotency_key(headers.key);
-  if (const ContextRef& trace = call->exchange.span.context())
-    message = std::move(message).with_context(trace);
-
-  // A call without a reply is an ask as well, which ends after the handler and its commit.
-  const TimePoint deadline = call->deadline;
-  // The ID is copied, because the reply may destroy the call before ask() returns.
-  if (const std::optional<GrainId> grain = call->target.grain)
-    return runtime_.ask(*grain, std::move(message), {}, deadline, *call.release());
-  const auto actor = find_actor(call->target.actor);
-  if (!actor) return call->finish(problem(actor.error()));
-  runtime_.ask(*actor, std::move(message), {}, deadline, *call.release());
-}
-
-OrProblem<Pid> Calls::find_actor(const std::string& name) const {
-  if (const auto& directory = runtime_.ports().directory) {
-    const auto handle = directory->handle_of(name);
-    if (!handle) return problem(Problem::cluster_unavailable, handle.error().message());
-    return *handle;
-  }
-  if (const Pid actor = runtime_.find({}, name)) return actor;
-  return problem(Problem::actor_not_found, "there is no actor " + name);
-}
-
-const Kind* Calls::local_kind_of(const Target& target) const {
-  if (target.grain) {
-    const Kind* const kind = node_.kinds().find(target.grain->kind());
-    return kind != nullptr && kind->grain ? kind : nullptr;
-  }
-  const Pid actor = runtime_.find({}, target.actor);
-  return actor ? node_.kinds().find(actor.kind()) : nullptr;
-}
-
-Duration Calls::key_retention(const Kind* kind) const {
-  if (kind != nullptr && !kind->durable) return Duration::zero();
-  if (kind != nullptr && kind->durable->key_retention.count() > 0)
-    return kind->durable->key_retention;
-  return runtime_.options().state.key_retention;
+  // A call without a reply also lasts until its message is handled, so callers cannot outrun it.
+  Call::send(std::move(call), node_.system());
 }
 
 }  // namespace goakt::api

@@ -1,21 +1,13 @@
 #pragma once
 
 #include "goakt/actor/remote/remote.h"
-#include "goakt/api/body.h"
 #include "goakt/api/exchange.h"
-#include "goakt/api/remote_kinds.h"
-#include "goakt/base/grain_id.h"
 #include "goakt/net/loop.h"
+#include "goakt/rest/gateway/receiver_kinds.h"
 
 #include <chrono>
 #include <cstddef>
 #include <memory>
-#include <optional>
-#include <string>
-
-namespace goakt {
-struct Kind;
-}
 
 namespace goakt::node {
 class Node;
@@ -23,16 +15,8 @@ class Node;
 
 namespace goakt::api {
 
-// What the path of a call says.
-struct Target {
-  std::optional<GrainId> grain = {};
-  std::string actor = {};  // the name of a top-level actor, if it is no grain
-  std::string type = {};   // of the message, if the path has it
-  bool wants_reply = false;
-};
-
-// Turns requests into asks, and their results into responses. No thread waits for them.
-// Thread-safe.
+// Admits the calls of applications, and runs the steps of rest::MessageCall in such a way that
+// no thread waits for one, and none delays the others. Thread-safe.
 class Calls {
  public:
   static constexpr std::chrono::milliseconds kMaxTimeout{60'000};
@@ -43,8 +27,8 @@ class Calls {
 
   Calls(node::Node& node, std::size_t max_calls);
 
-  // Never blocks.
-  void start(Exchange exchange, Target target);
+  // The route's parameters are {name}, {kind} for a grain, and possibly {type}. Never blocks.
+  void start(Exchange&& exchange);
 
  private:
   struct Call;
@@ -52,20 +36,15 @@ class Calls {
   // Calls `step` with the call, on the thread that may parse its body.
   template <class Step>
   void continue_parsing(std::unique_ptr<Call> call, Step step);
-  void send_if_kind_is_known(std::unique_ptr<Call> call);
-  bool is_on_another_node(const Target& target) const;
+  void read_body(std::unique_ptr<Call> call);
   void send_after_lookup(std::unique_ptr<Call> call);
   void send_with_kind(std::unique_ptr<Call> call, const Result<const Kind*>& kind);
-  // `kind` is that of the receiver, or null if it is unknown.
-  void send(std::unique_ptr<Call> call, const Kind* kind, OrProblem<Body> body) const;
-  Duration key_retention(const Kind* kind) const;
-  OrProblem<Pid> find_actor(const std::string& name) const;
-  const Kind* local_kind_of(const Target& target) const;
+  void send(std::unique_ptr<Call> call, const Kind* kind) const;
 
   node::Node& node_;
   const RemoteAccess runtime_;
   const std::size_t max_calls_;
-  const std::shared_ptr<RemoteKinds> remote_kinds_;
+  const std::shared_ptr<rest::KindCache> remote_kinds_;
   net::Loop large_bodies_{{.name = "goakt-api-large"}};
 };
 

@@ -1,7 +1,6 @@
 #include "goakt/api/service.h"
 
 #include "goakt/api/openapi.h"
-#include "goakt/base/host_port.h"
 #include "goakt/net/tls.h"
 #include "goakt/node/node.h"
 #include "goakt/observe/exposition.h"
@@ -13,6 +12,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <utility>
 
 namespace goakt::api {
@@ -23,25 +23,18 @@ using rest::Role;
 
 namespace {
 
-httpd::ServerOptions server_options(const config::Settings& settings) {
-  httpd::ServerOptions options{.name = "goakt-api",
-                               .loops = static_cast<std::size_t>(settings.number("api.threads"))};
+rest::HttpServer::Options server_options(const config::Settings& settings) {
+  rest::HttpServer::Options options;
+  options.name = "goakt-api";
+  options.loops = static_cast<std::size_t>(settings.number("api.threads"));
+  // Only the readiness and the OpenAPI document need a worker.
+  options.threads = 1;
   options.limits.connections = static_cast<std::size_t>(settings.number("api.max-connections"));
   options.limits.body = static_cast<std::size_t>(settings.number("api.max-body"));
+  options.body_hint = "api.max-body sets the limit";
   options.limits.unfinished =
       std::max(options.limits.unfinished, 2 * options.limits.body * options.loops);
   options.limits.stop = Calls::kMaxTimeout + options.limits.write;
-  options.reject = [body = options.limits.body](const httpd::InvalidRequest& invalid) {
-    httpd::Response response = problem_response(
-        invalid.status == 413
-            ? ProblemDetails(Problem::body_too_large,
-                             "the body is larger than " + std::to_string(body) + " bytes")
-                  .with_hint("api.max-body sets the limit")
-            : ProblemDetails(Problem::invalid_argument, "invalid HTTP request: " + invalid.reason),
-        {});
-    response.status = invalid.status;
-    return response;
-  };
   return options;
 }
 
@@ -49,32 +42,11 @@ bool trusts_loopback(const config::Settings& settings) {
   return settings.text("api.loopback-role") == "caller";
 }
 
-// Returns the response that refuses a caller with this grant, if any.
-std::optional<httpd::Response> check_route(const httpd::Request& head,
-                                           const std::optional<Route>& route,
-                                           const rest::Grant& grant) {
-  if (!route)
-    return problem_response(
-        ProblemDetails(Problem::not_found, "no resource " + std::string(head.path()))
-            .with_hint("GET /v1/openapi.json lists the resources of this port"),
-        head);
-  const bool is_call = route->resource == Route::Resource::call;
-  if (is_call ? head.method != "POST" : head.method != "GET" && head.method != "HEAD") {
-    const std::string allowed = is_call ? "POST" : "GET, HEAD";
-    httpd::Response response = problem_response(
-        {Problem::method_not_allowed, std::string(route->pattern) + " supports " + allowed}, head);
-    response.add_header("Allow", allowed);
-    return response;
-  }
-  if (!is_call && head.has_body)
-    return problem_response({Problem::invalid_argument, head.method + " must not have a body"},
-                            head);
-  const std::optional<GrainId>& grain = route->target.grain;
-  if (is_call && !(grain ? grant.allows(grain->kind()) : grant.kinds.empty()))
-    return problem_response({Problem::forbidden, "the role " + grant.text() +
-                                                     " may call only the grains of these kinds"},
-                            head);
-  return std::nullopt;
+rest::Response healthy_response() {
+  rest::Response response;
+  response.content_type = rest::kTextType;
+  response.body = "ok\n";
+  return response;
 }
 
 }  // namespace
@@ -84,7 +56,9 @@ Service::Service(const config::Settings& settings, node::Node& node)
       names_(settings.list("admin.names")),
       trusts_loopback_(trusts_loopback(settings)),
       calls_(node, static_cast<std::size_t>(settings.number("api.max-calls"))),
-      feed_(node) {}
+      feed_(node, followers_) {
+  add_routes();
+}
 
 Service::~Service() {
   node_.set_reload_hook("api", nullptr);
@@ -100,14 +74,20 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
     GOAKT_TRY(service->tls_, rest::open_tls(settings));
   }
   GOAKT_TRY(const net::Endpoint at, rest::parse_listen_address(settings.text("api.listen")));
-  service->is_loopback_ = is_loopback(at.ip());
   auto socket = net::ServerSocket::tcp(at);
   if (!socket) return unexpected(std::move(socket).error().while_doing("api.listen"));
-  httpd::ServerOptions options = server_options(settings);
+  rest::HttpServer::Options options = server_options(settings);
   options.tls = service->tls_;
   Service* const self = service.get();
-  const auto admit = [self](const httpd::Request& head) { return self->admit(head); };
-  GOAKT_TRY(service->server_, httpd::Server::start(*std::move(socket), std::move(options), admit));
+  options.admit = [self](const httpd::Request& head,
+                         rest::Request& request) -> std::optional<rest::Response> {
+    const auto refusal = self->find_refusal(head, request);
+    if (!refusal) return std::nullopt;
+    self->counters_->requests.count(request.route_path(), http_status(refusal->code()), {});
+    return refusal->to_response(request);
+  };
+  GOAKT_TRY(service->server_, rest::HttpServer::start(*std::move(socket), std::move(options),
+                                                      std::bind_front(&Service::handle, self)));
   node.set_reload_hook(
       "api", [self](const config::Settings& fresh) { return self->prepare_reload(fresh); });
   return service;
@@ -133,27 +113,67 @@ Result<config::PreparedReload> Service::prepare_reload(const config::Settings& f
       }};
 }
 
-httpd::Server::Admission Service::admit(const httpd::Request& head) {
-  using enum Route::Resource;
-  auto route = find_route(head.path());
-  const bool is_public = route && (route->resource == liveness || route->resource == readiness);
-  auto grant = is_public ? OrProblem<rest::Grant>() : authorize(head);
-  auto refusal = grant ? check_route(head, route, *grant) : problem_response(grant.error(), head);
-  if (refusal) {
-    counters_->requests.count(route ? route->pattern : "none", refusal->status, {});
-    return tl::unexpected<httpd::Response>(*std::move(refusal));
-  }
-  return httpd::Server::Handler([this, route = *std::move(route), grant = *std::move(grant)](
-                                    httpd::Request&& request, httpd::Responder responder) mutable {
-    serve(Exchange(std::move(request), std::move(responder), counters_), route, std::move(grant));
+template <class Start>
+void Service::add_async(std::string_view method, std::string_view path, Start start) {
+  router_.add_async(method, path, Role::caller,
+                    [this, start](rest::Request&& request, httpd::Responder responder) {
+                      Exchange exchange(std::move(request), std::move(responder), counters_);
+                      if (const auto open = check_is_open(); !open)
+                        return exchange.respond(problem(open.error()));
+                      start(std::move(exchange));
+                    });
+}
+
+void Service::add_routes() {
+  for (const std::string receiver : {"/v1/grains/{kind}/{name}", "/v1/actors/{name}"})
+    for (const char* const verb : {"/ask", "/ask/{type}", "/messages"})
+      add_async("POST", receiver + verb, std::bind_front(&Calls::start, &calls_));
+  add_async("GET", "/v1/state/events", std::bind_front(&Service::read_feed, this));
+  router_.add("GET", "/v1/openapi.json", Role::caller, [this](const rest::Request& request) {
+    rest::Response response;
+    response.body =
+        openapi_document(node_.kinds(), *node_.types(), {request.role, request.kinds}).dump(2) +
+        "\n";
+    return response;
   });
+  router_.add("GET", "/readyz", Role::none,
+              [this](const rest::Request&) { return check_readiness(); });
+  // It also succeeds while the node starts or stops, and does not wait for the worker.
+  router_.add_async("GET", "/livez", Role::none,
+                    [this](rest::Request&& request, httpd::Responder responder) {
+                      Exchange exchange(std::move(request), std::move(responder), counters_);
+                      if (!node_.has_failed()) return exchange.respond(healthy_response());
+                      exchange.respond(problem(Problem::stopping, "the actor system has failed"));
+                    });
+}
+
+std::optional<ProblemDetails> Service::find_refusal(const httpd::Request& head,
+                                                    rest::Request& request) const {
+  // This port has one role. Whether the caller has it is checked below, if the route needs it.
+  request.role = Role::caller;
+  auto refusal = router_.match(request);
+  if (request.route == nullptr || request.route->role != Role::none) {
+    auto grant = authorize(head, request);
+    if (!grant) return std::move(grant).error();
+    const bool is_allowed =
+        refusal || !request.params.contains("name") || grant->allows(request.param("kind"));
+    if (!is_allowed)
+      return ProblemDetails(Problem::forbidden, "the role " + grant->text() +
+                                                    " may call only the grains of these kinds");
+    request.kinds = std::move(grant->kinds);
+  }
+  if (refusal && refusal->code() == Problem::not_found)
+    return std::move(*refusal).with_hint("GET /v1/openapi.json lists the resources of this port");
+  return refusal ? refusal : rest::check_body(head);
 }
 
 // Credentials decide if there are any, so that a limited token is limited on loopback, too.
-OrProblem<rest::Grant> Service::authorize(const httpd::Request& request) const {
+rest::OrProblem<rest::Grant> Service::authorize(const httpd::Request& head,
+                                                const rest::Request& request) const {
   const std::string_view authorization = request.header("authorization");
   auto grant = access_->grant_of(authorization, request.certificate);
-  if (!grant && is_loopback_ && trusts_loopback_) grant = rest::Grant{Role::caller};
+  if (!grant && request.listener == rest::ListenerKind::loopback && trusts_loopback_)
+    grant = rest::Grant{Role::caller};
   if (!grant || grant->role == Role::none)
     return problem(ProblemDetails(Problem::unauthenticated, "credentials are missing or invalid")
                        .with_hint("send Authorization: Bearer TOKEN, with a token of the role "
@@ -162,52 +182,46 @@ OrProblem<rest::Grant> Service::authorize(const httpd::Request& request) const {
     return problem(Problem::forbidden, "this needs the role caller, the caller has viewer");
   // A web page can use the address and the certificate of a browser, but it has no token.
   if (authorization.empty())
-    if (auto refusal = rest::check_site(request, tls_ != nullptr, names_))
+    if (auto refusal = rest::check_site(head, tls_ != nullptr, names_))
       return problem(*std::move(refusal));
   return *std::move(grant);
 }
 
-void Service::serve(Exchange exchange, const Route& route, rest::Grant grant) {
-  exchange.route = route.pattern;
-  if (const Phase phase = phase_;
-      phase != Phase::open && route.resource != Route::Resource::liveness)
-    return exchange.fail(phase == Phase::starting
-                             ? ProblemDetails(Problem::starting, "the node is starting")
-                             : ProblemDetails(Problem::stopping, "the node is stopping"));
-  switch (route.resource) {
-    case Route::Resource::call:
-      return calls_.start(std::move(exchange), route.target);
-    case Route::Resource::events:
-      return feed_.serve(std::move(exchange), std::move(grant));
-    case Route::Resource::openapi:
-      return answer_later(std::move(exchange), [this, grant = std::move(grant)] {
-        return response_with(rest::kJsonType,
-                             openapi_document(node_.kinds(), *node_.types(), grant).dump(2) + "\n");
-      });
-    case Route::Resource::readiness:
-      return answer_later(std::move(exchange), [this] { return check_readiness(); });
-    case Route::Resource::liveness:
-      if (node_.has_failed())
-        return exchange.fail({Problem::stopping, "the actor system has failed"});
-      return exchange.respond(response_with(rest::kTextType, "ok\n"));
-  }
+rest::OrProblem<void> Service::check_is_open() const {
+  const Phase phase = phase_;
+  if (phase == Phase::starting) return problem(Problem::starting, "the node is starting");
+  if (phase == Phase::stopping) return problem(Problem::stopping, "the node is stopping");
+  return {};
 }
 
-void Service::answer_later(Exchange exchange, std::function<OrProblem<httpd::Response>()> make) {
-  helper_.post([exchange = std::move(exchange), make = std::move(make)]() mutable {
-    if (auto response = make())
-      exchange.respond(*std::move(response));
-    else
-      exchange.fail(response.error());
+rest::Response Service::handle(const rest::Request& request) {
+  const TimePoint begin = SystemClock::instance().now();
+  const auto open = check_is_open();
+  rest::Response response = open ? rest::run_route(request) : open.error().to_response(request);
+  counters_->requests.count(request.route_path(), response.status,
+                            SystemClock::instance().now() - begin);
+  return response;
+}
+
+void Service::read_feed(Exchange&& exchange) {
+  // A misspelled parameter would lose or repeat events.
+  for (const auto& [name, value] : exchange.request.query)
+    if (name != "after" && name != "limit" && name != "follow" && name != "maxAge")
+      return exchange.respond(
+          problem(Problem::invalid_argument,
+                  "\"" + name + "\" is none of after, limit, follow and maxAge"));
+  const rest::Request request = exchange.request;
+  feed_.serve(request, [exchange = std::move(exchange)](rest::HandlerResult result) mutable {
+    exchange.respond(std::move(result));
   });
 }
 
 // The details are left to the admin API, because anybody can ask.
-OrProblem<httpd::Response> Service::check_readiness() const {
+rest::HandlerResult Service::check_readiness() const {
   for (const rest::Check& check : rest::check_readiness(node_))
     if (!check.ok)
       return problem(check.problem, "the check \"" + std::string(check.name) + "\" fails");
-  return response_with(rest::kTextType, "ok\n");
+  return healthy_response();
 }
 
 void Service::write_metrics(observe::Exposition& out) const {
@@ -216,7 +230,7 @@ void Service::write_metrics(observe::Exposition& out) const {
   out.gauge("goakt_api_connections", "Open connections of applications.",
             static_cast<double>(server_->connections()));
   out.gauge("goakt_api_followers", "Applications that follow the feed of events.",
-            static_cast<double>(counters_->followers));
+            static_cast<double>(followers_.used()));
   counters_->requests.write(out, "goakt_api", "the API for applications");
 }
 

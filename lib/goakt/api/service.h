@@ -2,19 +2,20 @@
 
 #include "goakt/api/calls.h"
 #include "goakt/api/exchange.h"
-#include "goakt/api/feed.h"
-#include "goakt/api/route.h"
+#include "goakt/base/async/quota.h"
 #include "goakt/base/result.h"
-#include "goakt/httpd/server.h"
-#include "goakt/net/loop.h"
 #include "goakt/rest/auth/access.h"
+#include "goakt/rest/gateway/feed.h"
+#include "goakt/rest/router.h"
+#include "goakt/rest/server.h"
 
 #include <atomic>
+#include <cstddef>
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace goakt::config {
@@ -50,32 +51,41 @@ class Service {
   void write_metrics(observe::Exposition& out) const;
 
  private:
+  static constexpr std::size_t kMaxFollowers = 256;  // of the feed
+
   enum class Phase : std::uint8_t { starting, open, stopping };
 
   Service(const config::Settings& settings, node::Node& node);
 
   [[nodiscard]] Result<config::PreparedReload> prepare_reload(const config::Settings& fresh);
 
+  void add_routes();
+  // Adds a route that occupies no thread: start(Exchange&&).
+  template <class Start>
+  void add_async(std::string_view method, std::string_view path, Start start);
+
   // These run on the threads of the server.
-  httpd::Server::Admission admit(const httpd::Request& head);
-  OrProblem<rest::Grant> authorize(const httpd::Request& request) const;
-  void serve(Exchange exchange, const Route& route, rest::Grant grant);
-  void answer_later(Exchange exchange, std::function<OrProblem<httpd::Response>()> make);
-  OrProblem<httpd::Response> check_readiness() const;
+  std::optional<rest::ProblemDetails> find_refusal(const httpd::Request& head,
+                                                   rest::Request& request) const;
+  rest::OrProblem<rest::Grant> authorize(const httpd::Request& head,
+                                         const rest::Request& request) const;
+  rest::OrProblem<void> check_is_open() const;
+  rest::Response handle(const rest::Request& request);
+  void read_feed(Exchange&& exchange);
+  rest::HandlerResult check_readiness() const;
 
   node::Node& node_;
   const std::vector<std::string> names_;
-  bool is_loopback_ = false;
   std::atomic<bool> trusts_loopback_;
   std::atomic<Phase> phase_ = Phase::starting;
   std::unique_ptr<rest::Access> access_;
   std::shared_ptr<net::TlsContext> tls_;
   const std::shared_ptr<Counters> counters_ = std::make_shared<Counters>();
   Calls calls_;
-  Feed feed_;
-  // For what would delay calls: readiness and the OpenAPI document.
-  net::Loop helper_{{.name = "goakt-api-slow"}};
-  std::unique_ptr<httpd::Server> server_;
+  Quota followers_{Limit::feed_requests, kMaxFollowers};
+  rest::Feed feed_;
+  rest::Router router_;
+  std::unique_ptr<rest::HttpServer> server_;
 };
 
 }  // namespace goakt::api

@@ -39,6 +39,7 @@ AskOutcome outcome_of(const Error& error) {
     case state_unavailable:
     case state_unreadable:
       return AskOutcome::refused;
+    case system_shutting_down:  // A handler that has begun gets its own mark, or ends with `dead`.
     case remoting_disabled:  // from a node that has stopped; its open asks get remote_send_failure
       return AskOutcome::undelivered;
     case remote_send_failure:
@@ -46,7 +47,7 @@ AskOutcome outcome_of(const Error& error) {
       if (error.is(unreachable)) return AskOutcome::undelivered;
       return error.is(remote_send_backpressure) ? AskOutcome::refused : AskOutcome::unknown;
     default:
-      // Includes `dead` and `system_shutting_down`, which also end a handler that is waiting.
+      // Includes `dead`, which also ends a handler that is waiting.
       return AskOutcome::unknown;
   }
 }

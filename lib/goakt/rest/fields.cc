@@ -75,12 +75,12 @@ std::optional<bool> Fields::flag(std::string_view key) {
 }
 
 std::optional<std::int64_t> Fields::integer(std::string_view key, std::int64_t min,
-                                            std::int64_t max) {
+                                            std::int64_t max, std::string_view meaning) {
   const Json* const member = ask(key);
   if (!member) return std::nullopt;
   if (const auto value = member->integer(); value && *value >= min && *value <= max) return value;
-  add_error(key,
-            "must be a whole number from " + std::to_string(min) + " to " + std::to_string(max));
+  add_error(key, "must be a whole number from " + std::to_string(min) + " to " +
+                     std::to_string(max).append(meaning));
   return std::nullopt;
 }
 

@@ -30,7 +30,9 @@ class Fields {
 
   std::optional<std::string> text(std::string_view key);
   std::optional<bool> flag(std::string_view key);
-  std::optional<std::int64_t> integer(std::string_view key, std::int64_t min, std::int64_t max);
+  // `meaning` is appended to the error.
+  std::optional<std::int64_t> integer(std::string_view key, std::int64_t min, std::int64_t max,
+                                      std::string_view meaning = {});
   std::optional<std::vector<std::string>> texts(std::string_view key);
   // An object whose members are all strings.
   std::optional<std::map<std::string, std::string, std::less<>>> text_map(std::string_view key);

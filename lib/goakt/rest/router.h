@@ -69,6 +69,11 @@ struct Route {
   Handler by_remoting = {};
   Handler from_records = {};
 
+  Route& as_call() {
+    is_call = true;
+    return *this;
+  }
+
   Route& about(Target what) {
     target = what;
     return *this;

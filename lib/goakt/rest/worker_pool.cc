@@ -25,7 +25,7 @@ bool WorkerPool::submit(net::Function<void()> task) {
 }
 
 void WorkerPool::run() {
-  name_thread("goakt-admin-job", ThreadRole::application);
+  name_thread("goakt-http-job", ThreadRole::application);
   MutexLock lock(mutex_);
   for (;;) {
     if (tasks_.empty() && !stopping_) {

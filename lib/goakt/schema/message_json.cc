@@ -130,17 +130,6 @@ Status check_type_name(std::string_view type) {
                                               std::to_string(MessageTypes::kMaxName) + " bytes");
 }
 
-Status check_handled(std::string_view type, const Kind* receiver) {
-  if (receiver == nullptr || receiver->accepts.empty()) return {};
-  // This is the type that Message::parse gives the message.
-  const MessageType* sent = TypeRegistry::instance().find(type);
-  if (sent == nullptr || sent->codec == nullptr) sent = &message_type<UnknownMessage>();
-  if (std::ranges::find(receiver->accepts, sent) != receiver->accepts.end()) return {};
-  return unexpected(
-      Error(ErrorCode::unhandled)
-          .with_hint("the kind " + receiver->name + " has no handler for " + std::string(type)));
-}
-
 // Returns the type of a message that may be parsed for the receiver.
 Result<const google::protobuf::Descriptor*> type_to_parse(const MessageTypes& types,
                                                           std::string_view type,
@@ -167,6 +156,17 @@ std::optional<std::string> try_print(const MessageTypes& types, const Message& m
 }
 
 }  // namespace
+
+Status check_handled(std::string_view type, const Kind* receiver) {
+  if (receiver == nullptr || receiver->accepts.empty()) return {};
+  // This is the type that Message::parse gives the message.
+  const MessageType* sent = TypeRegistry::instance().find(type);
+  if (sent == nullptr || sent->codec == nullptr) sent = &message_type<UnknownMessage>();
+  if (std::ranges::find(receiver->accepts, sent) != receiver->accepts.end()) return {};
+  return unexpected(
+      Error(ErrorCode::unhandled)
+          .with_hint("the kind " + receiver->name + " has no handler for " + std::string(type)));
+}
 
 Result<Message> message_from_json(const MessageTypes& types, std::string_view type,
                                   std::string_view json, const Kind* receiver) {

@@ -35,6 +35,9 @@ namespace goakt::schema {
                                                            std::string_view bytes,
                                                            const Kind* receiver = nullptr);
 
+// Error: unhandled, which the functions above report, if the kind has no handler for the type.
+[[nodiscard]] GOAKT_API Status check_handled(std::string_view type, const Kind* receiver);
+
 // Whether JSON has the scalar, repeated and map fields whose values are the defaults.
 enum class Defaults : std::uint8_t { omitted, printed };
 

@@ -132,26 +132,47 @@ TEST_CASE("temporary rejections have Retry-After") {
   CHECK(stream.status == 429);
   CHECK(contains(stream.body, "\"code\":\"too-many-streams\""));
   CHECK(stream.header("retry-after") == "1");
+}
 
-  // The first request with the key is still running when the second one arrives.
+TEST_CASE("a call is not answered from the stored responses of changes") {
+  Running running;
+  running.spawn("a");
+  auto client = running.by_socket();
+  const auto ask = [](const std::string& text) {
+    return with_header(post("/v1/actors/a/ask", R"({"message":")" + text + "\"}"),
+                       "Idempotency-Key", "k");
+  };
+  for (const std::string text : {"one", "one", "two"}) {
+    const auto response = call(client, ask(text));
+    CHECK(contains(response.body, R"("message":")" + text));
+    CHECK(response.header("idempotency-replayed").empty());
+  }
+  // The actor does not keep keys, so it cannot take a repetition.
+  CHECK(status_of(client, with_header(ask("one"), "Idempotency-Age", "1")) == 422);
+}
+
+TEST_CASE("a call that still waits in the mailbox when the node stops can be retried") {
+  Running running;
   std::promise<void> gate;
-  const auto pid =
-      running.node().system().spawn<Held>("a", {.long_lived = true}, gate.get_future().share());
+  ActorSystem& system = running.node().system();
+  const auto pid = system.spawn<Held>("a", {}, gate.get_future().share());
   REQUIRE(pid);
-  const auto ask = with_header(
-      post("/v1/actors/a/ask", R"({"type":"google.protobuf.StringValue","message":"hi"})"),
-      "Idempotency-Key", "k");
-  auto first = std::async(std::launch::async, [&] {
-    auto other = running.by_socket();
-    return call(other, ask);
+  REQUIRE(pid->tell(google::protobuf::StringValue()));
+  REQUIRE(eventually([&] { return pid->processed_count() == 1; }));
+  auto waiting = std::async(std::launch::async, [&] {
+    auto client = running.by_socket();
+    return call(client,
+                post("/v1/actors/a/ask",
+                     R"({"type":"google.protobuf.StringValue","message":"hi","timeoutMs":60000})"));
   });
-  CHECK(eventually([&] { return pid->processed_count() == 1; }));
-  const auto second = call(client, ask);
+  CHECK(eventually([&] { return pid->mailbox_depth() == 1; }));
+  auto stopped = std::async(std::launch::async, [&] { return running.node().stop(); });
+  CHECK(eventually([&] { return pid->is_stopping(); }));
   gate.set_value();
-  CHECK(second.status == 409);
-  CHECK(contains(second.body, "\"code\":\"wrong-state\""));
-  CHECK(second.header("retry-after") == "1");
-  CHECK(first.get().status == 200);
+  const auto response = waiting.get();
+  CHECK(response.status == 503);
+  CHECK(contains(response.body, "\"code\":\"stopping\""));
+  CHECK(stopped.get().has_value());
 }
 
 }  // namespace problems_test

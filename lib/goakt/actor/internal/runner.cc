@@ -639,6 +639,12 @@ bool has_waiting(const Cell& cell) {
 }
 
 void drain_to_dead_letters(Cell& cell, Envelope* closed_inbox, std::string_view reason) {
+  // A handler has seen what it has stashed, so those asks must not pass for undelivered ones.
+  if (CellExtension* const extension = extension_or_null(cell))
+    while (Envelope* const message = extension->stash.pop_front()) {
+      fail_ask(*message, Error(ErrorCode::dead));
+      dead_letter(cell, message, reason);
+    }
   drain_mailbox(cell, closed_inbox,
                 [&cell, &reason](Envelope* message) { dead_letter(cell, message, reason); });
 }

@@ -1,5 +1,6 @@
 #include "goakt/actor/remote/remote.h"
 
+#include "goakt/actor/internal/ask.h"
 #include "goakt/actor/internal/cell/name_table.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
@@ -248,6 +249,15 @@ void RemoteAccess::post(std::function<void()> task) const {
 
 void RemoteAccess::publish(Event event) const {
   system_.publish([&] { return std::move(event); });
+}
+
+Error RemoteAccess::report_timeout(RefView to, std::string_view type, Duration timeout) const {
+  const Pid* const actor = to.handle();
+  record_dead_letter(
+      {}, actor != nullptr ? actor->path() : system_.address_prefix() + to.grain()->path(), type,
+      internal::kNoReplyInTime);
+  return actor != nullptr ? internal::ask_timeout_error(*actor, type, timeout)
+                          : Error(ErrorCode::request_timeout);
 }
 
 void RemoteAccess::record_dead_letter(std::string_view sender, std::string_view receiver,

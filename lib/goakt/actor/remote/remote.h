@@ -3,6 +3,7 @@
 #include "goakt/actor/event_stream.h"
 #include "goakt/actor/passivation.h"
 #include "goakt/actor/pid.h"
+#include "goakt/actor/ref.h"
 #include "goakt/actor/spawn_options.h"
 #include "goakt/base/address.h"
 #include "goakt/base/clock.h"
@@ -252,6 +253,9 @@ class GOAKT_API RemoteAccess {
   // Records a dead letter for a message of that type that no longer exists.
   void record_dead_letter(std::string_view sender, std::string_view receiver, std::string_view type,
                           std::string_view reason) const;
+  // Records the dead letter of an ask that has timed out, as the ask of a thread does, and returns
+  // the error that describes its receiver. Requires a handle or a grain.
+  Error report_timeout(RefView to, std::string_view type, Duration timeout) const;
 
   // Returns the number of this node's actors that have subscribed to the topic.
   std::size_t subscribers(std::string_view topic) const;

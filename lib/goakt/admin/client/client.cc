@@ -35,6 +35,10 @@ bool worth_another_round(const http::Request& request, const http::Response& res
   return was_turned_away(response) || (is_read(request) && response.status == 502);
 }
 
+bool refuses_repetition(const http::Response& response) {
+  return response.status == 422 && response.body.find("idempotency-mismatch") != std::string::npos;
+}
+
 // Returns true if the request has reached no server, so that any other may receive it.
 bool was_not_sent(const Error& error) {
   return error.is(ErrorCode::unreachable) || error.is(ErrorCode::permission_denied);
@@ -176,15 +180,20 @@ CallResult Client::call(Call call) {
   http::Request request = prepare(std::move(call), id);
   const auto begin = std::chrono::steady_clock::now();
   const auto deadline = time_after(begin, options_.timeout * (options_.retries + 1));
-  bool is_repeated_write = false;
+  std::optional<Error> lost;  // Why the response to a write that may have arrived is missing.
   for (int round = 0;; ++round) {
-    if (is_repeated_write) {
+    if (lost) {
       const auto age = std::chrono::ceil<milliseconds>(std::chrono::steady_clock::now() - begin);
       request.headers.back() = {"Idempotency-Age", std::to_string(age.count())};
     }
-    auto response = try_endpoints(request, is_repeated_write);
-    if (!is_repeated_write && !response && may_have_arrived(request, response.error())) {
-      is_repeated_write = true;
+    auto response = try_endpoints(request, lost.has_value());
+    // The receiver of a call does not keep keys, so the first attempt decides, whose outcome is
+    // unknown.
+    if (lost && response && refuses_repetition(*response))
+      return tl::unexpected<CallFailure>(CallFailure::from_error(
+          std::move(*lost).with_hint("the message may or may not have been applied"), id));
+    if (!lost && !response && may_have_arrived(request, response.error())) {
+      lost = response.error().clone();
       request.headers.emplace_back();  // for the age
     }
     const bool again = response ? worth_another_round(request, *response)

@@ -40,7 +40,7 @@ remoting::AdminRequest forwarded(const Request& request, std::size_t max_respons
                               .max_response = max_response};
   // It may have been a member of the body, from which it has been removed.
   if (request.dry_run) copy.query["dryRun"] = "true";
-  for (const char* const name : {"accept", "idempotency-key", "if-match"})
+  for (const char* const name : {"accept", "idempotency-age", "idempotency-key", "if-match"})
     if (const auto value = request.header(name); !value.empty()) copy.headers[name] = value;
   return copy;
 }

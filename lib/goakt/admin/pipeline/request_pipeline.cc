@@ -161,10 +161,10 @@ Response RequestPipeline::process(Request& request) {
   }
   const auto run = [&] { return forwarder_.dispatch(request); };
   // Stored responses belong to a caller, so the caller must be authenticated. Dry runs are not
-  // stored: the same key must work for the change itself.
-  Response response = request.method == "POST" && request.role >= Role::viewer && !request.dry_run
-                          ? idempotency_.respond(request, run)
-                          : run();
+  // stored: the same key must work for the change itself. The key of a call is its receiver's.
+  const bool is_stored = request.method == "POST" && request.role >= Role::viewer &&
+                         !request.dry_run && !request.route->is_call;
+  Response response = is_stored ? idempotency_.respond(request, run) : run();
   if (request.method == "GET" && !fields.empty() && response.status == 200 &&
       response.content_type == kJsonType && !response.is_stream()) {
     if (auto json = Json::parse(response.body)) {

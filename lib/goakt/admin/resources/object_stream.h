@@ -3,75 +3,57 @@
 #include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/rest.h"
 #include "goakt/base/formats/json.h"
+#include "goakt/rest/object_writer.h"
 
-#include <chrono>
 #include <memory>
-#include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace goakt::admin {
 
-// A response body of JSON objects that are sent when they occur: one per line (NDJSON), or as
-// server-sent events if the client accepts those. A heartbeat is sent after 15 seconds without an
-// object. The stream ends after the request's `maxAge`, or when the node stops, with an object of
-// the type "end".
+// A body of objects, as ObjectWriter writes them, that a worker thread waits for.
 class ObjectStream : public BodyStream {
  public:
-  static constexpr std::chrono::seconds kHeartbeat{15};
+  Chunk next() final {
+    const bool continues = poll();
+    Chunk chunk = writer_.take();
+    chunk.end = chunk.end || !continues;
+    return chunk;
+  }
 
-  Chunk next() final;
-  std::string closing_text() final;
+  std::string closing_text() final { return writer_.take_last(); }
 
  protected:
   // Waits up to a second for new objects and passes them to put(). Returns false to end the stream.
   virtual bool poll() = 0;
 
-  // `id` and `type` are used by server-sent events only.
-  void put(const Json& object, std::string_view id = {}, std::string_view type = {});
-  // A client that reconnects continues after the event `id`, if there is one.
-  void put_heartbeat(std::string_view id = {});
+  // As those of ObjectWriter. Only poll() may call them.
+  void put(const Json& object, std::string_view id = {}, std::string_view type = {}) {
+    writer_.put(object.dump(), id, type);
+  }
+
+  void put_heartbeat(std::string_view id = {}) { writer_.put_heartbeat(id); }
 
  private:
   template <class S, class... Args>
   friend HandlerResult open_stream(const Request& request, AdminMetrics& admin_metrics,
                                    Args&&... args);
 
-  using Clock = std::chrono::steady_clock;
-
-  bool as_events_ = false;
-  std::string text_;  // not yet sent
-  Clock::time_point last_ = Clock::now();
-  std::optional<Clock::time_point> end_;
-  AdminMetrics::Slot slot_;
+  ObjectWriter writer_;
 };
 
-// Returns true if the request has `follow` or accepts server-sent events.
-bool wants_to_follow(const Request& request);
-
-// The query parameter `maxAge`. Error: invalid_argument if it is not a duration.
-tl::expected<std::optional<std::chrono::milliseconds>, ProblemDetails> max_age(
-    const Request& request);
-bool wants_events(const Request& request);
-
-// Responds with a stream of class S, constructed from `args`. Error: too_many_streams.
+// Responds with a stream of class S, constructed from `args`. Problems: those of ObjectWriter.
 template <class S, class... Args>
 HandlerResult open_stream(const Request& request, AdminMetrics& admin_metrics, Args&&... args) {
-  const auto age = max_age(request);
-  if (!age) return problem(age.error());
-  auto slot = admin_metrics.open_stream();
-  if (!slot) {
-    return problem(
-        ProblemDetails(Problem::too_many_streams,
-                       "all " + std::to_string(admin_metrics.max_streams()) + " streams are in use")
-            .with_hint("admin.max-streams sets the limit"));
-  }
+  auto writer = ObjectWriter::open(request, admin_metrics.streams);
+  if (!writer && writer.error().code() == Problem::too_many_streams)
+    return problem(std::move(writer).error().with_hint("admin.max-streams sets the limit"));
+  if (!writer) return problem(std::move(writer).error());
   auto stream = std::make_shared<S>(std::forward<Args>(args)...);
-  stream->slot_ = std::move(slot);
-  stream->as_events_ = wants_events(request);
-  if (*age) stream->end_ = std::chrono::steady_clock::now() + **age;
   Response response;
-  response.content_type = stream->as_events_ ? kEventsType : kLinesType;
+  response.content_type = writer->content_type();
+  stream->writer_ = *std::move(writer);
   response.stream = std::move(stream);
   return response;
 }

@@ -5,33 +5,8 @@
 #include "goakt/base/text.h"
 
 #include <algorithm>
-#include <charconv>
 
 namespace goakt::admin {
-
-std::optional<std::int64_t> parse_integer(std::string_view text) {
-  std::int64_t number = 0;
-  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (parsed.ec != std::errc() || parsed.ptr != text.data() + text.size()) return std::nullopt;
-  return number;
-}
-
-tl::expected<std::int64_t, ProblemDetails> query_number(const Request& request,
-                                                        std::string_view key,
-                                                        std::int64_t otherwise, std::int64_t min,
-                                                        std::int64_t max) {
-  const std::string_view text = request.query_value(key);
-  if (text.empty()) return otherwise;
-  if (const auto number = parse_integer(text); number && *number >= min && *number <= max)
-    return *number;
-  return problem(Problem::invalid_argument, std::string(key) + " must be a whole number from " +
-                                                std::to_string(min) + " to " + std::to_string(max));
-}
-
-bool query_flag(const Request& request, std::string_view key) {
-  const std::string_view text = request.query_value(key);
-  return text == "true" || text == "1" || (text.empty() && request.has_query(key));
-}
 
 tl::expected<std::optional<WallTime>, ProblemDetails> query_time(const Request& request,
                                                                  std::string_view key) {

@@ -2,6 +2,7 @@
 
 #include "goakt/admin/rest.h"
 #include "goakt/base/clock.h"
+#include "goakt/rest/query.h"
 
 #include <cstdint>
 #include <optional>
@@ -9,16 +10,6 @@
 
 namespace goakt::admin {
 
-// Returns nothing unless the whole text is a decimal integer.
-std::optional<std::int64_t> parse_integer(std::string_view text);
-// A query parameter that is an integer, or `otherwise` if it is absent. Error: invalid_argument if
-// it is not a number from `min` to `max`.
-tl::expected<std::int64_t, ProblemDetails> query_number(const Request& request,
-                                                        std::string_view key,
-                                                        std::int64_t otherwise, std::int64_t min,
-                                                        std::int64_t max);
-// Returns true for "key", "key=true" and "key=1".
-bool query_flag(const Request& request, std::string_view key);
 // A point in time: a duration before now ("10m"), or a time in the form of RFC 3339. Returns
 // nothing if the parameter is absent. Error: invalid_argument.
 tl::expected<std::optional<WallTime>, ProblemDetails> query_time(const Request& request,

@@ -15,14 +15,9 @@ namespace {
 Result<Message> message_of(const std::optional<std::string>& body, const Kind* kind,
                            std::size_t size, const node::Node& node) {
   if (!body) return manage::bench_message(kind, size);
-  GOAKT_TRY(const Json json, Json::parse(*body));
-  Fields fields(json);
-  MessageBody parts = MessageBody::read(fields);
-  if (const auto errors = fields.finish(); !errors.empty())
-    return fail(ErrorCode::invalid_message,
-                "message" + errors.front().pointer + " " + errors.front().detail);
-  GOAKT_TRY(const MessageBody::Types types, parts.types(node));
-  return to_message(std::move(parts), kind, *types);
+  auto parts = MessageBody::of_operator(*body, node.types());
+  if (!parts) return fail(ErrorCode::invalid_message, "message: " + parts.error().detail());
+  return parts->parse_for(kind);
 }
 
 // {"type", "target" | "kind", "messages" | "forMs", "sizeBytes" | "message": {"type", "message" |

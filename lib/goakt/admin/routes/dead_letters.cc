@@ -4,7 +4,6 @@
 #include "goakt/actor/remote/remote.h"
 #include "goakt/admin/resources/actor_json.h"
 #include "goakt/admin/resources/actor_selector.h"
-#include "goakt/admin/resources/commit.h"
 #include "goakt/admin/resources/object_stream.h"
 #include "goakt/admin/resources/operation_json.h"
 #include "goakt/admin/resources/selection.h"
@@ -19,6 +18,7 @@
 #include "goakt/base/uuid.h"
 #include "goakt/node/node.h"
 #include "goakt/rest/auth/access.h"
+#include "goakt/rest/gateway/ask_problem.h"
 
 #include <functional>
 #include <map>
@@ -193,9 +193,10 @@ tl::expected<void, ProblemDetails> await_commit(const GrainId& to, Message messa
                                                 node::Node& node) {
   const RemoteAccess runtime(node.system());
   const TimePoint limit = time_after(runtime.clock().now(), node.ask_timeout());
-  return check_commit(await_call<Message>([&](auto done) {
-    runtime.ask(to, std::move(message), from, limit, *new ReplayedAsk(std::move(done)));
-  }));
+  return result_of_ask(await_call<Message>([&](auto done) {
+           runtime.ask(to, std::move(message), from, limit, *new ReplayedAsk(std::move(done)));
+         }))
+      .map([](const Message&) {});
 }
 
 // The idempotency keys for letters that have none. A letter keeps its key until a replay has a
@@ -244,9 +245,10 @@ tl::expected<void, ProblemDetails> replay_letter(const Deadletter& letter, node:
   auto committed = await_commit(*grain, *std::move(copy), from, node);
   const int status = committed ? 200 : http_status(committed.error().code());
   if (status < 500 && status != 429) keys.forget(letter);
-  if (status != 504 || !is_keyed) return committed;
+  if (status != 504) return committed;
   return problem(std::move(committed).error().with_hint(
-      "the message may or may not be committed; another replay does not apply it twice"));
+      std::string("the message may or may not be committed") +
+      (is_keyed ? "; another replay does not apply it twice" : "")));
 }
 
 std::string detail_with_hint(const ProblemDetails& details) {

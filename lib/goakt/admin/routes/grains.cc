@@ -7,7 +7,6 @@
 #include "goakt/admin/resources/cursor.h"
 #include "goakt/admin/resources/grain_json.h"
 #include "goakt/admin/resources/query_values.h"
-#include "goakt/admin/resources/tell_and_ask.h"
 #include "goakt/admin/rest.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/base/async/block_on.h"
@@ -15,6 +14,7 @@
 #include "goakt/cluster/store/io/metered_store.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/node/node.h"
+#include "goakt/rest/gateway/ask_problem.h"
 #include "goakt/rest/gateway/state_store.h"
 
 #include <algorithm>
@@ -81,18 +81,6 @@ tl::expected<Pid, ProblemDetails> find_active_grain(const GrainId& id, const Req
                  "the grain " + id.to_string() + " is not active on " + node.id());
 }
 
-// In a cluster, only the activation shows whether any member has the kind.
-Status check_can_activate(const GrainId& id, node::Node& node) {
-  GOAKT_CHECK(id.validate());
-  const Kind* const kind = node.kinds().find(id.kind());
-  if (kind != nullptr ? kind->grain.has_value() : node.store() != nullptr) return {};
-  const std::string name = "\"" + std::string(id.kind()) + "\"";
-  return unexpected(Error(ErrorCode::grain_not_registered,
-                          kind != nullptr ? name + " is a kind of actor, not of grain"
-                                          : "no kind of grain " + name + " is registered")
-                        .with_hint("goaktctl kind list"));
-}
-
 // The kind is part of the path, so a request with an unknown one is about a missing resource.
 Prepared with_missing_kind(Prepared prepared) {
   const auto convert = [](ProblemDetails details) {
@@ -106,13 +94,14 @@ Prepared with_missing_kind(Prepared prepared) {
 }
 
 tl::expected<void, ProblemDetails> await_activation(const GrainId& id, const Request& request,
-                                                    node::Node& node, AdminMetrics& admin_metrics) {
+                                                    node::Node& node, AdminMetrics& admin_metrics,
+                                                    ProblemDetails (*describe)(const Error&)) {
   const auto slot = admin_metrics.begin_wait();
   if (!slot) return problem(Problem::rate_limited, "too many requests are waiting");
   auto pending = AskFuture::ask(node.system(), id, Message::make<ActivateGrain>(),
                                 time_for_peer(request, kGrainChangeTimeout));
-  if (!pending) return problem(pending.error());
-  if (const auto reply = pending->get(); !reply) return problem(reply.error());
+  if (!pending) return problem(describe(pending.error()));
+  if (const auto reply = pending->get(); !reply) return problem(describe(reply.error()));
   return {};
 }
 
@@ -123,8 +112,9 @@ Prepared activate_grain(const Request& request, node::Node& node, AdminMetrics& 
     return problem(possible.error());
   // The request outlives the change.
   const auto run = [id, &request, &node, &admin_metrics, &rates]() -> HandlerResult {
-    if (const auto active = await_activation(id, request, node, admin_metrics); !active)
-      return problem(active.error());
+    const auto active =
+        await_activation(id, request, node, admin_metrics, ProblemDetails::from_error);
+    if (!active) return problem(active.error());
     if (const Pid actor = GrainAccess(node.system()).find(id))
       return json_response(grain_document(id, actor, node, rates));
     const auto record = find_grain_elsewhere(id, node);
@@ -156,36 +146,6 @@ Prepared deactivate_grain(const Request& request, node::Node& node, AdminMetrics
   };
   return PlannedChange{"grain.deactivate", id.to_string(),
                        "would deactivate " + id.to_string() + " on " + node.id(), run};
-}
-
-tl::expected<Receiver, ProblemDetails> grain_receiver(const Request& request, node::Node& node,
-                                                      AdminMetrics& admin_metrics) {
-  const GrainId id = requested_grain(request);
-  if (const Status possible = check_can_activate(id, node); !possible)
-    return problem(possible.error());
-  const auto prepare_tell = [id, &request, &node,
-                             &admin_metrics]() -> tl::expected<TellEnd, ProblemDetails> {
-    const GrainAccess grains(node.system());
-    if (grains.is_durable(id.kind())) return TellEnd::committed;
-    // Otherwise the sender would not learn of an unknown kind, or of an activation that fails.
-    if (!grains.find(id).is_running() && !find_grain_elsewhere(id, node).value_or(std::nullopt))
-      if (const auto active = await_activation(id, request, node, admin_metrics); !active)
-        return problem(active.error());
-    return may_be_durable(id, node) ? TellEnd::committed : TellEnd::accepted;
-  };
-  return Receiver{.noun = "grain",
-                  .name = id.to_string(),
-                  .kind = [id, &node] { return node.kinds().find(id.kind()); },
-                  .prepare_tell = prepare_tell,
-                  .tell =
-                      [id, &node](Message message) {
-                        return GrainAccess(node.system()).tell_in_order(id, std::move(message));
-                      },
-                  .ask =
-                      [id, &node](Message message, Duration timeout) {
-                        return AskFuture::ask(node.system(), id, std::move(message), timeout);
-                      },
-                  .is_paused = [&node] { return node.is_paused(); }};
 }
 
 // GoAkt (Go) has no request that describes its grains, so the following functions respond from
@@ -251,6 +211,26 @@ tl::expected<std::optional<cluster::ActorRecord>, ProblemDetails> find_grain_els
   return record;
 }
 
+// In a cluster, only the activation shows whether any member has the kind.
+Status check_can_activate(const GrainId& id, node::Node& node) {
+  GOAKT_CHECK(id.validate());
+  const Kind* const kind = node.kinds().find(id.kind());
+  if (kind != nullptr ? kind->grain.has_value() : node.store() != nullptr) return {};
+  const std::string name = "\"" + std::string(id.kind()) + "\"";
+  return unexpected(Error(ErrorCode::grain_not_registered,
+                          kind != nullptr ? name + " is a kind of actor, not of grain"
+                                          : "no kind of grain " + name + " is registered")
+                        .with_hint("goaktctl kind list"));
+}
+
+OrProblem<void> activate_for_tell(const GrainId& id, const Request& request, node::Node& node,
+                                  AdminMetrics& admin_metrics) {
+  if (GrainAccess(node.system()).find(id).is_running() ||
+      find_grain_elsewhere(id, node).value_or(std::nullopt))
+    return {};
+  return await_activation(id, request, node, admin_metrics, problem_of_ask);
+}
+
 bool may_be_durable(const GrainId& id, node::Node& node) {
   if (const Kind* const kind = node.kinds().find(id.kind())) return kind->durable.has_value();
   if (node.store() == nullptr) return false;
@@ -291,22 +271,6 @@ void add_grain_routes(Router& router, node::Node& node, AdminMetrics& admin_metr
                 return deactivate_grain(request, node, admin_metrics);
               })
       .about(Target::grain());
-  router.change(
-      "POST", "/v1/grains/{kind}/{name}/messages", Role::operate,
-      [&node, &admin_metrics](const Request& request) -> Prepared {
-        const auto grain = grain_receiver(request, node, admin_metrics);
-        return with_missing_kind(grain ? plan_tell(request, *grain, node, admin_metrics)
-                                       : problem(grain.error()));
-      },
-      Router::kMessageBody);
-  router.change(
-      "POST", "/v1/grains/{kind}/{name}/ask", Role::operate,
-      [&node, &admin_metrics](const Request& request) -> Prepared {
-        const auto grain = grain_receiver(request, node, admin_metrics);
-        return with_missing_kind(grain ? plan_ask(request, *grain, node, admin_metrics)
-                                       : problem(grain.error()));
-      },
-      Router::kMessageBody);
 }
 
 }  // namespace goakt::admin

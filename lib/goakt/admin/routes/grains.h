@@ -23,6 +23,12 @@ void add_grain_routes(Router& router, node::Node& node, AdminMetrics& admin_metr
 // cluster_unavailable.
 tl::expected<std::optional<cluster::ActorRecord>, ProblemDetails> find_grain_elsewhere(
     const GrainId& id, node::Node& node);
+// Errors: grain_not_registered, and those of GrainId::validate().
+[[nodiscard]] Status check_can_activate(const GrainId& id, node::Node& node);
+// Waits until a grain is active on some member. Without that, the sender of a tell would not learn
+// of an unknown kind, or of an activation that fails. Problems: those of a call.
+OrProblem<void> activate_for_tell(const GrainId& id, const Request& request, node::Node& node,
+                                  AdminMetrics& admin_metrics);
 // Returns true unless the grain is known not to be durable. Blocks.
 bool may_be_durable(const GrainId& id, node::Node& node);
 ProblemDetails grain_not_active(const GrainId& id);

@@ -1,30 +1,33 @@
-#include "goakt/actor/ask_future.h"
 #include "goakt/actor/grains/grain_access.h"
-#include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/forwarding/remoting_adapter.h"
-#include "goakt/admin/resources/commit.h"
 #include "goakt/admin/resources/query_values.h"
-#include "goakt/admin/resources/tell_and_ask.h"
 #include "goakt/admin/rest.h"
 #include "goakt/admin/routes/grains.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/address.h"
+#include "goakt/base/checked_time.h"
 #include "goakt/base/text.h"
 #include "goakt/node/node.h"
 #include "goakt/rest/gateway/ask_problem.h"
-#include "goakt/rest/gateway/message_body.h"
+#include "goakt/rest/gateway/call.h"
+#include "goakt/rest/gateway/receiver_kinds.h"
 #include "goakt/schema/message_json.h"
 
 #include <algorithm>
+#include <chrono>
 #include <deque>
+#include <future>
 #include <memory>
 #include <optional>
 #include <string>
 #include <unordered_map>
+#include <utility>
 
+// The calls of operators. They take the path of rest::MessageCall, as those of applications do, but
+// on a worker that may wait.
 namespace goakt::admin {
 
 namespace {
@@ -39,152 +42,99 @@ tl::unexpected<ProblemDetails> too_many_asks() {
           .with_hint("POST /v1/messages sends many asks in one request"));
 }
 
-void set_reply(Json& document, const Message& reply, bool wants_bytes,
-               const schema::MessageTypes& types) {
-  if (wants_bytes) {
-    if (const auto bytes = reply.serialize()) {
-      document.set("raw", base64_encode(*bytes));
-      return;
-    }
-  }
-  document.set_raw("message", schema::json_from_message(types, reply));
+// How long a tell to a durable grain waits for its commit.
+Duration commit_timeout(const Request& request, const node::Node& node) {
+  constexpr std::chrono::minutes kLongest{1};
+  if (request.header("request-timeout").empty()) return node.ask_timeout();
+  return time_for_peer(request, kLongest);
 }
 
-// Returns true if the actor waits until its node can reach the store of names.
-bool is_paused(const Pid& pid, const node::Node& node) {
-  if (pid.is_local()) return node.is_paused();
-  const auto address = Address::parse(pid.path());
+// Returns true if the receiver waits until its node can reach the store of names.
+bool is_paused(const Ref& to, const node::Node& node) {
+  if (to.handle() == nullptr || to.handle()->is_local()) return node.is_paused();
+  const auto address = Address::parse(to.handle()->path());
   return address && node.is_paused(address->host_port());
 }
 
-// Clients retry after 429 and 503, so those must mean that no handler has run.
-ProblemDetails problem_of_reply(const Error& error) {
-  const int status = http_status(problem_of(error.code()));
-  return status == 429 || status == 503 ? problem_of_ask(error) : ProblemDetails::from_error(error);
-}
-
-HandlerResult tell_receiver(const Receiver& to, Message message, Duration timeout,
-                            AdminMetrics& admin_metrics) {
-  const auto end = to.prepare_tell();
-  if (!end) return problem(end.error());
-  Json json;
-  json.set("accepted", 1);
-  if (*end == TellEnd::accepted) {
-    if (const Status sent = to.tell(std::move(message)); !sent) return problem(sent.error());
-    return json_response(json, 202);
+// A call to a handle or grain, whose result this thread waits for.
+class OperatorCall {
+ public:
+  // Problems: those of MessageCall::prepare().
+  static OrProblem<OperatorCall> prepare(const Ref& to, const Kind* kind, MessageBody body,
+                                         CallKey key, node::Node& node) {
+    OperatorCall self(to, node);
+    self.call_->to = to;
+    self.call_->body = std::move(body);
+    self.call_->key = std::move(key);
+    if (auto prepared = self.call_->prepare(kind, node.system()); !prepared)
+      return problem(std::move(prepared).error());
+    self.type_ = self.call_->body.type;
+    self.types_ = self.call_->body.types;
+    return self;
   }
-  const auto slot = admin_metrics.begin_wait();
-  if (!slot) return too_many_asks();
-  auto pending = to.ask(std::move(message), timeout);
-  if (!pending) return problem(pending.error());
-  if (const auto committed = check_commit(pending->get()); !committed)
-    return problem(committed.error());
-  return json_response(json.set("committed", true), 202);
-}
 
-HandlerResult await_reply(const Receiver& to, Message message, std::chrono::nanoseconds timeout,
-                          bool wants_bytes, const schema::MessageTypes& types,
-                          AdminMetrics& admin_metrics) {
-  const auto slot = admin_metrics.begin_wait();
-  if (!slot) return too_many_asks();
-  const auto begin = std::chrono::steady_clock::now();
-  auto pending = to.ask(std::move(message), timeout);
-  if (!pending) return problem(pending.error());
-  auto reply = pending->get();
-  const auto took = std::chrono::steady_clock::now() - begin;
-  if (!reply) {
-    auto details = problem_of_reply(reply.error());
-    if (to.is_paused())
-      details = std::move(details).with_hint(
-          "the " + to.noun +
-          " is paused until the store of the cluster's names responds to its node");
-    return problem(std::move(details));
+  const std::string& type() const { return type_; }
+
+  // Without a timeout, the message is sent as a tell, and the result does not wait for the handler.
+  void send(std::optional<Duration> timeout) {
+    call_->until = timeout ? MessageCall::Until::handled : MessageCall::Until::accepted;
+    timeout_ = timeout.value_or(Duration());
+    call_->deadline = time_after(RemoteAccess(node_->system()).clock().now(), timeout_);
+    MessageCall::send(std::move(call_), node_->system());
   }
-  Json document;
-  document.set("type", reply->type_name());
-  set_reply(document, *reply, wants_bytes, types);
-  document.set("nanos", std::chrono::duration_cast<std::chrono::nanoseconds>(took).count());
-  return json_response(document);
-}
 
-// The message of a request.
-struct RequestedMessage {
-  std::shared_ptr<Message> message;
-  MessageBody::Types types;
-  std::optional<std::int64_t> timeout_ms = {};  // of an ask
-  bool wants_bytes = false;                     // as the reply to an ask
+  // Returns the members of an ask's response.
+  OrProblem<Json> await_reply(bool wants_bytes) {
+    auto reply = await();
+    if (!reply && is_paused(to_, *node_))
+      return problem(std::move(reply).error().with_hint(
+          std::string(to_.grain() != nullptr ? "the grain" : "the actor") +
+          " is paused until the store of the cluster's names responds to its node"));
+    if (!reply) return problem(std::move(reply).error());
+    Json members;
+    members.set("type", reply->type_name());
+    if (wants_bytes)
+      if (const auto bytes = reply->serialize()) return members.set("raw", base64_encode(*bytes));
+    return std::move(members.set_raw("message", schema::json_from_message(*types_, *reply)));
+  }
+
+  // Drops the reply.
+  OrProblem<void> await_tell() {
+    auto reply = await();
+    if (reply) return {};
+    if (http_status(reply.error().code()) != 504) return problem(std::move(reply).error());
+    return problem(std::move(reply).error().with_hint(
+        "the message may or may not be committed; only a retry with the same idempotency key is "
+        "safe"));
+  }
+
+ private:
+  struct Promised final : MessageCall {
+    void finish(OrProblem<Message> result) override { promise.set_value(std::move(result)); }
+
+    std::promise<OrProblem<Message>> promise;
+  };
+
+  OperatorCall(Ref to, node::Node& node) : node_(&node), to_(std::move(to)) {}
+
+  OrProblem<Message> await() {
+    // The timers of a system that stops no longer end the call.
+    constexpr std::chrono::seconds kGrace{1};
+    if (result_.wait_for(timeout_ + kGrace) == std::future_status::ready) {
+      auto result = result_.get();
+      if (result || result.error().code() != Problem::ask_timeout) return result;
+    }
+    return problem(RemoteAccess(node_->system()).report_timeout(to_, type_, timeout_));
+  }
+
+  node::Node* node_;
+  Ref to_;
+  std::string type_;
+  MessageBody::Types types_;
+  Duration timeout_ = {};
+  std::unique_ptr<Promised> call_ = std::make_unique<Promised>();  // until it is sent
+  std::future<OrProblem<Message>> result_ = call_->promise.get_future();
 };
-
-tl::expected<RequestedMessage, ProblemDetails> read_message(const Request& request,
-                                                            const KindOf& kind,
-                                                            const node::Node& node, bool asks) {
-  const auto body = Json::parse(request.body);
-  if (!body) return problem(body.error());
-  Fields fields(*body);
-  MessageBody parts = MessageBody::read(fields);
-  std::optional<std::int64_t> timeout_ms;
-  bool wants_bytes = false;
-  if (asks) {
-    timeout_ms = fields.integer("timeoutMs", 1, kMaxAskMs);
-    wants_bytes = fields.word("decode", {"json", "raw"}) == "raw";
-  }
-  if (auto errors = fields.finish(); !errors.empty())
-    return problem(ProblemDetails::invalid(std::move(errors)));
-  auto types = parts.types(node);
-  if (!types) return problem(types.error());
-  auto message = to_message(std::move(parts), kind(), **types);
-  if (!message) return problem(message.error());
-  // A durable actor then recognizes a repetition that another node has received.
-  if (const std::string_view key = request.header("idempotency-key"); !key.empty())
-    message = std::move(*message).with_idempotency_key(std::string(key));
-  return RequestedMessage{std::make_shared<Message>(*std::move(message)), *std::move(types),
-                          timeout_ms, wants_bytes};
-}
-
-}  // namespace
-
-Receiver actor_receiver(const Request& request, const Pid& pid, KindOf kind, node::Node& node) {
-  return {
-      .noun = "actor",
-      .name = std::string(request.param("name")),
-      .kind = kind,
-      .prepare_tell = [] { return TellEnd::accepted; },
-      .tell = [pid](Message message) { return tell_in_order(pid, std::move(message)); },
-      // Not Pid::ask, which may run the actor on this thread: then the timeout could not end the
-      // wait.
-      .ask = [pid](Message message,
-                   Duration timeout) { return AskFuture::ask(pid, std::move(message), timeout); },
-      .is_paused = [pid, &node] { return is_paused(pid, node); }};
-}
-
-Prepared plan_tell(const Request& request, const Receiver& to, node::Node& node,
-                   AdminMetrics& admin_metrics) {
-  const auto sent = read_message(request, to.kind, node, false);
-  if (!sent) return problem(sent.error());
-  return PlannedChange{
-      to.noun + ".send", to.name,
-      "would send a " + std::string(sent->message->type_name()) + " to " + to.name,
-      [to, message = sent->message, timeout = commit_timeout(request, node), &admin_metrics] {
-        return tell_receiver(to, std::move(*message), timeout, admin_metrics);
-      }};
-}
-
-Prepared plan_ask(const Request& request, const Receiver& to, node::Node& node,
-                  AdminMetrics& admin_metrics) {
-  const auto sent = read_message(request, to.kind, node, true);
-  if (!sent) return problem(sent.error());
-  const std::chrono::nanoseconds timeout =
-      sent->timeout_ms ? std::chrono::milliseconds(*sent->timeout_ms) : node.ask_timeout();
-  return PlannedChange{
-      to.noun + ".ask", to.name,
-      "would ask " + to.name + " with a " + std::string(sent->message->type_name()),
-      [to, sent = *sent, timeout, &admin_metrics] {
-        return await_reply(to, std::move(*sent.message), timeout, sent.wants_bytes, *sent.types,
-                           admin_metrics);
-      }};
-}
-
-namespace {
 
 // The actor may have moved away since the request was routed to this node.
 Result<Pid> find_receiver(const Request& request, node::Node& node) {
@@ -196,60 +146,95 @@ Result<Pid> find_receiver(const Request& request, node::Node& node) {
   return moved;
 }
 
-// The maximum duration of each call before an ask: if its own timeout is shorter, that one.
-Duration timeout_before_ask(const Request& request) {
-  constexpr auto kUsual = remoting_adapter::kCallTimeout;
-  const auto body = Json::parse(request.body);
-  const std::string text = body ? body->text("timeoutMs") : std::string();
-  const double requested = parse_real(text).value_or(0);
-  if (!(requested >= 1 && requested < 1e3 * kUsual.count())) return kUsual;
-  return std::chrono::milliseconds(static_cast<std::int64_t>(requested));
-}
-
-OrProblem<Receiver> named_receiver(const Request& request, node::Node& node) {
-  const OrProblem<Pid> pid =
-      request.target_node.empty()
-          ? find_receiver(request, node).map_error([](const Error& error) {
-              return ProblemDetails::from_error(error);
-            })
-          : remoting_adapter::find_peer_pid(request, node, timeout_before_ask(request));
+// Each request to another node takes at most `timeout`.
+OrProblem<Ref> receiver_of(const Request& request, Duration timeout, node::Node& node) {
+  if (request.params.contains("kind")) {
+    GrainId grain(request.param("kind"), request.param("name"));
+    if (const Status possible = check_can_activate(grain, node); !possible)
+      return problem(problem_of_ask(possible.error()));
+    return Ref(std::move(grain));
+  }
+  if (!request.target_node.empty())
+    return remoting_adapter::find_peer_pid(request, node, timeout).map([](const Pid& pid) {
+      return Ref(pid);
+    });
+  const auto pid = find_receiver(request, node);
   if (!pid) return problem(pid.error());
-  const auto kind = [pid = *pid, &node] { return kind_of_actor(pid, node); };
-  return actor_receiver(request, *pid, kind, node);
+  return Ref(*pid);
 }
 
-Prepared tell(const Request& request, node::Node& node, AdminMetrics& admin_metrics) {
-  const auto to = named_receiver(request, node);
+// A tell to a grain that may be durable succeeds only when its changes are committed.
+HandlerResult run_tell(OperatorCall& call, const Ref& to, const Request& request, node::Node& node,
+                       AdminMetrics& admin_metrics) {
+  const GrainId* const grain = to.grain();
+  if (grain != nullptr && !GrainAccess(node.system()).is_durable(grain->kind()))
+    if (auto active = activate_for_tell(*grain, request, node, admin_metrics); !active)
+      return problem(std::move(active).error());
+  const bool commits = grain != nullptr && may_be_durable(*grain, node);
+  const auto slot = commits ? admin_metrics.begin_wait() : nullptr;
+  if (commits && !slot) return too_many_asks();
+  call.send(commits ? std::optional(commit_timeout(request, node)) : std::nullopt);
+  if (auto sent = call.await_tell(); !sent) return problem(std::move(sent).error());
+  Json json;
+  json.set("accepted", 1);
+  if (commits) json.set("committed", true);
+  return json_response(json, 202);
+}
+
+HandlerResult run_ask(OperatorCall& call, Duration timeout, bool wants_bytes,
+                      AdminMetrics& admin_metrics) {
+  const auto slot = admin_metrics.begin_wait();
+  if (!slot) return too_many_asks();
+  const auto begin = std::chrono::steady_clock::now();
+  call.send(timeout);
+  auto reply = call.await_reply(wants_bytes);
+  if (!reply) return problem(std::move(reply).error());
+  const std::chrono::nanoseconds took = std::chrono::steady_clock::now() - begin;
+  return json_response(reply->set("nanos", took.count()));
+}
+
+Prepared plan_call(const Request& request, node::Node& node, AdminMetrics& admin_metrics) {
+  const bool asks = request.route->path.ends_with("/ask");
+  std::optional<Duration> timeout;
+  bool wants_bytes = false;
+  auto body = MessageBody::of_operator(request.body, node.types(), [&](Fields& fields) {
+    if (!asks) return;
+    if (const auto given = fields.integer("timeoutMs", 1, kMaxAskMs))
+      timeout = std::chrono::milliseconds(*given);
+    wants_bytes = fields.word("decode", {"json", "raw"}) == "raw";
+  });
+  if (!body) return problem(std::move(body).error());
+  auto key = CallKey::of(request);
+  if (!key) return problem(std::move(key).error());
+  constexpr Duration kUsual = remoting_adapter::kCallTimeout;
+  const auto to = receiver_of(request, std::min(timeout.value_or(kUsual), kUsual), node);
   if (!to) return problem(to.error());
-  return plan_tell(request, *to, node, admin_metrics);
+  auto prepared =
+      OperatorCall::prepare(*to, await_kind_of(*to, node), *std::move(body), *std::move(key), node);
+  if (!prepared) return problem(std::move(prepared).error());
+
+  // The request outlives the change.
+  const auto call = std::make_shared<OperatorCall>(*std::move(prepared));
+  const std::string noun = to->grain() != nullptr ? "grain" : "actor";
+  const std::string name =
+      to->grain() != nullptr ? to->grain()->to_string() : std::string(request.param("name"));
+  if (!asks)
+    return PlannedChange{noun + ".send", name, "would send a " + call->type() + " to " + name,
+                         [call, to = *to, &request, &node, &admin_metrics] {
+                           return run_tell(*call, to, request, node, admin_metrics);
+                         }};
+  return PlannedChange{
+      noun + ".ask", name, "would ask " + name + " with a " + call->type(),
+      [call, timeout = timeout.value_or(node.ask_timeout()), wants_bytes, &admin_metrics] {
+        return run_ask(*call, timeout, wants_bytes, admin_metrics);
+      }};
 }
 
-Prepared ask(const Request& request, node::Node& node, AdminMetrics& admin_metrics) {
-  const auto to = named_receiver(request, node);
-  if (!to) return problem(to.error());
-  return plan_ask(request, *to, node, admin_metrics);
-}
-
-// The end of a response line for a message that has failed.
-std::string problem_members(const ProblemDetails& details) {
-  return ",\"problem\":" + details.to_json().dump() + "}\n";
-}
-
-// The end of a response line for a tell to a durable grain.
-std::string commit_members(const Result<Message>& reply) {
-  const auto committed = check_commit(reply);
-  return committed ? ",\"status\":\"committed\"}\n" : problem_members(committed.error());
-}
-
-// The end of a response line: ',"type":T,"message":M}' for a reply, or the problem.
-std::string reply_members(Result<Message> reply, const node::Node& node) {
-  if (!reply) return problem_members(problem_of_reply(reply.error()));
-  Json type;
-  type.set("type", reply->type_name());
-  std::string members = type.dump();
-  members.front() = ',';
-  members.pop_back();
-  return members + ",\"message\":" + schema::json_from_message(*node.types(), *reply) + "}\n";
+// The response line of a message: its number, and the members of its result.
+std::string line_of(std::int64_t number, const OrProblem<Json>& result) {
+  const std::string members =
+      result ? result->dump() : Json().set("problem", result.error().to_json()).dump();
+  return "{\"line\":" + std::to_string(number) + "," + members.substr(1) + "\n";
 }
 
 // Sends a batch of messages, one per NDJSON line, in the order of the lines. Up to kMaxAsksInFlight
@@ -257,156 +242,114 @@ std::string reply_members(Result<Message> reply, const node::Node& node) {
 // message, in the same order.
 class Batch {
  public:
-  Batch(node::Node& node, std::int64_t first_line, Duration commit_timeout)
-      : node_(node), commit_timeout_(commit_timeout), line_(first_line) {}
+  Batch(node::Node& node, std::int64_t first_line, CallKey key, Duration commit_timeout)
+      : node_(node), key_(std::move(key)), commit_timeout_(commit_timeout), line_(first_line) {}
 
-  // Checks a line without sending. Returns 1 if it is valid; otherwise the response has its
-  // problem.
-  std::size_t check(std::string_view text) {
-    const std::int64_t line = line_++;
-    if (text.find_first_not_of(" \t\r") == std::string_view::npos) return 0;
-    const auto outgoing = read(text);
-    if (!outgoing)
-      put({"{\"line\":" + std::to_string(line) + problem_members(outgoing.error()), std::nullopt});
-    return outgoing ? 1 : 0;
-  }
-
-  void send_line(std::string_view text) {
-    const std::string head = "{\"line\":" + std::to_string(line_++);
-    if (text.find_first_not_of(" \t\r") == std::string_view::npos)
-      return;  // empty lines have a number, but no response
-    auto outcome = send(text);
-    if (!outcome) {
-      put({head + problem_members(outcome.error()), std::nullopt});
-    } else if (*outcome) {
-      put({head, *std::move(outcome)});
-      if (++asks_in_flight_ > kMaxAsksInFlight) finish_first_ask();
-    } else {
-      put({head + ",\"status\":\"accepted\"}\n", std::nullopt});
-    }
+  // Returns true if the line has a valid message; if it is invalid, the response has its problem.
+  // Empty lines have a number, but no response.
+  bool take(std::string_view text, bool sends) {
+    const std::int64_t number = line_++;
+    if (text.find_first_not_of(" \t\r") == std::string_view::npos) return false;
+    auto line = read(text, number);
+    if (line && !sends) return true;
+    if (line) line->call.send(line->timeout);
+    const bool is_valid = line.has_value();
+    if (is_valid && line->timeout) ++asks_in_flight_;
+    pending_.emplace_back(number, std::move(line));
+    // Lines that wait for nothing are written at once, unless an earlier one still waits.
+    while (!pending_.empty() &&
+           (!waits(pending_.front().second) || asks_in_flight_ > kMaxAsksInFlight))
+      write_first();
+    return is_valid;
   }
 
   std::string finish() {
-    while (!entries_.empty()) finish_first_ask();
+    while (!pending_.empty()) write_first();
     return std::move(out_);
   }
 
  private:
-  struct Pending {
-    AskFuture ask;
-    bool is_tell;
+  struct Receiver {
+    Ref to;
+    const Kind* kind;
   };
 
-  struct Entry {
-    std::string text;  // the line, or its beginning until the reply arrives
-    std::optional<Pending> reply;
-  };
-
-  void put(Entry entry) {
-    if (entries_.empty() && !entry.reply)
-      out_ += entry.text;
-    else
-      entries_.push_back(std::move(entry));
-  }
-
-  // Waits for the reply to the oldest ask, then writes all following lines that are complete.
-  void finish_first_ask() {
-    Entry& first = entries_.front();
-    if (first.reply) {
-      Result<Message> reply = first.reply->ask.get();
-      out_ += first.text + (first.reply->is_tell ? commit_members(reply)
-                                                 : reply_members(std::move(reply), node_));
-      --asks_in_flight_;
-      entries_.pop_front();
-    }
-    while (!entries_.empty() && !entries_.front().reply) {
-      out_ += entries_.front().text;
-      entries_.pop_front();
-    }
-  }
-
-  struct Outgoing {
-    std::optional<GrainId> grain;  // the receiver, unless that is `actor`
-    Pid actor;
-    Message message;
+  struct Line {
+    OperatorCall call;
     bool is_tell;
     std::optional<Duration> timeout = {};  // of the reply or the commit, if the line waits for one
   };
 
-  tl::expected<Outgoing, ProblemDetails> read(std::string_view text) {
-    const auto line = Json::parse(text);
-    if (!line) return problem(line.error());
-    Fields fields(*line);
-    const std::string to = fields.required_text("to");
-    MessageBody parts = MessageBody::read(fields);
-    const auto timeout = fields.integer("ask", 1, kMaxAskMs);
-    auto errors = fields.finish();
-    for (FieldError& error : errors)
-      if (error.pointer == "/ask") error.detail += ": the timeout of the ask in milliseconds";
-    if (!errors.empty()) return problem(ProblemDetails::invalid(std::move(errors)));
-    const std::optional<GrainId> grain = grain_named(to);
-    const auto pid = grain ? grain->validate().map([] { return Pid(); }) : find(to);
-    if (!pid) return problem(pid.error());
-    const auto types = parts.types(node_);
-    if (!types) return problem(types.error());
-    const Kind* const kind = grain ? node_.kinds().find(grain->kind()) : kind_of(to, *pid);
-    auto message = to_message(std::move(parts), kind, **types);
-    if (!message) return problem(message.error());
-    Outgoing outgoing{grain, *pid, *std::move(message), !timeout};
-    if (timeout)
-      outgoing.timeout = std::chrono::milliseconds(*timeout);
-    else if (grain && may_be_durable(*grain, node_))
-      outgoing.timeout = commit_timeout_;
-    return outgoing;
+  static bool waits(const OrProblem<Line>& line) { return line && line->timeout; }
+
+  static OrProblem<Json> result_of(Line& line) {
+    if (!line.is_tell) return line.call.await_reply(false);
+    return line.call.await_tell().map([&] {
+      return Json{{"status", line.timeout ? "committed" : "accepted"}};
+    });
   }
 
-  static std::optional<GrainId> grain_named(std::string_view to) {
-    constexpr std::string_view kPrefix = "grain/";
-    if (!to.starts_with(kPrefix) || std::ranges::count(to, '/') < 2) return std::nullopt;
-    return GrainId(to.substr(kPrefix.size()));
+  void write_first() {
+    auto& [number, line] = pending_.front();
+    if (waits(line)) --asks_in_flight_;
+    out_ += line_of(number, line ? result_of(*line) : problem(line.error()));
+    pending_.pop_front();
   }
 
-  // Finding an actor on another node takes a round trip, so it is done once per batch.
-  Result<Pid> find(const std::string& name) {
+  OrProblem<Line> read(std::string_view text, std::int64_t number) {
+    std::string name;
+    std::optional<Duration> timeout;
+    auto body = MessageBody::of_operator(text, node_.types(), [&](Fields& fields) {
+      name = fields.required_text("to");
+      if (const auto given =
+              fields.integer("ask", 1, kMaxAskMs, ": the timeout of the ask in milliseconds"))
+        timeout = std::chrono::milliseconds(*given);
+    });
+    if (!body) return problem(std::move(body).error());
+    const auto receiver = find(name);
+    if (!receiver) return problem(receiver.error());
+    const GrainId* const grain = receiver->to.grain();
+    CallKey key = key_of(*body, number, grain != nullptr);
+    if (const Status allowed = check_idempotency_key(key.text); !allowed)
+      return problem(allowed.error());
+    auto call = OperatorCall::prepare(receiver->to, receiver->kind, *std::move(body),
+                                      std::move(key), node_);
+    if (!call) return problem(std::move(call).error());
+    Line line{*std::move(call), !timeout, timeout};
+    if (!timeout && grain != nullptr && may_be_durable(*grain, node_))
+      line.timeout = commit_timeout_;
+    return line;
+  }
+
+  // A line has the key of its metadata. Otherwise one to a grain has the request's, with its
+  // number.
+  CallKey key_of(const MessageBody& body, std::int64_t number, bool is_grain) const {
+    if (const std::string* own = body.context ? body.context->find(kIdempotencyKeyHeader) : nullptr)
+      return {*own, key_.age};
+    if (key_.text.empty() || !is_grain) return {{}, key_.age};
+    return {key_.text + "/" + std::to_string(number), key_.age};
+  }
+
+  // Finding an actor on another node and its kind takes round trips, so it is done once per batch.
+  Result<Receiver> find(const std::string& name) {
     if (const auto known = remote_.find(name); known != remote_.end()) return known->second;
-    GOAKT_TRY(const Pid pid, node_.find_on_any_node(name));
-    if (!pid.is_local()) remote_.emplace(name, pid);
-    return pid;
-  }
-
-  // Like find(), it needs a round trip for an actor on another node.
-  const Kind* kind_of(const std::string& name, const Pid& pid) {
-    if (pid.is_local()) return kind_of_actor(pid, node_);
-    const auto [known, is_new] = remote_kinds_.try_emplace(name);
-    if (is_new) known->second = kind_of_actor(pid, node_);
-    return known->second;
-  }
-
-  // Returns nothing if there is nothing to wait for.
-  tl::expected<std::optional<Pending>, ProblemDetails> send(std::string_view text) {
-    auto outgoing = read(text);
-    if (!outgoing) return problem(std::move(outgoing).error());
-    auto& [grain, actor, message, is_tell, timeout] = *outgoing;
-    if (!timeout) {
-      const Status sent =
-          grain ? GrainAccess(node_.system()).tell_in_order(*grain, std::move(message))
-                : tell_in_order(actor, std::move(message));
-      if (!sent) return problem(sent.error());
-      return std::nullopt;
+    if (const Ref to = Ref::parse(name); to.grain() != nullptr) {
+      GOAKT_CHECK(to.grain()->validate());
+      return Receiver{to, await_kind_of(to, node_)};
     }
-    auto pending = grain ? AskFuture::ask(node_.system(), *grain, std::move(message), *timeout)
-                         : AskFuture::ask(actor, std::move(message), *timeout);
-    if (!pending) return problem(pending.error());
-    return std::optional(Pending{*std::move(pending), is_tell});
+    GOAKT_TRY(const Pid pid, node_.find_on_any_node(name));
+    const Receiver receiver{pid, await_kind_of(pid, node_)};
+    if (!pid.is_local()) remote_.emplace(name, receiver);
+    return receiver;
   }
 
   node::Node& node_;
+  const CallKey key_;
   const Duration commit_timeout_;
   std::int64_t line_;
-  std::unordered_map<std::string, Pid> remote_;
-  std::unordered_map<std::string, const Kind*> remote_kinds_;
+  std::unordered_map<std::string, Receiver> remote_;
   std::string out_;
-  std::deque<Entry> entries_;  // the first one waits for a reply
+  std::deque<std::pair<std::int64_t, OrProblem<Line>>> pending_;  // with their numbers
   std::size_t asks_in_flight_ = 0;
 };
 
@@ -427,12 +370,14 @@ Prepared send_lines(const Request& request, node::Node& node, AdminMetrics& admi
     return problem(Problem::body_too_large,
                    "the limit is " + std::to_string(kMaxLines) + " lines per request");
   }
+  const auto key = CallKey::of(request);
+  if (!key) return problem(key.error());
   const Duration timeout = commit_timeout(request, node);
   PlannedChange change{"messages.send", node.id(), {}, {}};
   if (request.dry_run) {
-    Batch batch(node, *first, timeout);
+    Batch batch(node, *first, *key, timeout);
     std::size_t good = 0;
-    for_each_line(text, [&](std::string_view line) { good += batch.check(line); });
+    for_each_line(text, [&](std::string_view line) { good += batch.take(line, false) ? 1 : 0; });
     change.summary = "would send " + std::to_string(good) + " messages";
     Json refused = Json::array();
     for_each_line(batch.finish(), [&](std::string_view line) {
@@ -442,11 +387,12 @@ Prepared send_lines(const Request& request, node::Node& node, AdminMetrics& admi
     return change;
   }
   // `text` refers to the request, which outlives this function.
-  change.run = [&node, &admin_metrics, text, first = *first, timeout]() -> HandlerResult {
+  change.run = [&node, &admin_metrics, text, first = *first, key = *key,
+                timeout]() -> HandlerResult {
     const auto slot = admin_metrics.begin_wait();
     if (!slot) return too_many_asks();
-    Batch batch(node, first, timeout);
-    for_each_line(text, [&](std::string_view line) { batch.send_line(line); });
+    Batch batch(node, first, key, timeout);
+    for_each_line(text, [&](std::string_view line) { batch.take(line, true); });
     Response response;
     response.content_type = kLinesType;
     response.body = batch.finish();
@@ -458,32 +404,17 @@ Prepared send_lines(const Request& request, node::Node& node, AdminMetrics& admi
 }  // namespace
 
 void add_message_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
-  router
-      .change(
-          "POST", "/v1/actors/{name}/messages", Role::operate,
-          [&node, &admin_metrics](const Request& request) {
-            return tell(request, node, admin_metrics);
-          },
-          Router::kMessageBody)
-      .about(Target::actor("name"))
-      .never_forwarded()
-      .is_call = true;
-  router
-      .change(
-          "POST", "/v1/actors/{name}/ask", Role::operate,
-          [&node, &admin_metrics](const Request& request) {
-            return ask(request, node, admin_metrics);
-          },
-          Router::kMessageBody)
-      .about(Target::actor("name"))
-      .never_forwarded()
-      .is_call = true;
-  router.change(
-      "POST", "/v1/messages", Role::operate,
-      [&node, &admin_metrics](const Request& request) {
-        return send_lines(request, node, admin_metrics);
-      },
-      Router::kMessageBody);
+  const auto add_call = [&](std::string_view path, auto plan) -> Route& {
+    const auto prepare = [plan, &node, &admin_metrics](const Request& request) {
+      return plan(request, node, admin_metrics);
+    };
+    return router.change("POST", path, Role::operate, prepare, Router::kMessageBody).as_call();
+  };
+  for (const std::string verb : {"/messages", "/ask"}) {
+    add_call("/v1/actors/{name}" + verb, plan_call).about(Target::actor("name")).never_forwarded();
+    add_call("/v1/grains/{kind}/{name}" + verb, plan_call);
+  }
+  add_call("/v1/messages", send_lines);
 }
 
 }  // namespace goakt::admin

@@ -434,7 +434,8 @@ void administration(Exposition& out, node::Node& node, const AdminMetrics& admin
     out.sample({{"log", lost.log}, {"reason", "queue"}}, static_cast<double>(lost.dropped));
     out.sample({{"log", lost.log}, {"reason", "write"}}, static_cast<double>(lost.failed));
   }
-  out.gauge("goakt_admin_streams", "Open streams.", static_cast<double>(admin_metrics.streams()));
+  out.gauge("goakt_admin_streams", "Open streams.",
+            static_cast<double>(admin_metrics.streams.used()));
   out.counter("goakt_admin_unaudited_refusals_total",
               "Refused requests that exceeded the rate of the audit log.",
               static_cast<double>(admin_metrics.unaudited_refusals));

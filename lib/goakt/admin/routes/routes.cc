@@ -27,8 +27,7 @@ void add_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
   add_top_routes(router, node, admin_metrics);
   add_kind_routes(router, node);
   add_schedule_routes(router, node);
-  add_state_routes(router, node);
-  add_state_event_routes(router, node, admin_metrics);
+  add_state_routes(router, node, admin_metrics);
   add_dead_letter_routes(router, node, admin_metrics);
   add_event_routes(router, node, admin_metrics);
   add_log_routes(router, node, admin_metrics);

@@ -36,8 +36,7 @@ void add_tree_routes(Router& router, node::Node& node, std::shared_ptr<Rates> ra
 void add_top_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics);
 void add_kind_routes(Router& router, node::Node& node);
 void add_schedule_routes(Router& router, node::Node& node);
-void add_state_routes(Router& router, node::Node& node);
-void add_state_event_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics);
+void add_state_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics);
 void add_dead_letter_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics);
 void add_event_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics);
 void add_log_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics);

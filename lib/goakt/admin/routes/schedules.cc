@@ -5,6 +5,7 @@
 #include "goakt/base/formats/cron.h"
 #include "goakt/node/node.h"
 #include "goakt/rest/gateway/message_body.h"
+#include "goakt/rest/gateway/receiver_kinds.h"
 
 namespace goakt::admin {
 
@@ -62,25 +63,25 @@ HandlerResult list_schedules(const Request& request, node::Node& node) {
 
 // {"target", "ref", "inMs" | "everyMs" | "cron", "type", "message", "raw"}
 Prepared add(const Request& request, node::Node& node) {
-  const auto body = Json::parse(request.body);
-  if (!body) return problem(body.error());
-  Fields fields(*body);
-  const std::string target = fields.required_text("target");
-  const auto in = fields.integer("inMs", 0, kMaxScheduleMs);
-  const auto every = fields.integer("everyMs", 1, kMaxScheduleMs);
-  const auto cron = fields.text("cron");
+  std::string target;
+  std::optional<std::int64_t> in, every;
+  std::optional<std::string> cron;
   ScheduleOptions options;
-  options.reference = fields.text("ref");
-  if (const auto zone = fields.word("zone", {"local", "utc"}))
-    options.zone = *zone == "utc" ? Zone::utc : Zone::local;
-  MessageBody parts = MessageBody::read(fields);
-  if (int{in.has_value()} + int{every.has_value()} + int{cron.has_value()} != 1)
-    fields.add_error("inMs", "or everyMs or cron is required, and only one of them");
-  if (auto errors = fields.finish(); !errors.empty())
-    return problem(ProblemDetails::invalid(std::move(errors)));
+  auto body = MessageBody::of_operator(request.body, node.types(), [&](Fields& fields) {
+    target = fields.required_text("target");
+    in = fields.integer("inMs", 0, kMaxScheduleMs);
+    every = fields.integer("everyMs", 1, kMaxScheduleMs);
+    cron = fields.text("cron");
+    options.reference = fields.text("ref");
+    if (const auto zone = fields.word("zone", {"local", "utc"}))
+      options.zone = *zone == "utc" ? Zone::utc : Zone::local;
+    if (int{in.has_value()} + int{every.has_value()} + int{cron.has_value()} != 1)
+      fields.add_error("inMs", "or everyMs or cron is required, and only one of them");
+  });
+  if (!body) return problem(body.error());
   const auto pid = node.find_on_any_node(target);
   if (!pid) return problem(pid.error());
-  auto message = to_message(std::move(parts), *pid, node);
+  auto message = body->parse_for(await_kind_of(*pid, node));
   if (!message) return problem(message.error());
   if (cron) {
     const auto parsed = CronExpression::parse(*cron);

@@ -1,4 +1,5 @@
 #include "goakt/actor/durability/state_access.h"
+#include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/resources/actor_json.h"
 #include "goakt/admin/resources/operation_json.h"
 #include "goakt/admin/resources/query_values.h"
@@ -6,12 +7,15 @@
 #include "goakt/admin/routes/routes.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/node.h"
+#include "goakt/rest/gateway/feed.h"
 #include "goakt/rest/gateway/state_store.h"
 #include "goakt/state/client.h"
 #include "goakt/state/message_body.h"
 #include "goakt/state/repair.h"
 
 #include <filesystem>
+#include <future>
+#include <memory>
 #include <utility>
 
 // The rows of durable actors: their state, and the messages and reminders that wait for them.
@@ -329,7 +333,16 @@ Prepared cancel_stored_reminder(const Request& request, const StateStore& store)
 
 }  // namespace
 
-void add_state_routes(Router& router, node::Node& node) {
+void add_state_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
+  router.add("GET", "/v1/state/events", Role::operate,
+             [feed = std::make_shared<Feed>(node, admin_metrics.streams)](const Request& request) {
+               std::promise<HandlerResult> promise;
+               auto result = promise.get_future();
+               feed->serve(request, [promise = std::move(promise)](HandlerResult read) mutable {
+                 promise.set_value(std::move(read));
+               });
+               return result.get();
+             });
   const auto with = [&node](auto function) { return with_store(node, function); };
   router.add("GET", "/v1/state", Role::viewer, with(get_store));
   router.change("POST", "/v1/state/prune", Role::operate, with(prune_store));

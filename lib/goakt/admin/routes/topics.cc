@@ -38,16 +38,12 @@ HandlerResult get_topic(const Request& request, node::Node& node) {
 
 Prepared publish_message(const Request& request, node::Node& node) {
   const std::string topic(request.param("topic"));
-  const auto body = Json::parse(request.body);
+  PublishOptions options;
+  auto body = MessageBody::of_operator(request.body, node.types(), [&](Fields& fields) {
+    options = {fields.text("id").value_or("")};
+  });
   if (!body) return problem(body.error());
-  Fields fields(*body);
-  PublishOptions options{fields.text("id").value_or("")};
-  MessageBody parts = MessageBody::read(fields);
-  if (auto errors = fields.finish(); !errors.empty())
-    return problem(ProblemDetails::invalid(std::move(errors)));
-  const auto types = parts.types(node);
-  if (!types) return problem(types.error());
-  auto message = to_message(std::move(parts), nullptr, **types);
+  auto message = body->parse_for(nullptr);
   if (!message) return problem(message.error());
   const auto sent = std::make_shared<Message>(*std::move(message));
   return PlannedChange{

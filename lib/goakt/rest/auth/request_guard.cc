@@ -61,14 +61,19 @@ std::optional<ProblemDetails> check_head(const httpd::Request& request, bool is_
   if (!is_unix)
     if (auto refusal = check_site(request, is_tls, names)) return refusal;
   if (is_loaded_by_other_site(request)) return other_site_refusal();
+  if (auto refusal = check_body(request)) return refusal;
+  if (request.has_body && !is_json(request.header("content-type")))
+    return ProblemDetails(Problem::unsupported_media,
+                          "the body must be application/json or application/x-ndjson");
+  return std::nullopt;
+}
+
+std::optional<ProblemDetails> check_body(const httpd::Request& request) {
   if (!request.has_body) return std::nullopt;
   if (request.method == "GET" || request.method == "HEAD" || request.method == "OPTIONS")
     return ProblemDetails(Problem::invalid_argument, request.method + " must not have a body");
   if (request.count("content-encoding") != 0)
     return ProblemDetails(Problem::unsupported_media, "compressed bodies are not supported");
-  if (!is_json(request.header("content-type")))
-    return ProblemDetails(Problem::unsupported_media,
-                          "the body must be application/json or application/x-ndjson");
   return std::nullopt;
 }
 

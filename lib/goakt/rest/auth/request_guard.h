@@ -20,5 +20,7 @@ std::optional<ProblemDetails> check_head(const httpd::Request& request, bool is_
 // The checks of Host and Origin alone.
 std::optional<ProblemDetails> check_site(const httpd::Request& request, bool is_tls,
                                          const std::vector<std::string>& names);
+// Refuses a body that is compressed, or belongs to a method that has none.
+std::optional<ProblemDetails> check_body(const httpd::Request& request);
 
 }  // namespace goakt::rest

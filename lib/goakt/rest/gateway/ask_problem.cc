@@ -1,9 +1,11 @@
 #include "goakt/rest/gateway/ask_problem.h"
 
+#include "goakt/actor/messages.h"
 #include "goakt/base/handler_error.h"
 #include "goakt/problem/ask_outcome.h"
 
 #include <string>
+#include <utility>
 
 namespace goakt::rest {
 
@@ -44,7 +46,9 @@ Problem classify_ask(const Error& error) {
   const AskOutcome outcome = outcome_of(error);
   if (outcome == AskOutcome::answered) return problem_of_answer(error);
   if (outcome == AskOutcome::refused) return problem_of_refusal(error);
-  if (outcome == AskOutcome::undelivered) return Problem::cluster_unavailable;
+  if (outcome == AskOutcome::undelivered)
+    return error.code() == ErrorCode::system_shutting_down ? Problem::stopping
+                                                           : Problem::cluster_unavailable;
   const Problem usual = problem_of(error.code());
   return http_status(usual) == 504 ? usual : Problem::node_timeout;
 }
@@ -55,6 +59,12 @@ ProblemDetails problem_of_ask(const Error& error) {
   const Problem problem = classify_ask(error);
   if (problem == problem_of(error.code())) return ProblemDetails::from_error(error);
   return ProblemDetails(problem, error.message()).with_hint(std::string(error.hint()));
+}
+
+OrProblem<Message> result_of_ask(Result<Message> reply) {
+  if (reply) return *std::move(reply);
+  if (is_success_without_reply(reply.error())) return Message::make<Ack>();
+  return problem(problem_of_ask(reply.error()));
 }
 
 }  // namespace goakt::rest

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/error.h"
+#include "goakt/message/envelope.h"
 #include "goakt/rest/problem_details.h"
 
 namespace goakt::rest {
@@ -14,5 +15,8 @@ namespace goakt::rest {
 // The table of problems does not make that promise, so any error that is not known to
 // occur before a handler runs counts as unknown.
 ProblemDetails problem_of_ask(const Error& error);
+
+// Returns the reply, an Ack if the handler has succeeded without one, or that problem.
+OrProblem<Message> result_of_ask(Result<Message> reply);
 
 }  // namespace goakt::rest

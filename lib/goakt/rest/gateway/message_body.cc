@@ -1,99 +1,228 @@
 #include "goakt/rest/gateway/message_body.h"
 
-#include "goakt/admin/forwarding/peer_actor.h"
-#include "goakt/base/address.h"
+#include "goakt/base/formats/json.h"
 #include "goakt/base/text.h"
-#include "goakt/node/remoting.h"
-#include "goakt/remoting/actor_calls.h"
-#include "goakt/remoting/client.h"
+#include "goakt/plugin/kinds.h"
 #include "goakt/schema/message_json.h"
+#include "goakt/schema/message_types.h"
 
-#include <chrono>
+#include <algorithm>
+#include <utility>
 
 namespace goakt::rest {
 
 namespace {
 
-// Moves "@type" from the JSON of the message to `type`. protobuf's Any has the same form.
-Status take_embedded_type(MessageBody& body) {
-  if (!body.json || body.json->find("\"@type\"") == std::string::npos) return {};
-  GOAKT_TRY(Json json, Json::parse(*body.json));
-  const Json* const member = json.find("@type");
-  const std::string type = member != nullptr && member->is_string() ? member->text() : "";
-  if (type.empty()) return {};
-  json.erase("@type");
-  body.type = type.substr(type.rfind('/') + 1);
-  body.json = json.dump();
+std::string_view trimmed(std::string_view text) {
+  constexpr std::string_view kSpace = " \t\r\n";
+  text.remove_prefix(std::min(text.find_first_not_of(kSpace), text.size()));
+  return text.substr(0, text.find_last_not_of(kSpace) + 1);
+}
+
+bool is_quoted(std::string_view text) {
+  return text.size() >= 2 && text.starts_with('"') && text.ends_with('"');
+}
+
+std::string_view unquoted(std::string_view text) {
+  return is_quoted(text) ? text.substr(1, text.size() - 2) : text;
+}
+
+// A key or a value of a JSON object, and the character that follows it.
+struct Piece {
+  std::string_view text;
+  char delimiter = '\0';  // at the end of the input
+};
+
+// Finds the end of a piece without checking it, and removes it from `json`.
+Piece take_piece(std::string_view& json) {
+  std::size_t depth = 0;
+  bool is_in_string = false;
+  for (std::size_t i = 0; i < json.size(); ++i) {
+    const char c = json[i];
+    if (is_in_string) {
+      if (c == '\\') ++i;
+      is_in_string = c != '"';
+    } else if (c == '"') {
+      is_in_string = true;
+    } else if (c == '{' || c == '[') {
+      ++depth;
+    } else if (depth != 0) {
+      if (c == '}' || c == ']') --depth;
+    } else if (c == ':' || c == ',' || c == '}') {
+      const std::string_view text = trimmed(json.substr(0, i));
+      json.remove_prefix(i + 1);
+      return {text, c};
+    }
+  }
   return {};
 }
 
-Result<Message> without_context(const MessageBody& body, const Kind* kind,
-                                const schema::MessageTypes& types) {
-  if (body.text) return schema::message_from_text(types, body.type, *body.text, kind);
-  if (!body.raw) return schema::message_from_json(types, body.type, body.json.value_or("{}"), kind);
-  const auto bytes = base64_decode(*body.raw);
-  if (!bytes) return fail(ErrorCode::invalid_message, "raw is not valid base64");
-  return schema::message_from_bytes(body.type, *bytes, kind);
+// Takes "type" and "message" from a JSON object, in one pass and without parsing their values.
+// Returns its other members as JSON text without the braces.
+OrProblem<std::string> unwrap(std::string_view json, MessageBody& body) {
+  const auto invalid = [] {
+    return problem(Problem::invalid_argument,
+                   R"(the body must be a JSON object {"type": "TYPE", "message": MESSAGE})");
+  };
+  json = trimmed(json);
+  if (!json.starts_with('{')) return invalid();
+  json = trimmed(json.substr(1));
+  std::string others;
+  if (json == "}") return others;
+  for (char delimiter = ','; delimiter != '}';) {
+    const Piece key = take_piece(json);
+    const Piece value = take_piece(json);
+    delimiter = value.delimiter;
+    if (key.delimiter != ':' || (delimiter != ',' && delimiter != '}') || value.text.empty())
+      return invalid();
+    if (key.text == R"("type")" && body.type.empty() && is_quoted(value.text))
+      body.type = unquoted(value.text);
+    else if (key.text == R"("message")" && body.content.empty())
+      body.content = value.text;
+    else
+      others.append(others.empty() ? "" : ",").append(key.text).append(":").append(value.text);
+  }
+  if (!json.empty()) return invalid();
+  return others;
+}
+
+// Returns "a.B" for "application/x-protobuf; type=a.B".
+std::string_view type_parameter(std::string_view content_type) {
+  for (auto at = content_type.find(';'); at != std::string_view::npos;
+       at = content_type.find(';')) {
+    content_type.remove_prefix(at + 1);
+    const std::string_view parameter = trimmed(content_type.substr(0, content_type.find(';')));
+    if (equal_ignoring_case(parameter.substr(0, 5), "type=")) return unquoted(parameter.substr(5));
+  }
+  return {};
+}
+
+void read_metadata(Fields& fields, MessageBody& body) {
+  auto meta = fields.text_map("meta");
+  if (!meta || meta->empty()) return;
+  std::size_t bytes = 0;
+  for (const auto& [key, value] : *meta) bytes += key.size() + value.size();
+  if (bytes > MessageBody::kMaxMetadata)
+    fields.add_error("meta",
+                     "must be at most " + std::to_string(MessageBody::kMaxMetadata) + " bytes");
+  else
+    body.context = make_context(*std::move(meta));
+}
+
+// Moves "@type" from the JSON of the message to `type`, and returns the rest. protobuf's Any has
+// the same form.
+Result<std::string> take_embedded_type(std::string_view message, std::string& type) {
+  GOAKT_TRY(Json json, Json::parse(message));
+  const Json* const member = json.find("@type");
+  if (member == nullptr || !member->is_string()) return std::string(message);
+  const std::string url = member->text();
+  type = url.substr(url.rfind('/') + 1);
+  json.erase("@type");
+  return json.dump();
 }
 
 }  // namespace
 
-MessageBody MessageBody::read(Fields& fields) {
+bool is_protobuf_name(std::string_view type) {
+  return !type.empty() && type.size() <= schema::MessageTypes::kMaxName &&
+         std::ranges::all_of(type,
+                             [](char c) { return is_letter_or_digit(c) || c == '.' || c == '_'; });
+}
+
+OrProblem<MessageBody> MessageBody::of_caller(const Request& request, Types types) {
+  const std::string_view content_type = request.header("content-type");
+  const std::string_view media = trimmed(content_type.substr(0, content_type.find(';')));
+  const auto is = [media](std::string_view name) { return equal_ignoring_case(media, name); };
   MessageBody body;
-  body.type = fields.text("type").value_or("");
-  body.json = fields.raw("message");
-  body.raw = fields.text("raw");
-  body.text = fields.text("text");
-  if (body.json && body.raw) fields.add_error("raw", "cannot be combined with message");
-  if (body.text && (body.json || body.raw))
-    fields.add_error("text", "cannot be combined with message or raw");
-  body.descriptors = fields.text("descriptors");
-  if (auto meta = fields.text_map("meta"); meta && !meta->empty()) {
-    std::size_t bytes = 0;
-    for (const auto& [key, value] : *meta) bytes += key.size() + value.size();
-    if (bytes > kMaxMetadata)
-      fields.add_error("meta", "must be at most " + std::to_string(kMaxMetadata) + " bytes");
-    else
-      body.context = make_context(*std::move(meta));
+  body.types = std::move(types);
+  body.type = request.param("type");
+  if (is(kProtobufType) || is("application/protobuf")) {
+    body.format = Format::protobuf;
+    body.content = request.body;
+    if (body.type.empty()) body.type = type_parameter(content_type);
+    if (body.type.empty())
+      return problem(
+          Problem::invalid_message,
+          "the message has no type: use Content-Type: application/x-protobuf; type=TYPE");
+  } else if (!is(kJsonType) && !media.empty() && !is("application/x-www-form-urlencoded")) {
+    // The last one is what curl -d and Python's urllib call any body.
+    return problem(Problem::unsupported_media,
+                   "the body must be application/json or application/x-protobuf");
+  } else if (!body.type.empty()) {
+    body.format = Format::bare_json;
+    body.content = request.body;
+  } else if (const auto others = unwrap(request.body, body); !others) {
+    return problem(others.error());
+  } else if (!others->empty() || body.type.empty()) {
+    return problem(Problem::invalid_argument,
+                   R"(the body must have a "type", and may have only a "message" beside it)");
   }
+  if (!is_protobuf_name(body.type))
+    return problem(Problem::invalid_message, "the type is not the name of a protobuf message");
   return body;
 }
 
-Result<MessageBody::Types> MessageBody::types(const node::Node& node) const {
-  if (!descriptors) return node.types();
+OrProblem<MessageBody> MessageBody::of_operator(std::string_view json, Types types,
+                                                const std::function<void(Fields&)>& read_others) {
+  MessageBody body;
+  body.types = std::move(types);
+  const auto others = unwrap(json, body);
+  const auto object = others ? Json::parse("{" + *others + "}") : Result<Json>();
+  if (!others || !object) {
+    // Only the whole text has the position of the mistake.
+    const auto whole = Json::parse(json);
+    return whole ? problem(ProblemDetails::invalid({{"", "must be a JSON object"}}))
+                 : problem(whole.error());
+  }
+  // As for all members of an operator's request, null stands for an absent one.
+  if (body.content == "null") body.content = {};
+  Fields fields(*object);
+  if (auto type = fields.text("type")) body.type = *std::move(type);
+  body.raw = fields.text("raw");
+  body.text = fields.text("text");
+  if (!body.content.empty() && body.raw) fields.add_error("raw", "cannot be combined with message");
+  if (body.text && (!body.content.empty() || body.raw))
+    fields.add_error("text", "cannot be combined with message or raw");
+  const auto descriptors = fields.text("descriptors");
+  read_metadata(fields, body);
+  if (read_others) read_others(fields);
+  if (auto errors = fields.finish(); !errors.empty())
+    return problem(ProblemDetails::invalid(std::move(errors)));
+  if (!descriptors) return body;
   const auto bytes = base64_decode(*descriptors);
-  if (!bytes) return fail(ErrorCode::invalid_message, "descriptors is not valid base64");
-  return schema::MessageTypes::with(node.types(), *bytes);
+  if (!bytes) return problem(Problem::invalid_message, "descriptors is not valid base64");
+  auto extended = schema::MessageTypes::with(body.types, *bytes);
+  if (!extended) return problem(extended.error());
+  body.types = *std::move(extended);
+  return body;
 }
 
-const Kind* kind_of_actor(const Pid& actor, const node::Node& node) {
-  constexpr std::chrono::seconds kKindTimeout{5};
-  if (actor.is_local()) return node.kinds().find(actor.kind());
-  const auto address = Address::parse(actor.path());
-  if (!address) return nullptr;
-  const admin::Peer peer{node.remoting()->client(), wire::node_of(*address), kKindTimeout};
-  const auto kind = peer.ask(remoting::GetKind{admin::peer_name(*address)});
-  return kind ? node.kinds().find(*kind) : nullptr;
+Result<Message> MessageBody::parse_for(const Kind* receiver) {
+  GOAKT_TRY(Message message, parse_content(receiver));
+  if (!context) return message;
+  return std::move(message).with_context(context);
 }
 
-Result<Message> to_message(MessageBody body, const Pid& to, const node::Node& node) {
-  GOAKT_TRY(const MessageBody::Types types, body.types(node));
-  return to_message(std::move(body), kind_of_actor(to, node), *types);
-}
-
-Result<Message> to_message(MessageBody body, const Kind* kind, const schema::MessageTypes& types) {
-  if (body.type.empty()) GOAKT_CHECK(take_embedded_type(body));
-  if (body.type.empty()) {
-    if (kind == nullptr || kind->accepts.size() != 1) {
+Result<Message> MessageBody::parse_content(const Kind* receiver) {
+  if (format == Format::protobuf) return schema::message_from_bytes(type, content, receiver);
+  std::string_view json = content.empty() ? "{}" : content;
+  std::string untyped;
+  if (type.empty() && json.find(R"("@type")") != std::string_view::npos) {
+    GOAKT_TRY(untyped, take_embedded_type(json, type));
+    json = untyped;
+  }
+  if (type.empty()) {
+    if (receiver == nullptr || receiver->accepts.size() != 1)
       return unexpected(
           Error(ErrorCode::invalid_message, "the message has no type")
               .with_hint("set \"type\"; goaktctl kind list shows the types that a kind handles"));
-    }
-    body.type = kind->accepts.front()->name;
+    type = receiver->accepts.front()->name;
   }
-  GOAKT_TRY(Message message, without_context(body, kind, types));
-  if (!body.context) return message;
-  return std::move(message).with_context(std::move(body.context));
+  if (text) return schema::message_from_text(*types, type, *text, receiver);
+  if (!raw) return schema::message_from_json(*types, type, json, receiver);
+  const auto bytes = base64_decode(*raw);
+  if (!bytes) return fail(ErrorCode::invalid_message, "raw is not valid base64");
+  return schema::message_from_bytes(type, *bytes, receiver);
 }
 
 }  // namespace goakt::rest

@@ -1,45 +1,71 @@
 #pragma once
 
 #include "goakt/message/context.h"
-#include "goakt/node/node.h"
+#include "goakt/message/envelope.h"
 #include "goakt/rest/fields.h"
-#include "goakt/rest/router.h"
+#include "goakt/rest/message.h"
+#include "goakt/rest/problem_details.h"
 
+#include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <string_view>
+
+namespace goakt {
+struct Kind;
+}
+
+namespace goakt::schema {
+class MessageTypes;
+}
 
 namespace goakt::rest {
 
-// The members of a request's body that describe a message: "type", "message", "raw" or "text",
-// "meta" and "descriptors".
+inline constexpr std::string_view kProtobufType = "application/x-protobuf";
+
+// The message in the body of a request, which must outlive this object. Reading finds the type and
+// where the message is. The message itself stays text, because it may be hostile, and is parsed
+// only if the receiver handles its type.
 struct MessageBody {
-  static constexpr std::size_t kMaxMetadata = 8 * 1024;  // bytes of all keys and values
-
-  std::string type;
-  std::optional<std::string> json;
-  std::optional<std::string> raw;          // base64
-  std::optional<std::string> text;         // in protobuf's text format
-  ContextRef context;                      // the metadata
-  std::optional<std::string> descriptors;  // a FileDescriptorSet in base64
-
-  static MessageBody read(Fields& fields);
-
   using Types = std::shared_ptr<const schema::MessageTypes>;
 
-  // The message types of the node and those of `descriptors`. Error: invalid_message.
-  [[nodiscard]] Result<Types> types(const node::Node& node) const;
+  static constexpr std::size_t kMaxMetadata = 8 * 1024;  // bytes of all keys and values
+
+  enum class Format : std::uint8_t {
+    wrapped_json,  // {"type": TYPE, "message": MESSAGE}
+    bare_json,     // MESSAGE, whose type is in the path
+    protobuf,      // the type is in the path, or is a parameter of Content-Type
+  };
+
+  // Reads what an application may send: a protobuf message with its type, in any format. Problems:
+  // unsupported_media, invalid_argument, invalid_message.
+  static OrProblem<MessageBody> of_caller(const Request& request, Types types);
+  // Reads what an operator may send: wrapped JSON, in which "type" is optional, "raw" or "text" may
+  // replace "message", and "meta" and "descriptors" may be added. `read_others` reads the members
+  // that belong to the route. Problems: invalid_argument, invalid_message.
+  static OrProblem<MessageBody> of_operator(std::string_view json, Types types,
+                                            const std::function<void(Fields&)>& read_others = {});
+
+  // Creates the message, with its context, for an actor of the kind, which is null if it is
+  // unknown. If `type` is empty, it becomes "@type" of the message, or else the only type that the
+  // kind handles. Errors: invalid_message; unhandled if the kind has no handler for the type.
+  [[nodiscard]] Result<Message> parse_for(const Kind* receiver);
+
+  Format format = Format::wrapped_json;
+  std::string type;
+  std::string_view content;         // empty if the body has none
+  std::optional<std::string> raw;   // instead of `content`, in base64
+  std::optional<std::string> text;  // instead of `content`, in protobuf's text format
+  ContextRef context;               // the metadata
+  Types types;                      // those of the node and of the body's descriptors
+
+ private:
+  Result<Message> parse_content(const Kind* receiver);
 };
 
-// Returns the kind of an actor, or null if it is unknown. Waits for the node of a remote actor.
-const Kind* kind_of_actor(const Pid& actor, const node::Node& node);
-
-// Creates the message for an actor. If the body has no type, "@type" in the message is used, or
-// else the only type that the actor's kind handles. Errors: invalid_message; unhandled if the kind
-// has no handler for the type.
-[[nodiscard]] Result<Message> to_message(MessageBody body, const Pid& to, const node::Node& node);
-// Creates the message for an actor of the kind; null if the kind is unknown.
-[[nodiscard]] Result<Message> to_message(MessageBody body, const Kind* kind,
-                                         const schema::MessageTypes& types);
+// Returns true if it can be the name of a protobuf message. The runtime's own have other names.
+bool is_protobuf_name(std::string_view type);
 
 }  // namespace goakt::rest

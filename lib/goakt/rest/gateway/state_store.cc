@@ -1,9 +1,9 @@
 #include "goakt/rest/gateway/state_store.h"
 
 #include "goakt/actor/durability/state_access.h"
-#include "goakt/admin/resources/query_values.h"
 #include "goakt/base/text.h"
 #include "goakt/node/node.h"
+#include "goakt/rest/query.h"
 #include "goakt/schema/message_json.h"
 #include "goakt/state/client.h"
 
@@ -47,7 +47,7 @@ tl::unexpected<ProblemDetails> read_problem(const Error& error) {
 }
 
 tl::expected<IdPage, ProblemDetails> IdPage::of(const Request& request) {
-  const auto limit = admin::query_number(request, "limit", 100, 1, 1'000);
+  const auto limit = query_number(request, "limit", 100, 1, 1'000);
   if (!limit) return problem(limit.error());
   auto after = hex_decode(request.query_value("page"));
   if (!after) return invalid();

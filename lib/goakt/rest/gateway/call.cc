@@ -1,0 +1,93 @@
+#include "goakt/rest/gateway/call.h"
+
+#include "goakt/actor/cluster/directory.h"
+#include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/inspection/inspect.h"
+#include "goakt/actor/messages.h"
+#include "goakt/message/context.h"
+#include "goakt/plugin/kinds.h"
+#include "goakt/rest/gateway/ask_problem.h"
+#include "goakt/rest/query.h"
+
+#include <utility>
+
+namespace goakt::rest {
+
+namespace {
+
+// Returns how long the receiver would recognize the call's key.
+Duration key_retention(const MessageCall& call, const Kind* kind, const RemoteAccess& runtime) {
+  if (call.key.text.empty() || call.to.grain() == nullptr || (kind != nullptr && !kind->durable))
+    return Duration::zero();
+  if (kind != nullptr && kind->durable->key_retention.count() > 0)
+    return kind->durable->key_retention;
+  return runtime.options().state.key_retention;
+}
+
+OrProblem<Message> tell_receiver(const Ref& to, Message message, const ActorSystem& system) {
+  const Status sent = to.grain() != nullptr
+                          ? GrainAccess(system).tell_in_order(*to.grain(), std::move(message))
+                          : tell_in_order(*to.handle(), std::move(message));
+  if (!sent) return problem(sent.error());
+  return Message::make<Ack>();
+}
+
+OrProblem<Pid> handle_for(const Ref& to, const RemoteAccess& runtime) {
+  if (to.handle() != nullptr) return *to.handle();
+  if (const auto& directory = runtime.ports().directory) {
+    const auto handle = directory->handle_of(*to.name());
+    if (!handle) return problem(Problem::cluster_unavailable, handle.error().message());
+    return *handle;
+  }
+  if (const Pid actor = runtime.find({}, *to.name())) return actor;
+  return problem(Problem::actor_not_found, "there is no actor " + *to.name());
+}
+
+}  // namespace
+
+OrProblem<CallKey> CallKey::of(const Request& request) {
+  const auto age = header_milliseconds(request, "idempotency-age", 0, 0, UINT32_MAX);
+  if (!age) return problem(age.error());
+  const std::string_view key = request.header("idempotency-key");
+  // It is probably a variable that was not set, and the caller relies on it.
+  if (key.empty() && request.headers.contains("idempotency-key"))
+    return problem(Problem::invalid_argument, "the Idempotency-Key is empty");
+  if (const Status allowed = check_idempotency_key(key); !allowed) return problem(allowed.error());
+  return CallKey{std::string(key), std::chrono::milliseconds(*age)};
+}
+
+OrProblem<void> MessageCall::prepare(const Kind* kind, ActorSystem& system) {
+  if (key.age.count() != 0 && key.age > key_retention(*this, kind, RemoteAccess(system)))
+    return problem(ProblemDetails(Problem::idempotency_mismatch,
+                                  "the receiver would not recognize a repetition of this age, so "
+                                  "the message could be applied twice")
+                       .with_hint("only durable grains keep keys, for state.key-retention"));
+  auto parsed = body.parse_for(kind);
+  if (!parsed) return problem(parsed.error());
+  message_ = *std::move(parsed);
+  if (!key.text.empty()) message_ = std::move(message_).with_idempotency_key(key.text);
+  return {};
+}
+
+void MessageCall::send(std::unique_ptr<MessageCall> call, ActorSystem& system) {
+  Message message = std::move(call->message_);
+  if (call->until == Until::accepted)
+    return call->finish(tell_receiver(call->to, std::move(message), system));
+
+  // The ask owns the call from here on, and its reply may destroy it before ask() returns.
+  const RemoteAccess runtime(system);
+  const Ref to = std::move(call->to);
+  const TimePoint deadline = call->deadline;
+  if (to.grain() != nullptr)
+    return runtime.ask(*to.grain(), std::move(message), {}, deadline, *call.release());
+  const auto actor = handle_for(to, runtime);
+  if (!actor) return call->finish(problem(actor.error()));
+  runtime.ask(*actor, std::move(message), {}, deadline, *call.release());
+}
+
+void MessageCall::on_reply(Result<Message> reply) {
+  const std::unique_ptr<MessageCall> self(this);
+  finish(result_of_ask(std::move(reply)));
+}
+
+}  // namespace goakt::rest

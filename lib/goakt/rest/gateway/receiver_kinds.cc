@@ -1,0 +1,92 @@
+#include "goakt/rest/gateway/receiver_kinds.h"
+
+#include "goakt/actor/cluster/directory.h"
+#include "goakt/actor/remote/remote.h"
+#include "goakt/base/address.h"
+#include "goakt/base/async/pending_call.h"
+#include "goakt/base/limits.h"
+#include "goakt/node/node.h"
+#include "goakt/node/remoting.h"
+#include "goakt/remoting/actor_calls.h"
+#include "goakt/remoting/client.h"
+#include "goakt/schema/message_json.h"
+
+#include <chrono>
+#include <utility>
+
+namespace goakt::rest {
+
+namespace {
+
+constexpr std::chrono::seconds kKindTimeout{5};
+
+void ask_for_kind(const Pid& actor, node::Node& node,
+                  std::function<void(Result<const Kind*>)> done) {
+  if (actor.is_local()) return done(node.kinds().find(actor.kind()));
+  auto address = Address::parse(actor.path());
+  if (!address) return done(unexpected(std::move(address).error()));
+  node.remoting()
+      ->client()
+      .call(wire::node_of(*address), remoting::GetKind{std::string(address->qualified_name())},
+            kKindTimeout)
+      .then([&node, done = std::move(done)](Result<std::string> kind) {
+        done(std::move(kind).map([&](const std::string& name) { return node.kinds().find(name); }));
+      });
+}
+
+bool runs_nowhere(const Error& lookup) {
+  return lookup.is(ErrorCode::actor_not_found) || lookup.is(ErrorCode::relocation_in_progress) ||
+         lookup.is(ErrorCode::quarantined);
+}
+
+}  // namespace
+
+std::optional<const Kind*> local_kind_of(const Ref& to, node::Node& node) {
+  if (const GrainId* const grain = to.grain()) {
+    const Kind* const kind = node.kinds().find(grain->kind());
+    return kind != nullptr && kind->grain ? kind : nullptr;
+  }
+  const RemoteAccess runtime(node.system());
+  const Pid actor = to.handle() != nullptr ? *to.handle() : runtime.find({}, *to.name());
+  if (actor && actor.is_local()) return node.kinds().find(actor.kind());
+  if (to.handle() != nullptr || node.store() != nullptr) return std::nullopt;
+  return nullptr;
+}
+
+const Kind* await_kind_of(const Ref& to, node::Node& node) {
+  if (const auto kind = local_kind_of(to, node)) return *kind;
+  return await_call<const Kind*>(
+             [&](auto done) { ask_for_kind(*to.handle(), node, std::move(done)); })
+      .value_or(nullptr);
+}
+
+std::optional<const Kind*> KindCache::find(const std::string& name, std::string_view type) {
+  MutexLock lock(mutex_);
+  const auto found = kinds_.find(name);
+  if (found == kinds_.end() || !schema::check_handled(type, found->second)) return std::nullopt;
+  return found->second;
+}
+
+void KindCache::read(const std::string& name, std::function<void(Result<const Kind*>)> done) {
+  const auto finish = [self = shared_from_this(), name, done](Result<const Kind*> kind) {
+    self->remember(name, kind ? std::optional(*kind) : std::nullopt);
+    done(kind.value_or(nullptr));
+  };
+  RemoteAccess(node_.system())
+      .ports()
+      .directory->resolve(name, [&node = node_, finish, done](Result<Pid> actor) {
+        if (actor) return ask_for_kind(*actor, node, finish);
+        if (runs_nowhere(actor.error())) return finish(unexpected(std::move(actor).error()));
+        done(unexpected(std::move(actor).error()));
+      });
+}
+
+void KindCache::remember(const std::string& name, std::optional<const Kind*> kind) {
+  MutexLock lock(mutex_);
+  kinds_.erase(name);
+  if (!kind) return;
+  if (at_limit(Limit::remote_kinds, kinds_.size() >= kMaxNames)) kinds_.clear();
+  kinds_.emplace(name, *kind);
+}
+
+}  // namespace goakt::rest

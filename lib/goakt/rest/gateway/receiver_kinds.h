@@ -1,0 +1,58 @@
+#pragma once
+
+#include "goakt/actor/ref.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+
+namespace goakt {
+struct Kind;
+}
+
+namespace goakt::node {
+class Node;
+}
+
+// The kind of a receiver decides which messages are parsed for it. It is null if this node does not
+// have the kind, as for most actors of GoAkt (Go), or if the actor's node does not name it.
+namespace goakt::rest {
+
+// Returns the kind of a grain or of an actor of this node. Returns nothing for an actor that is, or
+// may be, on another node.
+std::optional<const Kind*> local_kind_of(const Ref& to, node::Node& node);
+
+// Returns the kind of any handle or grain. It blocks while the node of a remote actor is asked.
+const Kind* await_kind_of(const Ref& to, node::Node& node);
+
+// The kinds of named actors on other members, for callers that cannot wait. Thread-safe.
+class KindCache : public std::enable_shared_from_this<KindCache> {
+ public:
+  // The cache is emptied when it has this many names.
+  static constexpr std::size_t kMaxNames = 10'000;
+
+  explicit KindCache(node::Node& node) : node_(node) {}
+
+  // Returns the kind that was read last, if it handles the type. So a cached kind refuses no
+  // message, although the name may belong to another actor by now.
+  std::optional<const Kind*> find(const std::string& name, std::string_view type);
+
+  // Finds the actor and asks its node. Calls `done` on any thread; the kind is null if the actor
+  // runs nowhere. Requires a cluster with an actor registry. Errors: those of the lookup.
+  void read(const std::string& name, std::function<void(Result<const Kind*>)> done);
+
+ private:
+  void remember(const std::string& name, std::optional<const Kind*> kind);
+
+  node::Node& node_;
+  Mutex mutex_;
+  std::unordered_map<std::string, const Kind*> kinds_ GOAKT_GUARDED_BY(mutex_);
+};
+
+}  // namespace goakt::rest
