@@ -8,7 +8,6 @@
 // belong here.
 
 #include "goakt/actor/actor.h"
-#include "goakt/actor/ask_future.h"
 #include "goakt/actor/durable.h"
 #include "goakt/actor/event_stream.h"
 #include "goakt/actor/extension.h"

@@ -149,8 +149,9 @@ ask_row("an error that wraps another", "wrap",
 ask_row("a handler that fails its actor", "fail", *OUT_OF_STOCK)
 ask_row("a handler that throws", "throw", error("panic", PANIC), problem(424, "actor-error", PANIC))
 ask_row("a handler that does not reply", "silent", error("no_reply", NO_REPLY), {"reply": {}})
-ask_row("no handler", "unhandled", error("unhandled", "unhandled message"),
-        problem(424, "unhandled-message", "unhandled message", hint=f"the kind {PLAYER} has no handler for behaviours.Done"))
+NO_HANDLER = f"the kind {PLAYER} has no handler for behaviours.Done"
+ask_row("no handler", "unhandled", error("unhandled", f"unhandled message\n{NO_HANDLER}"),
+        problem(424, "unhandled-message", "unhandled message", hint=NO_HANDLER))
 ask_row("an ask to a suspended actor", "reply", error("suspended", "actor is suspended"),
         problem(409, "wrong-state", "actor is suspended"), target=lambda place: place.target("fail"))
 ask_row("an ask to a full mailbox", "reply", error("mailbox_full", "mailbox is full"), problem(429, "mailbox-full", "mailbox is full"),
@@ -274,7 +275,7 @@ def tell_row(title, action, reason, target=Place.target):
 
 
 tell_row("a rejected tell", "reject", "none left")
-tell_row("a tell without a handler", "unhandled", "unhandled message")
+tell_row("a tell without a handler", "unhandled", f"unhandled message: {NO_HANDLER}")
 tell_row("a tell to a suspended actor", "reply", "actor is suspended", target=lambda place: place.target("fail"))
 tell_row("a tell to a full mailbox", "reply", "mailbox is full", target=Place.full_target)
 

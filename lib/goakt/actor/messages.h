@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/ref.h"
 #include "goakt/base/clock.h"
 #include "goakt/message/envelope.h"
 
@@ -31,6 +32,8 @@ struct Terminated {
   WallTime terminated_at;
   // The new address of an actor that has moved to another node. Empty if it has ended.
   std::string moved_to = {};
+  // The address as it was passed to ReceiveContext::watch; otherwise, the handle of the child.
+  Ref actor = {};
 };
 
 // Notifies a parent that a child has failed and its supervisor escalates the failure. The child
@@ -65,6 +68,15 @@ namespace internal {
 // Makes a durable actor fetch its due messages. It travels like a tell, but no handler gets it, and
 // it never becomes a dead letter: the next poll makes up for its loss.
 struct WakeUp {
+  static constexpr bool kControl = true;
+};
+
+// Finds the activation of a grain for a death watch: that is the sender of the reply.
+struct WatchGrain {
+  static constexpr bool kControl = true;
+};
+
+struct WatchGrainReply {
   static constexpr bool kControl = true;
 };
 

@@ -18,7 +18,7 @@ namespace {
 
 // A running task. Shared by the thread that runs it and the timer of its timeout.
 struct Pipe {
-  Pipe(System& owner, const Pid& sender, const Pid& target, PipeTask work, PipeOptions limits)
+  Pipe(System& owner, const Pid& sender, RefView target, PipeTask work, PipeOptions limits)
       : system(owner),
         from(sender),
         to(target),
@@ -27,8 +27,9 @@ struct Pipe {
 
   System& system;
   const Pid from;
-  const Pid to;
-  const std::shared_ptr<const void> pinned_to = pin(to);
+  const Ref to;
+  const std::shared_ptr<const void> pinned_to =
+      to.handle() != nullptr ? pin(*to.handle()) : nullptr;
   PipeTask task;
   const PipeOptions options;
   std::optional<CircuitBreaker::Permit> permit;  // for the thread that has set `ended`
@@ -73,17 +74,23 @@ struct Pipe {
   }
 };
 
+// Spares the work of a task whose result cannot be delivered.
+Status check_pipe_target(System& system, RefView to) {
+  if (to.grain() != nullptr) return to.grain()->validate();
+  if (to.is_name()) return current_receiver(system, to).map([](const Pid&) {});
+  if (!*to.handle()) return fail(ErrorCode::undefined_actor);
+  const Cell& target = *PidAccess::cell(*to.handle());
+  const std::uint32_t generation = PidAccess::generation(*to.handle());
+  if (target.accepts(generation) || (target.has(kRemote) && target.is(generation))) return {};
+  return fail(refusal_of(target, generation));
+}
+
 }  // namespace
 
-Status pipe(ActorSystem& facade, const Pid& from, const Pid& to, PipeTask task,
-            PipeOptions options) {
+Status pipe(ActorSystem& facade, const Pid& from, RefView to, PipeTask task, PipeOptions options) {
   if (!task) return fail(ErrorCode::undefined_task);
-  if (!to) return fail(ErrorCode::undefined_actor);
-  const Cell& target = *PidAccess::cell(to);
-  const std::uint32_t generation = PidAccess::generation(to);
-  if (!target.accepts(generation) && !(target.has(kRemote) && target.is(generation)))
-    return fail(refusal_of(target, generation));
   System& system = System::of(facade);
+  GOAKT_CHECK(check_pipe_target(system, to));
   auto pipe = std::make_shared<Pipe>(system, from, to, std::move(task), std::move(options));
   if (pipe->options.breaker) {
     auto permit = pipe->options.breaker->acquire();

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/handlers.h"
 #include "goakt/actor/pid.h"
+#include "goakt/actor/ref.h"
 #include "goakt/base/circuit_breaker.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
@@ -73,7 +74,7 @@ PipeTask pipe_task(F&& task) {
 }
 
 // `from` may be empty.
-GOAKT_API Status pipe(ActorSystem& system, const Pid& from, const Pid& to, PipeTask task,
+GOAKT_API Status pipe(ActorSystem& system, const Pid& from, RefView to, PipeTask task,
                       PipeOptions options);
 
 }  // namespace internal
@@ -81,9 +82,9 @@ GOAKT_API Status pipe(ActorSystem& system, const Pid& from, const Pid& to, PipeT
 // Runs `task` on a thread that may block and sends its result to `to`, with `from` as the sender,
 // which may be empty. If the task fails, throws or exceeds its timeout, the target gets no message;
 // the error is recorded as a dead letter (NoMessage) of `from`. Errors: undefined_task (empty
-// function), undefined_actor, dead (target). Thread-safe.
+// function), undefined_actor, dead (handle), actor_not_found (name). Thread-safe.
 template <class F>
-Status pipe_to(ActorSystem& system, const Pid& from, const Pid& to, F&& task,
+Status pipe_to(ActorSystem& system, const Pid& from, RefView to, F&& task,
                PipeOptions options = {}) {
   return internal::pipe(system, from, to, internal::pipe_task(std::forward<F>(task)),
                         std::move(options));

@@ -7,6 +7,7 @@
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/lifecycle.h"
+#include "goakt/actor/internal/named_watches.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/receive_access.h"
@@ -93,6 +94,14 @@ const Behaviour& receive_behaviour() {
 
 namespace {
 
+// Unlike the type, the message knows the name that an UnknownMessage has arrived with.
+std::string type_name_of(Envelope& envelope) {
+  Message message(&envelope);
+  std::string name(message.type_name());
+  static_cast<void>(message.release());
+  return name;
+}
+
 Cell& cell_of(const ReceiveContext& ctx) {
   return *PidAccess::cell(ctx.self());
 }
@@ -139,8 +148,12 @@ void ReceiveContext::unhandled() {
   const MessageType* type = message->type;
   if (type == &goakt::message_type<PostStart>() || type == &goakt::message_type<Terminated>())
     return;
-  reject(Error(ErrorCode::unhandled));
-  rejection_ = std::make_unique<Error>(ErrorCode::unhandled);
+  // Two lines, as in GoAkt: peers recognize the error by the first one.
+  Error error(ErrorCode::unhandled, std::string(error_text(ErrorCode::unhandled)) + "\nthe kind " +
+                                        self_.kind() + " has no handler for " +
+                                        internal::type_name_of(*message));
+  reject(error.clone());
+  rejection_ = std::make_unique<Error>(std::move(error));
 }
 
 void ReceiveContext::address(Envelope& message) const {
@@ -149,92 +162,40 @@ void ReceiveContext::address(Envelope& message) const {
     internal::inherit_context(*envelope_->context, message);
 }
 
-Status ReceiveContext::send(const Pid& to, Envelope* message) {
+Status ReceiveContext::send(RefView to, Envelope* message) {
+  if (message == nullptr) return goakt::fail(ErrorCode::invalid_message);
   address(*message);
-  return internal::deliver(to, message);
+  return internal::deliver(*cell_of(*this).system, to, message);
 }
 
-void ReceiveContext::send_or_bury(const Pid& to, Envelope* message) {
+void ReceiveContext::send_or_bury(RefView to, Envelope* message) {
   internal::System& runtime = *cell_of(*this).system;
   if (GOAKT_UNLIKELY(message == nullptr))
-    return internal::dead_letter(runtime, self_.path(), to.path(),
+    return internal::dead_letter(runtime, self_.path(), internal::path_of(runtime, to),
                                  goakt::message_type<NoMessage>().name,
                                  error_text(ErrorCode::invalid_message));
   address(*message);
   internal::deliver_or_dead_letter(runtime, to, message);
 }
 
-Task<Status> ReceiveContext::send_when_room(Pid to, Message message) {
+void ReceiveContext::send_or_bury(const Pid& to, Envelope* message) {
+  if (GOAKT_UNLIKELY(message == nullptr)) return send_or_bury(RefView(to), message);
+  address(*message);
+  internal::deliver_or_dead_letter(*cell_of(*this).system, to, message);
+}
+
+Task<Status> ReceiveContext::send_when_room(Ref to, Message message) {
   using std::chrono::milliseconds;
   constexpr milliseconds kLongestPause(16);
   if (!message) co_return goakt::fail(ErrorCode::invalid_message);
   address(*message.get());
   for (milliseconds pause(1);; pause = std::min(2 * pause, kLongestPause)) {
-    auto delivered = internal::deliver_if_room(to, message);
+    auto delivered = internal::deliver_if_room(*cell_of(*this).system, to, message);
     if (!delivered) co_return unexpected(std::move(delivered).error());
     if (*delivered) co_return Status();
     Status woken = co_await sleep(pause);
     if (!woken) co_return woken;
   }
-}
-
-Result<Pid> internal::receiver_by_name(const ActorSystem& system, std::string_view name) {
-  return find_by_name(System::of(system), name, NameUse::route);
-}
-
-Result<Pid> ReceiveContext::resolve(std::string_view name) const {
-  return internal::receiver_by_name(system(), name);
-}
-
-Pid ReceiveContext::find(std::string_view name) const {
-  return resolve(name).value_or(Pid());
-}
-
-namespace {
-
-void deliver_by_name_now(ActorSystem& system, std::string_view name, Message message) {
-  internal::System& runtime = internal::System::of(system);
-  Status sent;
-  if (runtime.hooks.names)
-    sent = runtime.hooks.names->deliver(name, message);
-  else if (auto to = system.actor_of(name))
-    deliver_or_dead_letter(runtime, *to, message.release());
-  else
-    sent = unexpected(std::move(to).error());
-  if (sent) return;
-  dead_letter(runtime, runtime.address_prefix().append(name), message.release(),
-              sent.error().message());
-}
-
-}  // namespace
-
-void internal::deliver_by_name(ActorSystem& system, std::string_view name, Message message) {
-  emit([&] { deliver_by_name_now(system, name, std::move(message)); },
-       [&] {
-         return Dispatch{std::move(message), [&system, name = std::string(name)](Message held) {
-                           deliver_by_name_now(system, name, std::move(held));
-                         }};
-       });
-}
-
-void ReceiveContext::tell_name(std::string_view name, Envelope* envelope) {
-  if (envelope == nullptr) return send_or_bury(find(name), envelope);
-  address(*envelope);
-  internal::deliver_by_name(system(), name, Message(envelope));
-}
-
-void ReceiveContext::tell_grain(const GrainId& grain, Message message) {
-  if (!message) return send_or_bury(Pid(), nullptr);
-  address(*message.get());
-  static_cast<void>(cell_of(*this).system->hooks.grains->send(grain, std::move(message)));
-}
-
-void ReceiveContext::pipe_to_name(std::string_view name, internal::PipeTask task,
-                                  PipeOptions options) {
-  if (!task) return err(Error(ErrorCode::undefined_task));
-  auto to = resolve(name);
-  if (!to) return check_pipe(unexpected(std::move(to).error()));
-  check_pipe(internal::pipe(system(), Pid(), *to, std::move(task), std::move(options)));
 }
 
 void ReceiveContext::check_pipe(Status status) {
@@ -250,11 +211,11 @@ GrainId Context::grain() const {
   return cell.has(internal::kGrain) ? internal::grain_id_of(cell) : GrainId();
 }
 
-void ReceiveContext::batch_tell(const Pid& to, std::vector<Message> messages) {
+void ReceiveContext::batch_tell(RefView to, std::vector<Message> messages) {
   for (Message& message : messages) send_or_bury(to, message.release());
 }
 
-Task<Result<std::vector<Message>>> ReceiveContext::batch_ask(Pid to, std::vector<Message> messages,
+Task<Result<std::vector<Message>>> ReceiveContext::batch_ask(Ref to, std::vector<Message> messages,
                                                              std::chrono::nanoseconds timeout) {
   std::vector<Message> replies;
   replies.reserve(messages.size());
@@ -267,11 +228,16 @@ Task<Result<std::vector<Message>>> ReceiveContext::batch_ask(Pid to, std::vector
   co_return replies;
 }
 
-void ReceiveContext::forward(const Pid& to) {
+void ReceiveContext::forward(RefView to) {
   if (envelope_ == nullptr) return err(Error(ErrorCode::invalid_message));
+  if (to.is_name()) {
+    auto actor = internal::current_receiver(*cell_of(*this).system, to);
+    return actor ? forward(*actor) : reject(std::move(actor).error());
+  }
   if ((outcome_ & Access::kForward) == 0) {
     outcome_ |= Access::kForward | Access::kAnswered;
-    forward_to_ = to;
+    forward_to_ = to.handle() != nullptr ? *to.handle() : Pid();
+    forward_to_grain_.reset(to.grain() != nullptr ? new GrainId(*to.grain()) : nullptr);
     return;
   }
   // The first target gets the message itself, further ones get copies.
@@ -283,12 +249,6 @@ void ReceiveContext::forward(const Pid& to) {
   const bool is_slot = internal::origin_kind(envelope_->origin) == internal::OriginKind::slot;
   sent->origin = is_slot ? internal::origin_of_actor(sender()) : envelope_->origin;
   internal::deliver_or_dead_letter(*cell_of(*this).system, to, sent);
-}
-
-void ReceiveContext::forward(std::string_view name) {
-  auto to = resolve(name);
-  if (!to) return reject(std::move(to).error());
-  forward(*to);
 }
 
 internal::PendingOffload<Pid> ReceiveContext::spawn_on(std::string_view name, std::string_view kind,
@@ -310,12 +270,12 @@ void ReceiveContext::shutdown() {
   check(self_.stop());
 }
 
-void ReceiveContext::watch(const Pid& pid) {
-  internal::watch(cell_of(*this), pid);
+void ReceiveContext::watch(const Ref& actor) {
+  internal::watch_address(cell_of(*this), actor);
 }
 
-void ReceiveContext::unwatch(const Pid& pid) {
-  internal::unwatch(cell_of(*this), pid);
+void ReceiveContext::unwatch(const Ref& actor) {
+  internal::unwatch_address(cell_of(*this), actor);
 }
 
 void ReceiveContext::reinstate(const Pid& pid) {

@@ -1,11 +1,13 @@
 #pragma once
 
 #include "goakt/actor/actor.h"
+#include "goakt/actor/await_checks.h"
 #include "goakt/actor/grain.h"
 #include "goakt/actor/handlers.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/pipe.h"
+#include "goakt/actor/ref.h"
 #include "goakt/actor/request.h"
 #include "goakt/actor/span.h"
 #include "goakt/actor/spawn_options.h"
@@ -37,9 +39,7 @@ struct ReceiveAccess;
 // A reply that a coroutine can await. Must not be moved after co_await.
 class GOAKT_API PendingReply {
  public:
-  PendingReply(ReceiveContext& ctx, const Pid& to, Envelope* message,
-               std::chrono::nanoseconds timeout);
-  PendingReply(ReceiveContext& ctx, const GrainId& to, Envelope* message,
+  PendingReply(ReceiveContext& ctx, RefView to, Envelope* message,
                std::chrono::nanoseconds timeout);
   PendingReply(PendingReply&& other) noexcept;
   PendingReply& operator=(PendingReply&&) = delete;
@@ -112,18 +112,13 @@ struct OffloadedReplyOf<tl::expected<T, Error>> : OffloadedReplyOf<T> {};
 template <class R>
 using OffloadedReply = typename OffloadedReplyOf<R>::type;
 
-// g++ 12 miscompiles a co_await whose expression contains a temporary of certain types: it destroys
-// the temporary twice. `ask` rejects such arguments at compile time. Returns true for safe types.
-template <class M>
-inline constexpr bool kSafeInAwait =
-    std::is_lvalue_reference_v<M> || !std::is_aggregate_v<std::remove_cvref_t<M>> ||
-    (std::is_trivially_copyable_v<std::remove_cvref_t<M>> &&
-     std::is_trivially_destructible_v<std::remove_cvref_t<M>>);
-
 }  // namespace internal
 
 // What a handler gets beside its message. Valid only while the handler runs; in a coroutine
 // handler, until the coroutine ends. Not thread-safe: use it in the actor's own turn only.
+//
+// A receiver `to` is an address in any form (ref.h). With a typed one, only messages that its class
+// handles compile.
 //
 // A message that cannot be delivered becomes a dead letter with the reason; it never fails the
 // actor that sends it. Other methods that return nothing report their errors through err(), which
@@ -211,142 +206,62 @@ class GOAKT_API ReceiveContext {
 
   // Sends a message with this actor as the sender, without waiting. The message has one of the
   // forms of Pid::tell. If it cannot be delivered, it becomes a dead letter.
-  template <class M>
-  void tell(const Pid& to, M&& message) {
+  template <class M, Addressable To>
+  void tell(const To& to, M&& message) {
+    internal::check_receiver<To, M>();
     send_or_bury(to, internal::to_message(std::forward<M>(message)).release());
   }
 
   // As above, and constructs an M in place from `args`.
-  template <MessageValue M, class... Args>
-  void tell(const Pid& to, Args&&... args) requires(sizeof...(Args) != 1) {
+  template <MessageValue M, Addressable To, class... Args>
+  void tell(const To& to, Args&&... args) requires(sizeof...(Args) != 1) {
+    internal::check_receiver<To, M>();
     send_or_bury(to, Message::make<M>(std::forward<Args>(args)...).release());
   }
 
-  // With a typed handle, the target must list the message.
-  template <class A, class M>
-  void tell(const PidOf<A>& to, M&& message) {
-    internal::check_listed<A, M>();
-    tell(static_cast<const Pid&>(to), std::forward<M>(message));
-  }
-
-  // As tell(), but returns the error instead of making a dead letter.
-  template <class M>
-  Status try_tell(const Pid& to, M&& message) {
-    if (internal::is_nothing(message)) return goakt::fail(ErrorCode::invalid_message);
+  // As tell(), but returns the error instead of making a dead letter; for a grain, it does both. It
+  // does not wait for an activation or for the lookup of a name in the cluster. If these fail, the
+  // message becomes a dead letter.
+  template <class M, Addressable To>
+  Status try_tell(const To& to, M&& message) {
+    internal::check_receiver<To, M>();
     return send(to, internal::to_message(std::forward<M>(message)).release());
   }
 
   // For coroutine handlers: Status sent = co_await ctx.tell_when_room(to, message). As try_tell(),
   // but if the target has a full mailbox with Overflow::block, the coroutine waits until there is
   // room. Errors: those of try_tell(), and request_canceled if this actor stops.
-  template <class M>
-  Task<Status> tell_when_room(const Pid& to, M&& message) {
-    static_assert(internal::kSafeInAwait<M&&>,
-                  "name this message first: g++ 12 destroys such a temporary twice in a co_await "
-                  "expression");
-    return send_when_room(to, internal::to_message(std::forward<M>(message)));
-  }
-
-  // Sends by name.
-  template <class M>
-  void tell(std::string_view name, M&& message) {
-    tell_name(name, internal::to_message(std::forward<M>(message)).release());
-  }
-
-  // Sends to a grain, which is activated if necessary.
-  template <class M>
-  void tell(const GrainId& grain, M&& message) {
-    tell_grain(grain, internal::to_message(std::forward<M>(message)));
-  }
-
-  // As above, but compiles only if A handles the message.
-  template <class A, class M>
-  void tell(const GrainOf<A>& grain, M&& message) {
-    internal::check_listed<A, M>();
-    tell_grain(grain, internal::to_message(std::forward<M>(message)));
+  template <class M, Addressable To>
+  Task<Status> tell_when_room(const To& to, M&& message) {
+    internal::check_receiver<To, M>();
+    internal::check_await_argument<M>();
+    return send_when_room(Ref(RefView(to)), internal::to_message(std::forward<M>(message)));
   }
 
   // Sends messages in order.
-  void batch_tell(const Pid& to, std::vector<Message> messages);
+  void batch_tell(RefView to, std::vector<Message> messages);
   // For coroutine handlers: asks one message after the other, each with the same timeout. The first
   // error discards all replies.
-  Task<Result<std::vector<Message>>> batch_ask(Pid to, std::vector<Message> messages,
+  Task<Result<std::vector<Message>>> batch_ask(Ref to, std::vector<Message> messages,
                                                std::chrono::nanoseconds timeout);
 
-  // For coroutine handlers: Result<Reply> reply = co_await ctx.ask<Reply>(to, message, 2s). Errors:
-  // those of Pid::ask, request_canceled if this actor stops, and ask_cycle if the target waits for
-  // this actor.
-  template <class R = Message, class M>
-  internal::PendingAsk<R> ask(const Pid& to, M&& message, std::chrono::nanoseconds timeout) {
-    static_assert(
-        internal::kSafeInAwait<M&&>,
-        "name this message first, or build it in place with ask<Reply, Message>(to, timeout, "
-        "args...): g++ 12 destroys such a temporary twice in a co_await expression");
-    if constexpr (internal::FillFunction<M>)
-      static_assert(
-          std::is_lvalue_reference_v<M&&> || std::is_trivially_copyable_v<std::remove_cvref_t<M>>,
-          "capture by reference, or name the function first: g++ 12 destroys its captures twice");
-    return internal::PendingAsk<R>(
-        *this, to, internal::to_message(std::forward<M>(message)).release(), timeout);
+  // For coroutine handlers: Result<Reply> reply = co_await ctx.ask<Reply>(to, message, 2s). Without
+  // <Reply>, the type is the one that the class of a typed address lists, or else Message. Errors:
+  // those of ActorSystem::ask, request_canceled if this actor stops, and ask_cycle if the target
+  // waits for this actor.
+  template <class R = internal::AsListed, class M, Addressable To>
+  internal::PendingAsk<internal::ReplyFrom<To, M, R>> ask(const To& to, M&& message,
+                                                          std::chrono::nanoseconds timeout) {
+    internal::check_receiver<To, M>();
+    internal::check_await_argument<M>();
+    return {*this, to, internal::to_message(std::forward<M>(message)).release(), timeout};
   }
 
-  // Constructs an M in place. Use this form for aggregates.
-  template <class R, MessageValue M, class... Args>
-  internal::PendingAsk<R> ask(const Pid& to, std::chrono::nanoseconds timeout, Args&&... args) {
-    return internal::PendingAsk<R>(
-        *this, to, Message::make<M>(std::forward<Args>(args)...).release(), timeout);
-  }
-
-  // Asks by name. Also: actor_not_found.
-  template <class R = Message, class M>
-  internal::PendingAsk<R> ask(std::string_view name, M&& message,
-                              std::chrono::nanoseconds timeout) {
-    return ask<R>(find(name), std::forward<M>(message), timeout);
-  }
-
-  // As above, and constructs an M in place.
-  template <class R, MessageValue M, class... Args>
-  internal::PendingAsk<R> ask(std::string_view name, std::chrono::nanoseconds timeout,
-                              Args&&... args) {
-    return ask<R, M>(find(name), timeout, std::forward<Args>(args)...);
-  }
-
-  // With a typed handle, the type of the reply is that of the target's handler list.
-  template <class A, class M>
-  auto ask(const PidOf<A>& to, M&& message, std::chrono::nanoseconds timeout) {
-    internal::check_listed<A, M>();
-    return ask<internal::TypedReply<A, M>>(static_cast<const Pid&>(to), std::forward<M>(message),
-                                           timeout);
-  }
-
-  // Asks a grain. Also: the errors of ActorSystem::ask for grains.
-  template <class R = Message, class M>
-  internal::PendingAsk<R> ask(const GrainId& grain, M&& message, std::chrono::nanoseconds timeout) {
-    static_assert(internal::kSafeInAwait<M&&>,
-                  "name this message first: g++ 12 destroys such a temporary twice in a co_await "
-                  "expression");
-    if constexpr (internal::FillFunction<M>)
-      static_assert(
-          std::is_lvalue_reference_v<M&&> || std::is_trivially_copyable_v<std::remove_cvref_t<M>>,
-          "capture by reference, or name the function first: g++ 12 destroys its captures twice");
-    return internal::PendingAsk<R>(
-        *this, grain, internal::to_message(std::forward<M>(message)).release(), timeout);
-  }
-
-  // As above, and constructs an M in place.
-  template <class R, MessageValue M, class... Args>
-  internal::PendingAsk<R> ask(const GrainId& grain, std::chrono::nanoseconds timeout,
-                              Args&&... args) {
-    return internal::PendingAsk<R>(
-        *this, grain, Message::make<M>(std::forward<Args>(args)...).release(), timeout);
-  }
-
-  // With a typed id, the type of the reply is that of the grain's handler list.
-  template <class A, class M>
-  auto ask(const GrainOf<A>& grain, M&& message, std::chrono::nanoseconds timeout) {
-    internal::check_listed<A, M>();
-    return ask<internal::TypedReply<A, M>>(static_cast<const GrainId&>(grain),
-                                           std::forward<M>(message), timeout);
+  // As above, and constructs an M in place from `args`.
+  template <class R, MessageValue M, Addressable To, class... Args>
+  internal::PendingAsk<R> ask(const To& to, std::chrono::nanoseconds timeout, Args&&... args) {
+    internal::check_receiver<To, M>();
+    return {*this, to, Message::make<M>(std::forward<Args>(args)...).release(), timeout};
   }
 
   // For coroutine handlers: co_await ctx.sleep(100ms). Does not block the thread.
@@ -357,8 +272,7 @@ class GOAKT_API ReceiveContext {
   // Sends this message to another actor when the handler has returned. The sender stays the same,
   // and the other actor replies to an ask. If there is no such actor, an ask fails, and a tell
   // becomes a dead letter.
-  void forward(const Pid& to);
-  void forward(std::string_view name);
+  void forward(RefView to);
 
   // -- Topics (topic.h)
 
@@ -413,16 +327,10 @@ class GOAKT_API ReceiveContext {
   // in the spawn options or through enable_reentrancy(). Errors of the delivery, such as `dead`,
   // are passed to then(), too. On other errors, calls err() and returns an empty call:
   // reentrancy_disabled, invalid_reentrancy_mode, reentrancy_in_flight_limit, invalid_message.
-  template <class M>
-  RequestCall request(const Pid& to, M&& message, const RequestOptions& options = {}) {
+  template <class M, Addressable To>
+  RequestCall request(const To& to, M&& message, const RequestOptions& options = {}) {
+    internal::check_receiver<To, M>();
     return send_request(to, internal::to_message(std::forward<M>(message)).release(), options);
-  }
-
-  // As above, with the target given by name.
-  template <class M>
-  RequestCall request(std::string_view name, M&& message, const RequestOptions& options = {}) {
-    return send_request(resolve(name), internal::to_message(std::forward<M>(message)).release(),
-                        options);
   }
 
   // Enables requests, or changes their mode and limit. Open requests keep theirs.
@@ -433,18 +341,11 @@ class GOAKT_API ReceiveContext {
 
   // -- Work that may block (pipe.h)
 
-  // Runs `task` on a thread that may block and sends its result to `to`. If the task fails, or if
-  // there is no such actor, a dead letter has the reason.
+  // Runs `task` on a thread that may block and sends its result to `to`, with this actor as the
+  // sender. If the task fails, or if there is no such actor, a dead letter has the reason.
   template <class F>
-  void pipe_to(const Pid& to, F&& task, PipeOptions options = {}) {
-    check_pipe(internal::pipe(system(), self_, to, internal::pipe_task(std::forward<F>(task)),
-                              std::move(options)));
-  }
-
-  // As above, by name. The result then has no sender, as in GoAkt.
-  template <class F>
-  void pipe_to(std::string_view name, F&& task, PipeOptions options = {}) {
-    pipe_to_name(name, internal::pipe_task(std::forward<F>(task)), std::move(options));
+  void pipe_to(RefView to, F&& task, PipeOptions options = {}) {
+    check_pipe(goakt::pipe_to(system(), self_, to, std::forward<F>(task), std::move(options)));
   }
 
   // For coroutine handlers: auto result = co_await ctx.offload(task). Runs `task` on a thread that
@@ -454,9 +355,7 @@ class GOAKT_API ReceiveContext {
   // captures by value, and pass it.
   template <class F>
   auto offload(F&& task) {
-    static_assert(std::is_lvalue_reference_v<F&&> || std::is_empty_v<std::remove_cvref_t<F>>,
-                  "name this function first: g++ 12 destroys its captures twice in a co_await "
-                  "expression");
+    internal::check_await_task<F>();
     using R = internal::OffloadedReply<std::remove_cvref_t<decltype(task())>>;
     return internal::PendingOffload<R>(*this, internal::pipe_task(std::remove_cvref_t<F>(task)));
   }
@@ -485,10 +384,13 @@ class GOAKT_API ReceiveContext {
   void stop(const Pid& pid);
   // Stops this actor when the handler has returned.
   void shutdown();
-  // After watch(), this actor gets Terminated when the other one stops (messages.h).
-  void watch(const Pid& pid);
-  // Ends a watch. Has no effect if this actor does not watch the other one.
-  void unwatch(const Pid& pid);
+  // After watch(), this actor gets one Terminated when the other one stops (messages.h). A name
+  // means the actor that has it now; if there is none, Terminated is sent at once. A grain is
+  // activated if necessary, and Terminated reports the end of that activation, or that the grain
+  // was not reached within SystemOptions::ask_timeout.
+  void watch(const Ref& actor);
+  // Ends a watch. Has no effect if this actor does not watch that address.
+  void unwatch(const Ref& actor);
   // Lets a suspended actor handle messages again.
   void reinstate(const Pid& pid);
   // As above, by the exact name of an actor of this node. Calls err() if there is none.
@@ -559,19 +461,16 @@ class GOAKT_API ReceiveContext {
 
   ReceiveContext(ReceiveContext&&) = default;
 
-  Status send(const Pid& to, Envelope* message);
-  // Takes ownership. A message that cannot be delivered becomes a dead letter.
+  // These take ownership. With the second, a message that cannot be delivered becomes a dead
+  // letter.
+  Status send(RefView to, Envelope* message);
+  void send_or_bury(RefView to, Envelope* message);
+  // Spares a tell to a handle the test of the form.
   void send_or_bury(const Pid& to, Envelope* message);
   // Sets the sender and the metadata of a message that this actor sends.
   void address(Envelope& message) const;
-  Task<Status> send_when_room(Pid to, Message message);
-  // Returns an empty handle if there is no actor of that name.
-  Pid find(std::string_view name) const;
-  Result<Pid> resolve(std::string_view name) const;
-  void tell_name(std::string_view name, Envelope* message);
-  void tell_grain(const GrainId& grain, Message message);
-  RequestCall send_request(const Result<Pid>& to, Envelope* message, const RequestOptions& options);
-  void pipe_to_name(std::string_view name, internal::PipeTask task, PipeOptions options);
+  Task<Status> send_when_room(Ref to, Message message);
+  RequestCall send_request(RefView to, Envelope* message, const RequestOptions& options);
   void publish_message(std::string_view topic, Message message, const PublishOptions& options);
 
   void check_pipe(Status status);
@@ -617,7 +516,9 @@ class GOAKT_API ReceiveContext {
   std::unique_ptr<Error> rejection_;         // if set, the message becomes a dead letter
   internal::AsyncReceive* async_ = nullptr;  // set in a coroutine handler
   std::unique_ptr<Span> span_;               // of the handler, if it is recorded
+  // Where forward() sends the message. A Ref would cost every turn more to construct and destroy.
   Pid forward_to_;
+  std::unique_ptr<GrainId> forward_to_grain_;
   Pid answered_;              // the sender of an ask that already has its reply
   std::uint8_t outcome_ = 0;  // bits of ReceiveAccess::Outcome
 };

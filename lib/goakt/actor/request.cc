@@ -80,22 +80,13 @@ void notify_requester(ReplySlot& slot, std::uint64_t word, Cell& requester,
   });
 }
 
-// Releases the slot; a reply that arrives later is dropped.
-void drop_slot(RequestRecord& record) {
-  ReplySlot& slot = *std::exchange(record.slot, nullptr);
-  while (!abandon(slot) &&
-         ReplySlot::state_of(slot.word.load(std::memory_order_acquire)) != ReplySlot::done) {
-  }
-  release_slot(slot);
-}
-
 }  // namespace
 
 void cancel_requests(Cell& cell) {
   CellExtension* x = extension_or_null(cell);
   if (x == nullptr) return;
   while (RequestRecord* record = x->requests) {
-    drop_slot(*record);
+    drop_slot(*std::exchange(record->slot, nullptr));
     if (record->timer != 0) cell.system->timers.cancel(std::exchange(record->timer, 0));
     unlink(cell, *x, *record);
     record->callback.reset();
@@ -115,7 +106,7 @@ using internal::Cell;
 using internal::CellExtension;
 using internal::RequestRecord;
 
-RequestCall ReceiveContext::send_request(const Result<Pid>& to, Envelope* envelope,
+RequestCall ReceiveContext::send_request(RefView to, Envelope* envelope,
                                          const RequestOptions& options) {
   Message message(envelope);
   auto failed = [&](ErrorCode code) {
@@ -168,9 +159,8 @@ RequestCall ReceiveContext::send_request(const Result<Pid>& to, Envelope* envelo
       internal::complete_with_error(origin, Error(ErrorCode::request_timeout));
     });
   // The callback gets the error in a later turn, like a reply.
-  const Status status = to ? internal::deliver(*to, sent) : unexpected(to.error().clone());
-  if (!to) internal::delete_envelope(sent);
-  if (!status) internal::complete_with_error(record->origin, status.error().clone());
+  if (Status status = internal::deliver(*cell.system, to, sent); !status)
+    internal::complete_with_error(record->origin, std::move(status).error());
   return RequestRecord::handle(record);
 }
 

@@ -28,7 +28,7 @@ struct ScheduleInfo {
   enum class Kind : std::uint8_t { once, interval, cron };
 
   std::string reference;   // identifies the schedule; see ScheduleOptions::reference
-  std::string target;      // path
+  std::string target;      // the path of a handle, or Ref::to_string of a name or a grain
   Kind kind = Kind::once;  // determines whether `interval` or `cron` is set
   bool paused = false;     // true between pause_schedule and resume_schedule
   // Time until the next message. For a paused one-time schedule, the remaining delay.

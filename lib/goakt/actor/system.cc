@@ -73,34 +73,34 @@ std::size_t ActorSystem::num_actors() const {
       std::max<std::int64_t>(0, system_->user_actors.load(std::memory_order_relaxed)));
 }
 
-Status ActorSystem::tell_grain(const GrainId& grain, Message message) const {
+Status ActorSystem::tell_message(RefView to, Message message) const {
   if (!message) return fail(ErrorCode::invalid_message);
-  if (system_->state < System::State::running) return fail(ErrorCode::actor_system_not_started);
-  return system_->hooks.grains->send(grain, std::move(message));
+  if (to.grain() != nullptr && system_->state < System::State::running)
+    return fail(ErrorCode::actor_system_not_started);
+  message.get()->origin = 0;
+  // Only a thread outside the runtime may wait for the lookup, to learn that the name is unknown.
+  if (!to.is_name() || internal::this_thread.running != nullptr)
+    return internal::deliver(*system_, to, message.release());
+  GOAKT_TRY(const Pid actor, find_by_name(*system_, to.name(), internal::NameUse::tell));
+  return internal::deliver(actor, message.release());
 }
 
-Result<Message> ActorSystem::ask_grain(const GrainId& grain, Message message,
-                                       std::chrono::nanoseconds timeout) const {
+Result<Message> ActorSystem::ask_message(RefView to, Message message,
+                                         std::chrono::nanoseconds timeout) const {
   if (!message) return fail(ErrorCode::invalid_message);
-  if (const Pid active = system_->hooks.grains->find_active(grain))
-    return internal::ask(active, message.release(), timeout);
+  GOAKT_TRY(const Pid actor, to.is_name()
+                                 ? find_by_name(*system_, to.name(), internal::NameUse::ask)
+                                 : internal::current_receiver(*system_, to));
+  if (actor || to.grain() == nullptr) return internal::ask(actor, message.release(), timeout);
   std::unique_ptr<Span> span;
   if (message.get()->context != nullptr) span = internal::begin_ask_span(*this, *message.get());
-  auto reply = internal::ask_inactive_grain(*system_, grain, std::move(message), timeout);
+  auto reply = internal::ask_inactive_grain(*system_, *to.grain(), std::move(message), timeout);
   internal::end_span(span, reply ? nullptr : &reply.error());
   return reply;
 }
 
 Result<Pid> ActorSystem::actor_of(std::string_view name) const {
   return find_by_name(*system_, name, internal::NameUse::lookup);
-}
-
-Result<Pid> ActorSystem::receiver_of_tell(std::string_view name) const {
-  return find_by_name(*system_, name, internal::NameUse::tell);
-}
-
-Result<Pid> ActorSystem::receiver_of_ask(std::string_view name) const {
-  return find_by_name(*system_, name, internal::NameUse::ask);
 }
 
 bool ActorSystem::actor_exists(std::string_view name) const {

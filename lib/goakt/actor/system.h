@@ -9,6 +9,7 @@
 #include "goakt/actor/metric.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/receive_context.h"
+#include "goakt/actor/ref.h"
 #include "goakt/actor/scheduler.h"
 #include "goakt/actor/spawn_detail.h"
 #include "goakt/actor/spawn_options.h"
@@ -28,7 +29,6 @@
 #include <type_traits>
 #include <typeinfo>
 #include <utility>
-#include <variant>
 #include <vector>
 
 namespace goakt {
@@ -147,110 +147,76 @@ class GOAKT_API ActorSystem {
   // init_failure.
   Result<Pid> respawn(std::string_view name);
 
-  // Sends a message by name. Errors: those of actor_of and of Pid::tell.
-  template <class M>
-  Status tell(std::string_view name, M&& message) const {
-    GOAKT_TRY(Pid to, receiver_of_tell(name));
-    return to.tell(std::forward<M>(message));
-  }
-
-  // Asks by name and blocks until the reply. Errors: those of actor_of and of Pid::ask.
-  template <class R = Message, class M>
-  Result<R> ask(std::string_view name, M&& message, std::chrono::nanoseconds timeout) const {
-    GOAKT_TRY(Pid to, receiver_of_ask(name));
-    return to.template ask<R>(std::forward<M>(message), timeout);
-  }
-
-  // Sends a message to a grain, which is activated if necessary. Does not wait for that: if it
-  // fails, the message becomes a dead letter. Errors: invalid_grain_identity, mailbox_full, and
+  // Sends a message to an address in any form (ref.h). With a typed one, only messages that its
+  // class handles compile. Does not wait for the activation of a grain, and in a handler not for
+  // the lookup of a name: if these fail, the message becomes a dead letter. Errors: those of
+  // Pid::tell; for a name, those of actor_of; for a grain, invalid_grain_identity, and
   // grain_not_registered unless another node may have the kind.
-  template <class M>
-  Status tell(const GrainId& grain, M&& message) const {
-    return tell_grain(grain, internal::to_message(std::forward<M>(message)));
+  template <class M, Addressable To>
+  Status tell(const To& to, M&& message) const {
+    internal::check_receiver<To, M>();
+    return tell_message(to, internal::to_message(std::forward<M>(message)));
   }
 
-  // As above, but compiles only if A handles the message.
-  template <class A, class M>
-  Status tell(const GrainOf<A>& grain, M&& message) const {
-    internal::check_listed<A, M>();
-    return tell_grain(grain, internal::to_message(std::forward<M>(message)));
+  // Sends a message and blocks until the reply. Without <R>, its type is the one that the class of
+  // a typed address lists, or else Message. Errors: those of tell() and of Pid::ask; for a grain,
+  // grain_activation_failure, grain_activation_barrier_timeout and no_eligible_node.
+  template <class R = internal::AsListed, class M, Addressable To>
+  Result<internal::ReplyFrom<To, M, R>> ask(const To& to, M&& message,
+                                            std::chrono::nanoseconds timeout) const {
+    internal::check_receiver<To, M>();
+    return internal::reply_as<internal::ReplyFrom<To, M, R>>(
+        ask_message(to, internal::to_message(std::forward<M>(message)), timeout));
   }
-
-  // Asks a grain and blocks until the reply. Errors: those of tell() and of Pid::ask;
-  // grain_activation_failure, grain_activation_barrier_timeout, no_eligible_node.
-  template <class R = Message, class M>
-  Result<R> ask(const GrainId& grain, M&& message, std::chrono::nanoseconds timeout) const {
-    return internal::reply_as<R>(
-        ask_grain(grain, internal::to_message(std::forward<M>(message)), timeout));
-  }
-
-  // As above, with the type of the reply that A lists.
-  template <class A, class M>
-  auto ask(const GrainOf<A>& grain, M&& message, std::chrono::nanoseconds timeout) const {
-    internal::check_listed<A, M>();
-    return ask<internal::TypedReply<A, M>>(static_cast<const GrainId&>(grain),
-                                           std::forward<M>(message), timeout);
-  }
-
-  // The receiver of ask_async(): an actor, its name, or a grain.
-  using AskTarget = std::variant<Pid, std::string_view, GrainId>;
 
   // Asks without blocking, for threads of other event loops. Calls `callback(Result<R>)` exactly
   // once, on any thread, possibly before this function returns. The callback must not block.
   // Errors: those of ask(); mailbox_full instead of a wait for room; system_shutting_down.
-  template <class R = Message, class M, class Callback>
-  void ask_async(const AskTarget& to, M&& message, std::chrono::nanoseconds timeout,
+  template <class R = internal::AsListed, class M, class Callback, Addressable To>
+  void ask_async(const To& to, M&& message, std::chrono::nanoseconds timeout,
                  Callback callback) const {
+    internal::check_receiver<To, M>();
     ask_with_callback(
         to, internal::to_message(std::forward<M>(message)), timeout,
         [kept = std::make_shared<Callback>(std::move(callback))](Result<Message> reply) {
-          (*kept)(internal::reply_as<R>(std::move(reply)));
+          (*kept)(internal::reply_as<internal::ReplyFrom<To, M, R>>(std::move(reply)));
         });
   }
 
   // Sends a message once after `delay`. Returns the reference of the schedule. A schedule ends with
-  // its last message, when its target stops, or with the system. Errors: scheduler_not_started,
-  // undefined_actor, dead, remoting_disabled (remote target), schedule_already_exists,
-  // schedule_reference_empty.
-  template <class M>
-  Result<std::string> schedule_once(const Pid& to, M&& message, std::chrono::nanoseconds delay,
+  // its last message, with the system, and if `to` is a handle, with its actor. A name or a grain
+  // is resolved for each message. Errors: scheduler_not_started, undefined_actor, dead,
+  // invalid_grain_identity, invalid_message, remoting_disabled (remote handle),
+  // schedule_already_exists, schedule_reference_empty.
+  template <class M, Addressable To>
+  Result<std::string> schedule_once(const To& to, M&& message, std::chrono::nanoseconds delay,
                                     ScheduleOptions options = {}) {
-    return schedule_once(to, internal::to_message(std::forward<M>(message)), delay,
-                         std::move(options));
+    internal::check_receiver<To, M>();
+    return add_once(to, internal::to_message(std::forward<M>(message)), delay, std::move(options));
   }
-
-  // As above, for a message whose type is known only at run time.
-  Result<std::string> schedule_once(const Pid& to, Message message, std::chrono::nanoseconds delay,
-                                    ScheduleOptions options = {});
 
   // Sends a message repeatedly at a fixed rate, first after one interval. Messages that a delay of
   // the system has held up, at most those of 24 hours, are sent later. Errors: as schedule_once,
   // invalid_timer_interval, invalid_message (the message cannot be copied).
-  template <class M>
-  Result<std::string> schedule(const Pid& to, M&& message, std::chrono::nanoseconds interval,
+  template <class M, Addressable To>
+  Result<std::string> schedule(const To& to, M&& message, std::chrono::nanoseconds interval,
                                ScheduleOptions options = {}) {
-    return schedule(to, internal::to_message(std::forward<M>(message)), interval,
-                    std::move(options));
+    internal::check_receiver<To, M>();
+    return add_interval(to, internal::to_message(std::forward<M>(message)), interval,
+                        std::move(options));
   }
-
-  // As above, for a message whose type is known only at run time.
-  Result<std::string> schedule(const Pid& to, Message message, std::chrono::nanoseconds interval,
-                               ScheduleOptions options = {});
 
   // Sends a message at the times of a cron expression (base/formats/cron.h). In a cluster with
   // common names, nodes that have a schedule with the same reference share it: each time, one of
   // them sends the message. Errors: as schedule_once, invalid_cron, trigger_expired,
   // invalid_message.
-  template <class M>
-  Result<std::string> schedule_cron(const Pid& to, M&& message, std::string_view expression,
+  template <class M, Addressable To>
+  Result<std::string> schedule_cron(const To& to, M&& message, std::string_view expression,
                                     ScheduleOptions options = {}) {
-    return schedule_cron(to, internal::to_message(std::forward<M>(message)), expression,
-                         std::move(options));
+    internal::check_receiver<To, M>();
+    return add_cron(to, internal::to_message(std::forward<M>(message)), expression,
+                    std::move(options));
   }
-
-  // As above, for a message whose type is known only at run time.
-  Result<std::string> schedule_cron(const Pid& to, Message message, std::string_view expression,
-                                    ScheduleOptions options = {});
 
   // Ends a schedule. Errors: scheduler_not_started, schedule_reference_not_found.
   Status cancel_schedule(std::string_view reference);
@@ -348,14 +314,16 @@ class GOAKT_API ActorSystem {
   explicit ActorSystem(std::unique_ptr<internal::System> system);
 
   Status publish_message(std::string_view topic, Message message, const PublishOptions& options);
-  Status tell_grain(const GrainId& grain, Message message) const;
-  Result<Message> ask_grain(const GrainId& grain, Message message,
-                            std::chrono::nanoseconds timeout) const;
-  void ask_with_callback(const AskTarget& to, Message message, std::chrono::nanoseconds timeout,
+  Status tell_message(RefView to, Message message) const;
+  Result<Message> ask_message(RefView to, Message message, std::chrono::nanoseconds timeout) const;
+  void ask_with_callback(RefView to, Message message, std::chrono::nanoseconds timeout,
                          std::function<void(Result<Message>)> callback) const;
-  // As actor_of(), but these send no request while the name is cached.
-  Result<Pid> receiver_of_tell(std::string_view name) const;
-  Result<Pid> receiver_of_ask(std::string_view name) const;
+  Result<std::string> add_once(RefView to, Message message, std::chrono::nanoseconds delay,
+                               ScheduleOptions options);
+  Result<std::string> add_interval(RefView to, Message message, std::chrono::nanoseconds interval,
+                                   ScheduleOptions options);
+  Result<std::string> add_cron(RefView to, Message message, std::string_view expression,
+                               ScheduleOptions options);
 
   std::unique_ptr<internal::System> system_;
 };

@@ -144,28 +144,6 @@ Task<T> TaskPromise<T>::get_return_object() {
 inline Task<void> TaskPromise<void>::get_return_object() {
   return Task<void>(std::coroutine_handle<TaskPromise<void>>::from_promise(*this));
 }
-
-// An optional parameter of a function that is awaited, which accepts only a variable. Unlike a
-// forwarding reference, it also refuses braces.
-template <class T>
-class Named {
- public:
-  Named() = default;
-
-  Named(const T& variable) : variable_(&variable) {}
-
-  Named(const T&&) {
-    static_assert(sizeof(T) == 0,
-                  "name these options first: g++ 12 destroys such a temporary twice in a co_await "
-                  "expression");
-  }
-
-  T copy() const { return variable_ != nullptr ? *variable_ : T(); }
-
- private:
-  const T* variable_ = nullptr;
-};
-
 }  // namespace internal
 
 }  // namespace goakt

@@ -223,7 +223,7 @@ void Cluster::keep_sending(const Actor& sender, Ledger::Flow& flow, const Pid& h
     send(ctx, flow, handle, 1 + world_.random().below(is_slow ? 4 * kCapacity : 2));
     if (world_.random().chance(0.2)) {
       const Ledger::Id id = ledger_.on_send(flow, true);
-      goakt::ActorSystem::AskTarget to = std::string_view(flow.receiver);
+      goakt::Ref to = flow.receiver;
       if (handle) to = handle;
       ctx.system().ask_async<Ask>(to, Ask{id}, kAskTimeout, [this, id](goakt::Result<Ask> reply) {
         ledger_.on_ask_end(id, reply ? std::optional(reply->id) : std::nullopt);

@@ -42,7 +42,7 @@ TEST_CASE("an ask with a callback ends exactly once, also if the system stops") 
   const Pid actor = *system->spawn<Doubler>("doubler", {}, &kept);
   REQUIRE(system->register_grain<Doubler>());
   Journal journal;
-  const auto ask = [&](const ActorSystem::AskTarget& to, auto message, Duration timeout = 1s) {
+  const auto ask = [&](const Ref& to, auto message, Duration timeout = 1s) {
     system->ask_async<int>(
         to, message, timeout, [&, move_only = std::make_unique<int>()](Result<int> reply) {
           journal.write(reply ? std::to_string(*reply) : reply.error().message());

@@ -473,9 +473,11 @@ TEST_CASE("reject fails an ask at once, and the actor continues") {
 TEST_CASE("an ask without a handler fails as unhandled") {
   Temple t;
   t.system.dead_letters();
-  CHECK(text(Pid(t.oracle).ask(Ask{}, 1s)) == "unhandled message");
+  const std::string why =
+      "the kind " + t.oracle.kind() + " has no handler for " + message_type<Ask>().name;
+  CHECK(text(Pid(t.oracle).ask(Ask{}, 1s)) == "unhandled message\n" + why);
   CHECK(t.system.dead_letters() ==
-        std::vector<std::string>{"GoAktNoSender -> oracle: unhandled message"});
+        std::vector<std::string>{"GoAktNoSender -> oracle: unhandled message: " + why});
 }
 
 namespace {

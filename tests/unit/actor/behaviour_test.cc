@@ -128,7 +128,9 @@ TEST_CASE("a message that the current behaviour does not list is unhandled") {
   CHECK(t.pid.tell(Strange{}));
   t.system.run();
   CHECK(t.system.dead_letters() ==
-        std::vector<std::string>{"GoAktNoSender -> chameleon: unhandled message"});
+        std::vector<std::string>{"GoAktNoSender -> chameleon: unhandled message: the kind " +
+                                 t.pid.kind() + " has no handler for " +
+                                 message_type<Strange>().name});
   CHECK(t.after() == "red");
 }
 

@@ -120,7 +120,8 @@ TEST_CASE("a passivation and an unhandled message are events, too") {
   REQUIRE(letter.message->as<Unknown>() != nullptr);
   CHECK(letter.message->as<Unknown>()->value == 3);
   CHECK(letter.send_time == system.clock->wall());
-  CHECK(letter.reason == "unhandled message");
+  CHECK(letter.reason ==
+        "unhandled message: the kind " + pid->kind() + " has no handler for " + letter.type);
   system.advance(1s);
   const auto passivated = only<ActorPassivated>(system);
   CHECK(passivated.actor_path == kPath);

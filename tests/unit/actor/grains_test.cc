@@ -206,7 +206,7 @@ TEST_CASE("a grain restarts after a failure, and one that would be suspended is 
   CHECK(stage.ask("a") == "a:1");
   CHECK(stage.grains().metrics().at(0).activations == 1);
 
-  Stage unsupervised({.supervisor = std::make_shared<Supervisor>()});
+  Stage unsupervised({.actor = {.supervisor = std::make_shared<Supervisor>()}});
   unsupervised.run_in("a", [](ReceiveContext& ctx) { ctx.err(Error::user("test.Odd", "odd")); });
   CHECK(unsupervised.ask("a") == "a:1");
   CHECK(unsupervised.journal.read() == "+a -a +a ?");

@@ -140,12 +140,12 @@ TEST_CASE("no task is an error") {
   CHECK(pipe_to(*p.system, Pid(), p.target, nullptr).error().code() == ErrorCode::undefined_task);
 }
 
-TEST_CASE("a value piped by name has no sender; an unknown name makes a dead letter") {
+TEST_CASE("a value can be piped to a name; an unknown name makes a dead letter") {
   bool known = true;
   Plumbing p([&known](ReceiveContext& ctx, const Pid&) {
     ctx.pipe_to(known ? "target" : "nobody", [] { return Value{7}; });
   });
-  CHECK(p.journal.read() == "7<-nobody");
+  CHECK(p.journal.read() == "7<-piper");
   known = false;
   p.go();
   CHECK(p.failure() == "");

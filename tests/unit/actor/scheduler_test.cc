@@ -1,3 +1,4 @@
+#include "goakt/actor/cluster/directory.h"
 #include "seeded_system.h"
 
 #include <doctest/doctest.h>

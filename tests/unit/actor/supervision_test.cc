@@ -126,7 +126,9 @@ TEST_CASE("directive escalate notifies the parent once and leaves the child susp
   family.system.events->drain();
   family.after(top, throws("boom"));
   CHECK(family.system.dead_letters() ==
-        std::vector<std::string>{"top -> GoAktUserGuardian: unhandled message"});
+        std::vector<std::string>{"top -> GoAktUserGuardian: unhandled message: the kind " +
+                                 top.parent().kind() + " has no handler for " +
+                                 message_type<PanicSignal>().name});
 }
 
 TEST_CASE("the signal carries the message and the reason, and the parent may act on it") {

@@ -79,6 +79,28 @@ TEST_CASE_FIXTURE(Fixture, "no output leaves before the commit, and the actor co
   CHECK(probe.pid().processed_count() == 6);
 }
 
+TEST_CASE_FIXTURE(Fixture, "no verb activates a grain before the commit") {
+  const auto actor = start();
+  const auto next = [](const char* name) { return GrainOf<Journal>(name); };
+  kit.run();
+  database->hold();
+  kit.tell(actor, script([&](Journal& self, ReceiveContext& ctx) {
+             self.append("x");
+             CHECK(ctx.try_tell(next("told"), Read{}));
+             ctx.pipe_to(next("piped"), [] { return Read{}; });
+             ctx.watch(next("watched"));
+           }));
+  kit.tell(actor, script([&](Journal&, ReceiveContext& ctx) {
+             if (ctx.grain().name() != "forwarded") ctx.forward(next("forwarded"));
+           }));
+  kit.run();
+  const GrainAccess grains(kit.system());
+  CHECK(grains.count() == 1);
+  database->resume();
+  kit.run();
+  CHECK(grains.count() == 5);
+}
+
 TEST_CASE_FIXTURE(Fixture, "messages that arrive during a save share the next one") {
   const auto actor = start();
   database->hold();

@@ -164,6 +164,37 @@ TEST_CASE("a crash of the node of a durable grain loses no acknowledged change")
   });
 }
 
+TEST_CASE("the watcher of a grain on another node learns of a deactivation and of a crash") {
+  goakt::with_seeds(4, {}, box_office, [](TestCluster& cluster) {
+    INFO("seed ", cluster.seed());
+    const auto ends = std::make_shared<int>(0);
+    const auto watch = [ends](goakt::ReceiveContext& ctx) {
+      if (const auto* ended = ctx.message<goakt::Terminated>()) {
+        *ends += ended->actor == kConcert;
+      } else {
+        ctx.watch(kConcert);
+        if (ctx.message<Elect>() != nullptr) ctx.tell(kConcert, goakt::PoisonPill());
+      }
+      return goakt::Status();
+    };
+    const Pid watcher = *cluster.node(0).system().spawn_function("watcher", watch);
+    cluster.node(1).ask(kConcert, number(0));
+    cluster.node(0).tell(watcher, Elect());
+    cluster.advance(2s);
+    CHECK(*ends == 1);
+    CHECK_FALSE(cluster.node_of(kConcert));
+
+    // The watcher's node still has the former address.
+    cluster.node(2).ask(kConcert, number(0));
+    REQUIRE(cluster.node_of(kConcert) == 2);
+    cluster.node(0).tell(watcher, Unregistered());
+    cluster.advance(6s);
+    CHECK(*ends == 1);
+    cluster.crash(2);
+    cluster.run_until([&] { return *ends == 2; });
+  });
+}
+
 TEST_CASE("nothing of a crashed node reaches the database") {
   TestCluster cluster(1, {.nodes = 1}, box_office);
   cluster.node(0).ask(kConcert, number(1));

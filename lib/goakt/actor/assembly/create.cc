@@ -65,8 +65,8 @@ internal::Hooks features_of(internal::System& system) {
     hooks.names = std::make_unique<internal::ClusterNames>(system, *directory);
   hooks.moves = std::make_unique<internal::Moves>(system);
   hooks.grains = std::make_unique<internal::Grains>(system);
-  hooks.schedules =
-      std::make_unique<internal::Scheduler>(system.clock, system.timers, system.ports.directory);
+  hooks.schedules = std::make_unique<internal::Scheduler>(system, system.clock, system.timers,
+                                                          system.ports.directory);
   hooks.topics = std::make_unique<internal::Topics>(system);
   hooks.durability = std::make_unique<internal::DurableGrains>(system);
   return hooks;

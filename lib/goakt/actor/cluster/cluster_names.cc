@@ -58,6 +58,12 @@ Result<Pid> ClusterNames::find(std::string_view name, NameUse use) {
   return actor;
 }
 
+void ClusterNames::find_async(std::string_view name, std::function<void(Result<Pid>)> done) {
+  Result<Pid> actor = find_here(name);
+  if (actor || !actor.error().is(ErrorCode::actor_not_found)) return done(std::move(actor));
+  directory_.discover(name, std::move(done));
+}
+
 Status ClusterNames::deliver(std::string_view name, Message& message) {
   Result<Pid> to = find_here(name);
   if (needs_directory(to)) {

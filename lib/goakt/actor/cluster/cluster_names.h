@@ -3,6 +3,7 @@
 #include "goakt/actor/cluster/directory.h"
 #include "goakt/actor/internal/hooks.h"
 
+#include <functional>
 #include <string_view>
 
 namespace goakt::internal {
@@ -17,6 +18,7 @@ class ClusterNames final : public NameHooks {
   ClusterNames(System& system, Directory& directory) : system_(system), directory_(directory) {}
 
   Result<Pid> find(std::string_view name, NameUse use) override;
+  void find_async(std::string_view name, std::function<void(Result<Pid>)> done) override;
   Status deliver(std::string_view name, Message& message) override;
   void claim(Cell& cell, CompletionPtr claimed) override;
   void on_started(Cell& cell, bool has_moved_here) override;

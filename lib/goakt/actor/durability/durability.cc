@@ -327,7 +327,9 @@ void Durability::check_database() {
 void Durability::hold(Output output) {
   std::visit(
       [this]<class Kind>(Kind& kind) {
-        if constexpr (!std::is_same_v<Kind, Immediate>)
+        if constexpr (std::is_same_v<Kind, Delivery>)
+          gate_.hold(kind.to, std::move(kind.message));
+        else if constexpr (!std::is_same_v<Kind, Immediate>)
           gate_.hold(std::move(kind));
         else if (handling_)
           note_effect(handling_->origin);
@@ -460,8 +462,7 @@ bool Durability::end_message(ReceiveContext& ctx) {
   if (forwards && !is_rolled_back) {
     // The reply leaves first, and the next receiver would take the message for an expired ask.
     if (is_ask && gate_.staged_reply(origin) != nullptr) message.get()->origin = 0;
-    gate_.hold(Delivery{Access::forward_to(ctx), std::move(message)},
-               !is_ask && !handling.due_message);
+    gate_.hold(Access::forward_to(ctx), std::move(message), !is_ask && !handling.due_message);
   } else if (is_ask) {
     if (failure)
       gate_.hold(Reply{origin, unexpected(mark_handler_error(failure->clone()))});

@@ -65,8 +65,9 @@ struct Discard {
 
 }  // namespace
 
-void OutputGate::hold(Delivery delivery, bool is_handled_tell) {
-  hold(Parcel{delivery.to, std::move(delivery.message), pin(delivery.to), is_handled_tell});
+void OutputGate::hold(RefView to, Message message, bool is_handled_tell) {
+  hold(Parcel{Ref(to), std::move(message), to.handle() != nullptr ? pin(*to.handle()) : nullptr,
+              is_handled_tell});
 }
 
 const Result<Message>* OutputGate::staged_reply(std::uint64_t origin) const {

@@ -3,6 +3,7 @@
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/output.h"
 #include "goakt/actor/pid.h"
+#include "goakt/actor/ref.h"
 #include "goakt/actor/span.h"
 #include "goakt/base/result.h"
 #include "goakt/message/envelope.h"
@@ -29,9 +30,9 @@ class OutputGate {
     std::optional<std::string> rejection;
   };
 
-  // A Delivery that waits.
+  // A Delivery or a forwarded message that waits.
   struct Parcel {
-    Pid to;
+    Ref to;
     Message message;
     std::shared_ptr<const void> pinned;  // keeps `to` valid if it is remote
     bool is_handled_tell;                // it was forwarded, and is discarded like `Handled`
@@ -45,7 +46,7 @@ class OutputGate {
   // Adds an output of the running step.
   void hold(Entry entry) { staged_.push_back(std::move(entry)); }
 
-  void hold(Delivery delivery, bool is_handled_tell = false);
+  void hold(RefView to, Message message, bool is_handled_tell = false);
 
   bool has_staged() const { return !staged_.empty(); }
 

@@ -35,9 +35,8 @@ struct AskCanceled {
 // Publishes which actor a blocking ask waits for while it lasts, so that ask cycles are found.
 class BlockedActor {
  public:
-  BlockedActor(Cell& self, const Cell& target, std::uint64_t origin) : x_(extension_of(self)) {
-    x_.awaits_origin.store(origin, std::memory_order_relaxed);
-    x_.awaits.store(&target, std::memory_order_release);
+  BlockedActor(Cell& self, const Awaited& awaited, std::uint64_t origin) : x_(extension_of(self)) {
+    publish_awaited(x_, awaited, origin);
   }
 
   ~BlockedActor() { x_.awaits.store(nullptr, std::memory_order_release); }
@@ -58,17 +57,42 @@ Status send_ask(Cell& cell, std::uint32_t generation, Envelope* message) {
   return sent;
 }
 
-// Releases a slot that has its reply.
-Result<Message> take_reply(ReplySlot& slot) {
-  Envelope* reply = std::exchange(slot.reply, nullptr);
-  std::unique_ptr<Error> error = std::move(slot.error);
-  release_slot(slot);
-  if (reply == nullptr) return unexpected(std::move(*error));
-  return Message(reply);
-}
-
 tl::unexpected<Error> blocking_ask_in_durable_actor() {
   return fail(ErrorCode::invalid_argument, "a durable actor must ask with co_await ctx.ask");
+}
+
+// Returns false after the timeout; the slot then takes no reply any more.
+bool has_reply_within(System& system, ReplySlot& slot, std::chrono::nanoseconds timeout) {
+  if (GOAKT_LIKELY(!system.dispatcher.seeded())) return wait_for_reply(slot, timeout);
+  const auto is_done = [&] {
+    return ReplySlot::state_of(slot.word.load(std::memory_order_acquire)) == ReplySlot::done;
+  };
+  return system.run_until(is_done, timeout) || !abandon(slot);
+}
+
+// Its hint describes the target's state.
+Error ask_timeout_error(const Pid& to, std::string_view type, std::chrono::nanoseconds timeout) {
+  std::string hint =
+      std::string(type) + " to " + to.path() + " had no answer within " +
+      std::to_string(std::chrono::duration_cast<std::chrono::milliseconds>(timeout).count()) +
+      " ms; the target ";
+  if (!to.is_local())
+    hint += "is on another node";
+  else if (to.is_suspended())
+    hint += "is suspended";
+  else if (!to.is_running())
+    hint += "is not running";
+  else
+    hint += "runs with " + std::to_string(to.mailbox_depth()) + " messages waiting";
+  return Error(ErrorCode::request_timeout).with_hint(std::move(hint));
+}
+
+tl::unexpected<Error> give_up(System& system, ReplySlot& slot, RefView to, std::string_view type,
+                              std::chrono::nanoseconds timeout) {
+  release_slot(slot);
+  dead_letter(system, path_of(*system.no_sender), path_of(system, to), type, kNoReplyInTime);
+  if (to.handle() == nullptr) return fail(ErrorCode::request_timeout);
+  return unexpected(ask_timeout_error(*to.handle(), type, timeout));
 }
 
 Result<Message> ask_and_wait(const Pid& to, Envelope* message, std::chrono::nanoseconds timeout,
@@ -108,7 +132,7 @@ Result<Message> ask_and_wait(const Pid& to, Envelope* message, std::chrono::nano
   if (GOAKT_UNLIKELY(canceled != nullptr)) on_cancel.emplace(*canceled, AskCanceled{origin});
   std::optional<BlockedActor> blocked;
   if (GOAKT_UNLIKELY(this_thread.running != nullptr))
-    blocked.emplace(*this_thread.running, *cell, origin);
+    blocked.emplace(*this_thread.running, Awaited{cell}, origin);
   const std::string_view type = message->type->name;
   // Earlier messages of this thread must arrive first.
   if (this_thread.worker == nullptr) system.dispatcher.normal().flush_lane();
@@ -123,18 +147,13 @@ Result<Message> ask_and_wait(const Pid& to, Envelope* message, std::chrono::nano
   } else {
     set_ask_deadline(slot, time_after(system.clock.now(), timeout));
     if (Status sent = send_ask(*cell, generation, message); GOAKT_UNLIKELY(!sent)) {
-      static_cast<void>(abandon(slot));
-      release_slot(slot);
+      drop_slot(slot);
       return unexpected(std::move(sent).error());
     }
   }
 
-  if (GOAKT_UNLIKELY(!await_reply(system, slot, timeout))) {
-    release_slot(slot);
-    dead_letter(system, path_of(*system.no_sender), to.path(), type, kNoReplyInTime);
-    return unexpected(ask_timeout_error(to, type, timeout));
-  }
-  return take_reply(slot);
+  if (GOAKT_LIKELY(has_reply_within(system, slot, timeout))) return take_reply(slot);
+  return give_up(system, slot, to, type, timeout);
 }
 
 }  // namespace
@@ -152,62 +171,69 @@ Result<Message> ask(const Pid& to, Envelope* message, std::chrono::nanoseconds t
 Result<Message> ask_inactive_grain(System& system, const GrainId& id, Message message,
                                    std::chrono::nanoseconds timeout,
                                    const std::stop_token* canceled) {
-  if (timeout.count() <= 0) return fail(ErrorCode::invalid_timeout);
   if (system.state < System::State::running) return fail(ErrorCode::actor_system_not_started);
-  if (is_gated()) return blocking_ask_in_durable_actor();
-  ReplySlot* const acquired = acquire_slot();
-  if (acquired == nullptr) return unexpected(too_many_asks());
-  ReplySlot& slot = *acquired;
-  message.get()->origin = origin_of(slot);
-  set_ask_deadline(slot, time_after(system.clock.now(), timeout));
+  GOAKT_TRY(ReplySlot* const slot, open_blocking_ask(system, *message.get(), timeout));
+  const std::uint64_t origin = origin_of(*slot);
   const std::string_view type = message.type().name;
   std::optional<std::stop_callback<AskCanceled>> on_cancel;
-  if (canceled != nullptr) on_cancel.emplace(*canceled, AskCanceled{origin_of(slot)});
+  if (canceled != nullptr) on_cancel.emplace(*canceled, AskCanceled{origin});
+  std::optional<BlockedActor> blocked;
+  if (this_thread.running != nullptr)
+    blocked.emplace(*this_thread.running, Awaited{nullptr, std::make_shared<GrainId>(id)}, origin);
   static_cast<void>(system.hooks.grains->route(id, std::move(message)));  // An error is the reply.
-  if (await_reply(system, slot, timeout)) return take_reply(slot);
-  release_slot(slot);
-  dead_letter(system, path_of(*system.no_sender), system.address_prefix() + id.path(), type,
-              kNoReplyInTime);
-  return fail(ErrorCode::request_timeout);
+  return await_reply(system, *slot, id, type, timeout, timeout);
 }
 
-bool await_reply(System& system, ReplySlot& slot, std::chrono::nanoseconds timeout) {
-  if (GOAKT_LIKELY(!system.dispatcher.seeded())) return wait_for_reply(slot, timeout);
-  const auto is_done = [&] {
-    return ReplySlot::state_of(slot.word.load(std::memory_order_acquire)) == ReplySlot::done;
-  };
-  return system.run_until(is_done, timeout) || !abandon(slot);
+Result<ReplySlot*> open_blocking_ask(System& system, Envelope& message,
+                                     std::chrono::nanoseconds timeout) {
+  if (timeout.count() <= 0) return fail(ErrorCode::invalid_timeout);
+  if (is_gated()) return blocking_ask_in_durable_actor();
+  ReplySlot* const slot = acquire_slot();
+  if (slot == nullptr) return unexpected(too_many_asks());
+  message.origin = origin_of(*slot);
+  set_ask_deadline(*slot, time_after(system.clock.now(), timeout));
+  return slot;
 }
 
-Error ask_timeout_error(const Pid& to, std::string_view type, std::chrono::nanoseconds timeout) {
-  std::string hint =
-      std::string(type) + " to " + to.path() + " had no answer within " +
-      std::to_string(std::chrono::duration_cast<std::chrono::milliseconds>(timeout).count()) +
-      " ms; the target ";
-  if (!to.is_local())
-    hint += "is on another node";
-  else if (to.is_suspended())
-    hint += "is suspended";
-  else if (!to.is_running())
-    hint += "is not running";
-  else
-    hint += "runs with " + std::to_string(to.mailbox_depth()) + " messages waiting";
-  return Error(ErrorCode::request_timeout).with_hint(std::move(hint));
+Result<Message> await_reply(System& system, ReplySlot& slot, RefView to, std::string_view type,
+                            std::chrono::nanoseconds timeout, std::chrono::nanoseconds left) {
+  if (has_reply_within(system, slot, left)) return take_reply(slot);
+  return give_up(system, slot, to, type, timeout);
 }
 
 namespace {
 
+// In CellExtension::awaits, this stands for the actor of CellExtension::awaited_grain.
+const Cell* const kAwaitedGrain = reinterpret_cast<const Cell*>(1);
+
 // Returns the actor whose reply holds back the messages of `cell`, or null.
 const Cell* awaited_by(const Cell& cell) {
-  const CellExtension* x = extension_or_null(cell);
+  CellExtension* const x = extension_or_null(cell);
   if (x == nullptr) return nullptr;
   const Cell* target = x->awaits.load(std::memory_order_acquire);
-  if (target != nullptr && !is_waiting(x->awaits_origin.load(std::memory_order_relaxed)))
+  if (target == nullptr || !is_waiting(x->awaits_origin.load(std::memory_order_relaxed)))
     return nullptr;
-  return target;
+  if (target != kAwaitedGrain) return target;
+  MutexLock lock(x->shared_mutex);
+  const auto grain = x->awaited_grain;
+  lock.unlock();
+  return PidAccess::cell(current_receiver(*cell.system, *grain).value_or(Pid()));
+}
+
+std::string name_in_cycle(const Cell& cell) {
+  return cell.has(kGrain) ? grain_id_of(cell).text() : std::string(cell.name());
 }
 
 }  // namespace
+
+void publish_awaited(CellExtension& x, const Awaited& awaited, std::uint64_t origin) {
+  if (GOAKT_UNLIKELY(awaited.grain != nullptr)) {
+    MutexLock lock(x.shared_mutex);
+    x.awaited_grain = awaited.grain;
+  }
+  x.awaits_origin.store(origin, std::memory_order_relaxed);
+  x.awaits.store(awaited.grain ? kAwaitedGrain : awaited.actor, std::memory_order_release);
+}
 
 bool closes_ask_cycle(const Cell& self, const Cell* target, std::string& names) {
   constexpr int kHops = 64;
@@ -216,10 +242,10 @@ bool closes_ask_cycle(const Cell& self, const Cell* target, std::string& names) 
     if (++hops == kHops) return false;
   if (at == nullptr) return false;
   // Cycles are rare, so the names are collected in a second pass.
-  names = self.name();
+  names = name_in_cycle(self);
   at = target;
   for (int hops = 0; at != nullptr && hops < kHops; ++hops) {
-    names.append(" -> ").append(at->name());
+    names.append(" -> ").append(name_in_cycle(*at));
     if (at == &self) break;
     at = awaited_by(*at);
   }

@@ -2,10 +2,13 @@
 
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/pid.h"
+#include "goakt/actor/ref.h"
 #include "goakt/base/error.h"
 #include "goakt/base/grain_id.h"
 
 #include <chrono>
+#include <cstdint>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -15,6 +18,7 @@
 // actor that it waits for in CellExtension::awaits.
 namespace goakt::internal {
 
+struct CellExtension;
 struct ReplySlot;
 class System;
 
@@ -23,12 +27,25 @@ Result<Message> ask_inactive_grain(System& system, const GrainId& id, Message me
                                    std::chrono::nanoseconds timeout,
                                    const std::stop_token* canceled = nullptr);
 
-// Waits for the reply on a thread that asks. A seeded system runs meanwhile, and `timeout` counts
-// on its clock. Returns false after the timeout; the slot then takes no reply any more.
-bool await_reply(System& system, ReplySlot& slot, std::chrono::nanoseconds timeout);
+// Makes an ask of the message, without sending it, for a thread that will call await_reply().
+// Errors: invalid_timeout, too_many_asks(), and invalid_argument in a durable actor.
+Result<ReplySlot*> open_blocking_ask(System& system, Envelope& message,
+                                     std::chrono::nanoseconds timeout);
+// Blocks for at most `left` of the ask's `timeout`, and releases the slot. A seeded system runs
+// meanwhile, on its own clock. A timeout is recorded as a dead letter of that type.
+Result<Message> await_reply(System& system, ReplySlot& slot, RefView to, std::string_view type,
+                            std::chrono::nanoseconds timeout, std::chrono::nanoseconds left);
 
-// The error of an ask whose target did not reply in time. Its hint describes the target's state.
-Error ask_timeout_error(const Pid& to, std::string_view type, std::chrono::nanoseconds timeout);
+// What an actor waits for while it handles no other messages. Both are null for anything but an
+// ask.
+struct Awaited {
+  const Cell* actor = nullptr;
+  // A grain that was not active on this node. It is looked up when a cycle is searched for.
+  std::shared_ptr<const GrainId> grain = {};
+};
+
+// Lets closes_ask_cycle() know what the actor waits for, while the ask of that origin is open.
+void publish_awaited(CellExtension& x, const Awaited& awaited, std::uint64_t origin);
 
 // Returns true if `self` would wait for itself by waiting for `target`, directly or through other
 // actors that wait. `names` then describes the cycle: "a -> b -> a". Thread-safe.

@@ -98,9 +98,8 @@ bool has_reply(const PendingReply::State& state) {
 
 // Publishes which actor the coroutine waits for, so that ask cycles are found.
 void publish_awaited(CellExtension& x, const PendingReply::State& state) {
-  if (state.slot != nullptr)
-    x.awaits_origin.store(origin_of(*state.slot), std::memory_order_relaxed);
-  x.awaits.store(state.target, std::memory_order_release);
+  if (state.slot == nullptr) return x.awaits.store(nullptr, std::memory_order_release);
+  internal::publish_awaited(x, state.target, origin_of(*state.slot));
 }
 
 PendingReply::State* new_state(ReceiveContext& ctx) {
@@ -128,16 +127,10 @@ void open_slot(PendingReply::State& state) {
 void close_slot(PendingReply::State& state) {
   if (state.timer != 0)
     PidAccess::cell(state.self)->system->timers.cancel(std::exchange(state.timer, 0));
-  if (state.slot == nullptr) return;
-  ReplySlot& slot = *std::exchange(state.slot, nullptr);
-  // If a reply is being stored right now, wait for it; that takes a few instructions.
-  while (!abandon(slot) &&
-         ReplySlot::state_of(slot.word.load(std::memory_order_acquire)) != ReplySlot::done) {
-  }
-  release_slot(slot);
+  if (state.slot != nullptr) drop_slot(*std::exchange(state.slot, nullptr));
 }
 
-// Sets the timer of an ask to a Pid or a GrainId.
+// Sets the timer of an ask to a Pid or a GrainId. As a Ref, a handle would cost more to copy.
 template <class Receiver>
 void limit_ask(PendingReply::State& state, const Receiver& to, std::string_view type,
                Duration timeout) {
@@ -145,8 +138,7 @@ void limit_ask(PendingReply::State& state, const Receiver& to, std::string_view 
   const std::uint64_t origin = origin_of(*state.slot);
   state.timer = system.timers.after(timeout, [&system, origin, self = state.self, to, type] {
     if (!complete_with_error(origin, Error(ErrorCode::request_timeout))) return;
-    const std::string prefix = std::same_as<Receiver, GrainId> ? system.address_prefix() : "";
-    dead_letter(system, self.path(), prefix + to.path(), type, kNoReplyInTime);
+    dead_letter(system, self.path(), path_of(system, to), type, kNoReplyInTime);
   });
 }
 
@@ -242,7 +234,7 @@ bool PendingReply::begin_ask(ReceiveContext& ctx, const Pid& target, Envelope& m
     return refuse(ErrorCode::ask_cycle, "ask cycle: " + cycle);
   open_slot(state);
   if (state.slot == nullptr) return false;
-  state.target = PidAccess::cell(target);
+  state.target.actor = PidAccess::cell(target);
   if (ctx.context() != nullptr) inherit_context(*ctx.context(), message);
   if (message.context != nullptr) state.span = begin_ask_span(ctx.system(), message);
   message.origin = origin_of(*state.slot);
@@ -253,29 +245,34 @@ bool PendingReply::begin_ask(ReceiveContext& ctx, const Pid& target, Envelope& m
   return true;
 }
 
-PendingReply::PendingReply(ReceiveContext& ctx, const Pid& to, Envelope* message,
+PendingReply::PendingReply(ReceiveContext& ctx, RefView to, Envelope* message,
                            std::chrono::nanoseconds timeout)
     : state_(new_state(ctx)) {
   State& state = *state_;
   Message owned(message);
-  if (!begin_ask(ctx, to, *message, timeout)) return;
-  const std::string_view type = owned.type().name;
-  if (Status sent = to ? deliver(to, owned.release()) : fail(ErrorCode::actor_not_found); !sent) {
-    close_slot(state);
-    state.error = std::make_unique<Error>(std::move(sent).error());
+  if (GOAKT_UNLIKELY(!owned)) {
+    state.error = std::make_unique<Error>(ErrorCode::invalid_message);
     return;
   }
-  limit_ask(state, to, type, timeout);
-}
-
-PendingReply::PendingReply(ReceiveContext& ctx, const GrainId& to, Envelope* message,
-                           std::chrono::nanoseconds timeout)
-    : state_(new_state(ctx)) {
-  GrainHooks& grains = *System::of(ctx.system()).hooks.grains;
-  Message owned(message);
-  if (!begin_ask(ctx, grains.find_active(to), *message, timeout)) return;
-  limit_ask(*state_, to, owned.type().name, timeout);
-  static_cast<void>(grains.send(to, std::move(owned)));  // An error is the reply.
+  System& system = *PidAccess::cell(state.self)->system;
+  const Pid actor =
+      to.handle() != nullptr ? *to.handle() : current_receiver(system, to).value_or(Pid());
+  const GrainId* const grain = to.grain();
+  if (grain != nullptr && !actor) state.target.grain = std::make_shared<GrainId>(*grain);
+  if (!begin_ask(ctx, actor, *message, timeout)) return;
+  const std::string_view type = owned.type().name;
+  if (grain != nullptr) {
+    limit_ask(state, *grain, type, timeout);
+    deliver_or_dead_letter(system, to, owned.release());  // An error is the reply.
+    return;
+  }
+  Status sent = actor ? deliver(actor, owned.release()) : fail(ErrorCode::actor_not_found);
+  if (sent) {
+    limit_ask(state, actor, type, timeout);
+  } else {
+    close_slot(state);
+    state.error = std::make_unique<Error>(std::move(sent).error());
+  }
 }
 
 PendingReply::PendingReply() = default;
@@ -304,11 +301,9 @@ Result<Message> PendingReply::take() {
   end_span(state.span, state.slot != nullptr ? state.slot->error.get() : state.error.get());
   if (state.error) return unexpected(std::move(*state.error));
   if (state.slot == nullptr) return fail(ErrorCode::request_canceled);
-  Envelope* reply = std::exchange(state.slot->reply, nullptr);
-  auto error = std::move(state.slot->error);
+  ReplySlot& slot = *std::exchange(state.slot, nullptr);
   close_slot(state);
-  if (reply == nullptr) return unexpected(std::move(*error));
-  return Message(reply);
+  return take_reply(slot);
 }
 
 std::uint64_t PendingReply::open(ReceiveContext& ctx, std::string_view what) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/internal/ask.h"
 #include "goakt/actor/internal/dispatch/timers.h"
 #include "goakt/actor/internal/receive_access.h"
 #include "goakt/actor/internal/reply_slot.h"
@@ -55,7 +56,7 @@ struct PendingReply::State {
   AsyncReceive* receive = nullptr;
   ReplySlot* slot = nullptr;  // null when the reply has been taken
   Timers::Id timer = 0;
-  Cell* target = nullptr;        // for cycle detection
+  Awaited target;                // for cycle detection
   std::unique_ptr<Error> error;  // set if the ask failed before it was sent
   std::coroutine_handle<> waiting;
   std::unique_ptr<Span> span;  // of an ask, if it is recorded

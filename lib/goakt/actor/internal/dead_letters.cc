@@ -150,7 +150,7 @@ std::vector<Deadletter> DeadLetters::take(const DeadletterQuery& query) {
 bool is_exempt(const MessageType& type) {
   return &type == &message_type<PostStart>() || &type == &message_type<Terminated>() ||
          &type == &message_type<PoisonPill>() || &type == &message_type<TimerFired>() ||
-         &type == &message_type<WakeUp>();
+         &type == &message_type<WakeUp>() || &type == &message_type<WatchGrainReply>();
 }
 
 void dead_letter(Cell& cell, Envelope* message, std::string_view reason) {
@@ -159,10 +159,11 @@ void dead_letter(Cell& cell, Envelope* message, std::string_view reason) {
 
 void dead_letter(System& system, std::string receiver, Envelope* message, std::string_view reason) {
   if (origin_kind(message->origin) == OriginKind::slot)
-    complete_with_error(message->origin,
-                        Error(reason == error_text(ErrorCode::unhandled) ? ErrorCode::unhandled
-                              : system.running()                         ? ErrorCode::dead
-                                                 : ErrorCode::system_shutting_down));
+    complete_with_error(
+        message->origin,
+        Error(reason.starts_with(error_text(ErrorCode::unhandled)) ? ErrorCode::unhandled
+              : system.running()                                   ? ErrorCode::dead
+                                 : ErrorCode::system_shutting_down));
   if (is_exempt(*message->type)) return delete_envelope(message);
   const Pid sender = sender_of(message->origin);
   Deadletter letter;

@@ -108,6 +108,17 @@ Result<bool> enqueue_if_room(const Pid& to, Message& message) {
   return true;
 }
 
+void deliver_by_name(System& system, std::string_view name, Message message) {
+  Status sent;
+  if (system.hooks.names)
+    sent = system.hooks.names->deliver(name, message);
+  else if (auto to = find_by_name(system, name, NameUse::route))
+    deliver_or_dead_letter(system, *to, message.release());
+  else
+    sent = unexpected(std::move(to).error());
+  if (!sent) dead_letter(system, path_of(system, name), message.release(), sent.error().message());
+}
+
 Status deliver_early_now(const Pid& to, Message& message) {
   Cell& cell = *PidAccess::cell(to);
   const std::uint32_t generation = PidAccess::generation(to);
@@ -204,6 +215,45 @@ bool deliver_if_room_or_dead_letter(System& system, const Pid& to, Message& mess
   if (sent) return *sent;
   if (message) dead_letter(system, to.path(), message.release(), sent.error().message());
   return true;
+}
+
+Result<Pid> current_receiver(System& system, RefView to) {
+  if (to.grain() != nullptr) return system.hooks.grains->find_active(*to.grain());
+  return to.is_name() ? find_by_name(system, to.name(), NameUse::route) : *to.handle();
+}
+
+std::string path_of(const System& system, RefView to) {
+  if (to.grain() != nullptr) return system.address_prefix() + to.grain()->path();
+  return to.is_name() ? system.address_prefix().append(to.name()) : to.handle()->path();
+}
+
+Status deliver(System& system, RefView to, Envelope* message) {
+  if (to.handle() != nullptr) return deliver(*to.handle(), message);
+  Message owned(message);
+  if (to.grain() != nullptr) return system.hooks.grains->send(*to.grain(), std::move(owned));
+  GOAKT_TRY(const Pid actor, current_receiver(system, to));
+  return deliver(actor, owned.release());
+}
+
+Result<bool> deliver_if_room(System& system, RefView to, Message& message) {
+  GOAKT_TRY(const Pid actor, current_receiver(system, to));
+  if (actor || to.grain() == nullptr) return deliver_if_room(actor, message);
+  GOAKT_CHECK(deliver(system, to, message.release()));
+  return true;
+}
+
+void deliver_or_dead_letter(System& system, RefView to, Envelope* envelope) {
+  if (to.handle() != nullptr) return deliver_or_dead_letter(system, *to.handle(), envelope);
+  Message message(envelope);
+  if (to.grain() != nullptr)
+    return static_cast<void>(system.hooks.grains->send(*to.grain(), std::move(message)));
+  emit([&] { deliver_by_name(system, to.name(), std::move(message)); },
+       [&] {
+         return Dispatch{std::move(message),
+                         [&system, name = std::string(to.name())](Message held) {
+                           deliver_by_name(system, name, std::move(held));
+                         }};
+       });
 }
 
 Status send(const Pid& to, Envelope* message, const Pid& from) {

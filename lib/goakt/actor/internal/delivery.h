@@ -3,11 +3,14 @@
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/pid.h"
+#include "goakt/actor/ref.h"
 #include "goakt/base/result.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/message/envelope.h"
 
+#include <functional>
 #include <memory>
+#include <string>
 #include <string_view>
 
 namespace goakt {
@@ -45,12 +48,6 @@ void deliver_held(System& system, const Pid& to, Message message);
 // ActorSystem::actor_of.
 Result<Pid> find_by_name(const System& system, std::string_view name, NameUse use);
 
-// As ActorSystem::actor_of, but never blocks, and its messages follow those of deliver_by_name().
-Result<Pid> receiver_by_name(const ActorSystem& system, std::string_view name);
-
-// As deliver_or_dead_letter(), for the actor of that name, on any node of the cluster.
-void deliver_by_name(ActorSystem& system, std::string_view name, Message message);
-
 // As deliver_if_room(), with the dead letters of deliver_or_dead_letter(). The target may be
 // starting.
 bool deliver_if_room_or_dead_letter(System& system, const Pid& to, Message& message);
@@ -74,6 +71,20 @@ Status deliver_or_report(const Pid& to, Envelope* message);
 // If `to` is a grain that has refused a message because it is ending, sends the message to its next
 // activation and returns true. Takes ownership in that case only.
 bool follow_grain(const Pid& to, Envelope* message, const Error& refusal);
+
+// -- Addresses in any form. No function waits for a lookup or an activation.
+
+// Returns a handle whose messages follow those that were sent to the address. That of a grain is
+// empty unless it is active on this node. Errors: those of find_by_name().
+Result<Pid> current_receiver(System& system, RefView to);
+// Returns the receiver of a dead letter.
+std::string path_of(const System& system, RefView to);
+
+// As the functions for handles. A message that a grain refuses becomes a dead letter in any case,
+// and its ask fails.
+Status deliver(System& system, RefView to, Envelope* message);
+Result<bool> deliver_if_room(System& system, RefView to, Message& message);
+void deliver_or_dead_letter(System& system, RefView to, Envelope* message);
 
 // Why a local actor does not accept messages: dead, suspended or system_shutting_down.
 ErrorCode refusal_of(const Cell& cell, std::uint32_t generation);

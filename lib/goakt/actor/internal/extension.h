@@ -5,6 +5,7 @@
 #include "goakt/actor/internal/cell/envelope_list.h"
 #include "goakt/actor/internal/completion.h"
 #include "goakt/actor/internal/hooks.h"
+#include "goakt/actor/internal/named_watches.h"
 #include "goakt/actor/internal/pid_set.h"
 #include "goakt/actor/internal/tracing.h"
 #include "goakt/actor/mailbox.h"
@@ -89,6 +90,7 @@ struct CellExtension {
 
   PidSet watchers;
   PidSet watched;
+  std::unique_ptr<NamedWatches> named_watches;
   std::shared_ptr<Attachment> subscriptions;  // to topics
 
   std::optional<Reentrancy> reentrancy;
@@ -118,13 +120,14 @@ struct CellExtension {
   std::uint32_t stop_round = 0;
 
   // The actor whose reply holds back user messages, and the ask that waits for it. Valid while that
-  // ask is open. Any thread may read them, to find ask cycles.
+  // ask is open. Any thread may read them, to find ask cycles (ask.h).
   std::atomic<const Cell*> awaits{nullptr};
   std::atomic<std::uint64_t> awaits_origin{0};
 
   // Guards what other threads read, including `dependencies` while the actor stops.
   Mutex shared_mutex;
   CompletionPtr start_progress GOAKT_GUARDED_BY(shared_mutex);  // see run_async_here()
+  std::shared_ptr<const GrainId> awaited_grain GOAKT_GUARDED_BY(shared_mutex);  // see `awaits`
   Uuid incarnation GOAKT_GUARDED_BY(shared_mutex);
   WallTime state_since GOAKT_GUARDED_BY(shared_mutex){};  // zero: since the start
   std::string state_reason GOAKT_GUARDED_BY(shared_mutex);

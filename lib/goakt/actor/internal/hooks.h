@@ -12,6 +12,7 @@
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -222,6 +223,8 @@ class NameHooks : public Feature {
  public:
   // Errors: actor_not_found, and those of the store of names.
   virtual Result<Pid> find(std::string_view name, NameUse use) = 0;
+  // As NameUse::lookup, but never blocks. Calls `done` on any thread, possibly before it returns.
+  virtual void find_async(std::string_view name, std::function<void(Result<Pid>)> done) = 0;
   // Sends a message whose origin is set. Never blocks. After an error, `message` is unchanged.
   virtual Status deliver(std::string_view name, Message& message) = 0;
 

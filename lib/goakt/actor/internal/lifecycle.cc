@@ -90,6 +90,7 @@ void retire(Cell& cell, CellExtension& x) {
   x.transactions.reset();
   x.watchers = {};
   x.watched = {};
+  x.named_watches.reset();
   x.behaviours = {};
   x.awaits.store(nullptr, std::memory_order_relaxed);
   // A late sender may still use a shared queue, under its lock.

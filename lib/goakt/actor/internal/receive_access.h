@@ -32,7 +32,10 @@ struct ReceiveAccess {
 
   static Pid& answered(ReceiveContext& ctx) { return ctx.answered_; }
 
-  static Pid& forward_to(ReceiveContext& ctx) { return ctx.forward_to_; }
+  // Requires kForward.
+  static RefView forward_to(const ReceiveContext& ctx) {
+    return ctx.forward_to_grain_ ? RefView(*ctx.forward_to_grain_) : RefView(ctx.forward_to_);
+  }
 
   // Moves the context into a coroutine handler and leaves the runner's one empty.
   static ReceiveContext detach(ReceiveContext& ctx) {
@@ -40,10 +43,6 @@ struct ReceiveAccess {
     ctx.envelope_ = nullptr;
     ctx.outcome_ |= kTaken;
     return kept;
-  }
-
-  static Status send(ReceiveContext& ctx, const Pid& to, Envelope* message) {
-    return ctx.send(to, message);
   }
 };
 

@@ -233,6 +233,11 @@ bool abandon(ReplySlot& slot) noexcept {
   }
 }
 
+void drop_slot(ReplySlot& slot) noexcept {
+  if (!abandon(slot)) wait_until_done(slot);
+  release_slot(slot);
+}
+
 bool wait_for_reply(ReplySlot& slot, std::chrono::nanoseconds timeout) {
   using Clock = std::chrono::steady_clock;
   if (ReplySlot::state_of(slot.word.load(std::memory_order_acquire)) == ReplySlot::done)

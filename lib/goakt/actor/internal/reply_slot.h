@@ -2,6 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/error.h"
+#include "goakt/base/result.h"
 #include "goakt/message/envelope.h"
 
 #include <atomic>
@@ -9,6 +10,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <utility>
 
 // The rendezvous of an ask and its reply.
 //
@@ -73,6 +75,18 @@ bool wait_for_reply(ReplySlot& slot, std::chrono::nanoseconds timeout);
 // Makes the slot take no reply any more. Returns false if one has already won; then wait for
 // `done`.
 bool abandon(ReplySlot& slot) noexcept;
+
+// Releases a slot in state `done`, and returns its reply or its error.
+inline Result<Message> take_reply(ReplySlot& slot) {
+  Envelope* const reply = std::exchange(slot.reply, nullptr);
+  const std::unique_ptr<Error> error = std::move(slot.error);
+  release_slot(slot);
+  if (reply == nullptr) return unexpected(std::move(*error));
+  return Message(reply);
+}
+
+// Releases a slot in any state. A reply that it has, or that arrives later, is dropped.
+void drop_slot(ReplySlot& slot) noexcept;
 
 // -- The replying side
 

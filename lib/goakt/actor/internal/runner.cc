@@ -8,13 +8,13 @@
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/lifecycle.h"
+#include "goakt/actor/internal/named_watches.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/internal/tracing.h"
-#include "goakt/actor/internal/watch.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/handler_error.h"
 
@@ -335,13 +335,14 @@ void Runner::handle_control(Cell& cell, Envelope* message) {
     discard_control(message);
     cell.flags.fetch_and(~std::uint32_t{kPassivationPaused}, std::memory_order_relaxed);
     cell.system->passivator.resumed(cell);
+  } else if (handle_grain_lookup(cell, *message)) {
+    discard_control(message);
   } else if ((cell.masked & kMaskStopping) != 0 ||
              ((cell.masked & kMaskRestarting) != 0 && cell.factory != nullptr)) {
     discard_control(message);  // the object is ending, nothing handles its notices any more
   } else {
     // A watch ends with its notification.
-    if (message->type == &message_type<Terminated>() &&
-        !end_watch(cell, sender_of(message->origin)))
+    if (message->type == &message_type<Terminated>() && !accept_terminated(cell, *message))
       return discard_control(message);
     if (Pause& pause = cell.system->pause; pause.has_begun()) pause.hold(cell);
     if ((cell.masked & kMaskSuspended) != 0)
@@ -569,9 +570,7 @@ void conclude(Cell& cell, ReceiveContext& ctx) {
       fail_ask(*message, mark_handler_error(std::move(*error)));
   }
   if (GOAKT_UNLIKELY((Access::outcome(ctx) & Access::kForward) != 0)) {
-    const Pid to = std::exchange(Access::forward_to(ctx), Pid());
-    Envelope* forwarded = std::exchange(message, nullptr);
-    deliver_or_dead_letter(*cell.system, to, forwarded);
+    deliver_or_dead_letter(*cell.system, Access::forward_to(ctx), std::exchange(message, nullptr));
   }
   if (message != nullptr && (Access::outcome(ctx) & Access::kTaken) == 0) {
     if ((Access::outcome(ctx) & Access::kAnswered) == 0)

@@ -75,8 +75,10 @@ void unwatch(Cell& watcher, const Pid& actor) {
 }
 
 void unwatch_all(Cell& watcher) {
-  if (CellExtension* const x = extension_or_null(watcher))
-    for (const Pid& actor : x->watched.take()) release_watched(watcher, actor);
+  CellExtension* const x = extension_or_null(watcher);
+  if (x == nullptr) return;
+  if (x->named_watches) x->named_watches->clear();
+  for (const Pid& actor : x->watched.take()) release_watched(watcher, actor);
 }
 
 bool end_watch(Cell& watcher, const Pid& ended) {
@@ -128,7 +130,13 @@ void notify_terminated(const std::vector<Pid>& watchers, const Pid& ended, const
 void notify_missing(const Pid& actor, const Pid& watcher) {
   const System& system = *PidAccess::cell(watcher)->system;
   if (system.options.notify_watch_of_dead)
-    notify_terminated({watcher}, actor, actor.path(), system.clock.wall());
+    return notify_terminated({watcher}, actor, actor.path(), system.clock.wall());
+  // If it was watched by its name or as a grain, it has ended after the lookup.
+  post(watcher, [actor](Cell& cell) {
+    const CellExtension* const x = extension_or_null(cell);
+    if (x != nullptr && x->named_watches && x->named_watches->contains(actor))
+      notify_terminated({pid_of(cell)}, actor, actor.path(), cell.system->clock.wall());
+  });
 }
 
 }  // namespace goakt::internal

@@ -14,7 +14,6 @@
 #include <functional>
 #include <memory>
 #include <utility>
-#include <variant>
 
 namespace goakt {
 
@@ -82,10 +81,16 @@ class CallbackAsk final : public RemoteAskHandler {
 
 }  // namespace internal
 
-void ActorSystem::ask_with_callback(const AskTarget& to, Message message,
-                                    std::chrono::nanoseconds timeout,
-                                    std::function<void(Result<Message>)> on_reply) const {
-  auto callback = [&log = system_->options.logger,
+void ActorSystem::ask_with_callback(RefView to, Message message, std::chrono::nanoseconds timeout,
+                                    std::function<void(Result<Message>)> callback) const {
+  RemoteAccess(*system_->facade)
+      .ask_async(to, std::move(message), {}, timeout, std::move(callback));
+}
+
+void RemoteAccess::ask_async(RefView to, Message message, const Pid& from, Duration timeout,
+                             std::function<void(Result<Message>)> on_reply) const {
+  internal::System& system = system_;  // The callback may destroy this object.
+  auto callback = [&log = system.options.logger,
                    unguarded = std::move(on_reply)](Result<Message> reply) {
     try {
       unguarded(std::move(reply));
@@ -97,27 +102,17 @@ void ActorSystem::ask_with_callback(const AskTarget& to, Message message,
   };
   if (!message) return callback(fail(ErrorCode::invalid_message));
   if (timeout.count() <= 0) return callback(fail(ErrorCode::invalid_timeout));
-  if (system_->state < internal::System::State::running)
+  if (system.state < internal::System::State::running)
     return callback(fail(ErrorCode::actor_system_not_started));
-  if (remotes_of(*system_).callback_asks.is_closed())
+  if (remotes_of(system).callback_asks.is_closed())
     return callback(fail(ErrorCode::system_shutting_down));
-  Result<Pid> actor = std::holds_alternative<Pid>(to) ? std::get<Pid>(to) : Pid();
-  if (const auto* name = std::get_if<std::string_view>(&to))
-    actor = internal::receiver_by_name(*this, *name);
-  if (!actor) return callback(unexpected(std::move(actor).error()));
-
   std::unique_ptr<Span> span;
-  if (message.get()->context != nullptr) span = internal::begin_ask_span(*this, *message.get());
+  if (message.get()->context != nullptr) span = internal::begin_ask_span(facade_, *message.get());
   std::uint64_t origin = 0;
-  auto& ask = *new internal::CallbackAsk(*system_, std::move(callback), std::move(span), origin);
-  const RemoteAccess runtime(*system_->facade);
-  const TimePoint limit = time_after(system_->clock.now(), timeout);
-  if (const auto* grain = std::get_if<GrainId>(&to))
-    runtime.ask(*grain, std::move(message), {}, limit, ask);
-  else
-    runtime.ask(*actor, std::move(message), {}, limit, ask);
+  auto& handler = *new internal::CallbackAsk(system, std::move(callback), std::move(span), origin);
+  ask(to, std::move(message), from, time_after(system.clock.now(), timeout), handler);
   // The system may have stopped before the ask was open.
-  if (origin != 0 && remotes_of(*system_).callback_asks.is_closed())
+  if (origin != 0 && remotes_of(system).callback_asks.is_closed())
     internal::complete_with_error(origin, Error(ErrorCode::system_shutting_down));
 }
 

@@ -121,32 +121,26 @@ void RemoteAccess::tell(const GrainId& to, Message message, const Pid& from) con
   static_cast<void>(system_.hooks.grains->send(to, std::move(message)));
 }
 
-void RemoteAccess::ask(const Pid& to, Message message, const Pid& from, TimePoint limit,
-                       RemoteAskHandler& handler) const {
-  open_ask(from, limit, handler, [&](std::uint64_t origin) {
-    if (message.is<PoisonPill>())
-      return static_cast<void>(to.tell(std::move(message)));  // no reply
-    if (!message) return;
-    message.get()->origin = origin;
-    const internal::NonBlockingScope non_blocking;
-    Status sent = internal::is_starting(to) ? internal::deliver_early(to, message)
-                                            : internal::deliver(to, message.release());
-    if (!sent) internal::complete_with_error(origin, std::move(sent).error());
-  });
+namespace {
+
+// An error is the reply.
+void send_remote_ask(internal::System& system, RefView to, Message message, std::uint64_t origin) {
+  const Pid* const actor = to.handle();
+  if (actor != nullptr && message.is<PoisonPill>())
+    return static_cast<void>(actor->tell(std::move(message)));  // no reply
+  if (!message) return;
+  message.get()->origin = origin;
+  const internal::NonBlockingScope non_blocking;
+  Status sent = actor != nullptr && internal::is_starting(*actor)
+                    ? internal::deliver_early(*actor, message)
+                    : internal::deliver(system, to, message.release());
+  if (!sent) internal::complete_with_error(origin, std::move(sent).error());
 }
 
-void RemoteAccess::ask(const GrainId& to, Message message, const Pid& from, TimePoint limit,
-                       RemoteAskHandler& handler) const {
-  open_ask(from, limit, handler, [&, &grains = *system_.hooks.grains](std::uint64_t origin) {
-    message.get()->origin = origin;
-    const internal::NonBlockingScope non_blocking;
-    static_cast<void>(grains.send(to, std::move(message)));  // An error is the reply.
-  });
-}
+}  // namespace
 
-template <class Send>
-void RemoteAccess::open_ask(const Pid& from, TimePoint limit, RemoteAskHandler& handler,
-                            const Send& send) const {
+void RemoteAccess::ask(RefView to, Message message, const Pid& from, TimePoint limit,
+                       RemoteAskHandler& handler) const {
   internal::System& system = system_;  // when the reply arrives, the handler may delete this object
   const Pid sender = from ? from : facade_.no_sender();
   internal::ReplySlot* const acquired = internal::acquire_slot();
@@ -157,14 +151,9 @@ void RemoteAccess::open_ask(const Pid& from, TimePoint limit, RemoteAskHandler& 
   slot.waiter = &handler;
   slot.notify = [](internal::ReplySlot& done, std::uint64_t, Cell&, std::uint32_t) {
     auto& waiting = *static_cast<RemoteAskHandler*>(done.waiter);
-    Message answer(std::exchange(done.reply, nullptr));
-    const std::unique_ptr<Error> error = std::move(done.error);
-    internal::release_slot(done);
+    Result<Message> reply = internal::take_reply(done);
     waiting.system_->timers.cancel(waiting.timer_);
-    if (error)
-      waiting.on_reply(unexpected(std::move(*error)));
-    else
-      waiting.on_reply(std::move(answer));
+    waiting.on_reply(std::move(reply));
   };
   internal::set_ask_deadline(slot, limit);
   const std::uint64_t origin = internal::origin_of(slot);
@@ -180,7 +169,7 @@ void RemoteAccess::open_ask(const Pid& from, TimePoint limit, RemoteAskHandler& 
   handler.timer_ = system_.timers.at(limit, time_out);
   handler.on_started(origin);
   slot.word.store(word, std::memory_order_release);
-  if (system.clock.now() < limit) return send(origin);
+  if (system.clock.now() < limit) return send_remote_ask(system, to, std::move(message), origin);
   // The timer may have fired while the slot was closed.
   system.expired_asks.fetch_add(1, std::memory_order_relaxed);
   time_out();

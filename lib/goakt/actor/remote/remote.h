@@ -195,15 +195,16 @@ class GOAKT_API RemoteAccess {
 
   // Sends an ask with `from` as the sender. The reply or the error goes to `handler`, which must
   // exist until then; at `limit` the error is request_timeout. An empty message only waits for the
-  // limit. When the system stops, asks of that kind are not completed.
-  void ask(const Pid& to, Message message, const Pid& from, TimePoint limit,
+  // limit. When the system stops, asks of that kind are not completed. Never blocks: a full mailbox
+  // refuses the message.
+  void ask(RefView to, Message message, const Pid& from, TimePoint limit,
            RemoteAskHandler& handler) const;
+  // As ActorSystem::ask_async, with `from` as the sender.
+  void ask_async(RefView to, Message message, const Pid& from, Duration timeout,
+                 std::function<void(Result<Message>)> on_reply) const;
 
-  // As ReceiveContext::tell of the actor `from`, and as ask(), for a grain on any node. They never
-  // block: a full mailbox refuses the message.
+  // As ReceiveContext::tell of the actor `from`, for a grain on any node. Never blocks, as ask().
   void tell(const GrainId& to, Message message, const Pid& from) const;
-  void ask(const GrainId& to, Message message, const Pid& from, TimePoint limit,
-           RemoteAskHandler& handler) const;
 
   // Sends on a message that a RemoteRoute got, with its sender; an ask is answered by `to`. If it
   // cannot be delivered, it becomes a dead letter, and the ask fails. `was_held`: see
@@ -294,11 +295,6 @@ class GOAKT_API RemoteAccess {
   static SpawnOnOptions options_of(const Pid& pid);
 
  private:
-  // Calls `send` with the origin of a new ask.
-  template <class Send>
-  void open_ask(const Pid& from, TimePoint limit, RemoteAskHandler& handler,
-                const Send& send) const;
-
   ActorSystem& facade_;
   internal::System& system_;
 };

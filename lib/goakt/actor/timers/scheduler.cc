@@ -19,9 +19,21 @@ namespace {
 // as GoAkt's outdated threshold of go-quartz.
 constexpr Duration kCatchUp = std::chrono::hours(24);
 
-bool is_alive(const Pid& pid) {
-  const Cell* cell = PidAccess::cell(pid);
-  return cell->is(PidAccess::generation(pid)) && cell->has(kRunning);
+// A name or a grain outlives its actors.
+bool is_alive(const Ref& target) {
+  if (target.handle() == nullptr) return true;
+  const Cell* cell = PidAccess::cell(*target.handle());
+  return cell->is(PidAccess::generation(*target.handle())) && cell->has(kRunning);
+}
+
+Status check_target(const System& system, const Ref& target) {
+  if (target.grain() != nullptr) return target.grain()->validate();
+  if (target.name() != nullptr)
+    return target.name()->empty() ? fail(ErrorCode::undefined_actor) : Status();
+  const Cell* const cell = PidAccess::cell(*target.handle());
+  if (cell == nullptr || cell == system.no_sender) return fail(ErrorCode::undefined_actor);
+  if (cell->has(kRemote) && system.options.port == 0) return fail(ErrorCode::remoting_disabled);
+  return {};
 }
 
 }  // namespace
@@ -43,20 +55,20 @@ void Scheduler::on_stopping() {
   count_.store(0, std::memory_order_relaxed);
 }
 
-Result<std::string> Scheduler::once(const Pid& to, Message message, Duration delay,
+Result<std::string> Scheduler::once(RefView to, Message message, Duration delay,
                                     ScheduleOptions options) {
   auto job = std::make_shared<Job>();
-  job->target = to;
+  job->target = Ref(to);
   job->message = std::move(message);
   job->due = clock_.now() + std::clamp(delay, Duration::zero(), Duration::max() / 2);
   return add(std::move(job), std::move(options));
 }
 
-Result<std::string> Scheduler::every(const Pid& to, Message message, Duration interval,
+Result<std::string> Scheduler::every(RefView to, Message message, Duration interval,
                                      ScheduleOptions options) {
   if (interval <= Duration::zero()) return fail(ErrorCode::invalid_timer_interval);
   auto job = std::make_shared<Job>();
-  job->target = to;
+  job->target = Ref(to);
   job->message = std::move(message);
   job->kind = Kind::interval;
   job->interval = std::min(interval, Duration::max() / 2);
@@ -64,32 +76,30 @@ Result<std::string> Scheduler::every(const Pid& to, Message message, Duration in
   return add(std::move(job), std::move(options));
 }
 
-Result<std::string> Scheduler::cron(const Pid& to, Message message, std::string_view expression,
+Result<std::string> Scheduler::cron(RefView to, Message message, std::string_view expression,
                                     ScheduleOptions options) {
   auto job = std::make_shared<Job>();
   GOAKT_TRY(CronExpression parsed, CronExpression::parse(expression));
   job->is_shared = directory_ != nullptr && options.reference.has_value();
   const Zone zone = options.zone.value_or(job->is_shared ? Zone::utc : Zone::local);
   GOAKT_TRY(job->times, CronSchedule::start(std::move(parsed), zone, clock_));
-  job->target = to;
+  job->target = Ref(to);
   job->message = std::move(message);
   job->kind = Kind::cron;
   return add(std::move(job), std::move(options));
 }
 
 Result<std::string> Scheduler::add(JobPtr job, ScheduleOptions options) {
-  const Cell* target = PidAccess::cell(job->target);
-  if (target == nullptr || target == target->system->no_sender)
-    return fail(ErrorCode::undefined_actor);
-  if (target->has(kRemote) && target->system->options.port == 0)
-    return fail(ErrorCode::remoting_disabled);
+  GOAKT_CHECK(check_target(system_, job->target));
+  if (!job->message) return fail(ErrorCode::invalid_message);
+  const Pid* const actor = job->target.handle();
   if (options.reference && options.reference->empty())
     return fail(ErrorCode::schedule_reference_empty);
   if (job->kind != Kind::once)
     if (auto copy = job->message.copy(); !copy) return unexpected(std::move(copy).error());
   emit(Immediate());
   job->sender = options.sender;
-  job->pinned_target = remote_actor(job->target);
+  if (actor != nullptr) job->pinned_target = remote_actor(*actor);
   job->pinned_sender = remote_actor(job->sender);
   job->reference = options.reference ? *std::move(options.reference) : Uuid::random().to_string();
   {
@@ -99,7 +109,7 @@ Result<std::string> Scheduler::add(JobPtr job, ScheduleOptions options) {
       return unexpected(Error(ErrorCode::schedule_already_exists)
                             .with_hint("there is a schedule with the reference \"" +
                                        job->reference + "\": cancel it first"));
-    by_target_[job->target].insert(job);
+    if (actor != nullptr) by_target_[*actor].insert(job);
     count_.store(by_reference_.size(), std::memory_order_seq_cst);
     // The schedule can be found now. Either a target that is stopping removes it, or this check
     // does.
@@ -109,8 +119,8 @@ Result<std::string> Scheduler::add(JobPtr job, ScheduleOptions options) {
     }
     arm(job);
   }
-  if (directory_ != nullptr && target->has(kRemote))
-    directory_->resolve(job->target.name(), [job](const Result<Pid>& named) {
+  if (directory_ != nullptr && job->pinned_target)
+    directory_->resolve(actor->name(), [job](const Result<Pid>& named) {
       job->is_by_name = named && *named == job->target;
     });
   return job->reference;
@@ -131,7 +141,8 @@ void Scheduler::erase(const JobPtr& job) {
   disarm(*job);
   job->ended = true;
   by_reference_.erase(job->reference);
-  if (const auto it = by_target_.find(job->target); it != by_target_.end()) {
+  const Pid* const actor = job->target.handle();
+  if (const auto it = by_target_.find(actor != nullptr ? *actor : Pid()); it != by_target_.end()) {
     it->second.erase(job);
     if (it->second.empty()) by_target_.erase(it);
   }
@@ -172,18 +183,19 @@ void Scheduler::fire(const JobPtr& job, std::uint64_t epoch) {
   }
   if (!job->is_shared) return send(*job, std::move(message));
   directory_->claim_run(
-      std::move(run), [job, held = std::make_shared<Message>(std::move(message))](bool is_claimed) {
+      std::move(run),
+      [this, job, held = std::make_shared<Message>(std::move(message))](bool is_claimed) {
         if (is_claimed) send(*job, std::move(*held));
       });
 }
 
-void Scheduler::send(const Job& job, Message message) {
+void Scheduler::send(const Job& job, Message message) const {
   Envelope* const envelope = message.release();
   envelope->origin = origin_of_actor(job.sender);
-  System& system = *PidAccess::cell(job.target)->system;
-  Pid to = job.target;
-  if (job.is_by_name) to = system.ports.directory->handle_of(to.name()).value_or(to);
-  deliver_or_dead_letter(system, to, envelope);
+  if (job.is_by_name)
+    if (const auto named = directory_->handle_of(job.target.handle()->name()))
+      return deliver_or_dead_letter(system_, *named, envelope);
+  deliver_or_dead_letter(system_, job.target, envelope);
 }
 
 Result<Scheduler::JobPtr> Scheduler::find(std::string_view reference) const {
@@ -233,7 +245,8 @@ Status Scheduler::resume(std::string_view reference) {
 ScheduleInfo Scheduler::describe(const Job& job) const {
   ScheduleInfo info;
   info.reference = job.reference;
-  info.target = job.target.path();
+  info.target =
+      job.target.handle() != nullptr ? job.target.handle()->path() : job.target.to_string();
   info.kind = job.kind;
   info.paused = job.paused;
   if (job.times)
@@ -274,21 +287,19 @@ Scheduler& scheduler_of(const System& system) {
 
 namespace goakt {
 
-Result<std::string> ActorSystem::schedule_once(const Pid& to, Message message,
-                                               std::chrono::nanoseconds delay,
-                                               ScheduleOptions options) {
+Result<std::string> ActorSystem::add_once(RefView to, Message message,
+                                          std::chrono::nanoseconds delay, ScheduleOptions options) {
   return scheduler_of(*system_).once(to, std::move(message), delay, std::move(options));
 }
 
-Result<std::string> ActorSystem::schedule(const Pid& to, Message message,
-                                          std::chrono::nanoseconds interval,
-                                          ScheduleOptions options) {
+Result<std::string> ActorSystem::add_interval(RefView to, Message message,
+                                              std::chrono::nanoseconds interval,
+                                              ScheduleOptions options) {
   return scheduler_of(*system_).every(to, std::move(message), interval, std::move(options));
 }
 
-Result<std::string> ActorSystem::schedule_cron(const Pid& to, Message message,
-                                               std::string_view expression,
-                                               ScheduleOptions options) {
+Result<std::string> ActorSystem::add_cron(RefView to, Message message, std::string_view expression,
+                                          ScheduleOptions options) {
   return scheduler_of(*system_).cron(to, std::move(message), expression, std::move(options));
 }
 

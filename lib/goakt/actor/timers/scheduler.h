@@ -3,6 +3,7 @@
 #include "goakt/actor/cluster/directory.h"
 #include "goakt/actor/internal/dispatch/timers.h"
 #include "goakt/actor/internal/hooks.h"
+#include "goakt/actor/ref.h"
 #include "goakt/actor/scheduler.h"
 #include "goakt/actor/timers/cron_schedule.h"
 #include "goakt/base/clock.h"
@@ -32,12 +33,12 @@ namespace goakt::internal {
 class System;
 
 // Sends messages later: once, at an interval, or at the times of a cron expression. Each schedule
-// has one timer and ends with its target. Thread-safe.
+// has one timer and ends with its target if that is a handle. Thread-safe.
 class Scheduler final : public ScheduleHooks {
  public:
   // `directory` is null without a cluster.
-  Scheduler(Clock& clock, Timers& timers, std::shared_ptr<Directory> directory)
-      : clock_(clock), timers_(timers), directory_(std::move(directory)) {}
+  Scheduler(System& system, Clock& clock, Timers& timers, std::shared_ptr<Directory> directory)
+      : system_(system), clock_(clock), timers_(timers), directory_(std::move(directory)) {}
 
   void on_start() override;
   // Removes all schedules.
@@ -46,12 +47,12 @@ class Scheduler final : public ScheduleHooks {
   // Return the reference of the new schedule. Errors: scheduler_not_started, undefined_actor, dead,
   // remoting_disabled, schedule_already_exists, schedule_reference_empty; invalid_message if a
   // repeated message cannot be copied.
-  Result<std::string> once(const Pid& to, Message message, Duration delay, ScheduleOptions options);
+  Result<std::string> once(RefView to, Message message, Duration delay, ScheduleOptions options);
   // Also: invalid_timer_interval.
-  Result<std::string> every(const Pid& to, Message message, Duration interval,
+  Result<std::string> every(RefView to, Message message, Duration interval,
                             ScheduleOptions options);
   // Also: invalid_cron, trigger_expired.
-  Result<std::string> cron(const Pid& to, Message message, std::string_view expression,
+  Result<std::string> cron(RefView to, Message message, std::string_view expression,
                            ScheduleOptions options);
 
   // Errors: schedule_reference_not_found; schedule_suspended (pause), schedule_active (resume).
@@ -67,7 +68,7 @@ class Scheduler final : public ScheduleHooks {
 
   struct Job {
     std::string reference;
-    Pid target;
+    Ref target;
     Pid sender;
     // Keep remote handles from being evicted between two runs.
     std::shared_ptr<const RemoteActor> pinned_target;
@@ -97,11 +98,12 @@ class Scheduler final : public ScheduleHooks {
   void disarm(Job& job) GOAKT_REQUIRES(mutex_);
   void erase(const JobPtr& job) GOAKT_REQUIRES(mutex_);
   void fire(const JobPtr& job, std::uint64_t epoch);
-  static void send(const Job& job, Message message);
+  void send(const Job& job, Message message) const;
   // Sets the next time of a schedule. Returns false if there is none.
   bool advance(Job& job) GOAKT_REQUIRES(mutex_);
   void forget_target(const Pid& target) override;
 
+  System& system_;
   Clock& clock_;
   Timers& timers_;
   const std::shared_ptr<Directory> directory_;

@@ -11,7 +11,6 @@
 #include "goakt/admin/routes/grains.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/async/pending_call.h"
-#include "goakt/base/checked_time.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/text.h"
@@ -19,6 +18,7 @@
 #include "goakt/node/node.h"
 #include "goakt/rest/auth/access.h"
 #include "goakt/rest/gateway/ask_problem.h"
+#include "goakt/schema/message_json.h"
 
 #include <functional>
 #include <map>
@@ -174,27 +174,12 @@ std::size_t count_sendable(node::Node& node, const std::vector<std::string>& ids
   return count;
 }
 
-// Passes on the result of an ask, which owns it.
-struct ReplayedAsk final : RemoteAskHandler {
-  explicit ReplayedAsk(std::function<void(Result<Message>)> then) : done(std::move(then)) {}
-
-  void on_started(std::uint64_t) override {}
-
-  void on_reply(Result<Message> reply) override {
-    const std::unique_ptr<ReplayedAsk> self(this);
-    done(std::move(reply));
-  }
-
-  const std::function<void(Result<Message>)> done;
-};
-
 // Sends a message to a grain, and waits for its commit.
 tl::expected<void, ProblemDetails> await_commit(const GrainId& to, Message message, const Pid& from,
                                                 node::Node& node) {
   const RemoteAccess runtime(node.system());
-  const TimePoint limit = time_after(runtime.clock().now(), node.ask_timeout());
   return result_of_ask(await_call<Message>([&](auto done) {
-           runtime.ask(to, std::move(message), from, limit, *new ReplayedAsk(std::move(done)));
+           runtime.ask_async(to, std::move(message), from, node.ask_timeout(), std::move(done));
          }))
       .map([](const Message&) {});
 }

@@ -19,6 +19,9 @@ constexpr std::string_view kAckPayload("\0\0\0\x20\0\0\0\x15google.protobuf.Empt
 // An empty message with the name of the C++ type, which is how dead letters recognize it.
 constexpr std::string_view kWakeUpPayload("\0\0\0\x15\0\0\0\x0dgoakt::WakeUp", 21);
 constexpr std::string_view kActivatePayload("\0\0\0\x1c\0\0\0\x14goakt::ActivateGrain", 28);
+constexpr std::string_view kWatchPayload("\0\0\0\x23\0\0\0\x1bgoakt::internal::WatchGrain", 35);
+constexpr std::string_view kWatchReplyPayload(
+    "\0\0\0\x28\0\0\0\x20goakt::internal::WatchGrainReply", 40);
 
 Result<Message> runtime_message(wire::Sentinel sentinel) {
   if (std::holds_alternative<wire::PoisonPill>(sentinel)) return Message::make<PoisonPill>();
@@ -38,6 +41,10 @@ Result<wire::OutgoingPayload> encode(const wire::Serializers& serializers, const
   if (message.is<Ack>()) return wire::OutgoingPayload::raw_view(kAckPayload);
   if (message.is<goakt::internal::WakeUp>()) return wire::OutgoingPayload::raw_view(kWakeUpPayload);
   if (message.is<ActivateGrain>()) return wire::OutgoingPayload::raw_view(kActivatePayload);
+  if (message.is<goakt::internal::WatchGrain>())
+    return wire::OutgoingPayload::raw_view(kWatchPayload);
+  if (message.is<goakt::internal::WatchGrainReply>())
+    return wire::OutgoingPayload::raw_view(kWatchReplyPayload);
   if (message.is<PoisonPill>()) return wire::encode(wire::PoisonPill());
   if (const auto* ended = message.as<Terminated>()) {
     GOAKT_TRY(Address actor, Address::parse(ended->path));
@@ -52,6 +59,8 @@ Result<Message> decode(const wire::Serializers& serializers, std::string_view pa
   if (payload == kAckPayload) return Message::make<Ack>();
   if (payload == kWakeUpPayload) return Message::make<goakt::internal::WakeUp>();
   if (payload == kActivatePayload) return Message::make<ActivateGrain>();
+  if (payload == kWatchPayload) return Message::make<goakt::internal::WatchGrain>();
+  if (payload == kWatchReplyPayload) return Message::make<goakt::internal::WatchGrainReply>();
   if (auto message = wire::Serializers::decode_protobuf(payload)) return *std::move(message);
   GOAKT_TRY(wire::Incoming incoming, serializers.decode_other(payload, unknown));
   if (auto* message = std::get_if<Message>(&incoming)) return std::move(*message);

@@ -12,13 +12,14 @@ namespace goakt::remoting {
 // The header of a Terminated that has Terminated::moved_to, for which GoAkt's format has no room.
 inline constexpr std::string_view kMovedToHeader = "Goaktd-Moved-To";
 
-// Encodes a message of a user or of the runtime (Ack, WakeUp, ActivateGrain, PoisonPill,
-// Terminated, wire::AsyncResponse). The result refers to the message. Error: invalid_message.
+// Encodes a message of a user or of the runtime (Ack, WakeUp, ActivateGrain, WatchGrain,
+// PoisonPill, Terminated, wire::AsyncResponse). The result refers to the message. Error:
+// invalid_message.
 Result<wire::OutgoingPayload> encode(const wire::Serializers& serializers, const Message& message);
 
 // Decodes a payload to a message of a user or of the runtime (Ack, WakeUp, ActivateGrain,
-// PoisonPill, Terminated, wire::AsyncRequest). With UnknownTypes::keep, the result is that of
-// Message::parse on this node. Error: invalid_message.
+// WatchGrain, PoisonPill, Terminated, wire::AsyncRequest). With UnknownTypes::keep, the result is
+// that of Message::parse on this node. Error: invalid_message.
 Result<Message> decode(const wire::Serializers& serializers, std::string_view payload,
                        wire::UnknownTypes unknown);
 

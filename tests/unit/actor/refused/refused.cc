@@ -114,9 +114,13 @@ class Alarm final : public Durable<google::protobuf::BoolValue> {
   const SpawnOnOptions options{.node = "c"};
   auto placed = co_await ctx.spawn_on("a", "b", options);
   auto anywhere = co_await ctx.spawn_on("a", "b");
-#elif CASE == 1  // expect: name this message first, or build it in place
+  const RefOf<Account> ref = account;
+  auto typed = co_await ctx.ask(ref, text, 1s);
+  static_assert(std::same_as<decltype(typed), Result<Number>>);
+  ctx.request(Ref(ref), Number());
+#elif CASE == 1  // expect: name this argument first
   auto reply = co_await ctx.ask<Number>(pid, Text{"temporary"}, 1s);  // await-ok: refused
-#elif CASE == 2  // expect: capture by reference, or name the function first
+#elif CASE == 2  // expect: name this argument first
   auto reply = co_await ctx.ask<Number>(
       pid, [text](Text& t) { t = text; }, 1s);  // await-ok: refused
 #elif CASE == 3  // expect: this actor does not list that message in its `handles`
@@ -133,6 +137,10 @@ class Alarm final : public Durable<google::protobuf::BoolValue> {
   auto placed = co_await ctx.spawn_on("name", "kind", SpawnOnOptions());  // await-ok: refused
 #elif CASE == 9  // expect quoted: in a coroutine, use GOAKT_CO_TRY
   GOAKT_TRY(auto child, ctx.child("name"));
+#elif CASE == 20  // expect: this actor does not list that message in its `handles`
+  ctx.request(RefOf<Account>(account), Number());
+#elif CASE == 21  // expect: this actor does not list that message in its `handles`
+  static_cast<void>(ctx.system().schedule(RefOf<Account>("account"), Number(), 1s));
 #endif
   co_return;
 }

@@ -3,6 +3,7 @@
 #include "goakt/actor/metric.h"
 #include "goakt/base/address.h"
 #include "goakt/base/errors.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/base/names.h"
 #include "goakt/base/text.h"
 #include "goakt/remoting/internal/actor_spec.h"
@@ -257,12 +258,18 @@ void add_queries(Handlers& handlers, LocalNode& node) {
       });
 }
 
+// The path of a grain begins with a reserved name.
+RequestResult<void> check_watched_name(std::string_view name) {
+  if (GrainId::from_path(name)) return {};
+  return check_user_name(name);
+}
+
 void add_watches(Handlers& handlers, LocalNode& node) {
   handle<RemoteWatchRequest>(
       handlers, [&node](const auto& q, const Request& r) -> RequestResult<RemoteWatchResponse> {
         if (auto ok = check_request(node, q, r, kNothing); !ok)
           return tl::unexpected<wire::RemoteError>(ok.error());
-        if (auto ok = check_user_name(q.name()); !ok)
+        if (auto ok = check_watched_name(q.name()); !ok)
           return tl::unexpected<wire::RemoteError>(ok.error());
         if (auto address = Address::parse(q.watcher_address()); !address)
           return reject(RemoteCode::invalid_argument, address.error());
@@ -277,7 +284,7 @@ void add_watches(Handlers& handlers, LocalNode& node) {
       handlers, [&node](const auto& q, const Request& r) -> RequestResult<RemoteUnWatchResponse> {
         if (auto ok = check_request(node, q, r, kNothing); !ok)
           return tl::unexpected<wire::RemoteError>(ok.error());
-        if (auto ok = check_user_name(q.name()); !ok)
+        if (auto ok = check_watched_name(q.name()); !ok)
           return tl::unexpected<wire::RemoteError>(ok.error());
         if (auto address = Address::parse(q.watcher_address()); !address)
           return reject(RemoteCode::invalid_argument, address.error());

@@ -1,0 +1,153 @@
+#include "goakt/actor/internal/named_watches.h"
+
+#include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/delivery.h"
+#include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/actor/internal/watch.h"
+#include "goakt/actor/messages.h"
+
+#include <algorithm>
+#include <memory>
+#include <utility>
+
+namespace goakt::internal {
+
+namespace {
+
+NamedWatches* named_watches_or_null(const Cell& cell) {
+  const CellExtension* const x = extension_or_null(cell);
+  return x == nullptr ? nullptr : x->named_watches.get();
+}
+
+void post_notice(const Pid& to, Message notice, std::uint64_t origin) {
+  notice.get()->origin = origin;
+  post_control(*PidAccess::cell(to), PidAccess::generation(to), notice.release(), nullptr);
+}
+
+}  // namespace
+
+void NamedWatches::add(Cell& cell, const Ref& target) {
+  if (const Pid* const actor = target.handle()) {
+    const auto known = by_actor_.find(*actor);
+    if (known == by_actor_.end()) return watch(cell, *actor);
+    if (std::ranges::count(known->second, target) == 0) known->second.push_back(target);
+  } else if (by_target_.try_emplace(target, Watch{lookups_ + 1}).second) {
+    look_up(cell, target, ++lookups_);
+  }
+}
+
+void NamedWatches::look_up(Cell& cell, const Ref& target, std::uint64_t lookup) {
+  System& system = *cell.system;
+  const auto report = [watcher = pid_of(cell), target, lookup](const Pid& actor) {
+    post(watcher, [target, lookup, actor](Cell& in_turn) {
+      NamedWatches* const watches = named_watches_or_null(in_turn);
+      if (watches == nullptr) return;
+      const auto waiting = watches->by_target_.find(target);
+      if (waiting != watches->by_target_.end() && waiting->second.lookup == lookup)
+        watches->on_found(in_turn, target, actor);
+    });
+  };
+  if (const std::string* const name = target.name()) {
+    const auto done = [report](const Result<Pid>& actor) { report(actor ? *actor : Pid()); };
+    if (system.hooks.names) return system.hooks.names->find_async(*name, done);
+    return done(find_by_name(system, *name, NameUse::lookup));
+  }
+  Message question = Message::make<WatchGrain>();
+  question.get()->origin = origin_of_actor(pid_of(cell));
+  deliver_or_dead_letter(system, target, question.release());
+  // The message may be lost with an activation or a node that ends.
+  system.timers.after(system.options.ask_timeout, [report] { report(Pid()); });
+}
+
+void NamedWatches::on_found(Cell& cell, const Ref& target, const Pid& actor) {
+  const auto waiting = by_target_.find(target);
+  if (waiting == by_target_.end() || waiting->second.actor) return;
+  const Pid self = pid_of(cell);
+  if (!actor || actor == self) {
+    by_target_.erase(waiting);
+    if (actor) return;
+    const System& system = *cell.system;
+    Terminated notice{path_of(system, target), system.clock.wall(), {}, target};
+    return post_notice(self, Message::of(std::move(notice)), 0);
+  }
+  waiting->second.actor = actor;
+  std::vector<Ref>& targets = by_actor_[actor];
+  if (targets.empty() && extension_of(cell).watched.contains(actor)) targets.emplace_back(actor);
+  targets.push_back(target);
+  watch(cell, actor);
+}
+
+void NamedWatches::remove(Cell& cell, const Ref& target) {
+  Pid actor;
+  if (target.handle() != nullptr)
+    actor = *target.handle();
+  else if (const auto known = by_target_.extract(target))
+    actor = known.mapped().actor;
+  const auto known = by_actor_.find(actor);
+  if (known == by_actor_.end()) return unwatch(cell, actor);
+  std::vector<Ref>& targets = known->second;
+  std::erase(targets, target);
+  if (targets.empty()) unwatch(cell, actor);
+  if (targets.empty() || (targets.size() == 1 && targets[0].handle() != nullptr))
+    by_actor_.erase(known);
+}
+
+std::vector<Ref> NamedWatches::take(const Pid& ended) {
+  const auto known = by_actor_.extract(ended);
+  if (!known) return {};
+  for (const Ref& target : known.mapped()) by_target_.erase(target);
+  return std::move(known.mapped());
+}
+
+void NamedWatches::clear() {
+  by_target_.clear();
+  by_actor_.clear();
+}
+
+void watch_address(Cell& cell, const Ref& target) {
+  if (target.handle() != nullptr && named_watches_or_null(cell) == nullptr)
+    return watch(cell, *target.handle());
+  CellExtension& x = extension_of(cell);
+  if (!x.named_watches) x.named_watches = std::make_unique<NamedWatches>();
+  x.named_watches->add(cell, target);
+}
+
+void unwatch_address(Cell& cell, const Ref& target) {
+  if (NamedWatches* const watches = named_watches_or_null(cell))
+    watches->remove(cell, target);
+  else if (target.handle() != nullptr)
+    unwatch(cell, *target.handle());
+}
+
+bool accept_terminated(Cell& cell, Envelope& notice) {
+  Terminated& terminated = *static_cast<Terminated*>(notice.value());
+  if (terminated.actor) return true;  // Its watch has ended already.
+  const Pid ended = sender_of(notice.origin);
+  if (!end_watch(cell, ended)) return false;
+  NamedWatches* const watches = named_watches_or_null(cell);
+  const std::vector<Ref> targets = watches != nullptr ? watches->take(ended) : std::vector<Ref>();
+  for (std::size_t i = 1; i < targets.size(); ++i) {
+    terminated.actor = targets[i];
+    post_notice(pid_of(cell), Message::of(terminated), notice.origin);
+  }
+  terminated.actor = targets.empty() ? Ref(ended) : targets[0];
+  return true;
+}
+
+bool handle_grain_lookup(Cell& cell, const Envelope& message) {
+  const bool is_question = message.type == &message_type<WatchGrain>();
+  if (!is_question && message.type != &message_type<WatchGrainReply>()) return false;
+  const Pid sender = sender_of(message.origin);
+  if (!sender) return true;
+  if (is_question) {
+    post_notice(sender, Message::make<WatchGrainReply>(), origin_of_actor(pid_of(cell)));
+  } else if (NamedWatches* const watches = named_watches_or_null(cell)) {
+    if (const auto grain = GrainId::from_text(sender.path()))
+      watches->on_found(cell, *grain, sender);
+  }
+  return true;
+}
+
+}  // namespace goakt::internal

@@ -1,0 +1,63 @@
+#pragma once
+
+#include "goakt/actor/internal/cell/cell.h"
+#include "goakt/actor/pid.h"
+#include "goakt/actor/ref.h"
+#include "goakt/message/envelope.h"
+
+#include <cstdint>
+#include <unordered_map>
+#include <vector>
+
+// The death watch of a name or a grain is a lookup, followed by the ordinary watch of the handle
+// that it finds. Everything here runs in the watcher's turn.
+//
+// A grain is looked up by a message, so that the lookup activates it and keeps its place among the
+// watcher's tells: the grain replies to WatchGrain, and the sender of that reply is the handle.
+namespace goakt::internal {
+
+// The names and grains that one actor watches: CellExtension::named_watches.
+class NamedWatches {
+ public:
+  // Begin and end the watch of an address in any form. Both are idempotent.
+  void add(Cell& cell, const Ref& target);
+  void remove(Cell& cell, const Ref& target);
+
+  // Ends the lookup of `target`, unless it has ended. An empty handle makes it end in Terminated.
+  void on_found(Cell& cell, const Ref& target, const Pid& actor);
+
+  bool contains(const Pid& actor) const { return by_actor_.contains(actor); }
+
+  // Returns the addresses by which an actor that has ended was watched, unless that is only its
+  // handle, and forgets them.
+  std::vector<Ref> take(const Pid& ended);
+  // Forgets all. The caller ends the watches of the handles.
+  void clear();
+
+ private:
+  struct Watch {
+    std::uint64_t lookup;  // tells its result from that of an earlier watch of the same address
+    Pid actor = {};        // empty during the lookup
+  };
+
+  void look_up(Cell& cell, const Ref& target, std::uint64_t lookup);
+
+  std::uint64_t lookups_ = 0;
+  std::unordered_map<Ref, Watch> by_target_;
+  // Invariant: These actors are in CellExtension::watched. Each list has a name or a grain, and
+  // also the handle if that is watched as well.
+  std::unordered_map<Pid, std::vector<Ref>> by_actor_;
+};
+
+// ReceiveContext::watch and unwatch.
+void watch_address(Cell& cell, const Ref& target);
+void unwatch_address(Cell& cell, const Ref& target);
+
+// Ends the watch that a Terminated reports, and sets Terminated::actor. Returns false if the
+// message must be ignored.
+bool accept_terminated(Cell& cell, Envelope& notice);
+
+// Returns true if the message is a WatchGrain or its reply, which has then been acted on.
+bool handle_grain_lookup(Cell& cell, const Envelope& message);
+
+}  // namespace goakt::internal
