@@ -11,8 +11,8 @@ info:
     Within v1, members and enumeration values may be added, but none is removed or renamed. An absent member is
     unknown. Errors are problem documents (RFC 9457) with a stable `code`.
 
-    Every POST supports an `Idempotency-Key`: its response is stored for ten minutes and returned again if the request
-    is repeated. Every GET of a JSON document supports `fields=a,b.c`, which selects members.
+    Every POST supports an `Idempotency-Key`. The key of a message to an actor or grain goes with it, and only a durable
+    grain keeps it. Any other response is stored for ten minutes and returned again if the request is repeated. Every GET of a JSON document supports `fields=a,b.c`, which selects members.
 
     Every member of a cluster responds for all of them. `node=ID` forwards a request to another member. `nodes=all`, or
     `nodes=ID,ID`, sends a GET to several members at the same time and returns their documents together (schema
@@ -260,7 +260,6 @@ paths:
         - {$ref: "#/components/parameters/follow"}
         - {$ref: "#/components/parameters/maxAge"}
         - {$ref: "#/components/parameters/limit"}
-        - {$ref: "#/components/parameters/statePage"}
         - {name: Last-Event-ID, in: header, schema: {type: string}, description: a position that replaces `after`}
       responses: {"200": {description: events, content: {application/json: {schema: {$ref: "#/components/schemas/StoredEventList"}}, application/x-ndjson: {schema: {$ref: "#/components/schemas/StoredEvent"}}, text/event-stream: {schema: {type: string}}}}, default: {$ref: "#/components/responses/Problem"}}
 
@@ -1108,7 +1107,7 @@ components:
         actor: {type: string}
         messageType: {type: string}
         message: {}
-    StoredEventList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/StoredEvent"}}, next: {type: string}}}
+    StoredEventList: {type: object, required: [items, next], properties: {items: {type: array, items: {$ref: "#/components/schemas/StoredEvent"}}, next: {type: integer, minimum: 0, description: "the value of after for the next page; the reader has all events when it no longer advances"}}}
     DeadLetter:
       type: object
       required: [id, time, node, from, to, type, reason, replayable]

@@ -31,10 +31,12 @@ constexpr std::string_view kDocument = R"json({
     "parameters": [
       {"name": "after", "in": "query", "description": "The last position that the reader has. Without it, the oldest events are returned.", "schema": {"type": "integer", "format": "int64", "minimum": 0}},
       {"name": "limit", "in": "query", "schema": {"type": "integer", "minimum": 1, "maximum": 1000, "default": 100}},
-      {"name": "follow", "in": "query", "description": "Sends all events, and those recorded later, as lines of application/x-ndjson.", "schema": {"type": "boolean"}}],
+      {"name": "follow", "in": "query", "description": "Sends all events, and those recorded later, as lines of application/x-ndjson.", "schema": {"type": "boolean"}},
+      {"name": "maxAge", "in": "query", "description": "Ends the stream after this time, such as 10m.", "schema": {"type": "string"}},
+      {"name": "Last-Event-ID", "in": "header", "description": "A position that replaces after.", "schema": {"type": "string"}}],
     "responses": {
       "200": {"description": "A page of events, or a stream.", "content": {
-        "application/json": {"schema": {"$ref": "#/components/schemas/EventPage"}}, "application/x-ndjson": {}}},
+        "application/json": {"schema": {"$ref": "#/components/schemas/EventPage"}}, "application/x-ndjson": {}, "text/event-stream": {}}},
       "400": {"$ref": "#/components/responses/400"}, "401": {"$ref": "#/components/responses/401"},
       "403": {"$ref": "#/components/responses/403"}, "410": {"$ref": "#/components/responses/410"},
       "429": {"$ref": "#/components/responses/429"}, "501": {"$ref": "#/components/responses/501"},
@@ -54,6 +56,7 @@ constexpr std::string_view kDocument = R"json({
       "type": {"type": "string", "description": "The full name of a protobuf message."},
       "message": {"description": "The message in protobuf's JSON form."}}},
     "Event": {"type": "object", "required": ["position", "time", "actor", "messageType", "message"], "properties": {
+      "kind": {"type": "string", "enum": ["StoredEvent"]},
       "position": {"type": "integer", "format": "int64"}, "time": {"type": "string", "format": "date-time"},
       "actor": {"type": "string", "description": "KIND/NAME"}, "messageType": {"type": "string"}, "message": {}}},
     "EventPage": {"type": "object", "required": ["items", "next"], "properties": {
