@@ -17,6 +17,7 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <thread>
@@ -99,6 +100,35 @@ TEST_CASE_FIXTURE(Fixture, "no verb activates a grain before the commit") {
   database->resume();
   kit.run();
   CHECK(grains.count() == 5);
+}
+
+TEST_CASE_FIXTURE(Fixture,
+                  "a reply to a message that another actor has held waits for the commit") {
+  const auto actor = start();
+  std::optional<HeldMessage> held;
+  const auto holder = *kit.system().spawn_function("holder", [&](ReceiveContext& ctx) {
+    if (ctx.message<Read>() != nullptr) held.emplace(ctx);
+    return Status();
+  });
+  auto asked = kit.begin_ask<Note>(holder, Read{});
+  kit.run();
+  database->hold();
+  kit.tell(actor, script([&](Journal& self, ReceiveContext&) {
+             self.append("x");
+             CHECK(held->reply(Note{"x"}));
+             held.reset();
+           }));
+  kit.run();
+  CHECK_FALSE(asked.is_done());
+  SUBCASE("it is committed") {
+    database->resume();
+    CHECK(asked.get().text == "x");
+  }
+  SUBCASE("it is refused") {
+    store("new");
+    database->resume();
+    CHECK(asked.error().code() == ErrorCode::state_outcome_unknown);
+  }
 }
 
 TEST_CASE_FIXTURE(Fixture, "messages that arrive during a save share the next one") {
@@ -469,6 +499,9 @@ TEST_CASE_FIXTURE(Fixture, "what would bypass the gate is refused") {
   kit.register_grain<Hasty>();
   CHECK(kit.ask_error(GrainOf<Hasty>("a"), Read{}, 1min).message().ends_with("only in a handler"));
   CHECK_FALSE(kit.system().register_grain<Diary>({.actor = {.stashing = true}}));
+  CHECK_FALSE(kit.system().register_grain<Diary>(
+      {.actor = {.reentrancy = Reentrancy{ReentrancyMode::allow_all}}}));
+  CHECK(kit.system().register_grain<Diary>());
   const auto actor = start();
   TestProbe probe = kit.probe();
   kit.ask(actor, script([&](Journal&, ReceiveContext& ctx) {

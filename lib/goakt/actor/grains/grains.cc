@@ -136,10 +136,7 @@ Status Grains::send(const GrainId& id, Message message) {
     if (const Pid actor = find_active(id)) return deliver_or_report(actor, message.release());
     return route(id, std::move(message));
   };
-  return emit(now, [&] {
-    return Dispatch{std::move(message),
-                    [this, id](Message held) { static_cast<void>(send(id, std::move(held))); }};
-  });
+  return emit(now, [&] { return Delivery{id, std::move(message)}; });
 }
 
 Status Grains::route(const GrainId& id, Message message) {

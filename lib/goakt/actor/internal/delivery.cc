@@ -77,11 +77,10 @@ template <Refused kThen>
 
 template <Refused kThen>
 [[gnu::always_inline]] inline Status deliver_or(const Pid& to, Envelope* message) {
-  return emit(
-      [&]() __attribute__((always_inline)) { return deliver_now<kThen>(to, message); },
-      [&]() __attribute__((always_inline)) {
-        return Delivery{to, Message(message)};
-      });
+  const auto now = [&]() __attribute__((always_inline)) {
+    return deliver_now<kThen>(to, message);
+  };
+  return emit(now, [&to, message] { return Delivery{to, Message(message)}; });
 }
 
 // Returns true if the message would wait for room while the target's mailbox is full.
@@ -249,10 +248,7 @@ void deliver_or_dead_letter(System& system, RefView to, Envelope* envelope) {
     return static_cast<void>(system.hooks.grains->send(*to.grain(), std::move(message)));
   emit([&] { deliver_by_name(system, to.name(), std::move(message)); },
        [&] {
-         return Dispatch{std::move(message),
-                         [&system, name = std::string(to.name())](Message held) {
-                           deliver_by_name(system, name, std::move(held));
-                         }};
+         return Delivery{Ref(to), std::move(message)};
        });
 }
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/actor/internal/dispatch/worker_pool.h"
-#include "goakt/actor/pid.h"
+#include "goakt/actor/ref.h"
 #include "goakt/base/result.h"
 #include "goakt/message/envelope.h"
 
@@ -21,13 +21,13 @@ struct Reply {
   Result<Message> result;
 };
 
-// A message for a handle. If it is discarded, its ask fails.
+// A message for a handle, a name or a grain. If it is discarded, its ask fails.
 struct Delivery {
-  Pid to;
+  Ref to;
   Message message;
 };
 
-// As Delivery, for a message that takes another way, such as to a name, a grain or a topic.
+// As Delivery, for a message that takes another way, such as a publication.
 struct Dispatch {
   Message message;
   std::function<void(Message)> send;
@@ -58,12 +58,18 @@ inline bool is_gated() {
   return this_thread.gate != nullptr;
 }
 
+// Not inline, so that it takes no registers from the path of a plain message.
+template <class Describe>
+[[gnu::noinline]] void hold_output(Describe describe) {
+  this_thread.gate->hold(describe());
+}
+
 // Returns the result of send(). Behind a gate, it holds the Output that describe() returns instead,
 // and reports success. The functions may borrow their data, but the Output must own it.
 template <class Send, class Describe>
 [[gnu::always_inline]] inline auto emit(Send&& send, Describe&& describe) -> decltype(send()) {
   if (GOAKT_LIKELY(!is_gated())) return send();
-  this_thread.gate->hold(describe());
+  hold_output(describe);
   return decltype(send())();
 }
 
