@@ -1,5 +1,6 @@
 #include "goakt/actor/durable.h"
 
+#include "goakt/actor/ask_future.h"
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/held_message.h"
