@@ -255,7 +255,7 @@ class GOAKT_API RemoteAccess {
   void record_dead_letter(std::string_view sender, std::string_view receiver, std::string_view type,
                           std::string_view reason) const;
   // Records the dead letter of an ask that has timed out, as the ask of a thread does, and returns
-  // the error that describes its receiver. Requires a handle or a grain.
+  // the error that describes its receiver.
   Error report_timeout(RefView to, std::string_view type, Duration timeout) const;
 
   // Returns the number of this node's actors that have subscribed to the topic.

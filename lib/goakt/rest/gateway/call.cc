@@ -1,6 +1,5 @@
 #include "goakt/rest/gateway/call.h"
 
-#include "goakt/actor/cluster/directory.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/messages.h"
@@ -30,17 +29,6 @@ OrProblem<Message> tell_receiver(const Ref& to, Message message, const ActorSyst
                           : tell_in_order(*to.handle(), std::move(message));
   if (!sent) return problem(sent.error());
   return Message::make<Ack>();
-}
-
-OrProblem<Pid> handle_for(const Ref& to, const RemoteAccess& runtime) {
-  if (to.handle() != nullptr) return *to.handle();
-  if (const auto& directory = runtime.ports().directory) {
-    const auto handle = directory->handle_of(*to.name());
-    if (!handle) return problem(Problem::cluster_unavailable, handle.error().message());
-    return *handle;
-  }
-  if (const Pid actor = runtime.find({}, *to.name())) return actor;
-  return problem(Problem::actor_not_found, "there is no actor " + *to.name());
 }
 
 }  // namespace
@@ -75,14 +63,9 @@ void MessageCall::send(std::unique_ptr<MessageCall> call, ActorSystem& system) {
     return call->finish(tell_receiver(call->to, std::move(message), system));
 
   // The ask owns the call from here on, and its reply may destroy it before ask() returns.
-  const RemoteAccess runtime(system);
   const Ref to = std::move(call->to);
   const TimePoint deadline = call->deadline;
-  if (to.grain() != nullptr)
-    return runtime.ask(*to.grain(), std::move(message), {}, deadline, *call.release());
-  const auto actor = handle_for(to, runtime);
-  if (!actor) return call->finish(problem(actor.error()));
-  runtime.ask(*actor, std::move(message), {}, deadline, *call.release());
+  RemoteAccess(system).ask(to, std::move(message), {}, deadline, *call.release());
 }
 
 void MessageCall::on_reply(Result<Message> reply) {
