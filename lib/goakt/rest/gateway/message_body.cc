@@ -64,6 +64,7 @@ OrProblem<std::string> unwrap(std::string_view json, MessageBody& body) {
     return problem(Problem::invalid_argument,
                    R"(the body must be a JSON object {"type": "TYPE", "message": MESSAGE})");
   };
+  if (json.starts_with("\xEF\xBB\xBF")) json.remove_prefix(3);  // a byte order mark
   json = trimmed(json);
   if (!json.starts_with('{')) return invalid();
   json = trimmed(json.substr(1));
