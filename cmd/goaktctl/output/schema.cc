@@ -31,10 +31,8 @@ std::string distance(const Json& value, Now now, bool is_age) {
 }
 
 std::string actor_text(const std::string& address) {
-  const auto path = address.find(goakt::GrainId::kPathPrefix);
-  if (path == std::string::npos || (path != 0 && address[path - 1] != '/')) return address;
-  const auto grain = goakt::GrainId::from_path(std::string_view(address).substr(path));
-  return grain ? "grain/" + grain->to_string() : address;
+  const auto grain = goakt::GrainId::from_text(address);
+  return grain ? grain->text() : address;
 }
 
 const char* json_type(FieldType type) {

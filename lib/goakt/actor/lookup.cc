@@ -4,6 +4,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/errors.h"
+#include "goakt/base/grain_id.h"
 
 #include <algorithm>
 #include <array>
@@ -81,6 +82,12 @@ std::string_view exact_name(std::string_view address) {
   if (!address.starts_with(kScheme)) return address;
   const auto slash = address.find('/', kScheme.size());
   return slash == std::string_view::npos ? address : address.substr(slash + 1);
+}
+
+std::string text_form(std::string_view address) {
+  const std::string_view name = exact_name(address);
+  const auto grain = GrainId::from_path(name);
+  return grain ? grain->text() : std::string(name);
 }
 
 }  // namespace goakt

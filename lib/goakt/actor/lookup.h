@@ -5,6 +5,7 @@
 #include "goakt/base/result.h"
 
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 // Names identify actors as GoAkt's addresses do: NAME is a top-level actor, PARENT/NAME a child of
@@ -36,5 +37,9 @@ enum class ActorScope : std::uint8_t { user, all };
 // Returns the part of an address that identifies the actor on its node: "a" or "parent/a". Returns
 // any other text as it is. The result refers to `address`.
 GOAKT_API std::string_view exact_name(std::string_view address);
+
+// Returns an address or an exact name as Ref::to_string() would, for logs and other texts that
+// people read: "a", "parent/a" or "grain/cart/4711".
+GOAKT_API std::string text_form(std::string_view address);
 
 }  // namespace goakt

@@ -20,11 +20,7 @@ Ref Ref::parse(std::string_view text) {
 
 std::string Ref::to_string() const {
   if (grain() != nullptr) return grain()->text();
-  if (handle() != nullptr) {
-    const std::string address = handle()->path();
-    const auto id = GrainId::from_text(address);
-    return id ? id->text() : std::string(exact_name(address));
-  }
+  if (handle() != nullptr) return text_form(handle()->path());
   // A grandchild of an actor that is called "grain" can also be found with a leading slash.
   const bool looks_like_grain =
       name()->starts_with(GrainId::kTextPrefix) && GrainId::from_text(*name());

@@ -48,6 +48,14 @@ class ClientDialer final : public remoting::Dialer {
   remoting::SocketDialer sockets_;
 };
 
+// A handle gets the empty name, which check_call() refuses.
+ClientCall call_to(RefView to, ClientCall::Type type, Message message) {
+  ClientCall call{.type = type, .message = std::move(message)};
+  if (to.is_name()) call.actor = to.name();
+  if (to.grain() != nullptr) call.grain = *to.grain();
+  return call;
+}
+
 Status check_call(const ClientCall& call, Duration timeout) {
   GOAKT_CHECK(call.grain ? call.grain->validate() : names::check_user_actor(call.actor));
   if (call.type != ClientCall::Type::spawn && !call.message)
@@ -250,17 +258,16 @@ Client::~Client() {
   core_->close();
 }
 
-void Client::begin_tell(const Receiver& to, Message message, Callback<void> done) const {
-  core_->begin({ClientCall::Type::tell, to.actor_, to.grain_, {}, std::move(message)},
-               core_->timeout, [done = std::move(done)](Result<Message> result) {
+void Client::begin_tell(RefView to, Message message, Callback<void> done) const {
+  core_->begin(call_to(to, ClientCall::Type::tell, std::move(message)), core_->timeout,
+               [done = std::move(done)](Result<Message> result) {
                  if (done) done(std::move(result).map([](const Message&) {}));
                });
 }
 
-void Client::begin_ask(const Receiver& to, Message message, std::chrono::nanoseconds timeout,
+void Client::begin_ask(RefView to, Message message, std::chrono::nanoseconds timeout,
                        Callback<Message> done) const {
-  core_->begin({ClientCall::Type::ask, to.actor_, to.grain_, {}, std::move(message)}, timeout,
-               std::move(done));
+  core_->begin(call_to(to, ClientCall::Type::ask, std::move(message)), timeout, std::move(done));
 }
 
 void Client::spawn_async(std::string_view name, std::string_view kind,
@@ -271,11 +278,11 @@ void Client::spawn_async(std::string_view name, std::string_view kind,
                });
 }
 
-Status Client::tell_message(const Receiver& to, Message message) const {
+Status Client::tell_message(RefView to, Message message) const {
   return core_->await<void>([&](auto done) { begin_tell(to, std::move(message), done); });
 }
 
-Result<Message> Client::ask_message(const Receiver& to, Message message,
+Result<Message> Client::ask_message(RefView to, Message message,
                                     std::chrono::nanoseconds timeout) const {
   return core_->await<Message>(
       [&](auto done) { begin_ask(to, std::move(message), timeout, done); });

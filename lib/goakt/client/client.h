@@ -2,9 +2,8 @@
 
 #include "goakt/actor/grain.h"
 #include "goakt/actor/handlers.h"
-#include "goakt/actor/pid.h"
+#include "goakt/actor/ref.h"
 #include "goakt/base/export.h"
-#include "goakt/base/grain_id.h"
 #include "goakt/base/result.h"
 #include "goakt/message/envelope.h"
 
@@ -12,10 +11,8 @@
 #include <concepts>
 #include <functional>
 #include <memory>
-#include <optional>
 #include <string>
 #include <string_view>
-#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -39,8 +36,8 @@ struct ClientOptions {
 };
 
 // Calls the actors and grains of a cluster from a program that is not a member (GoAkt's
-// client.Client). Messages are protobuf messages. docs/applications/cpp-client.md has the
-// guarantees.
+// client.Client). A receiver is a grain or the name of a top-level actor; handles belong to a node.
+// Messages are protobuf messages. docs/applications/cpp-client.md has the guarantees.
 //
 // Thread-safe. The functions that end in _async return at once, and call `done` exactly once, on
 // the client's thread. It must not block, throw or destroy the client.
@@ -55,23 +52,6 @@ class GOAKT_API Client {
   template <class T>
   using Callback = std::function<void(Result<T>)>;
 
-  // The name of a top-level actor, or the id of a grain.
-  class Receiver {
-   public:
-    // The actor of that name.
-    template <std::convertible_to<std::string_view> Name>
-    Receiver(const Name& name) : actor_(name) {}
-
-    // That grain.
-    Receiver(const GrainId& grain) : grain_(grain) {}
-
-   private:
-    friend class Client;
-
-    std::string actor_;
-    std::optional<GrainId> grain_;
-  };
-
   // Does not connect yet. Errors: invalid_argument, invalid_timeout, invalid_tls_configuration.
   [[nodiscard]] static Result<std::unique_ptr<Client>> create(const ClientOptions& options);
   // Open calls fail with system_shutting_down, possibly on this thread; they may have had an
@@ -80,65 +60,44 @@ class GOAKT_API Client {
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
 
-  // Sends a message, and blocks until a node has accepted it. Delivery is at most once.
-  template <class M>
-  Status tell(const Receiver& to, M&& message) const {
+  // Sends a message, and blocks until a node has accepted it. Delivery is at most once. With a
+  // typed address, this and the following functions compile only if its class handles the message.
+  template <class M, Addressable To>
+  Status tell(const To& to, M&& message) const {
+    internal::check_receiver<To, M>();
     return tell_message(to, internal::to_message(std::forward<M>(message)));
   }
 
-  // As above, but compiles only if A handles the message.
-  template <class A, class M>
-  Status tell(const GrainOf<A>& grain, M&& message) const {
-    internal::check_listed<A, M>();
-    return tell(Receiver(grain), std::forward<M>(message));
-  }
-
   // As tell(), without blocking.
-  template <class M>
-  void tell_async(const Receiver& to, M&& message, Callback<void> done) const {
+  template <class M, Addressable To>
+  void tell_async(const To& to, M&& message, Callback<void> done) const {
+    internal::check_receiver<To, M>();
     begin_tell(to, internal::to_message(std::forward<M>(message)), std::move(done));
   }
 
-  // As above, but compiles only if A handles the message.
-  template <class A, class M>
-  void tell_async(const GrainOf<A>& grain, M&& message, Callback<void> done) const {
-    internal::check_listed<A, M>();
-    tell_async(Receiver(grain), std::forward<M>(message), std::move(done));
-  }
-
-  // Sends a message and blocks until the reply.
-  template <class R = Message, class M>
-  Result<R> ask(const Receiver& to, M&& message, std::chrono::nanoseconds timeout) const {
-    expect<R>();
-    return internal::reply_as<R>(
+  // Sends a message and blocks until the reply. Its type is R or, by default, the one that the
+  // class of a typed address lists.
+  template <class R = internal::AsListed, class M, Addressable To>
+  Result<internal::ReplyFrom<To, M, R>> ask(const To& to, M&& message,
+                                            std::chrono::nanoseconds timeout) const {
+    using Reply = internal::ReplyFrom<To, M, R>;
+    internal::check_receiver<To, M>();
+    expect<Reply>();
+    return internal::reply_as<Reply>(
         ask_message(to, internal::to_message(std::forward<M>(message)), timeout));
   }
 
-  // As above, with the type of the reply that A lists.
-  template <class A, class M>
-  auto ask(const GrainOf<A>& grain, M&& message, std::chrono::nanoseconds timeout) const {
-    internal::check_listed<A, M>();
-    return ask<internal::TypedReply<A, M>>(Receiver(grain), std::forward<M>(message), timeout);
-  }
-
   // As ask(), without blocking.
-  template <class R = Message, class M>
-  void ask_async(const Receiver& to, M&& message, std::chrono::nanoseconds timeout,
-                 std::type_identity_t<Callback<R>> done) const {
-    expect<R>();
+  template <class R = internal::AsListed, class M, Addressable To>
+  void ask_async(const To& to, M&& message, std::chrono::nanoseconds timeout,
+                 Callback<internal::ReplyFrom<To, M, R>> done) const {
+    using Reply = internal::ReplyFrom<To, M, R>;
+    internal::check_receiver<To, M>();
+    expect<Reply>();
     begin_ask(to, internal::to_message(std::forward<M>(message)), timeout,
               [done = std::move(done)](Result<Message> reply) {
-                done(internal::reply_as<R>(std::move(reply)));
+                done(internal::reply_as<Reply>(std::move(reply)));
               });
-  }
-
-  // As above, with the type of the reply that A lists.
-  template <class A, class M>
-  void ask_async(const GrainOf<A>& grain, M&& message, std::chrono::nanoseconds timeout,
-                 Callback<internal::TypedReply<A, M>> done) const {
-    internal::check_listed<A, M>();
-    ask_async<internal::TypedReply<A, M>>(Receiver(grain), std::forward<M>(message), timeout,
-                                          std::move(done));
   }
 
   // Creates an actor as ActorSystem::spawn_on does, with the options of its kind, and returns its
@@ -159,11 +118,10 @@ class GOAKT_API Client {
     if constexpr (!std::same_as<R, Message>) static_cast<void>(message_type<R>());
   }
 
-  Status tell_message(const Receiver& to, Message message) const;
-  Result<Message> ask_message(const Receiver& to, Message message,
-                              std::chrono::nanoseconds timeout) const;
-  void begin_tell(const Receiver& to, Message message, Callback<void> done) const;
-  void begin_ask(const Receiver& to, Message message, std::chrono::nanoseconds timeout,
+  Status tell_message(RefView to, Message message) const;
+  Result<Message> ask_message(RefView to, Message message, std::chrono::nanoseconds timeout) const;
+  void begin_tell(RefView to, Message message, Callback<void> done) const;
+  void begin_ask(RefView to, Message message, std::chrono::nanoseconds timeout,
                  Callback<Message> done) const;
 
   std::unique_ptr<Core> core_;

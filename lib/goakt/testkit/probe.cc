@@ -12,7 +12,7 @@ namespace goakt {
 namespace {
 
 struct WatchActor {
-  Pid actor;
+  Ref actor;
 };
 
 class ProbeActor final : public Actor {
@@ -71,30 +71,31 @@ void TestProbe::expect_none(Duration within, TestLine at) {
     fail_with("no message", state_->inbox.front(), at);
 }
 
-void TestProbe::watch(const Pid& actor) {
+void TestProbe::watch(const Ref& actor) {
   kit_->tell(pid_, WatchActor{actor});
 }
 
-void TestProbe::expect_terminated(const Pid& actor, Duration within, TestLine at) {
-  const std::string expected = "Terminated of " + internal::quoted(actor);
+void TestProbe::expect_terminated(const Ref& actor, Duration within, TestLine at) {
+  const std::string expected = "Terminated of " + internal::quoted_ref(actor);
   const HeldMessage next = take_next(expected, within, deadline_of(within), at);
-  if (!next.message().is<Terminated>()) fail_with(expected, next, at);
-  if (next.sender() != actor)
-    fail_with(expected, "Terminated of " + internal::quoted(next.sender()), at);
+  const Terminated* const notice = next.message().as<Terminated>();
+  if (notice == nullptr) fail_with(expected, next, at);
+  if (notice->actor != actor)
+    fail_with(expected, "Terminated of " + internal::quoted_ref(notice->actor), at);
 }
 
 void TestProbe::fail_with(const std::string& expected, const HeldMessage& got, TestLine at) const {
   std::string text = internal::describe_message(got.message().type(), got.message().value());
-  if (got.sender()) text += " from " + internal::quoted(got.sender());
+  if (got.sender()) text += " from " + internal::quoted_ref(got.sender());
   fail_with(expected, text, at);
 }
 
 void TestProbe::fail_with(const std::string& expected, const std::string& got, TestLine at) const {
-  kit_->fail(internal::quoted(pid_) + " expected " + expected + ", got " + got, at);
+  kit_->fail(internal::quoted_ref(pid_) + " expected " + expected + ", got " + got, at);
 }
 
-void TestProbe::check_sent(const Status& sent, const Pid& to, TestLine at) const {
-  kit_->check_sent(sent, to, at);
+void TestProbe::send(RefView to, Message message, TestLine at) {
+  kit_->send(to, std::move(message), pid_, at);
 }
 
 TimePoint TestProbe::deadline_of(Duration within) const {

@@ -4,6 +4,7 @@
 #include "goakt/actor/held_message.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/receive_context.h"
+#include "goakt/actor/ref.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/testkit/failure.h"
@@ -172,15 +173,16 @@ class GOAKT_API TestProbe {
   }
 
   // After watch(), the probe receives Terminated when the actor stops, at once if it has stopped.
-  void watch(const Pid& actor);
-  // Expects Terminated of that actor as the next message.
-  void expect_terminated(const Pid& actor, Duration within = kTestTimeout,
+  void watch(const Ref& actor);
+  // Expects Terminated for the address that was passed to watch() as the next message.
+  void expect_terminated(const Ref& actor, Duration within = kTestTimeout,
                          TestLine at = TestLine::current());
 
   // Sends a message with this probe as its sender. Throws TestFailure if that is impossible.
-  template <class M>
-  void tell(const Pid& to, M&& message, TestLine at = TestLine::current()) {
-    check_sent(to.tell_from(pid_, std::forward<M>(message)), to, at);
+  template <class M, Addressable To>
+  void tell(const To& to, M&& message, TestLine at = TestLine::current()) {
+    internal::check_receiver<To, M>();
+    send(to, internal::to_message(std::forward<M>(message)), at);
   }
 
  private:
@@ -205,7 +207,7 @@ class GOAKT_API TestProbe {
                               TestLine at) const;
   [[noreturn]] void fail_with(const std::string& expected, const std::string& got,
                               TestLine at) const;
-  void check_sent(const Status& sent, const Pid& to, TestLine at) const;
+  void send(RefView to, Message message, TestLine at);
   TimePoint deadline_of(Duration within) const;
 
   TestKit* kit_;

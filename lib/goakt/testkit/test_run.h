@@ -24,7 +24,7 @@ struct TestRun {
     std::optional<GrainId> grain;
     Error error;
 
-    bool is_of(const TestSubject& subject) const;
+    bool is_of(const Ref& subject) const;
   };
 
   // Also seeds what the runtime draws on this thread, such as the delays between tries.

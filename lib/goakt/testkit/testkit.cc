@@ -1,9 +1,11 @@
 #include "goakt/testkit/testkit.h"
 
+#include "goakt/actor/ask_future.h"
 #include "goakt/actor/cluster/directory.h"
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/virtual_time.h"
+#include "goakt/actor/lookup.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/random.h"
@@ -21,9 +23,8 @@
 namespace goakt {
 
 using internal::quoted;
-using internal::quoted_subject;
+using internal::quoted_ref;
 using internal::TestRun;
-using internal::TestSubject;
 using internal::text_of;
 
 namespace {
@@ -55,10 +56,8 @@ std::optional<std::uint64_t> seed_to_repeat() {
 
 }  // namespace
 
-std::string internal::quoted_subject(const TestSubject& subject) {
-  const auto* const grain = std::get_if<GrainId>(&subject);
-  return grain != nullptr ? internal::quoted(grain->to_string())
-                          : internal::quoted(std::get<Pid>(subject));
+bool internal::OpenAsk::is_done() const {
+  return !future || (*future)->ready();
 }
 
 TestRun::TestRun(std::uint64_t chosen_seed) : seed(chosen_seed) {
@@ -71,10 +70,11 @@ std::string TestRun::describe(std::string text, TestLine at) const {
   return text + "\n  seed " + std::to_string(seed);
 }
 
-bool TestRun::Failure::is_of(const TestSubject& subject) const {
-  if (const auto* const id = std::get_if<GrainId>(&subject)) return grain == *id;
-  const Pid& pid = std::get<Pid>(subject);
-  // Other nodes have handles of their own, and that of a name has no fixed node.
+bool TestRun::Failure::is_of(const Ref& subject) const {
+  if (subject.grain() != nullptr) return grain == *subject.grain();
+  if (subject.name() != nullptr) return *subject.name() == exact_name(address);
+  const Pid& pid = *subject.handle();
+  // Other nodes have handles of their own.
   return actor == pid || (pid && !pid.is_local() && exact_name(pid.path()) == exact_name(address));
 }
 
@@ -132,7 +132,7 @@ void TestKit::fail(const std::string& text, TestLine at) const {
   const std::size_t first = dead_letters_.size() - std::min(dead_letters_.size(), kShown);
   for (std::size_t i = first; i < dead_letters_.size(); ++i) {
     const Deadletter& letter = dead_letters_[i];
-    all += "\n  dead letter: " + letter.type + " to " + quoted(exact_name(letter.receiver)) + ": " +
+    all += "\n  dead letter: " + letter.type + " to " + quoted(text_form(letter.receiver)) + ": " +
            letter.reason;
   }
   throw TestFailure(all);
@@ -143,19 +143,18 @@ void TestKit::collect_dead_letters() {
     if (auto* letter = std::get_if<Deadletter>(&event)) dead_letters_.push_back(std::move(*letter));
 }
 
-void TestKit::check_failures(const TestSubject& may_fail, TestLine at) {
+void TestKit::check_failures(const Ref& may_fail, TestLine at) {
   const auto unexpected = std::find_if(run_->failures.begin(), run_->failures.end(),
                                        [&](const auto& f) { return !f.is_of(may_fail); });
   if (unexpected == run_->failures.end()) return;
   const TestRun::Failure failure = std::move(*unexpected);
   run_->failures.erase(unexpected);
-  const std::string who =
-      failure.grain ? "grain " + quoted_subject(*failure.grain) : "actor " + quoted(failure.actor);
-  fail(who + " has failed: " + failure.error.message(), at);
+  fail("actor " + quoted(text_form(failure.address)) + " has failed: " + failure.error.message(),
+       at);
 }
 
 bool TestKit::run_system(const std::function<bool()>& done, Duration limit, TestLine at,
-                         const TestSubject& may_fail) {
+                         const Ref& may_fail) {
   TimePoint now = clock_->now();
   std::size_t turns = 0;
   const auto is_done = [&] {
@@ -167,7 +166,7 @@ bool TestKit::run_system(const std::function<bool()>& done, Duration limit, Test
       fail(
           "the actors do not come to rest: do they send messages in a circle? Most have been "
           "handled by " +
-              quoted(busiest_actor(*system_)),
+              quoted_ref(busiest_actor(*system_)),
           at);
     return false;
   };
@@ -186,20 +185,18 @@ Pid TestKit::spawn_on(std::string_view name, std::string_view kind, const SpawnO
   return *pid;
 }
 
-Pid TestKit::named(std::string_view name, TestLine at) {
+Result<Pid> TestKit::handle_of(std::string_view name) const {
   const auto directory = RemoteAccess(*system_).ports().directory;
-  const Result<Pid> pid = directory ? directory->handle_of(name) : system_->actor_of(name);
-  if (!pid) fail("cannot find " + internal::quoted(name) + ": " + pid.error().message(), at);
-  return *pid;
+  return directory ? directory->handle_of(name) : system_->actor_of(name);
 }
 
 void TestKit::crash(const Pid& actor, TestLine at) {
-  if (!discard_activation(actor)) fail(quoted(actor) + " is not a running durable actor", at);
+  if (!discard_activation(actor)) fail(quoted_ref(actor) + " is not a running durable actor", at);
 }
 
 void TestKit::crash(const GrainId& grain, TestLine at) {
   if (!discard_activation(GrainAccess(*system_).find(grain)))
-    fail(quoted_subject(grain) + " is not an active durable grain", at);
+    fail(quoted_ref(grain) + " is not an active durable grain", at);
 }
 
 bool TestKit::is_active(const GrainId& grain) const {
@@ -214,7 +211,7 @@ void TestKit::deactivate(const GrainId& grain, TestLine at) {
   grains.deactivate(grain, kTestTimeout);
   const Duration limit = 2 * kTestTimeout;
   if (!run_system([&] { return grains.find(grain) != actor; }, limit, at))
-    fail(quoted_subject(grain) + " has not been deactivated within " + text_of(limit), at);
+    fail(quoted_ref(grain) + " has not been deactivated within " + text_of(limit), at);
 }
 
 void TestKit::advance(Duration time, TestLine at) {
@@ -226,27 +223,43 @@ void TestKit::run_until(const std::function<bool()>& condition, Duration within,
     fail("the condition is not true within " + text_of(within), at);
 }
 
-void TestKit::check_sent(const Status& sent, const TestSubject& to, TestLine at) const {
-  if (!sent)
-    fail("cannot send a message to " + quoted_subject(to) + ": " + sent.error().message(), at);
+void TestKit::send(RefView to, Message message, const Pid& from, TestLine at) {
+  const auto tell = [&]() -> Status {
+    if (to.grain() == nullptr) {
+      GOAKT_TRY(const Pid handle, to.is_name() ? handle_of(to.name()) : Result<Pid>(*to.handle()));
+      return handle.tell_from(from, std::move(message));
+    }
+    if (!from) return system_->tell(to, std::move(message));
+    RemoteAccess(*system_).tell(*to.grain(), std::move(message), from);
+    return {};
+  };
+  if (const Status sent = tell(); !sent)
+    fail("cannot send a message to " + quoted_ref(Ref(to)) + ": " + sent.error().message(), at);
 }
 
-Result<Message> TestKit::fetch(Result<AskFuture>& ask, TimePoint deadline, TestLine at,
-                               const TestSubject& may_fail) {
-  if (!ask) return unexpected(ask.error().clone());
-  const Duration left = std::max(deadline - clock_->now(), Duration::zero());
-  run_system([&] { return ask->ready(); }, left, at, may_fail);
+internal::OpenAsk TestKit::open_ask(RefView to, Message message, Duration timeout) {
+  std::string description = std::string(message.type_name()) + " from " + quoted_ref(Ref(to));
+  return {Ref(to), std::move(description), deadline_of(timeout),
+          AskFuture::ask(*system_, to, std::move(message), timeout).map([](AskFuture future) {
+            return std::make_shared<AskFuture>(std::move(future));
+          })};
+}
+
+Result<Message> TestKit::fetch(internal::OpenAsk& ask, TestLine at, const Ref& may_fail) {
+  if (!ask.future) return unexpected(ask.future.error().clone());
+  const Duration left = std::max(ask.deadline - clock_->now(), Duration::zero());
+  run_system([&] { return ask.is_done(); }, left, at, may_fail);
   std::erase_if(run_->failures, [&](const auto& f) { return f.is_of(may_fail); });
-  return ask->get();  // the reply, or the error of the timeout, which has passed
+  return (*ask.future)->get();  // the reply, or the error of the timeout, which has passed
 }
 
-Error TestKit::expect_failure(const TestSubject& actor, Duration within, TestLine at) {
+Error TestKit::expect_failure(const Ref& actor, Duration within, TestLine at) {
   const auto find = [&] {
     return std::find_if(run_->failures.begin(), run_->failures.end(),
                         [&](const auto& f) { return f.is_of(actor); });
   };
   if (!run_system([&] { return find() != run_->failures.end(); }, within, at, actor))
-    fail("expected a failure of " + quoted_subject(actor) + ", but it has not failed within " +
+    fail("expected a failure of " + quoted_ref(actor) + ", but it has not failed within " +
              text_of(within),
          at);
   const auto found = find();

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/actor/ask_future.h"
 #include "goakt/actor/grain.h"
+#include "goakt/actor/ref.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
@@ -15,12 +15,13 @@
 #include <string>
 #include <string_view>
 #include <utility>
-#include <variant>
 #include <vector>
 
 // Tests of actors, with any test framework. docs/testing-actors.md is an introduction.
 
 namespace goakt {
+
+class AskFuture;
 
 namespace testkit {
 class Process;
@@ -30,11 +31,15 @@ namespace internal {
 
 struct TestRun;
 
-// The actor or grain that a step of a test is about.
-using TestSubject = std::variant<Pid, GrainId>;
+// The part of a TestAsk that does not depend on the type of the reply.
+struct OpenAsk {
+  Ref to;
+  std::string description;  // the type of the message and the receiver, for failures
+  TimePoint deadline;
+  Result<std::shared_ptr<AskFuture>> future;
 
-// Returns the name or the id in quotes.
-GOAKT_API std::string quoted_subject(const TestSubject& subject);
+  GOAKT_API bool is_done() const;
+};
 
 }  // namespace internal
 
@@ -44,7 +49,7 @@ template <class R>
 class TestAsk {
  public:
   // Returns true if the reply or an error has arrived.
-  bool is_done() const { return !ask_ || ask_->ready(); }
+  bool is_done() const { return ask_.is_done(); }
 
   // Runs the system until the reply arrives and returns it. Throws TestFailure if the ask fails or
   // the reply has another type. Call it or error() once only.
@@ -55,19 +60,10 @@ class TestAsk {
  private:
   friend class TestKit;
 
-  TestAsk(TestKit& kit, internal::TestSubject to, std::string message, Result<AskFuture> ask,
-          TimePoint deadline)
-      : kit_(&kit),
-        to_(std::move(to)),
-        message_(std::move(message)),
-        ask_(std::move(ask)),
-        deadline_(deadline) {}
+  TestAsk(TestKit& kit, internal::OpenAsk ask) : kit_(&kit), ask_(std::move(ask)) {}
 
   TestKit* kit_;
-  internal::TestSubject to_;
-  std::string message_;  // its type
-  Result<AskFuture> ask_;
-  TimePoint deadline_;
+  internal::OpenAsk ask_;
 };
 
 // An actor system for one test. Everything runs on the test's thread, in an order that depends only
@@ -113,10 +109,6 @@ class GOAKT_API TestKit {
   Pid spawn_on(std::string_view name, std::string_view kind, const SpawnOnOptions& options = {},
                TestLine at = TestLine::current());
 
-  // Returns a handle for the top-level actor of that name. In a TestCluster, the name is resolved
-  // for each message, as with ctx.ask, so the handle follows an actor that is relocated.
-  Pid named(std::string_view name, TestLine at = TestLine::current());
-
   // Creates a probe. With the name of another actor, it takes the place of that one. By default,
   // the names are probe-1, probe-2, ...
   TestProbe probe(std::string_view name = {});
@@ -126,57 +118,39 @@ class GOAKT_API TestKit {
   void crash(const Pid& actor, TestLine at = TestLine::current());
 
   // -- Messages
+  //
+  // A receiver has any form of address (ref.h). With a typed one, its class must list the message.
+  // A name is resolved for each message, so in a TestCluster it follows an actor that is relocated.
 
   // Sends a message without running the system. Throws TestFailure if it is refused.
-  template <class M>
-  void tell(const Pid& to, M&& message, TestLine at = TestLine::current()) {
-    check_sent(to.tell(std::forward<M>(message)), to, at);
+  template <class M, Addressable To>
+  void tell(const To& to, M&& message, TestLine at = TestLine::current()) {
+    internal::check_receiver<To, M>();
+    send(to, internal::to_message(std::forward<M>(message)), Pid(), at);
   }
 
-  // With a typed handle, the actor must list the message.
-  template <class A, class M>
-  void tell(const PidOf<A>& to, M&& message, TestLine at = TestLine::current()) {
-    internal::check_listed<A, M>();
-    tell(static_cast<const Pid&>(to), std::forward<M>(message), at);
+  // Asks without running the system. The message arrives at the latest when the test waits. The
+  // type of the reply is R or, by default, the one that the class of a typed address lists.
+  template <class R = internal::AsListed, class M, Addressable To>
+  TestAsk<internal::ReplyFrom<To, M, R>> begin_ask(const To& to, M&& message,
+                                                   Duration timeout = kTestTimeout) {
+    internal::check_receiver<To, M>();
+    return {*this, open_ask(to, internal::to_message(std::forward<M>(message)), timeout)};
   }
 
   // Asks, runs the system and returns the reply.
-  template <class R = Message, class M>
-  R ask(const Pid& to, M&& message, Duration timeout = kTestTimeout,
-        TestLine at = TestLine::current()) {
+  template <class R = internal::AsListed, class M, Addressable To>
+  internal::ReplyFrom<To, M, R> ask(const To& to, M&& message, Duration timeout = kTestTimeout,
+                                    TestLine at = TestLine::current()) {
     return begin_ask<R>(to, std::forward<M>(message), timeout).get(at);
   }
 
-  // With a typed handle, the type of the reply is that of the actor's handler list.
-  template <class A, class M>
-  auto ask(const PidOf<A>& to, M&& message, Duration timeout = kTestTimeout,
-           TestLine at = TestLine::current()) {
-    return begin_ask(to, std::forward<M>(message), timeout).get(at);
-  }
-
-  // Asks, expects an error and returns it. The actor may fail, too.
+  // Asks, expects an error and returns it. The actor, or the activation of a grain, may fail too.
+  // The message need not be one that the receiver handles.
   template <class M>
-  Error ask_error(const Pid& to, M&& message, Duration timeout = kTestTimeout,
+  Error ask_error(RefView to, M&& message, Duration timeout = kTestTimeout,
                   TestLine at = TestLine::current()) {
     return begin_ask(to, std::forward<M>(message), timeout).error(at);
-  }
-
-  // Asks without running the system. The message arrives at the latest when the test waits.
-  template <class R = Message, class M>
-  TestAsk<R> begin_ask(const Pid& to, M&& message, Duration timeout = kTestTimeout) {
-    Message sent = internal::to_message(std::forward<M>(message));
-    std::string type(sent.type_name());
-    const TimePoint deadline = deadline_of(timeout);
-    return TestAsk<R>(*this, to, std::move(type), AskFuture::ask(to, std::move(sent), timeout),
-                      deadline);
-  }
-
-  // With a typed handle, the type of the reply is that of the actor's handler list.
-  template <class A, class M>
-  auto begin_ask(const PidOf<A>& to, M&& message, Duration timeout = kTestTimeout) {
-    internal::check_listed<A, M>();
-    return begin_ask<internal::TypedReply<A, M>>(static_cast<const Pid&>(to),
-                                                 std::forward<M>(message), timeout);
   }
 
   // -- Grains
@@ -202,57 +176,6 @@ class GOAKT_API TestKit {
   // As for an actor. The grain must be active and durable.
   void crash(const GrainId& grain, TestLine at = TestLine::current());
 
-  // As for an actor. The message activates the grain if necessary.
-  template <class M>
-  void tell(const GrainId& to, M&& message, TestLine at = TestLine::current()) {
-    check_sent(system_->tell(to, std::forward<M>(message)), to, at);
-  }
-
-  // With a typed id, the grain must list the message.
-  template <class A, class M>
-  void tell(const GrainOf<A>& to, M&& message, TestLine at = TestLine::current()) {
-    check_sent(system_->tell(to, std::forward<M>(message)), to, at);
-  }
-
-  // As for an actor.
-  template <class R = Message, class M>
-  R ask(const GrainId& to, M&& message, Duration timeout = kTestTimeout,
-        TestLine at = TestLine::current()) {
-    return begin_ask<R>(to, std::forward<M>(message), timeout).get(at);
-  }
-
-  // With a typed id, the type of the reply is that of the grain's handler list.
-  template <class A, class M>
-  auto ask(const GrainOf<A>& to, M&& message, Duration timeout = kTestTimeout,
-           TestLine at = TestLine::current()) {
-    return begin_ask(to, std::forward<M>(message), timeout).get(at);
-  }
-
-  // As for an actor. The grain or its activation may fail, too.
-  template <class M>
-  Error ask_error(const GrainId& to, M&& message, Duration timeout = kTestTimeout,
-                  TestLine at = TestLine::current()) {
-    return begin_ask(to, std::forward<M>(message), timeout).error(at);
-  }
-
-  // As for an actor.
-  template <class R = Message, class M>
-  TestAsk<R> begin_ask(const GrainId& to, M&& message, Duration timeout = kTestTimeout) {
-    Message sent = internal::to_message(std::forward<M>(message));
-    std::string type(sent.type_name());
-    const TimePoint deadline = deadline_of(timeout);
-    return TestAsk<R>(*this, to, std::move(type),
-                      AskFuture::ask(*system_, to, std::move(sent), timeout), deadline);
-  }
-
-  // With a typed id, the type of the reply is that of the grain's handler list.
-  template <class A, class M>
-  auto begin_ask(const GrainOf<A>& to, M&& message, Duration timeout = kTestTimeout) {
-    internal::check_listed<A, M>();
-    return begin_ask<internal::TypedReply<A, M>>(static_cast<const GrainId&>(to),
-                                                 std::forward<M>(message), timeout);
-  }
-
   // -- Time
 
   // Runs the actors until there is nothing to do without the time advancing.
@@ -269,7 +192,7 @@ class GOAKT_API TestKit {
 
   // Expects that the actor or grain fails, or that it has failed since its last expected failure.
   // Returns the error.
-  Error expect_failure(const internal::TestSubject& actor, Duration within = kTestTimeout,
+  Error expect_failure(const Ref& actor, Duration within = kTestTimeout,
                        TestLine at = TestLine::current());
 
   // From now on, failures of actors do not fail the test.
@@ -306,12 +229,14 @@ class GOAKT_API TestKit {
   // Runs the system until `done` returns true. Returns false after `limit`. Throws if an actor
   // other than `may_fail` fails.
   bool run_system(const std::function<bool()>& done, Duration limit, TestLine at,
-                  const internal::TestSubject& may_fail = {});
-  void check_failures(const internal::TestSubject& may_fail, TestLine at);
-  void check_sent(const Status& sent, const internal::TestSubject& to, TestLine at) const;
+                  const Ref& may_fail = {});
+  void check_failures(const Ref& may_fail, TestLine at);
+  // Returns a handle that resolves the name for each message, if the kit is a node of a cluster.
+  Result<Pid> handle_of(std::string_view name) const;
+  void send(RefView to, Message message, const Pid& from, TestLine at);
+  internal::OpenAsk open_ask(RefView to, Message message, Duration timeout);
   // Waits for the reply.
-  Result<Message> fetch(Result<AskFuture>& ask, TimePoint deadline, TestLine at,
-                        const internal::TestSubject& may_fail);
+  Result<Message> fetch(internal::OpenAsk& ask, TestLine at, const Ref& may_fail);
   Deadletter expect_dead_letter(const MessageType& type, Duration within, TestLine at);
   TimePoint deadline_of(Duration within) const;
   void collect_dead_letters();
@@ -342,8 +267,8 @@ void Received<M>::check(bool sent, TestLine at) const {
 
 template <class R>
 R TestAsk<R>::get(TestLine at) {
-  Result<Message> reply = kit_->fetch(ask_, deadline_, at, Pid());
-  const std::string expected = "a reply to " + message_ + " from " + internal::quoted_subject(to_);
+  Result<Message> reply = kit_->fetch(ask_, at, Ref());
+  const std::string expected = "a reply to " + ask_.description;
   if (!reply)
     kit_->fail("expected " + expected + ", got the error: " + reply.error().message(), at);
   if constexpr (std::same_as<R, Message>) {
@@ -360,10 +285,9 @@ R TestAsk<R>::get(TestLine at) {
 
 template <class R>
 Error TestAsk<R>::error(TestLine at) {
-  const Result<Message> reply = kit_->fetch(ask_, deadline_, at, to_);
+  const Result<Message> reply = kit_->fetch(ask_, at, ask_.to);
   if (reply)
-    kit_->fail("expected an error as the reply to " + message_ + " from " +
-                   internal::quoted_subject(to_) + ", got " +
+    kit_->fail("expected an error as the reply to " + ask_.description + ", got " +
                    internal::describe_message(reply->type(), reply->value()),
                at);
   return reply.error().clone();

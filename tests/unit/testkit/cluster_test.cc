@@ -111,7 +111,7 @@ std::string echo_path(const TestCluster& cluster, std::size_t node) {
 }
 
 std::string ask_echo(TestKit& node) {
-  return node.ask<Text>(node.named("echo"), text("where")).value();
+  return node.ask<Text>("echo", text("where")).value();
 }
 
 // Returns the text of the TestFailure, or an empty text.
@@ -132,7 +132,7 @@ TEST_CASE("messages between the nodes of a test cluster are serialized") {
   CHECK(cluster.node(0).ask<Text>(echo, text("where")).value() == echo_path(cluster, 2));
   CHECK(ask_echo(cluster.node(1)) == echo_path(cluster, 2));
   CHECK(cluster.node(0).ask_error(echo, Unregistered{}).is(ErrorCode::invalid_message));
-  CHECK(cluster.node(2).ask<int>(cluster.node(2).named("echo"), Unregistered{}) == 1);
+  CHECK(cluster.node(2).ask<int>("echo", Unregistered{}) == 1);
 }
 
 TEST_CASE("a failure on any node of a test cluster fails the test unless it is expected") {
@@ -288,7 +288,7 @@ TEST_CASE("a partition separates nodes, which keep their actors, until it is hea
   spawn_echo(cluster, 0);
   ask_echo(cluster.node(1));
   cluster.partition({0}, {1, 2});
-  cluster.node(1).ask_error(cluster.node(1).named("echo"), text("where"), 1s);
+  cluster.node(1).ask_error("echo", text("where"), 1s);
   cluster.advance(30s);
   CHECK(cluster.node_of("echo") == 0);
   cluster.heal();
@@ -451,7 +451,7 @@ TEST_CASE("a test cluster recovers from random faults, in the same way for the s
         if (!cluster.is_up(i)) continue;
         TestKit& node = cluster.node(i);
         node.tell(kConcert, number(1));
-        node.begin_ask(node.named("echo"), text("where"));
+        node.begin_ask("echo", text("where"));
         node.begin_ask(kConcert, number(1));
       }
       cluster.advance(1ms * random.below(random.chance(0.5) ? 10 : 15'000));

@@ -87,14 +87,15 @@ TEST_CASE("the failure of a grain fails the test unless it is expected of that g
   kit.expect_failure(one);
   kit.tell(one, Throw{});
   CHECK_THROWS_WITH_AS(kit.expect_failure(other),
-                       doctest::Contains("grain \"tally/a b\" has failed"), TestFailure);
+                       doctest::Contains("actor \"grain/tally/a b\" has failed"), TestFailure);
 }
 
 TEST_CASE("the kit says what it cannot do with a grain") {
   TestKit kit;
   const GrainOf<Tally> tally("a");
   CHECK(kit.ask_error(tally, Next{}).is(ErrorCode::grain_not_registered));
-  CHECK_THROWS_WITH_AS(kit.tell(tally, Next{}), doctest::Contains("to \"tally/a\""), TestFailure);
+  CHECK_THROWS_WITH_AS(kit.tell(tally, Next{}), doctest::Contains("to \"grain/tally/a\""),
+                       TestFailure);
   kit.register_grain<Tally>({}, 0);
   CHECK_THROWS_WITH_AS(kit.register_grain<Tally>({}, 0), doctest::Contains("registered already"),
                        TestFailure);

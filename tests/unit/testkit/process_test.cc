@@ -80,7 +80,7 @@ TEST_CASE("an actor moves between simulated nodes with its state and all its mes
     INFO("seed ", seed);
     ThreeProcesses cluster(seed);
     goakt::TestKit& sender = cluster.nodes[0].kit();
-    const goakt::Pid sequence = sender.named("sequence");
+    const goakt::Ref sequence = "sequence";
     std::optional<Result<std::vector<Status>>> moved;
     constexpr std::int64_t kMessages = 100;
     for (std::int64_t i = 0; i < kMessages; ++i) {

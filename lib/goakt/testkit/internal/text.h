@@ -1,7 +1,6 @@
 #pragma once
 
-#include "goakt/actor/lookup.h"
-#include "goakt/actor/pid.h"
+#include "goakt/actor/ref.h"
 #include "goakt/base/clock.h"
 
 #include <chrono>
@@ -16,10 +15,8 @@ inline std::string quoted(std::string_view text) {
   return "\"" + std::string(text) + "\"";
 }
 
-// The name of an actor as "name" or "parent/name".
-inline std::string quoted(const Pid& actor) {
-  const std::string path = actor.path();
-  return quoted(exact_name(path));
+inline std::string quoted_ref(const Ref& actor) {
+  return quoted(actor.to_string());
 }
 
 inline std::string text_of(Duration time) {
