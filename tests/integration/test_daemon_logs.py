@@ -25,12 +25,12 @@ def test_the_log_level_applies_to_events_of_actors(folder):
         node.ctl("spawn", "quiet", "--kind", "demo.echo")
         node.ctl("node", "log-level", "self", "debug")
         node.ctl("spawn", "loud", "--kind", "demo.echo")
-        assert "/loud" in node.said("actor started")[0]["actor"]
+        assert node.said("actor started")[0]["actor"] == "loud"
         node.ctl("node", "log-level", "self", "info")
         path.write_text('[log]\nlevels = {actor = "debug"}\n', encoding="utf-8")
         node.ctl("reload")
         node.ctl("spawn", "again", "--kind", "demo.echo")
-        assert "/again" in node.said("actor started", 2)[1]["actor"]
+        assert node.said("actor started", 2)[1]["actor"] == "again"
         assert len(node.lines("actor started")) == 2
         node.stop()
 

@@ -220,6 +220,6 @@ def test_an_actor_or_a_hook_that_does_not_start_ends_the_node(folder):
 
 def test_a_start_hook_that_waits_can_be_stopped(folder):
     with Node(folder, f"--plugin={build.plugin('cli_plugin')}", "--log.level=debug", environment={"PING_START": "wait"}) as node:
-        assert "/first" in node.said("actor started")[0]["actor"], "actor of the hook"
+        assert node.said("actor started")[0]["actor"] == "first", "actor of the hook"
         node.stop()
         node.said("goaktd stopped before it was ready")

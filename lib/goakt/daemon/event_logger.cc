@@ -1,5 +1,6 @@
 #include "goakt/daemon/event_logger.h"
 
+#include "goakt/actor/lookup.h"
 #include "goakt/base/thread_role.h"
 
 #include <variant>
@@ -19,35 +20,36 @@ struct EventWriter {
   const Logger& log;
 
   void operator()(const ActorSuspended& e) const {
-    log.warn("actor suspended", {{"actor", e.actor_path}, {"reason", e.reason}});
+    log.warn("actor suspended", {{"actor", text_form(e.actor_path)}, {"reason", e.reason}});
   }
 
   void operator()(const ActorWarning& e) const {
-    log.warn("actor warning", {{"actor", e.actor_path}, {"reason", e.reason}});
+    log.warn("actor warning", {{"actor", text_form(e.actor_path)}, {"reason", e.reason}});
   }
 
   void operator()(const ActorRestarted& e) const {
-    log.info("actor restarted", {{"actor", e.actor_path}});
+    log.info("actor restarted", {{"actor", text_form(e.actor_path)}});
   }
 
   void operator()(const ActorReinstated& e) const {
-    log.info("actor reinstated", {{"actor", e.actor_path}});
+    log.info("actor reinstated", {{"actor", text_form(e.actor_path)}});
   }
 
   void operator()(const ActorStarted& e) const {
-    log.debug("actor started", {{"actor", e.actor_path}});
+    log.debug("actor started", {{"actor", text_form(e.actor_path)}});
   }
 
   void operator()(const ActorStopped& e) const {
-    log.debug("actor stopped", {{"actor", e.actor_path}});
+    log.debug("actor stopped", {{"actor", text_form(e.actor_path)}});
   }
 
   void operator()(const ActorPassivated& e) const {
-    log.debug("actor passivated", {{"actor", e.actor_path}});
+    log.debug("actor passivated", {{"actor", text_form(e.actor_path)}});
   }
 
   void operator()(const ActorChildCreated& e) const {
-    log.debug("child created", {{"actor", e.actor_path}, {"parent", e.parent}});
+    log.debug("child created",
+              {{"actor", text_form(e.actor_path)}, {"parent", text_form(e.parent)}});
   }
 
   // The runtime logs dead letters itself, and the cluster logs its own events.

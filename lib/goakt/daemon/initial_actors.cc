@@ -99,7 +99,7 @@ class ActorStarter {
         error.is(ErrorCode::state_unavailable) || !node_.system().is_running())
       return unexpected(actor_error(grain, "cannot be started: " + error.message())
                             .with_hint(std::string(error.hint())));
-    log_.warn("grain not activated", {{"grain", id.to_string()}, {"reason", error.message()}});
+    log_.warn("grain not activated", {{"actor", id.text()}, {"reason", error.message()}});
     return {};
   }
 

@@ -1,5 +1,6 @@
 #include "goakt/node/cluster_services.h"
 
+#include "goakt/actor/lookup.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/async/pending_call.h"
@@ -199,7 +200,7 @@ void ClusterServices::create_registry() {
   options.on_lost = [this](const std::string& name) {
     constexpr const char* kText = "another node has taken over the name of an actor; it is stopped";
     ++stopped_duplicates_;
-    log_.error(kText, {{"actor", name}});
+    log_.error(kText, {{"actor", text_form(name)}});
     add_event_("actor.duplicate", name, kText);
     give_up_name(system_, name);
   };

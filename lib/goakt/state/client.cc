@@ -1,6 +1,7 @@
 #include "goakt/state/client.h"
 
 #include "goakt/base/checked_time.h"
+#include "goakt/base/grain_id.h"
 
 #include <algorithm>
 #include <type_traits>
@@ -140,7 +141,7 @@ void Client::report_loss(const Call& call) {
   const std::string id(call.id());
   const std::int64_t seen = save ? save->version - 1 : std::get<Verify>(call.request).version;
   host_.logger.error("data loss: the database lacks a version that it has committed",
-                     {{"actor", id}, {"version", seen}});
+                     {{"actor", GrainId(id).text()}, {"version", seen}});
   ++metrics_.losses;
   last_loss_ = host_.clock.now();
   // The finding does not wait for the next reading of the backlog.

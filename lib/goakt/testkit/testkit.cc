@@ -190,10 +190,6 @@ Result<Pid> TestKit::handle_of(std::string_view name) const {
   return directory ? directory->handle_of(name) : system_->actor_of(name);
 }
 
-void TestKit::crash(const Pid& actor, TestLine at) {
-  if (!discard_activation(actor)) fail(quoted_ref(actor) + " is not a running durable actor", at);
-}
-
 void TestKit::crash(const GrainId& grain, TestLine at) {
   if (!discard_activation(GrainAccess(*system_).find(grain)))
     fail(quoted_ref(grain) + " is not an active durable grain", at);

@@ -113,10 +113,6 @@ class GOAKT_API TestKit {
   // the names are probe-1, probe-2, ...
   TestProbe probe(std::string_view name = {});
 
-  // Restarts a durable actor as if its process had crashed: it loses all that is not committed,
-  // and its open asks fail. Does not run the system.
-  void crash(const Pid& actor, TestLine at = TestLine::current());
-
   // -- Messages
   //
   // A receiver has any form of address (ref.h). With a typed one, its class must list the message.
@@ -173,7 +169,8 @@ class GOAKT_API TestKit {
   // Lets the system handle what it has, deactivates the grain if it is active, and runs until that
   // activation has ended.
   void deactivate(const GrainId& grain, TestLine at = TestLine::current());
-  // As for an actor. The grain must be active and durable.
+  // Restarts an active durable grain as if its process had crashed: it loses all that is not
+  // committed, and its open asks fail. Does not run the system.
   void crash(const GrainId& grain, TestLine at = TestLine::current());
 
   // -- Time

@@ -12,6 +12,7 @@
 #include "goakt/base/assert.h"
 #include "goakt/base/backoff.h"
 #include "goakt/base/checked_time.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/base/handler_error.h"
 #include "goakt/base/limits.h"
 #include "goakt/state/message_body.h"
@@ -159,7 +160,7 @@ bool Durability::drain() {
   gate_.drop_staged();
   if (std::exchange(audit_, {}).is_behind() && has_stray_change())
     cell_.system->options.logger.log(LogLevel::error, "a durable actor has lost a change",
-                                     stray_change(), {{"actor", id_}});
+                                     stray_change(), {{"actor", GrainId(id_).text()}});
   if (!activation_ || activation_->unconfirmed() == 0) return true;
   watch_drain();
   return false;
@@ -205,7 +206,7 @@ void Durability::abort(const Error& cause) {
   System& system = *cell_.system;
   if (activation_->unconfirmed() != 0)
     system.options.logger.log(LogLevel::warn, "a durable actor has discarded its unconfirmed work",
-                              cause, {{"actor", id_}});
+                              cause, {{"actor", GrainId(id_).text()}});
   const TimePoint now = system.clock.now();
   if (now - std::exchange(last_abort_, now) > kAbortWindow) recent_aborts_ = 0;
   ++recent_aborts_;

@@ -99,7 +99,7 @@ bool is_too_large(const Message& message) {
 
 void record(System& system, Deadletter letter) {
   letter.reason = errors::in_one_line(letter.reason);
-  system.options.logger.info("dead letter", {{"receiver", letter.receiver},
+  system.options.logger.info("dead letter", {{"receiver", text_form(letter.receiver)},
                                              {"sender", letter.sender},
                                              {"type", letter.type},
                                              {"reason", letter.reason}});

@@ -6,6 +6,7 @@
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/shutdown.h"
+#include "goakt/actor/lookup.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
@@ -167,7 +168,8 @@ std::string System::stuck_actors() {
 
 void System::log_failure(const Cell& cell, std::string_view what, const Error& error) {
   const std::string path = path_of(cell);
-  options.logger.log(LogLevel::error, "an actor failed", error, {{"actor", path}, {"in", what}});
+  options.logger.log(LogLevel::error, "an actor failed", error,
+                     {{"actor", text_form(path)}, {"in", what}});
   publish([&] {
     return ActorWarning{path, clock.wall(), std::string(what) + ": " + error.message()};
   });

@@ -5,6 +5,7 @@
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/lookup.h"
 #include "goakt/actor/messages.h"
 
 #include <utility>
@@ -22,7 +23,7 @@ void add_watcher(Cell& cell, const Pid& watcher) {
   if (watchers.contains(watcher)) return;
   if (!watcher.is_local() && !system.hooks.remote->add_watcher(cell, watcher)) {
     system.options.logger.warn("refused a watch, because this node has too many remote watchers",
-                               {{"actor", path_of(cell)}, {"watcher", watcher.path()}});
+                               {{"actor", text_form(path_of(cell))}, {"watcher", watcher.path()}});
     return notify_terminated({watcher}, pid_of(cell), path_of(cell), system.clock.wall());
   }
   watchers.insert(watcher);

@@ -263,7 +263,7 @@ coro::Task<> Relocator::activate_grains(std::vector<StoreEntry> grains,
   is_activating_grains_ = false;
   for (const auto& [id, reason] : failures)
     options_.log.warn("an eager grain of a node that has left could not be activated",
-                      {{"grain", id}, {"reason", reason}});
+                      {{"actor", GrainId(id).text()}, {"reason", reason}});
 }
 
 coro::Task<> Relocator::clear_grains() {

@@ -1,3 +1,4 @@
+#include "goakt/actor/lookup.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/address.h"
 #include "goakt/base/limits.h"
@@ -152,15 +153,16 @@ class TellBatchDelivery {
     else
       node_.runtime.options().logger.warn(
           "a message from another node has an invalid receiver address",
-          {{"receiver", remote.receiver}, {"type", message.type_name()}});
+          {{"receiver", text_form(remote.receiver)}, {"type", message.type_name()}});
     return true;
   }
 
   // Returns true, as dead_letter() does.
   bool drop_undecodable(const wire::RemoteMessage& remote, const Error& why) {
-    node_.runtime.options().logger.warn(
-        "cannot decode a message from another node",
-        {{"receiver", remote.receiver}, {"sender", remote.sender}, {"reason", why.message()}});
+    node_.runtime.options().logger.warn("cannot decode a message from another node",
+                                        {{"receiver", text_form(remote.receiver)},
+                                         {"sender", remote.sender},
+                                         {"reason", why.message()}});
     record_dead_letter(remote, "invalid message: this node cannot decode it");
     return true;
   }
