@@ -61,7 +61,7 @@ TEST_CASE("an actor writes to the log of its system and reads its clock") {
   system.clock->advance(1h);
   CHECK(actor->tell(std::string("17")));
   system.run();
-  CHECK(lines->text == "actor: order placed actor=" + actor->path() + " order=17\n");
+  CHECK(lines->text == "actor: order placed actor=clerk order=17\n");
   CHECK(time == system.clock->now());
 }
 
@@ -70,7 +70,7 @@ TEST_CASE("pre_start and post_stop write to the same log and read the same clock
   SeededSystem system({.logger = Logger(lines)});
   const auto actor = system->spawn<Stopwatch>("watch");
   REQUIRE(actor);
-  const std::string field = " actor=" + actor->path();
+  const std::string field = " actor=watch";
   system.advance(90s);
   CHECK(actor->stop());
   system.run();
