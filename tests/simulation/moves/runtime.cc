@@ -142,10 +142,12 @@ goakt::cluster::RegistryOptions Runtime::with_callbacks(goakt::cluster::Registry
   };
   options.on_suspended = [this] {
     log("has lost its session");
+    is_suspended_ = true;
     ledger_.on_suspended(id_);
   };
   options.on_resumed = [this] {
     log("has a session again");
+    is_suspended_ = false;
     for (const auto& [name, actor] : actors_)
       if (actor.phase == Phase::running) ledger_.on_name_regained(*actor.life);
   };
@@ -185,6 +187,8 @@ void Runtime::spawn(const std::string& name, Callback<void> done) {
           log("starts " + name);
           actors_.at(name).life = ledger_.on_spawn(name);
           run(name);
+          // The response to a claim can arrive after the session has been lost.
+          if (is_suspended_) ledger_.on_suspended(id_);
         } else {
           discard(name);
         }

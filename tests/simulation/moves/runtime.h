@@ -173,6 +173,7 @@ class Runtime final : public goakt::wire::Caller {
   std::shared_ptr<goakt::cluster::Registry> registry_;
   std::shared_ptr<const goakt::cluster::ActorLocator::Environment> locator_environment_;
   bool is_cordoned_ = false;
+  bool is_suspended_ = false;  // between the loss of a session and the next one
   bool is_closed_ = false;
   std::map<std::string, Actor> actors_;
   std::map<std::string, HandlePtr> forwarders_;
