@@ -13,7 +13,6 @@ import { href, type Parameters } from "../../state/route";
 import { count, duration } from "../../text/format";
 import { flag } from "../../text/shell";
 import { Activity } from "./Activity";
-import { StoredMessagesCard, StoredStateCard } from "./Durable";
 
 function ActorFacts({ actor, name }: { actor: Actor; name: string }) {
   const { children, uptimeSeconds } = actor.metrics;
@@ -44,7 +43,6 @@ function ActorFacts({ actor, name }: { actor: Actor; name: string }) {
 export function ActorView({ name = "", node }: Parameters) {
   const polled = usePoll((get) => get<Actor>(path`/v1/actors/${name}`, { node }), [name, node]);
   const actor = polled.data;
-  const storedId = actor?.actorKind && `${actor.actorKind}/${actor.name}`;
   const actions = actor && (
     <>
       {actor.relocatable && <ActionButton label="Move" opens={<MoveDialog actor={actor} />} />}
@@ -54,13 +52,9 @@ export function ActorView({ name = "", node }: Parameters) {
   return (
     <Page title={name} summary="Actor" actions={actions}>
       {actor && !polled.problem && <Activity key={name} metrics={actor.metrics} />}
-      <div class="columns">
-        <Card title="Details" command={["get", name, ...flag("node", node)]}>
-          <Loaded from={polled}>{(actor) => <ActorFacts actor={actor} name={name} />}</Loaded>
-        </Card>
-        {storedId && <StoredStateCard id={storedId} />}
-      </div>
-      {storedId && <StoredMessagesCard id={storedId} />}
+      <Card title="Details" command={["get", name, ...flag("node", node)]}>
+        <Loaded from={polled}>{(actor) => <ActorFacts actor={actor} name={name} />}</Loaded>
+      </Card>
     </Page>
   );
 }
