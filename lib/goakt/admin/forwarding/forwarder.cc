@@ -307,11 +307,12 @@ HandlerResult Forwarder::ask_target_node(const Request& request) const {
                                       " bytes; the limit for another node is " +
                                       std::to_string(kMaxForwardedBody))
                        .with_hint("use the admin API of that node: goaktctl --endpoint"));
-  const auto slot = admin_metrics_.begin_wait();
-  if (!slot) return problem(too_many_waits());
+  // Asks that wait for a stuck actor must not keep out the command that stops it.
+  const bool is_command = !request.is_safe() && route.by_remoting;
+  const auto slot = is_command ? nullptr : admin_metrics_.begin_wait();
+  if (!is_command && !slot) return problem(too_many_waits());
   MemberResponse response = ask_member(request, *member, node_);
-  if (response.is_declined && !request.is_safe() && route.by_remoting)
-    return route.by_remoting(request);
+  if (is_command && response.is_declined) return route.by_remoting(request);
   return Response(std::move(response));
 }
 

@@ -42,6 +42,10 @@ remoting::AdminRequest forwarded(const Request& request, std::size_t max_respons
   if (request.dry_run) copy.query["dryRun"] = "true";
   for (const char* const name : {"accept", "idempotency-age", "idempotency-key", "if-match"})
     if (const auto value = request.header(name); !value.empty()) copy.headers[name] = value;
+  // The other node then reports what it waits for, before this one gives up.
+  if (!request.header("request-timeout").empty())
+    copy.headers["request-timeout"] =
+        std::to_string(time_for_peer(request, kChangeTimeout) / std::chrono::milliseconds(1));
   return copy;
 }
 
