@@ -5,7 +5,7 @@
 
 #include <string>
 
-namespace goakt::manage {
+namespace goakt::maintenance {
 class Operation;
 }
 
@@ -23,7 +23,8 @@ struct BundleOptions {
 // Collects diagnostic data of the node in a tar.zst archive: the responses of its read-only routes,
 // without the contents of messages and with secrets masked, and the stacks of all threads. Reports
 // progress to the operation. Returns an empty text if the operation was cancelled.
-[[nodiscard]] Result<std::string> make_bundle(manage::Operation& operation, const Router& router,
-                                              node::Node& node, const BundleOptions& options = {});
+[[nodiscard]] Result<std::string> make_bundle(maintenance::Operation& operation,
+                                              const Router& router, node::Node& node,
+                                              const BundleOptions& options = {});
 
 }  // namespace goakt::admin

@@ -20,7 +20,7 @@ std::string time_stamp() {
   return {text, size};
 }
 
-Status make_file(manage::Operation& operation, node::Node& node, const rest::Router& router,
+Status make_file(maintenance::Operation& operation, node::Node& node, const rest::Router& router,
                  const std::string& directory, const std::string& path) {
   GOAKT_CHECK(prepare_data_directory(directory));
   GOAKT_TRY(const std::string bytes, admin::make_bundle(operation, router, node));
@@ -32,9 +32,9 @@ Status make_file(manage::Operation& operation, node::Node& node, const rest::Rou
 
 Status write_bundle(node::Node& node, const rest::Router& router, const std::string& directory,
                     const Logger& log) {
-  manage::OperationRequest spec{"debug.bundle", node.id(), "signal", ""};
+  maintenance::OperationRequest spec{"debug.bundle", node.id(), "signal", ""};
   auto operation = node.operations().start(
-      std::move(spec), [&node, &router, directory, log](manage::Operation& running) -> Status {
+      std::move(spec), [&node, &router, directory, log](maintenance::Operation& running) -> Status {
         const std::string path =
             directory + "/debug-" + time_stamp() + "-" + running.id() + ".tar.zst";
         Status made = make_file(running, node, router, directory, path);

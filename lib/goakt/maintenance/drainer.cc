@@ -34,8 +34,7 @@ bool is_store_behind(ActorSystem& system) {
 
 // Grains need no plan: their next message activates them on another node. One that does not end
 // must not keep the actors from moving.
-void deactivate_grains(manage::Operation& operation, ActorSystem& system,
-                       const MoveLimits& limits) {
+void deactivate_grains(Operation& operation, ActorSystem& system, const MoveLimits& limits) {
   // For post_stop and the last commit.
   constexpr std::chrono::seconds kStopTimeout{10};
   const GrainAccess grains(system);
@@ -58,7 +57,7 @@ void deactivate_grains(manage::Operation& operation, ActorSystem& system,
 }
 
 // Completes the result of the moves. The node has had `before` grains.
-void report_grains(manage::Operation& operation, const GrainAccess& grains, std::size_t before) {
+void report_grains(Operation& operation, const GrainAccess& grains, std::size_t before) {
   Json result = Json::parse(operation.status().result).value_or(Json::object());
   operation.set_result(result.set("grains", before - std::min(before, grains.count())).dump());
   if (operation.is_cancelled()) return;
@@ -70,7 +69,7 @@ void report_grains(manage::Operation& operation, const GrainAccess& grains, std:
 }
 
 // Returns the number of tells that still depend on the node, which is also in the result.
-std::uint64_t deliver_tells(manage::Operation& operation, node::Node& node, TimePoint deadline) {
+std::uint64_t deliver_tells(Operation& operation, node::Node& node, TimePoint deadline) {
   std::uint64_t reported = 0;
   const auto report = [&](std::uint64_t waiting) {
     if (std::exchange(reported, waiting) == waiting) return;
@@ -97,18 +96,18 @@ Drainer::Drainer(node::Node& node, cluster::PlacementService& placement,
       log_(std::move(log)),
       on_leave_(std::move(on_leave)) {}
 
-manage::OrRefusal<> Drainer::check_idle() const {
+OrRefusal<> Drainer::check_idle() const {
   MutexLock lock(mutex_);
   return check_idle_locked();
 }
 
-manage::OrRefusal<> Drainer::check_idle_locked() const {
+OrRefusal<> Drainer::check_idle_locked() const {
   if (has_decided_to_leave_ || is_shutting_down_)
-    return manage::refuse(Problem::wrong_state, node_.id() + " is leaving the cluster");
+    return refuse(Problem::wrong_state, node_.id() + " is leaving the cluster");
   if (operation_ && !operation_->has_finished())
-    return manage::refuse(
-        Problem::drain_in_progress, node_.id() + " is being drained by " + operation_->id(),
-        "wait for the operation, or end it: goaktctl node drain-cancel " + node_.id());
+    return refuse(Problem::drain_in_progress,
+                  node_.id() + " is being drained by " + operation_->id(),
+                  "wait for the operation, or end it: goaktctl node drain-cancel " + node_.id());
   return {};
 }
 
@@ -129,7 +128,7 @@ void Drainer::set_state(NodeState state, const Cause& cause) {
   log_.info("node state changed", {{"state", word}, {"by", cause.by}, {"reason", cause.reason}});
 }
 
-manage::OrRefusal<> Drainer::cordon(const Cause& cause) {
+OrRefusal<> Drainer::cordon(const Cause& cause) {
   {
     MutexLock lock(mutex_);
     if (auto idle = check_idle_locked(); !idle) return idle;
@@ -139,7 +138,7 @@ manage::OrRefusal<> Drainer::cordon(const Cause& cause) {
   return {};
 }
 
-manage::OrRefusal<> Drainer::uncordon(const Cause& cause) {
+OrRefusal<> Drainer::uncordon(const Cause& cause) {
   {
     MutexLock lock(mutex_);
     if (auto idle = check_idle_locked(); !idle) return idle;
@@ -154,16 +153,15 @@ std::size_t Drainer::count_active_others() const {
       std::ranges::count(placement_.others(), NodeState::active, &cluster::MemberStatus::state));
 }
 
-manage::OrRefusal<> Drainer::check_survivors() const {
+OrRefusal<> Drainer::check_survivors() const {
   const std::size_t active = count_active_others();
   const std::size_t quorum = node_.cluster()->quorum();
   if (active >= quorum) return {};
-  return manage::refuse(Problem::no_eligible_node,
-                        active == 0
-                            ? "no other member is active"
+  return refuse(Problem::no_eligible_node,
+                active == 0 ? "no other member is active"
                             : "the number of active members would be " + std::to_string(active) +
                                   "; cluster.minimum-peers-quorum is " + std::to_string(quorum),
-                        "add or uncordon a member first, or use goaktctl drain --force");
+                "add or uncordon a member first, or use goaktctl drain --force");
 }
 
 std::vector<cluster::PlacedActor> Drainer::local_actors() const {
@@ -203,7 +201,7 @@ cluster::MovePlan Drainer::plan_for(const std::vector<cluster::PlacedActor>& act
                                    .may_break_rules = request.leaves && request.is_forced});
 }
 
-manage::OrRefusal<cluster::MovePlan> Drainer::plan(const DrainRequest& request) {
+OrRefusal<cluster::MovePlan> Drainer::plan(const DrainRequest& request) {
   if (auto idle = check_idle(); !idle) return tl::unexpected(idle.error());
   if (!request.moves_actors) return cluster::MovePlan();
   if (request.is_forced) return plan_for(local_actors(), request);
@@ -212,32 +210,32 @@ manage::OrRefusal<cluster::MovePlan> Drainer::plan(const DrainRequest& request) 
   cluster::MovePlan plan = plan_for(local_actors(), request);
   for (const cluster::PlannedMove& actor : plan.blocked)
     if (actor.problem == Problem::kind_not_registered)
-      return manage::refuse(
+      return refuse(
           actor.problem, actor.name + " cannot move: " + actor.reason,
           "start a member that has the kind, or move the other actors: goaktctl drain --force");
   return plan;
 }
 
-manage::OrRefusal<manage::OperationPtr> Drainer::start(DrainRequest request) {
+OrRefusal<OperationPtr> Drainer::start(DrainRequest request) {
   MutexLock lock(mutex_);
   if (auto idle = check_idle_locked(); !idle) return tl::unexpected(idle.error());
-  GOAKT_TRY(manage::OperationPtr operation, start_locked(std::move(request)));
+  GOAKT_TRY(OperationPtr operation, start_locked(std::move(request)));
   return operation;
 }
 
-Result<manage::OperationPtr> Drainer::start_locked(DrainRequest request) {
-  const manage::OperationRequest description{
+Result<OperationPtr> Drainer::start_locked(DrainRequest request) {
+  const OperationRequest description{
       request.moves_actors ? "node.drain" : "node.leave", node_.id(), request.cause.by,
       request.cause.request_id,
       std::chrono::ceil<std::chrono::milliseconds>(request.limits.deadline)};
-  const auto work = [this, request = std::move(request)](manage::Operation& operation) {
+  const auto work = [this, request = std::move(request)](Operation& operation) {
     return run(operation, request);
   };
   GOAKT_TRY(operation_, node_.operations().start(description, work));
   return operation_;
 }
 
-Status Drainer::drain(manage::Operation& operation, const DrainRequest& request) {
+Status Drainer::drain(Operation& operation, const DrainRequest& request) {
   // Actors that were accepted before the cordon belong to the plan.
   auto& clock = SystemClock::instance();
   const TimePoint began = clock.now();
@@ -270,8 +268,8 @@ Status Drainer::drain(manage::Operation& operation, const DrainRequest& request)
       run_moves(operation, placement_,
                 {.plan = make_plan, .limits = limits, .has_left = has_left, .finish = finish});
   if (active_grains != 0) report_grains(operation, grains, active_grains);
-  const manage::OperationStatus status = operation.status();
-  for (const manage::OperationFailure& failure : status.failures)
+  const OperationStatus status = operation.status();
+  for (const OperationFailure& failure : status.failures)
     log_.warn("an actor could not be moved", {{"actor", failure.id}, {"reason", failure.detail}});
   if (tells != 0) {
     log_.warn("the drain has ended before all tells were delivered",
@@ -286,13 +284,13 @@ Status Drainer::drain(manage::Operation& operation, const DrainRequest& request)
   return ended;
 }
 
-void Drainer::warn_of_remaining_actors(const manage::OperationStatus& status,
+void Drainer::warn_of_remaining_actors(const OperationStatus& status,
                                        const std::string& reason) const {
   log_.warn("the drain has ended before all actors have moved",
             {{"moved", status.done}, {"remaining", count_movable_actors()}, {"reason", reason}});
 }
 
-Status Drainer::run(manage::Operation& operation, const DrainRequest& request) {
+Status Drainer::run(Operation& operation, const DrainRequest& request) {
   const auto enter = [&](NodeState state) {
     set_state(state, request.cause);
     placement_.announce();
@@ -360,16 +358,16 @@ bool Drainer::run_forced_drain(const Cause& cause, const MoveLimits& limits) {
   }
   (*operation)->wait(limits.deadline);
   node_.operations().abort(**operation);
-  const manage::OperationStatus status = (*operation)->status();
+  const OperationStatus status = (*operation)->status();
   if (!status.started) warn_of_remaining_actors(status, "it has timed out before it began");
-  return status.state == manage::OperationState::succeeded;
+  return status.state == OperationState::succeeded;
 }
 
 void Drainer::shut_down() {
   MutexLock lock(mutex_);
   if (std::exchange(is_shutting_down_, true)) return;
   shutdown_began_ = SystemClock::instance().now();
-  const manage::OperationPtr replaced = has_decided_to_leave_ ? nullptr : operation_;
+  const OperationPtr replaced = has_decided_to_leave_ ? nullptr : operation_;
   lock.unlock();
   if (replaced) node_.operations().abort(*replaced);
 

@@ -6,8 +6,8 @@
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/placement/move_plan.h"
 #include "goakt/maintenance/move_operation.h"
-#include "goakt/manage/operations.h"
-#include "goakt/manage/refusal.h"
+#include "goakt/maintenance/operations.h"
+#include "goakt/maintenance/refusal.h"
 
 #include <atomic>
 #include <cstddef>
@@ -62,16 +62,16 @@ class GOAKT_API Drainer {
   Drainer(node::Node& node, cluster::PlacementService& placement, cluster::SharedRules& rules,
           Logger log, std::function<void()> on_leave);
 
-  [[nodiscard]] manage::OrRefusal<> check_idle() const;
+  [[nodiscard]] OrRefusal<> check_idle() const;
   // Both succeed if there is nothing to change. A drained node counts as cordoned.
-  [[nodiscard]] manage::OrRefusal<> cordon(const Cause& cause);
-  [[nodiscard]] manage::OrRefusal<> uncordon(const Cause& cause);
+  [[nodiscard]] OrRefusal<> cordon(const Cause& cause);
+  [[nodiscard]] OrRefusal<> uncordon(const Cause& cause);
 
   // Checks the request, and returns what it would move. Further refusals: no_eligible_node,
   // kind_not_registered.
-  [[nodiscard]] manage::OrRefusal<cluster::MovePlan> plan(const DrainRequest& request);
+  [[nodiscard]] OrRefusal<cluster::MovePlan> plan(const DrainRequest& request);
   // Starts the operation "node.drain", or "node.leave" if no actors move.
-  [[nodiscard]] manage::OrRefusal<manage::OperationPtr> start(DrainRequest request);
+  [[nodiscard]] OrRefusal<OperationPtr> start(DrainRequest request);
   // Returns true if such an operation has decided that the node stops.
   bool has_decided_to_leave() const;
 
@@ -92,20 +92,19 @@ class GOAKT_API Drainer {
   bool is_drain_incomplete() const { return is_drain_incomplete_; }
 
  private:
-  manage::OrRefusal<> check_idle_locked() const GOAKT_REQUIRES(mutex_);
-  manage::OrRefusal<> check_survivors() const;
+  OrRefusal<> check_idle_locked() const GOAKT_REQUIRES(mutex_);
+  OrRefusal<> check_survivors() const;
   std::size_t count_active_others() const;
   void set_state(cluster::NodeState state, const Cause& cause);
   std::vector<cluster::PlacedActor> local_actors() const;
   // Singletons are not counted, because they are handed over afterwards.
   std::size_t count_movable_actors() const;
-  void warn_of_remaining_actors(const manage::OperationStatus& status,
-                                const std::string& reason) const;
+  void warn_of_remaining_actors(const OperationStatus& status, const std::string& reason) const;
   cluster::MovePlan plan_for(const std::vector<cluster::PlacedActor>& actors,
                              const DrainRequest& request) const;
-  Result<manage::OperationPtr> start_locked(DrainRequest request) GOAKT_REQUIRES(mutex_);
-  Status run(manage::Operation& operation, const DrainRequest& request);
-  Status drain(manage::Operation& operation, const DrainRequest& request);
+  Result<OperationPtr> start_locked(DrainRequest request) GOAKT_REQUIRES(mutex_);
+  Status run(Operation& operation, const DrainRequest& request);
+  Status drain(Operation& operation, const DrainRequest& request);
   void drain_for_shutdown(const Cause& cause);
   // Blocks. Returns true if the drain has succeeded.
   bool run_forced_drain(const Cause& cause, const MoveLimits& limits);
@@ -120,7 +119,7 @@ class GOAKT_API Drainer {
   mutable Mutex mutex_;
   CondVar hurried_;
   // The last one. Until it has finished, only its work changes the state.
-  manage::OperationPtr operation_ GOAKT_GUARDED_BY(mutex_);
+  OperationPtr operation_ GOAKT_GUARDED_BY(mutex_);
   bool has_decided_to_leave_ GOAKT_GUARDED_BY(mutex_) = false;
   bool is_shutting_down_ GOAKT_GUARDED_BY(mutex_) = false;
   TimePoint shutdown_began_ GOAKT_GUARDED_BY(mutex_) = {};

@@ -25,8 +25,8 @@ constexpr std::chrono::seconds kRelocationTimeout{60};
 constexpr std::chrono::seconds kMissingRecordTimeout{10};
 constexpr std::chrono::milliseconds kLocateInterval{500};
 
-Status take_steps(manage::Operation& operation, cluster::PlacementService& placement,
-                  const MoveWork& work, MoveProgress& progress, MoveJournal& journal) {
+Status take_steps(Operation& operation, cluster::PlacementService& placement, const MoveWork& work,
+                  MoveProgress& progress, MoveJournal& journal) {
   using Kind = MoveProgress::Step::Kind;
   Clock& clock = SystemClock::instance();
   const TimePoint deadline = clock.now() + work.limits.deadline;
@@ -75,8 +75,7 @@ std::set<std::string> present_member_ids(const cluster::PlacementService& placem
 }
 
 // The attempts to reach a source may be used up before gossip reports its failure.
-void await_failure_detection(manage::Operation& operation,
-                             const cluster::PlacementService& placement,
+void await_failure_detection(Operation& operation, const cluster::PlacementService& placement,
                              const std::vector<MoveOutcome>& outcomes) {
   std::set<std::string> suspects;
   for (const auto& [kind, move] : outcomes)
@@ -110,7 +109,7 @@ void set_located(MoveOutcome& outcome, const std::string& host, bool has_source_
 
 // Finds out where the actors run, and waits for those that are being relocated. Sources that are
 // not among the `survivors` have failed. Errors: those of the store.
-Status await_relocation(manage::Operation& operation, const cluster::PlacementService& placement,
+Status await_relocation(Operation& operation, const cluster::PlacementService& placement,
                         std::vector<MoveOutcome*> open, const std::set<std::string>& survivors) {
   Clock& clock = SystemClock::instance();
   const TimePoint began = clock.now();
@@ -137,7 +136,7 @@ Status await_relocation(manage::Operation& operation, const cluster::PlacementSe
   return {};
 }
 
-void report_outcomes(manage::Operation& operation, std::vector<MoveOutcome> outcomes) {
+void report_outcomes(Operation& operation, std::vector<MoveOutcome> outcomes) {
   std::ranges::stable_sort(outcomes, {}, &MoveOutcome::kind);
   for (const auto& [kind, move] : outcomes) {
     if (kind == MoveOutcome::Kind::failed || kind == MoveOutcome::Kind::restarted ||
@@ -152,7 +151,7 @@ void report_outcomes(manage::Operation& operation, std::vector<MoveOutcome> outc
   operation.set_phase("");
 }
 
-Status report_interrupted(manage::Operation& operation, const cluster::PlacementService& placement,
+Status report_interrupted(Operation& operation, const cluster::PlacementService& placement,
                           MoveJournal::Contents journal) {
   operation.set_total(journal.outcomes.size());
   std::set<std::string> survivors = present_member_ids(placement);
@@ -170,11 +169,10 @@ Status report_interrupted(manage::Operation& operation, const cluster::Placement
 
 }  // namespace
 
-Status run_moves(manage::Operation& operation, cluster::PlacementService& placement,
-                 const MoveWork& work) {
+Status run_moves(Operation& operation, cluster::PlacementService& placement, const MoveWork& work) {
   operation.set_phase("planning");
   MoveProgress progress(std::min(work.limits.concurrency, remoting::MoveRequest::kMaxNames));
-  const manage::OperationStatus status = operation.status();
+  const OperationStatus status = operation.status();
   MoveJournal journal(
       placement, status.id,
       {placement.states()->own().id, status.type, status.target, status.by, status.request_id});
@@ -204,19 +202,18 @@ Status run_moves(manage::Operation& operation, cluster::PlacementService& placem
   return ended;
 }
 
-Result<manage::OperationPtr> recover_moves(const std::string& id, manage::Operations& operations,
-                                           cluster::PlacementService& placement) {
+Result<OperationPtr> recover_moves(const std::string& id, Operations& operations,
+                                   cluster::PlacementService& placement) {
   GOAKT_TRY(auto journal, MoveJournal::read(placement, id));
   if (!journal) return nullptr;
   const cluster::JournalHeader header = journal->header;
   // A present member answers for itself, and for earlier processes with its id.
   if (std::ranges::count(placement.others(), header.owner, &cluster::MemberStatus::id) != 0)
     return nullptr;
-  return operations.start(
-      {header.type, header.target, header.by, header.request_id, {}, id},
-      [&placement, contents = *std::move(journal)](manage::Operation& operation) {
-        return report_interrupted(operation, placement, contents);
-      });
+  return operations.start({header.type, header.target, header.by, header.request_id, {}, id},
+                          [&placement, contents = *std::move(journal)](Operation& operation) {
+                            return report_interrupted(operation, placement, contents);
+                          });
 }
 
 }  // namespace goakt::maintenance

@@ -98,24 +98,21 @@ std::optional<std::string> Rebalancer::find_draining() const {
   return std::nullopt;
 }
 
-manage::OrRefusal<manage::OperationPtr> Rebalancer::start(const RebalanceOptions& options,
-                                                          const std::string& by,
-                                                          const std::string& request_id) {
+OrRefusal<OperationPtr> Rebalancer::start(const RebalanceOptions& options, const std::string& by,
+                                          const std::string& request_id) {
   MutexLock lock(mutex_);
   if (is_stopped_) return fail(ErrorCode::system_shutting_down);
   if (operation_ && !operation_->has_finished())
-    return manage::refuse(Problem::wrong_state, "a rebalance is running",
-                          "goaktctl op watch " + operation_->id());
+    return refuse(Problem::wrong_state, "a rebalance is running",
+                  "goaktctl op watch " + operation_->id());
   return claim_and_start({.by = by, .options = options}, false, request_id);
 }
 
-manage::OrRefusal<manage::OperationPtr> Rebalancer::claim_and_start(const RebalanceClaim& wanted,
-                                                                    bool resumes,
-                                                                    const std::string& request_id) {
+OrRefusal<OperationPtr> Rebalancer::claim_and_start(const RebalanceClaim& wanted, bool resumes,
+                                                    const std::string& request_id) {
   if (!node_.cluster()->has_quorum()) return fail(ErrorCode::cluster_quorum);
   if (const auto id = find_draining())
-    return manage::refuse(Problem::drain_in_progress, *id + " is being drained",
-                          "try again afterwards");
+    return refuse(Problem::drain_in_progress, *id + " is being drained", "try again afterwards");
   RebalanceClaim found;
   const auto claim = [&](PlacementRules& rules) {
     found = rules.rebalance;
@@ -126,9 +123,9 @@ manage::OrRefusal<manage::OperationPtr> Rebalancer::claim_and_start(const Rebala
   };
   GOAKT_TRY(const bool is_claimed, rules_.update(claim));
   if (!is_claimed)
-    return manage::refuse(Problem::wrong_state, "a rebalance is running on " + found.owner,
-                          "goaktctl op list --running --node " + found.owner);
-  const auto work = [this, options = wanted.options](manage::Operation& operation) {
+    return refuse(Problem::wrong_state, "a rebalance is running on " + found.owner,
+                  "goaktctl op list --running --node " + found.owner);
+  const auto work = [this, options = wanted.options](Operation& operation) {
     return run(operation, options);
   };
   GOAKT_TRY(operation_, node_.operations().start(
@@ -154,7 +151,7 @@ void Rebalancer::release_claim() {
       [this](PlacementRules& rules) { return is_own(std::exchange(rules.rebalance, {})); }));
 }
 
-Status Rebalancer::run(manage::Operation& operation, const RebalanceOptions& options) {
+Status Rebalancer::run(Operation& operation, const RebalanceOptions& options) {
   const TimePoint settle_deadline = SystemClock::instance().now() + kMapSettleTimeout;
   MoveWork work;
   work.limits.concurrency = options.concurrency;

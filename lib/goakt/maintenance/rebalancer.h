@@ -4,8 +4,8 @@
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/members/member_health.h"
 #include "goakt/cluster/placement/move_plan.h"
-#include "goakt/manage/operations.h"
-#include "goakt/manage/refusal.h"
+#include "goakt/maintenance/operations.h"
+#include "goakt/maintenance/refusal.h"
 
 #include <atomic>
 #include <cstdint>
@@ -37,9 +37,8 @@ class GOAKT_API Rebalancer {
   [[nodiscard]] Result<cluster::MovePlan> plan(const cluster::RebalanceOptions& options) const;
   // Starts the operation "placement.rebalance". Refusals: wrong_state if another one is running,
   // drain_in_progress, errors of the store.
-  [[nodiscard]] manage::OrRefusal<manage::OperationPtr> start(
-      const cluster::RebalanceOptions& options, const std::string& by,
-      const std::string& request_id);
+  [[nodiscard]] OrRefusal<OperationPtr> start(const cluster::RebalanceOptions& options,
+                                              const std::string& by, const std::string& request_id);
 
   // Continues an abandoned rebalance, and starts that of cluster.rebalance-on-join. Call it
   // periodically.
@@ -59,11 +58,9 @@ class GOAKT_API Rebalancer {
   // Returns the id of a member that is being drained.
   std::optional<std::string> find_draining() const;
   // With `resumes`, `wanted` must still be the claim in the store.
-  manage::OrRefusal<manage::OperationPtr> claim_and_start(const cluster::RebalanceClaim& wanted,
-                                                          bool resumes,
-                                                          const std::string& request_id)
-      GOAKT_REQUIRES(mutex_);
-  Status run(manage::Operation& operation, const cluster::RebalanceOptions& options);
+  OrRefusal<OperationPtr> claim_and_start(const cluster::RebalanceClaim& wanted, bool resumes,
+                                          const std::string& request_id) GOAKT_REQUIRES(mutex_);
+  Status run(Operation& operation, const cluster::RebalanceOptions& options);
   // Checks that the rebalance may continue, and records how many moves a successor may make.
   Status renew_claim(std::uint64_t remaining_moves);
   void release_claim();
@@ -76,7 +73,7 @@ class GOAKT_API Rebalancer {
   const TimePoint join_deadline_;
 
   Mutex mutex_;
-  manage::OperationPtr operation_ GOAKT_GUARDED_BY(mutex_);  // the last one
+  OperationPtr operation_ GOAKT_GUARDED_BY(mutex_);  // the last one
   // The claim of another member that is not working, and when this node has noticed that.
   cluster::RebalanceClaim abandoned_ GOAKT_GUARDED_BY(mutex_);
   TimePoint abandoned_at_ GOAKT_GUARDED_BY(mutex_){};

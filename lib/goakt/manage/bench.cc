@@ -41,7 +41,7 @@ class Sink final : public Actor {
 // Tells the senders when to stop: after a common number of messages, or at a point in time.
 class MessageQuota {
  public:
-  MessageQuota(const BenchRequest& request, Operation& operation)
+  MessageQuota(const BenchRequest& request, maintenance::Operation& operation)
       : operation_(operation), timed_(request.time.has_value()), left_(request.messages) {
     if (timed_) end_ = SteadyClock::now() + *request.time;
     if (!timed_) operation.set_total(request.messages);
@@ -60,7 +60,7 @@ class MessageQuota {
   }
 
  private:
-  Operation& operation_;
+  maintenance::Operation& operation_;
   const bool timed_;
   std::atomic<std::uint64_t> left_;
   SteadyClock::time_point end_;
@@ -80,7 +80,7 @@ Message message_of(std::size_t size) {
 }
 
 BenchResult send_tells(const Pid& to, const BenchRequest& request, MessageQuota& quota,
-                       Operation& operation) {
+                       maintenance::Operation& operation) {
   BenchResult result;
   while (const std::uint64_t count = quota.take(64)) {
     while (to.mailbox_depth() > request.in_flight && !operation.is_cancelled())
@@ -98,7 +98,7 @@ BenchResult send_tells(const Pid& to, const BenchRequest& request, MessageQuota&
 }
 
 BenchResult send_asks(const Pid& to, const BenchRequest& request, MessageQuota& quota,
-                      Operation& operation) {
+                      maintenance::Operation& operation) {
   BenchResult result;
   std::uint64_t unreported = 0;
   while (quota.take(1) != 0) {
@@ -123,7 +123,7 @@ BenchResult send_asks(const Pid& to, const BenchRequest& request, MessageQuota& 
 }
 
 BenchResult spawn_many(node::Node& node, const std::string& prefix, const BenchRequest& request,
-                       MessageQuota& quota, Operation& operation) {
+                       MessageQuota& quota, maintenance::Operation& operation) {
   BenchResult result;
   std::vector<Pid> spawned;
   while (quota.take(1) != 0) {
@@ -221,7 +221,7 @@ Result<Message> bench_message(const Kind* kind, std::size_t size) {
           .with_hint("choose a message: goaktctl bench --type NAME --json '{...}'"));
 }
 
-Status run_bench(node::Node& node, const BenchRequest& options, Operation& operation) {
+Status run_bench(node::Node& node, const BenchRequest& options, maintenance::Operation& operation) {
   using Type = BenchRequest::Type;
   BenchRequest request = options;
   if (!request.message)

@@ -21,8 +21,6 @@ class Node;
 
 namespace goakt::manage {
 
-class Operation;
-
 // A benchmark of actors that runs inside the node, so that no client or network limits it.
 struct BenchRequest {
   enum class Type : std::uint8_t { tell, ask, spawn };
@@ -48,6 +46,6 @@ struct BenchRequest {
 // Errors: those of Node::find, Node::spawn and Pid::ask; unhandled if the target did not handle all
 // messages.
 [[nodiscard]] GOAKT_API Status run_bench(node::Node& node, const BenchRequest& request,
-                                         Operation& operation);
+                                         maintenance::Operation& operation);
 
 }  // namespace goakt::manage

@@ -222,14 +222,15 @@ Node::Node(const config::Settings& settings, std::unique_ptr<const Kinds> kinds,
                                  opened.error());
             }};
       });
-  const std::string tag =
-      remoting_ && settings.flag("cluster.enabled")
-          ? manage::Operations::member_tag(join_host_port(remoting_->host(), remoting_->port()))
-          : stable_hash_text(name, 4);
-  operations_ = std::make_unique<manage::Operations>(tag, [this](const manage::OperationStatus& s) {
-    events_->add({0, SystemClock::instance().wall(), "operation.changed", "",
-                  s.id + " " + std::string(to_string(s.state))});
-  });
+  const std::string tag = remoting_ && settings.flag("cluster.enabled")
+                              ? maintenance::Operations::member_tag(
+                                    join_host_port(remoting_->host(), remoting_->port()))
+                              : stable_hash_text(name, 4);
+  operations_ =
+      std::make_unique<maintenance::Operations>(tag, [this](const maintenance::OperationStatus& s) {
+        events_->add({0, SystemClock::instance().wall(), "operation.changed", "",
+                      s.id + " " + std::string(to_string(s.state))});
+      });
 }
 
 Node::~Node() {

@@ -8,8 +8,8 @@
 #include "goakt/base/result.h"
 #include "goakt/config/reload.h"
 #include "goakt/config/settings.h"
-#include "goakt/manage/actors.h"
-#include "goakt/manage/operations.h"
+#include "goakt/maintenance/operations.h"
+#include "goakt/manage/spawner.h"
 #include "goakt/observe/event_log.h"
 #include "goakt/observe/log_level.h"
 #include "goakt/observe/log_ring.h"
@@ -138,7 +138,7 @@ class GOAKT_API Node {
   observe::EventLog& events() { return *events_; }
 
   // Returns the long-running work that operators have started, such as drains and benchmarks.
-  manage::Operations& operations() { return *operations_; }
+  maintenance::Operations& operations() { return *operations_; }
 
   // The message types that can be read and written as JSON. A reload may replace them.
   std::shared_ptr<const schema::MessageTypes> types() const { return reloader_.types(); }
@@ -340,7 +340,8 @@ class GOAKT_API Node {
   std::unique_ptr<ClusterServices> services_;
   std::unique_ptr<maintenance::Maintenance>
       maintenance_;  // set by start() if the cluster has an actor registry
-  std::unique_ptr<manage::Operations> operations_;  // last: running operations use everything above
+  std::unique_ptr<maintenance::Operations>
+      operations_;  // last: running operations use everything above
 };
 
 }  // namespace goakt::node

@@ -73,7 +73,7 @@ OtherNode find_operation_owner(std::string_view id, node::Node& node) {
   for (const cluster::MemberInfo& member : known_members(node)) {
     if (member.self || !member.is_present() || !member.node) continue;
     std::string address = member.node->remoting_address().text();
-    if (id.starts_with("op-" + manage::Operations::member_tag(address))) return address;
+    if (id.starts_with("op-" + maintenance::Operations::member_tag(address))) return address;
   }
   return std::nullopt;
 }

@@ -16,7 +16,7 @@ constexpr std::size_t kMaxPlannedActors = 10'000;
 
 }  // namespace
 
-tl::unexpected<ProblemDetails> problem(const manage::Refusal& refusal) {
+tl::unexpected<ProblemDetails> problem(const maintenance::Refusal& refusal) {
   return problem(ProblemDetails(refusal.problem, refusal.detail).with_hint(refusal.hint));
 }
 
@@ -71,7 +71,7 @@ void describe_plan(const cluster::MovePlan& plan, PlannedChange& change) {
   change.detail.emplace().set("moves", std::move(actors)).set("movesTruncated", truncated);
 }
 
-HandlerResult operation_response(const manage::OrRefusal<manage::OperationPtr>& started) {
+HandlerResult operation_response(const maintenance::OrRefusal<maintenance::OperationPtr>& started) {
   if (!started) return problem(started.error());
   return accepted_response(**started);
 }

@@ -2,8 +2,8 @@
 
 #include "goakt/admin/rest.h"
 #include "goakt/cluster/placement/move_plan.h"
-#include "goakt/manage/operations.h"
-#include "goakt/manage/refusal.h"
+#include "goakt/maintenance/operations.h"
+#include "goakt/maintenance/refusal.h"
 
 #include <optional>
 #include <string>
@@ -17,7 +17,7 @@ class Node;
 
 namespace goakt::admin {
 
-tl::unexpected<ProblemDetails> problem(const manage::Refusal& refusal);
+tl::unexpected<ProblemDetails> problem(const maintenance::Refusal& refusal);
 
 // Returns why Node::maintenance() is null, if it is.
 std::optional<ProblemDetails> check_maintenance(const node::Node& node);
@@ -35,6 +35,6 @@ tl::expected<std::string, ProblemDetails> present_member_id(std::string_view tex
 void describe_plan(const cluster::MovePlan& plan, PlannedChange& change);
 
 // The response to a request that starts an operation.
-HandlerResult operation_response(const manage::OrRefusal<manage::OperationPtr>& started);
+HandlerResult operation_response(const maintenance::OrRefusal<maintenance::OperationPtr>& started);
 
 }  // namespace goakt::admin

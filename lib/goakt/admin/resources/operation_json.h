@@ -3,17 +3,17 @@
 #include "goakt/admin/rest.h"
 #include "goakt/base/formats/json.h"
 
-namespace goakt::manage {
+namespace goakt::maintenance {
 class Operation;
 struct OperationFailure;
 struct OperationStatus;
-}  // namespace goakt::manage
+}  // namespace goakt::maintenance
 
 namespace goakt::admin {
 
-Json operation_json(const manage::OperationStatus& status);
-Json failure_json(const manage::OperationFailure& failure);
+Json operation_json(const maintenance::OperationStatus& status);
+Json failure_json(const maintenance::OperationFailure& failure);
 // A response with status 202 and the location of the operation.
-Response accepted_response(const manage::Operation& operation);
+Response accepted_response(const maintenance::Operation& operation);
 
 }  // namespace goakt::admin

@@ -73,12 +73,12 @@ Prepared bench(const Request& request, node::Node& node) {
     if (!sent) return problem(sent.error());
     options.message = std::make_shared<const Message>(*std::move(sent));
   }
-  manage::OperationRequest spec{"bench", options.target.empty() ? node.id() : options.target,
-                                request.caller, request.request_id};
+  maintenance::OperationRequest spec{"bench", options.target.empty() ? node.id() : options.target,
+                                     request.caller, request.request_id};
   return PlannedChange{"bench", spec.target, "would measure " + type + " on " + spec.target,
                        [spec, options, &node]() -> HandlerResult {
                          auto operation = node.operations().start(
-                             spec, [&node, options](manage::Operation& running) {
+                             spec, [&node, options](maintenance::Operation& running) {
                                return manage::run_bench(node, options, running);
                              });
                          if (!operation) return problem(operation.error());

@@ -241,7 +241,7 @@ std::string detail_with_hint(const ProblemDetails& details) {
 }
 
 Status replay_all(node::Node& node, const std::vector<std::string>& ids, ReplayKeys& keys,
-                  manage::Operation& op) {
+                  maintenance::Operation& op) {
   keys.prune();
   std::unordered_set<std::string> left(ids.begin(), ids.end());
   op.set_total(left.size());
@@ -277,11 +277,13 @@ Prepared replay(const Request& request, node::Node& node, const std::shared_ptr<
                      std::to_string(ids->size()) + " dead letters again";
     return change;
   }
-  manage::OperationRequest spec{"deadletter.replay", node.id(), request.caller, request.request_id};
+  maintenance::OperationRequest spec{"deadletter.replay", node.id(), request.caller,
+                                     request.request_id};
   change.run = [&node, keys, spec = std::move(spec), wanted = *ids]() -> HandlerResult {
-    auto operation = node.operations().start(spec, [&node, keys, wanted](manage::Operation& op) {
-      return replay_all(node, wanted, *keys, op);
-    });
+    auto operation =
+        node.operations().start(spec, [&node, keys, wanted](maintenance::Operation& op) {
+          return replay_all(node, wanted, *keys, op);
+        });
     if (!operation) return problem(operation.error());
     return accepted_response(**operation);
   };

@@ -51,7 +51,7 @@ std::string as_lines(const std::string& list) {
 
 }  // namespace
 
-Result<std::string> make_bundle(manage::Operation& operation, const Router& router,
+Result<std::string> make_bundle(maintenance::Operation& operation, const Router& router,
                                 node::Node& node, const BundleOptions& options) {
   const WallTime now = SystemClock::instance().wall();
   std::vector<ArchiveFile> files;
@@ -101,7 +101,7 @@ Result<std::string> make_bundle(manage::Operation& operation, const Router& rout
 namespace {
 
 // The work of the operation. Clients download the bundle from the operation.
-Status attach_bundle(manage::Operation& operation, const Router& router, node::Node& node,
+Status attach_bundle(maintenance::Operation& operation, const Router& router, node::Node& node,
                      const BundleOptions& options) {
   GOAKT_TRY(std::string bytes, make_bundle(operation, router, node, options));
   if (bytes.empty()) return {};
@@ -128,11 +128,11 @@ Prepared bundle(const Request& request, const Router& router, node::Node& node) 
     if (auto errors = fields.finish(); !errors.empty())
       return problem(ProblemDetails::invalid(std::move(errors)));
   }
-  manage::OperationRequest spec{"debug.bundle", node.id(), request.caller, request.request_id};
+  maintenance::OperationRequest spec{"debug.bundle", node.id(), request.caller, request.request_id};
   return PlannedChange{"debug.bundle", node.id(), "would collect diagnostic data of " + node.id(),
                        [spec, options, &router, &node]() -> HandlerResult {
                          auto operation = node.operations().start(
-                             spec, [&router, &node, options](manage::Operation& running) {
+                             spec, [&router, &node, options](maintenance::Operation& running) {
                                return attach_bundle(running, router, node, options);
                              });
                          if (!operation) return problem(operation.error());

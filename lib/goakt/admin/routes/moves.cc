@@ -20,7 +20,7 @@ namespace {
 
 // A request to move chosen actors of one member.
 struct ChosenMove {
-  manage::OperationRequest operation;
+  maintenance::OperationRequest operation;
   std::optional<std::string> to;
   bool allows_stop_start = false;
   maintenance::MoveLimits limits = {};
@@ -64,7 +64,8 @@ Prepared prepare_move(ChosenMove move, const std::string& from, node::Node& node
     return problem(first.problem, first.name + " cannot move: " + first.reason);
   }
 
-  const auto work = [&maintenance, make_plan, limits = move.limits](manage::Operation& operation) {
+  const auto work = [&maintenance, make_plan,
+                     limits = move.limits](maintenance::Operation& operation) {
     return maintenance::run_moves(operation, maintenance.placement(), {make_plan, limits});
   };
   PlannedChange change{

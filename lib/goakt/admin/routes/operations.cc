@@ -12,8 +12,8 @@
 
 namespace goakt::admin {
 
-using manage::OperationPtr;
-using manage::OperationStatus;
+using maintenance::OperationPtr;
+using maintenance::OperationStatus;
 
 namespace {
 
@@ -35,7 +35,7 @@ Json progress_json(const OperationStatus& status) {
 
 }  // namespace
 
-Json failure_json(const manage::OperationFailure& failure) {
+Json failure_json(const maintenance::OperationFailure& failure) {
   Json json;
   json.set("id", failure.id).set("kind", failure.kind);
   json.set("code", problem_code(failure.code)).set("detail", failure.detail);
@@ -62,7 +62,7 @@ Json operation_json(const OperationStatus& status) {
   return json;
 }
 
-Response accepted_response(const manage::Operation& operation) {
+Response accepted_response(const maintenance::Operation& operation) {
   Response response = json_response(operation_json(operation.status()), 202);
   response.set_header("Location", "/v1/operations/" + operation.id());
   response.set_header("Retry-After", "1");

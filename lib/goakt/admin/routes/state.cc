@@ -133,8 +133,9 @@ Prepared back_up_store(const Request& request, const StateStore& store) {
   const std::string place = file + " on " + store.node.id();
   if (std::error_code ignored; exists(std::filesystem::symlink_status(file, ignored)))
     return problem(Problem::already_exists, place + " exists");
-  const manage::OperationRequest spec{"state.backup", file, request.caller, request.request_id};
-  const auto work = [database = store.database, file](manage::Operation& operation) -> Status {
+  const maintenance::OperationRequest spec{"state.backup", file, request.caller,
+                                           request.request_id};
+  const auto work = [database = store.database, file](maintenance::Operation& operation) -> Status {
     return operation.commit() ? database->backup(file) : Status();
   };
   return PlannedChange{spec.type, file, "would copy the store to " + place,

@@ -17,7 +17,7 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::manage {
+namespace goakt::maintenance {
 
 enum class OperationState : std::uint8_t {
   pending,
@@ -231,4 +231,4 @@ class GOAKT_API Operations {
   bool stopping_ GOAKT_GUARDED_BY(mutex_) = false;
 };
 
-}  // namespace goakt::manage
+}  // namespace goakt::maintenance

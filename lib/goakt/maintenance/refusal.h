@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-namespace goakt::manage {
+namespace goakt::maintenance {
 
 // Why an operator's request was not executed. Unlike an Error, whose codes are GoAkt's, it can be
 // any problem of the admin API. Plain value.
@@ -30,4 +30,4 @@ inline tl::unexpected<Refusal> refuse(Problem problem, std::string detail, std::
   return tl::unexpected(Refusal(problem, std::move(detail), std::move(hint)));
 }
 
-}  // namespace goakt::manage
+}  // namespace goakt::maintenance

@@ -1,4 +1,4 @@
-#include "goakt/manage/operations.h"
+#include "goakt/maintenance/operations.h"
 
 #include "goakt/base/hash.h"
 #include "goakt/base/limits.h"
@@ -10,7 +10,7 @@
 #include <exception>
 #include <thread>
 
-namespace goakt::manage {
+namespace goakt::maintenance {
 
 namespace {
 
@@ -325,4 +325,4 @@ std::vector<Operations::Count> Operations::counts() const {
   return counts_;
 }
 
-}  // namespace goakt::manage
+}  // namespace goakt::maintenance
