@@ -44,8 +44,8 @@ struct Target {
     goakt::manage::SpawnRequest spawn;
     spawn.name = "a";
     spawn.kind = "sink";
-    require(node->spawn(spawn).has_value());
-    goakt::admin::add_message_routes(router, *node, admin_metrics);
+    require(node->spawner().spawn(spawn).has_value());
+    goakt::admin::add_message_routes(router, node->local(), node->types(), admin_metrics);
   }
 
   std::unique_ptr<goakt::node::Node> node;

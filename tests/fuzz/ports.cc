@@ -94,7 +94,7 @@ class ServedNode {
     goakt::manage::SpawnRequest spawn;
     spawn.name = "a";
     spawn.kind = "echo";
-    required(node_->spawn(spawn));
+    required(node_->spawner().spawn(spawn));
     admin_ = required(goakt::admin::Service::listen(settings_, *node_));
     api_ = required(goakt::api::Service::listen(settings_, *node_));
     admin_->open();

@@ -94,32 +94,32 @@ struct ActorWarning {
 
 // A node has become a member of the cluster.
 struct NodeJoined {
-  std::string address;  // The id of the member, as in node::Node::id().
+  std::string address;  // The id of the member, HOST:PEERS-PORT.
   WallTime timestamp;   // The system's wall clock at the event.
 };
 
 // A node has left the cluster because it was shut down.
 struct NodeLeft {
-  std::string address;  // The id of the member, as in node::Node::id().
+  std::string address;  // The id of the member, HOST:PEERS-PORT.
   WallTime timestamp;   // The system's wall clock at the event.
 };
 
 // A node has not responded for too long and is not a member any more: it has crashed, or the
 // network is interrupted. GoAkt publishes NodeLeft in this case, too.
 struct NodeFailed {
-  std::string address;  // The id of the member, as in node::Node::id().
+  std::string address;  // The id of the member, HOST:PEERS-PORT.
   WallTime timestamp;   // The system's wall clock at the event.
 };
 
 // The cluster has another leader. The address is empty if there is no leader.
 struct LeaderChanged {
-  std::string address;  // The id of the new leader, as in node::Node::id().
+  std::string address;  // The id of the new leader, HOST:PEERS-PORT.
   WallTime timestamp;   // The system's wall clock at the event.
 };
 
 // The actors of a node that has left are being started on other nodes.
 struct RelocationStarted {
-  std::string address;       // The id of the member, as in node::Node::id().
+  std::string address;       // The id of the member, HOST:PEERS-PORT.
   WallTime timestamp;        // The system's wall clock at the event.
   std::uint64_t actors = 0;  // The number of actors to relocate.
   std::uint64_t grains = 0;  // Always 0, because grains are not relocated.
@@ -128,7 +128,7 @@ struct RelocationStarted {
 
 // Some actors of a node that has left could not be started on other nodes.
 struct RelocationFailed {
-  std::string address;       // The id of the member, as in node::Node::id().
+  std::string address;       // The id of the member, HOST:PEERS-PORT.
   WallTime timestamp;        // The system's wall clock at the event.
   std::uint64_t actors = 0;  // The number of actors that were not started.
   std::uint64_t grains = 0;  // Always 0, because grains are not relocated.

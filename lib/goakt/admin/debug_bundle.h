@@ -9,8 +9,8 @@ namespace goakt::maintenance {
 class Operation;
 }
 
-namespace goakt::node {
-class Node;
+namespace goakt::manage {
+class LocalNode;
 }
 
 namespace goakt::admin {
@@ -24,7 +24,7 @@ struct BundleOptions {
 // without the contents of messages and with secrets masked, and the stacks of all threads. Reports
 // progress to the operation. Returns an empty text if the operation was cancelled.
 [[nodiscard]] Result<std::string> make_bundle(maintenance::Operation& operation,
-                                              const Router& router, node::Node& node,
+                                              const Router& router, const manage::LocalNode& node,
                                               const BundleOptions& options = {});
 
 }  // namespace goakt::admin

@@ -8,6 +8,7 @@
 #include "goakt/config/settings.h"
 #include "goakt/net/tls.h"
 #include "goakt/node/node.h"
+#include "goakt/node/remoting.h"
 #include "goakt/rest/auth/request_guard.h"
 #include "goakt/rest/listen_address.h"
 #include "goakt/rest/tls.h"
@@ -42,13 +43,14 @@ Service::Service(const config::Settings& settings, node::Node& node)
     : node_(node),
       admin_metrics_(static_cast<std::size_t>(settings.number("admin.max-streams")), kMaxWaits) {
   add_routes(router_, node, admin_metrics_);
+  add_startup_routes(startup_routes_, node, admin_metrics_);
 }
 
 Service::~Service() {
   for (const auto& server : servers_) server->stop();
   if (!started_) return;
   // The hook and running operations refer to this object.
-  node_.set_reload_hook("admin", nullptr);
+  node_.reloader().set_hook("admin", nullptr);
   node_.operations().drain();
 }
 
@@ -107,8 +109,15 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
   if (const auto findings = check_settings(settings); !findings.empty())
     return fail(ErrorCode::invalid_argument, config::to_text(findings));
   std::unique_ptr<Service> service(new Service(settings, node));
-  GOAKT_TRY(service->pipeline_,
-            RequestPipeline::open(settings, node, service->router_, service->admin_metrics_));
+  node::Remoting* const remoting = node.remoting();
+  const RequestPipeline::Parts parts{node.local(),
+                                     node.health(),
+                                     node.audit_log(),
+                                     service->router_,
+                                     service->startup_routes_,
+                                     service->admin_metrics_,
+                                     remoting != nullptr && remoting->trusts_nodes()};
+  GOAKT_TRY(service->pipeline_, RequestPipeline::open(settings, parts));
   if (!settings.text("admin.tls.cert").empty()) {
     GOAKT_TRY(service->tls_, open_tls(settings));
     service->admin_metrics_.set_tls(service->tls_);
@@ -138,11 +147,13 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
   if (tcp) {
     GOAKT_CHECK(service->serve(std::move(*tcp), settings));
   }
-  node.set_reload_hook("admin", [service = service.get()](const config::Settings& fresh) {
+  node.reloader().set_hook("admin", [service = service.get()](const config::Settings& fresh) {
     return service->prepare_reload(fresh);
   });
   service->started_ = true;
-  service->forwarded_requests_ = std::make_unique<ForwardedRequests>(node, *service->pipeline_);
+  if (remoting != nullptr)
+    service->forwarded_requests_ =
+        std::make_unique<ForwardedRequests>(*remoting, node.local().id(), *service->pipeline_);
   return service;
 }
 

@@ -72,6 +72,7 @@ class Service {
   node::Node& node_;
   AdminMetrics admin_metrics_;
   Router router_;
+  Router startup_routes_;
   std::unique_ptr<RequestPipeline> pipeline_;
   std::shared_ptr<net::TlsContext> tls_;
   std::vector<std::unique_ptr<HttpServer>> servers_;

@@ -3,7 +3,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/names.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
 #include "goakt/rest/gateway/call.h"
 #include "goakt/rest/query.h"
 #include "goakt/schema/message_json.h"
@@ -117,8 +117,10 @@ struct Calls::Call final : rest::MessageCall {
   const bool wants_reply = !exchange.request.route->path.ends_with("/messages");
 };
 
-Calls::Calls(node::Node& node, std::size_t max_calls)
+Calls::Calls(const manage::LocalNode& node, const schema::CurrentTypes& types,
+             std::size_t max_calls)
     : node_(node),
+      types_(types),
       runtime_(node.system()),
       max_calls_(max_calls),
       remote_kinds_(std::make_shared<rest::KindCache>(node)) {}
@@ -158,7 +160,7 @@ void Calls::start(Exchange&& exchange) {
 }
 
 void Calls::read_body(std::unique_ptr<Call> call) {
-  auto body = MessageBody::of_caller(call->exchange.request, node_.types());
+  auto body = MessageBody::of_caller(call->exchange.request, types_.get());
   if (!body) return call->finish(problem(std::move(body).error()));
   call->body = *std::move(body);
   call->body.context = call->exchange.span.context();

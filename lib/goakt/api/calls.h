@@ -4,13 +4,14 @@
 #include "goakt/api/exchange.h"
 #include "goakt/net/loop.h"
 #include "goakt/rest/gateway/receiver_kinds.h"
+#include "goakt/schema/message_types.h"
 
 #include <chrono>
 #include <cstddef>
 #include <memory>
 
-namespace goakt::node {
-class Node;
+namespace goakt::manage {
+class LocalNode;
 }
 
 namespace goakt::api {
@@ -25,7 +26,7 @@ class Calls {
   // A larger body is parsed on a separate thread, so that it does not delay other connections.
   static constexpr std::size_t kMaxSmallBody = 16 << 10;
 
-  Calls(node::Node& node, std::size_t max_calls);
+  Calls(const manage::LocalNode& node, const schema::CurrentTypes& types, std::size_t max_calls);
 
   // The route's parameters are {name}, {kind} for a grain, and possibly {type}. Never blocks.
   void start(Exchange&& exchange);
@@ -41,7 +42,8 @@ class Calls {
   void send_with_kind(std::unique_ptr<Call> call, const Result<const Kind*>& kind);
   void send(std::unique_ptr<Call> call, const Kind* kind) const;
 
-  node::Node& node_;
+  const manage::LocalNode& node_;
+  const schema::CurrentTypes& types_;
   const RemoteAccess runtime_;
   const std::size_t max_calls_;
   const std::shared_ptr<rest::KindCache> remote_kinds_;

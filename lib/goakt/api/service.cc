@@ -5,7 +5,6 @@
 #include "goakt/node/node.h"
 #include "goakt/observe/exposition.h"
 #include "goakt/rest/auth/request_guard.h"
-#include "goakt/rest/gateway/readiness.h"
 #include "goakt/rest/listen_address.h"
 #include "goakt/rest/router.h"
 #include "goakt/rest/tls.h"
@@ -55,13 +54,14 @@ Service::Service(const config::Settings& settings, node::Node& node)
     : node_(node),
       names_(settings.list("admin.names")),
       trusts_loopback_(trusts_loopback(settings)),
-      calls_(node, static_cast<std::size_t>(settings.number("api.max-calls"))),
-      feed_(node, followers_) {
+      calls_(node.local(), node.types(),
+             static_cast<std::size_t>(settings.number("api.max-calls"))),
+      feed_(node.local(), node.types(), followers_) {
   add_routes();
 }
 
 Service::~Service() {
-  node_.set_reload_hook("api", nullptr);
+  node_.reloader().set_hook("api", nullptr);
   stop();
 }
 
@@ -88,7 +88,7 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
   };
   GOAKT_TRY(service->server_, rest::HttpServer::start(*std::move(socket), std::move(options),
                                                       std::bind_front(&Service::handle, self)));
-  node.set_reload_hook(
+  node.reloader().set_hook(
       "api", [self](const config::Settings& fresh) { return self->prepare_reload(fresh); });
   return service;
 }
@@ -132,7 +132,8 @@ void Service::add_routes() {
   router_.add("GET", "/v1/openapi.json", Role::caller, [this](const rest::Request& request) {
     rest::Response response;
     response.body =
-        openapi_document(node_.kinds(), *node_.types(), {request.role, request.kinds}).dump(2) +
+        openapi_document(node_.local().kinds(), *node_.types().get(), {request.role, request.kinds})
+            .dump(2) +
         "\n";
     return response;
   });
@@ -142,7 +143,7 @@ void Service::add_routes() {
   router_.add_async("GET", "/livez", Role::none,
                     [this](rest::Request&& request, httpd::Responder responder) {
                       Exchange exchange(std::move(request), std::move(responder), counters_);
-                      if (!node_.has_failed()) return exchange.respond(healthy_response());
+                      if (!node_.health().has_failed()) return exchange.respond(healthy_response());
                       exchange.respond(problem(Problem::stopping, "the actor system has failed"));
                     });
 }
@@ -218,7 +219,7 @@ void Service::read_feed(Exchange&& exchange) {
 
 // The details are left to the admin API, because anybody can ask.
 rest::HandlerResult Service::check_readiness() const {
-  for (const rest::Check& check : rest::check_readiness(node_))
+  for (const manage::Check& check : node_.health().readiness())
     if (!check.ok)
       return problem(check.problem, "the check \"" + std::string(check.name) + "\" fails");
   return healthy_response();

@@ -26,6 +26,10 @@ namespace goakt::observe {
 class Exposition;
 }
 
+namespace goakt::node {
+class Node;
+}
+
 namespace goakt::api {
 
 // The HTTP API for applications, on api.listen (docs/applications/http-api.md). The node must

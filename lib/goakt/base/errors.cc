@@ -106,6 +106,11 @@ std::string in_one_line(std::string_view message) {
   return line;
 }
 
+void add(Status& all, Status one) {
+  if (one) return;
+  all = all ? std::move(one) : unexpected(std::move(all).error().and_also(std::move(one).error()));
+}
+
 }  // namespace goakt::errors
 
 namespace goakt {

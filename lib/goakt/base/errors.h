@@ -44,6 +44,9 @@ GOAKT_API Error remote_send_failure(Error cause);
 // colon.
 GOAKT_API std::string in_one_line(std::string_view message);
 
+// Adds the error of a step, if it has one, to those of the steps before it.
+GOAKT_API void add(Status& all, Status one);
+
 }  // namespace goakt::errors
 
 namespace goakt {

@@ -4,29 +4,24 @@
 
 namespace goakt::config {
 
-Result<std::shared_ptr<const schema::MessageTypes>> load_message_types(const Settings& settings) {
-  return schema::MessageTypes::load(settings.text("plugins.proto-dir"),
-                                    !settings.is_default("plugins.proto-dir"));
-}
-
-Reloader::Reloader(Settings settings, std::shared_ptr<const schema::MessageTypes> types,
-                   Options options)
-    : options_(std::move(options)), settings_(std::move(settings)), types_(std::move(types)) {}
+Reloader::Reloader(Settings settings, Options options)
+    : options_(std::move(options)), settings_(std::move(settings)) {}
 
 Settings Reloader::settings() const {
   MutexLock lock(mutex_);
   return settings_;
 }
 
-std::shared_ptr<const schema::MessageTypes> Reloader::types() const {
-  MutexLock lock(mutex_);
-  return types_;
-}
-
 void Reloader::set_hook(std::string name, ReloadHook hook) {
   MutexLock lock(reload_mutex_);
   std::erase_if(hooks_, [&](const auto& entry) { return entry.first == name; });
   if (hook) hooks_.emplace_back(std::move(name), std::move(hook));
+}
+
+void Reloader::on_reload(std::string name, std::function<void(const Settings&)> apply) {
+  set_hook(std::move(name), [apply = std::move(apply)](const Settings& fresh) {
+    return PreparedReload{{}, std::bind_front(apply, fresh)};
+  });
 }
 
 Result<ReloadReport> Reloader::reload() {
@@ -47,8 +42,7 @@ Result<ReloadReport> Reloader::try_reload() {
 Result<Reloader::Plan> Reloader::prepare(const Settings& before) {
   auto loaded = options_.load_settings ? options_.load_settings() : Result<Settings>(before);
   if (!loaded) return unexpected(std::move(loaded).error());
-  Plan plan{*std::move(loaded), {}, {}, {}};
-  GOAKT_TRY(plan.types, load_message_types(plan.settings));
+  Plan plan{*std::move(loaded), {}, {}};
   std::vector<std::string> fixed;
   for (const auto& [name, hook] : hooks_) {
     GOAKT_TRY(PreparedReload prepared, hook(plan.settings));
@@ -72,7 +66,6 @@ Result<ReloadReport> Reloader::apply(const Settings& before) {
   for (const auto& step : plan.steps) step();
   MutexLock lock(mutex_);
   settings_ = std::move(plan.settings);
-  types_ = std::move(plan.types);
   return std::move(plan.report);
 }
 

@@ -4,10 +4,8 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/config/settings.h"
-#include "goakt/schema/message_types.h"
 
 #include <functional>
-#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
@@ -34,9 +32,9 @@ using ReloadHook = std::function<Result<PreparedReload>(const Settings&)>;
 
 // The effective configuration of a node, and its replacement while the node runs.
 //
-// A reload has two phases. The first one reads and checks everything: the settings, the descriptor
-// sets, and what each participant needs. Only if all of it is valid does the second one apply the
-// changes. A dry run is the first phase alone. Thread-safe; one reload runs at a time.
+// A reload has two phases. The first one reads and checks everything: the settings, and what each
+// participant needs. Only if all of it is valid does the second one apply the changes. A dry run is
+// the first phase alone. Thread-safe; one reload runs at a time.
 class GOAKT_API Reloader {
  public:
   struct Options {
@@ -50,16 +48,17 @@ class GOAKT_API Reloader {
         after = {};
   };
 
-  Reloader(Settings settings, std::shared_ptr<const schema::MessageTypes> types, Options options);
+  Reloader(Settings settings, Options options);
 
   Settings settings() const;
-  std::shared_ptr<const schema::MessageTypes> types() const;
 
   // Adds the participant of that name or replaces its hook; a null hook removes it. Waits for a
   // running reload, so a removed hook is never called again.
   void set_hook(std::string name, ReloadHook hook);
+  // The same for a participant that accepts any configuration.
+  void on_reload(std::string name, std::function<void(const Settings&)> apply);
 
-  // Errors: those of load_settings, of the descriptor sets and of the hooks. Nothing has changed
+  // Errors: those of load_settings and of the hooks. Nothing has changed
   // then.
   [[nodiscard]] Result<ReloadReport> reload();
   // A dry run: the report and errors that reload() would give.
@@ -68,7 +67,6 @@ class GOAKT_API Reloader {
  private:
   struct Plan {
     Settings settings;  // keys that need a restart have their current values
-    std::shared_ptr<const schema::MessageTypes> types;
     std::vector<std::function<void()>> steps;
     ReloadReport report;
   };
@@ -81,12 +79,6 @@ class GOAKT_API Reloader {
   std::vector<std::pair<std::string, ReloadHook>> hooks_ GOAKT_GUARDED_BY(reload_mutex_);
   mutable Mutex mutex_;
   Settings settings_ GOAKT_GUARDED_BY(mutex_);
-  std::shared_ptr<const schema::MessageTypes> types_ GOAKT_GUARDED_BY(mutex_);
 };
-
-// The message types of the descriptor sets in plugins.proto-dir. The default folder may be missing,
-// a configured one must exist. Error: invalid_argument.
-[[nodiscard]] Result<std::shared_ptr<const schema::MessageTypes>> load_message_types(
-    const Settings& settings);
 
 }  // namespace goakt::config

@@ -20,8 +20,9 @@ std::string time_stamp() {
   return {text, size};
 }
 
-Status make_file(maintenance::Operation& operation, node::Node& node, const rest::Router& router,
-                 const std::string& directory, const std::string& path) {
+Status make_file(maintenance::Operation& operation, const manage::LocalNode& node,
+                 const rest::Router& router, const std::string& directory,
+                 const std::string& path) {
   GOAKT_CHECK(prepare_data_directory(directory));
   GOAKT_TRY(const std::string bytes, admin::make_bundle(operation, router, node));
   if (bytes.empty()) return fail(ErrorCode::request_canceled);
@@ -30,10 +31,10 @@ Status make_file(maintenance::Operation& operation, node::Node& node, const rest
 
 }  // namespace
 
-Status write_bundle(node::Node& node, const rest::Router& router, const std::string& directory,
-                    const Logger& log) {
+Status write_bundle(const manage::LocalNode& node, maintenance::Operations& operations,
+                    const rest::Router& router, const std::string& directory, const Logger& log) {
   maintenance::OperationRequest spec{"debug.bundle", node.id(), "signal", ""};
-  auto operation = node.operations().start(
+  auto operation = operations.start(
       std::move(spec), [&node, &router, directory, log](maintenance::Operation& running) -> Status {
         const std::string path =
             directory + "/debug-" + time_stamp() + "-" + running.id() + ".tar.zst";

@@ -2,7 +2,8 @@
 
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
-#include "goakt/node/node.h"
+#include "goakt/maintenance/operations.h"
+#include "goakt/manage/local_node.h"
 #include "goakt/rest/router.h"
 
 #include <string>
@@ -11,7 +12,8 @@ namespace goakt::daemon {
 
 // Starts an operation that writes a debug bundle into a directory, with mode 0600. Logs the path,
 // or the error, when it has finished. Error: too many operations are running.
-[[nodiscard]] Status write_bundle(node::Node& node, const rest::Router& router,
+[[nodiscard]] Status write_bundle(const manage::LocalNode& node,
+                                  maintenance::Operations& operations, const rest::Router& router,
                                   const std::string& directory, const Logger& log);
 
 }  // namespace goakt::daemon

@@ -11,6 +11,7 @@
 #include "goakt/daemon/registration.h"
 #include "goakt/node/server_check.h"
 #include "goakt/node/state_engine.h"
+#include "goakt/schema/message_types.h"
 
 #include <algorithm>
 #include <csignal>
@@ -58,7 +59,7 @@ int check_files(const config::Settings& settings, const KeyNames& invalid_keys,
       for (const Error& error : read_initial_actors(settings, *kinds).errors)
         report(kConfiguration, error);
     }
-    if (const auto types = load_types(settings); !types) report(kPlugin, types.error());
+    if (const auto types = schema::load_types(settings); !types) report(kPlugin, types.error());
   }
   if (const Status log = NodeLog::check(settings); !log) report(kIo, log.error());
   if (const Status data = check_data_directory(settings); !data)

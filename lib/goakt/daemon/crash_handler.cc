@@ -8,7 +8,7 @@
 #include "goakt/cluster/timing.h"
 #include "goakt/daemon/crash_line.h"
 #include "goakt/daemon/exit_codes.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
 #include "goakt/state/client.h"
 #include "goakt/state/repair.h"
 
@@ -171,7 +171,7 @@ void on_fatal_signal(int signal, siginfo_t* info, void* context) {
   die_of(signal);
 }
 
-void count_crash(node::Node& node, const Logger& log) {
+void count_crash(const manage::LocalNode& node, const Logger& log) {
   const RunningActor& actor = the_crash.actor;
   std::string cause(the_crash.signal_name);
   if (!actor.parent.empty())
@@ -180,8 +180,8 @@ void count_crash(node::Node& node, const Logger& log) {
   const auto report = [&](const Status& counted) {
     if (!counted) log.log(LogLevel::error, "the crash was not counted", counted.error());
   };
-  if (node.relocator() != nullptr)
-    report(node.relocator()->count_crash(std::string(actor.top_level), cause));
+  if (node.registry() != nullptr)
+    report(node.registry()->relocator.count_crash(std::string(actor.top_level), cause));
   if (actor.durable_id.empty()) return;
   const auto database =
       state_client(node.system())->options().engine->connect(node.system().name());
@@ -209,7 +209,7 @@ void handle_fatal_signals(LogFormat format, const std::string& log_file) {
                 &the_crash.earlier_actions[static_cast<std::size_t>(signal.number)]);
 }
 
-CrashCounter::CrashCounter(node::Node& node, Logger log)
+CrashCounter::CrashCounter(const manage::LocalNode& node, Logger log)
     : thread_([&node, log = std::move(log)] {
         name_thread("goakt-crashes", ThreadRole::application);
         while (::sem_wait(&the_crash.wakes_counter) != 0) {

@@ -6,8 +6,8 @@
 #include <string>
 #include <thread>
 
-namespace goakt::node {
-class Node;
+namespace goakt::manage {
+class LocalNode;
 }
 
 // What the process does when it crashes (docs/design/020-crashing-actors.md).
@@ -26,7 +26,7 @@ void handle_fatal_signals(LogFormat format, const std::string& log_file);
 class CrashCounter {
  public:
   // `node` must have started, and must outlive it.
-  CrashCounter(node::Node& node, Logger log);
+  CrashCounter(const manage::LocalNode& node, Logger log);
   ~CrashCounter();
   CrashCounter(const CrashCounter&) = delete;
   CrashCounter& operator=(const CrashCounter&) = delete;

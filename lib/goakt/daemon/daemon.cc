@@ -27,6 +27,7 @@
 #include "goakt/node/node.h"
 #include "goakt/observe/audit_log.h"
 #include "goakt/plugin/application.h"
+#include "goakt/schema/message_types.h"
 
 #include <google/protobuf/stubs/logging.h>
 
@@ -90,6 +91,12 @@ struct Running {
   api::Service* api;  // null if api.listen is empty
 };
 
+// Returns null if the node cannot be drained.
+maintenance::Drainer* drainer_of(const node::Node& node) {
+  const manage::Registry* const registry = node.local().registry();
+  return registry != nullptr ? &registry->maintenance.drainer() : nullptr;
+}
+
 bool ends_node(int signal) {
   return signal == SIGTERM || signal == SIGINT;
 }
@@ -103,26 +110,24 @@ const char* signal_of(StopCause cause) {
 }
 
 // Returns nothing if the node keeps running without a quorum.
-std::optional<QuorumLoss> watch_quorum(const node::Node& node) {
-  const config::Settings settings = node.settings();
+std::optional<QuorumLoss> watch_quorum(const config::Settings& settings) {
   constexpr std::string_view kKey = "shutdown.exit-on-quorum-loss";
-  if (node.cluster() == nullptr || settings.text(kKey) == "never") return std::nullopt;
+  if (!settings.flag("cluster.enabled") || settings.text(kKey) == "never") return std::nullopt;
   return QuorumLoss(settings.duration(kKey));
 }
 
 // Handles signals until the node should stop.
 StopCause serve(const Running& running, admin::Service& admin) {
-  std::optional<QuorumLoss> quorum_loss = watch_quorum(running.node);
+  std::optional<QuorumLoss> quorum_loss = watch_quorum(running.node.reloader().settings());
   auto interval = running.manager.watchdog_interval();
   if (quorum_loss)
     interval = std::min(interval.value_or(QuorumLoss::kInterval), QuorumLoss::kInterval);
   for (;;) {
-    if (running.node.has_failed()) return StopCause::failure;
-    maintenance::Maintenance* const maintenance = running.node.maintenance();
-    if (maintenance != nullptr && maintenance->drainer().has_decided_to_leave())
-      return StopCause::leave;
-    if (quorum_loss &&
-        quorum_loss->update(running.node.cluster()->has_quorum(), SystemClock::instance().now()))
+    if (running.node.health().has_failed()) return StopCause::failure;
+    maintenance::Drainer* const drainer = drainer_of(running.node);
+    if (drainer != nullptr && drainer->has_decided_to_leave()) return StopCause::leave;
+    if (quorum_loss && quorum_loss->update(running.node.local().cluster()->members.has_quorum(),
+                                           SystemClock::instance().now()))
       return StopCause::quorum_lost;
     switch (running.signals.wait(interval)) {
       case SIGTERM:
@@ -131,16 +136,16 @@ StopCause serve(const Running& running, admin::Service& admin) {
         return StopCause::sigint;
       case SIGHUP:
         running.node.audit_log().log().info("signal", {{"signal", "SIGHUP"}, {"action", "reload"}});
-        static_cast<void>(running.node.reload());  // The hooks log the result.
+        static_cast<void>(running.node.reloader().reload());  // The hooks log the result.
         break;
       case SIGUSR1:
         running.log.output->reopen();
         running.node.audit_log().reopen();
         break;
       case SIGUSR2:
-        if (const Status started =
-                write_bundle(running.node, admin.router(), data_directory(running.node.settings()),
-                             running.log.logger);
+        if (const Status started = write_bundle(
+                running.node.local(), running.node.operations(), admin.router(),
+                data_directory(running.node.reloader().settings()), running.log.logger);
             !started)
           running.log.logger.log(LogLevel::error, "debug bundle not written", started.error());
         break;
@@ -150,7 +155,8 @@ StopCause serve(const Running& running, admin::Service& admin) {
       default:
         break;
     }
-    if (running.manager.watchdog_interval() && running.node.is_alive()) running.manager.alive();
+    if (running.manager.watchdog_interval() && running.node.health().is_alive())
+      running.manager.alive();
   }
 }
 
@@ -176,8 +182,8 @@ std::optional<Status> stop_node(const Running& running, StopRequest& request) {
     const int signal = running.signals.wait(kStopInterval);
     if (signal == SIGQUIT) running.log.write_stacks();
     if (ends_node(signal) && request.is_hurried(SystemClock::instance().now())) {
-      maintenance::Maintenance* const maintenance = running.node.maintenance();
-      if (maintenance != nullptr && maintenance->drainer().hurry()) {
+      maintenance::Drainer* const drainer = drainer_of(running.node);
+      if (drainer != nullptr && drainer->hurry()) {
         request = StopRequest(SystemClock::instance().now());
         continue;
       }
@@ -209,7 +215,7 @@ std::optional<Status> stop_node(const Running& running, StopRequest& request) {
                         .with_hint("see the preceding log lines of the logger \"system\"");
   running.log.logger.log(LogLevel::error, "goaktd failed", why,
                          {{"actors", running.node.system().num_actors()}});
-  while (!running.node.has_ended()) {
+  while (!running.node.health().has_ended()) {
     running.manager.stopping("failed: " + why.message(), kStopInterval * 30);
     const int signal = running.signals.wait(kStopInterval);
     if (signal == SIGQUIT) running.log.write_stacks();
@@ -246,7 +252,7 @@ std::optional<int> start_actors(const Running& running,
       for (const int other : later) std::raise(other);  // It is blocked, so serve() handles it.
       return std::nullopt;
     }
-    const config::Settings settings = running.node.settings();
+    const config::Settings settings = running.node.reloader().settings();
     report_error(kFailed, started.error(), &settings);
   }
   StopRequest request(SystemClock::instance().now());
@@ -273,33 +279,33 @@ std::optional<int> start_actors(const Running& running,
 }
 
 // Reports that the node is ready: on a terminal as text with suggestions, otherwise as a log line.
-void announce(const node::Node& node, const admin::Service& admin, const api::Service* api,
+void announce(node::Node& node, const admin::Service& admin, const api::Service* api,
               const std::string& name, const Logger& log, Clock::time_point begin) {
   const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - begin);
   std::string endpoints;
   for (const std::string& url : admin.urls()) endpoints += (endpoints.empty() ? "" : ", ") + url;
-  const std::string data = data_directory(node.settings());
+  const std::string data = data_directory(node.reloader().settings());
   if (!on_terminal()) {
     if (api != nullptr) log.info("serving applications", {{"api", api->url()}});
     log.info("goaktd ready", {{"version", GOAKT_VERSION},
                               {"system", name},
-                              {"node", node.id()},
+                              {"node", node.local().id()},
                               {"admin", endpoints},
                               {"data", data},
-                              {"kinds", node.kinds().all().size()},
+                              {"kinds", node.local().kinds().all().size()},
                               {"startMs", took.count()}});
     return;
   }
   const std::string first = admin.urls().empty() ? std::string() : admin.urls().front();
   const std::string with = admin.moved() ? " --endpoint " + first : std::string();
-  auto kinds = node.kinds().names();
-  std::erase_if(kinds,
-                [&](const auto& kind) { return node.kinds().find(kind)->grain.has_value(); });
+  auto kinds = node.local().kinds().names();
+  std::erase_if(
+      kinds, [&](const auto& kind) { return node.local().kinds().find(kind)->grain.has_value(); });
   std::fprintf(stderr,
                "goaktd %s\n"
                "  system  %s at %s\n"
                "  admin   %s\n",
-               GOAKT_VERSION, name.c_str(), node.id().c_str(), endpoints.c_str());
+               GOAKT_VERSION, name.c_str(), node.local().id().c_str(), endpoints.c_str());
   if (admin.moved())
     std::fprintf(stderr, "          the default address is in use by another node\n");
   for (const std::string& url : admin.urls())
@@ -310,8 +316,8 @@ void announce(const node::Node& node, const admin::Service& admin, const api::Se
                static_cast<long long>(took.count()));
   if (!kinds.empty())
     std::fprintf(stderr, "    goaktctl%s spawn hello --kind %s\n", with.c_str(),
-                 node.kinds().find("demo.echo") ? "demo.echo" : kinds.front().c_str());
-  if (node.kinds().find("demo.echo"))
+                 node.local().kinds().find("demo.echo") ? "demo.echo" : kinds.front().c_str());
+  if (node.local().kinds().find("demo.echo"))
     std::fprintf(stderr, "    goaktctl%s ask hello --string hi\n", with.c_str());
   std::fprintf(stderr, "    goaktctl%s tree\n", with.c_str());
 }
@@ -341,6 +347,7 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
   node::NodeOptions options;
   options.log = log->logger;
   options.logs = log->lines;
+  options.log_output = log->output;
   options.types = std::move(types);
   // Flags and environment cannot change, but the configuration files can.
   options.load_settings = [line, kinds] {
@@ -361,7 +368,7 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
     if (plugin::has_abandoned_calls()) exit_at_once(exit, *log);
     return exit;
   }
-  (*node)->register_log("node", log->output);
+
   auto admin = admin::Service::listen(settings, **node);
   if (!admin) return report_error(start_exit(admin.error()), admin.error(), &settings);
   const auto api = api::Service::listen(settings, **node);
@@ -373,7 +380,7 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
     log->logger.info("goaktd stopped before it was ready");
     return kOk;
   }
-  const CrashCounter crashes(**node, log->logger);
+  const CrashCounter crashes((*node)->local(), log->logger);
   std::optional<EventLogger> events(std::in_place, (*node)->system(), log->logger);
   const Running running{signals, *log, manager, **node, api->get()};
   if (const auto exit = start_actors(running, actors)) return *exit;
@@ -383,11 +390,11 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
   manager.ready("running");
 
   const StopCause cause = serve(running, **admin);
-  if ((*node)->has_failed()) exit_after_failure(running);
+  if ((*node)->health().has_failed()) exit_after_failure(running);
   if (cause == StopCause::quorum_lost)
-    log->logger.error(
-        "the quorum was lost for longer than shutdown.exit-on-quorum-loss",
-        {{"present", (*node)->cluster()->size()}, {"quorum", (*node)->cluster()->quorum()}});
+    log->logger.error("the quorum was lost for longer than shutdown.exit-on-quorum-loss",
+                      {{"present", (*node)->local().cluster()->members.size()},
+                       {"quorum", (*node)->local().cluster()->members.quorum()}});
   StopRequest request(SystemClock::instance().now());
   log->logger.info("goaktd stopping",
                    {{"signal", signal_of(cause)}, {"actors", (*node)->system().num_actors()}});
@@ -402,8 +409,8 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
     exit_uncleanly(kNotClean, running, "a reload hook has not returned");
   log->logger.info("goaktd stopped");
   if (cause == StopCause::quorum_lost) return kQuorumLost;
-  maintenance::Maintenance* const maintenance = (*node)->maintenance();
-  return maintenance != nullptr && maintenance->drainer().is_drain_incomplete() ? kNotDrained : kOk;
+  const maintenance::Drainer* const drainer = drainer_of(**node);
+  return drainer != nullptr && drainer->is_drain_incomplete() ? kNotDrained : kOk;
 }
 
 }  // namespace
@@ -445,7 +452,7 @@ int run(int argc, char** argv, const Program& program) {
   const InitialActors actors = read_initial_actors(*settings, *kinds);
   for (const Error& error : actors.errors) report_error(kConfiguration, error, &*settings);
   if (!actors.errors.empty()) return kConfiguration;
-  auto types = load_types(*settings);
+  auto types = schema::load_types(*settings);
   if (!types) return report_error(kPlugin, types.error(), &*settings);
   return run_node(line, *settings, *std::move(kinds), actors.requests, *std::move(types), begin);
 }

@@ -4,6 +4,7 @@
 #include "goakt/base/text.h"
 #include "goakt/cluster/members/node_meta.h"
 #include "goakt/config/actors.h"
+#include "goakt/manage/lookup.h"
 #include "goakt/plugin/application.h"
 
 #include <algorithm>
@@ -50,10 +51,10 @@ Status check_initial_grain(const SpawnRequest& grain, const Json& entry) {
 class ActorStarter {
  public:
   ActorStarter(node::Node& node, const Logger& log)
-      : node_(node), log_(log), is_clustered_(node.settings().flag("cluster.enabled")) {}
+      : node_(node), log_(log), is_clustered_(node.reloader().settings().flag("cluster.enabled")) {}
 
   Status start(const SpawnRequest& actor) {
-    if (const GrainOptions* const options = grain_options_of(actor, node_.kinds()))
+    if (const GrainOptions* const options = grain_options_of(actor, node_.local().kinds()))
       return activate(actor, *options);
     const std::string name = actor.full_name();
     if (skipped_.contains(actor.parent)) {
@@ -64,19 +65,19 @@ class ActorStarter {
       skip(name, "this node does not have the role " + actor.options.role);
       return {};
     }
-    const auto pid = node_.spawn(actor);
+    const auto pid = node_.spawner().spawn(actor);
     if (pid && pid->is_local()) return {};
     if (!pid && pid.error().is(ErrorCode::quarantined)) {
       skip(name, "it is quarantined");
       return {};
     }
     // Only top-level actors have names in the whole cluster.
-    const auto other = node_.find_other_node(name.substr(0, name.find('/')));
+    const auto other = find_other_node(node_.local(), name.substr(0, name.find('/')));
     if (pid || (other && *other)) {
       skip(name, "it runs on " + (other && *other ? "the node " + **other : "another node"));
       return {};
     }
-    if (!actor.parent.empty() && !node_.find(actor.parent)) {
+    if (!actor.parent.empty() && !find_here(node_.local(), actor.parent)) {
       return unexpected(actor_error(actor, "its parent " + actor.parent + " does not exist")
                             .with_hint("list the parent before its children"));
     }
@@ -91,7 +92,7 @@ class ActorStarter {
     const GrainId id(grain.kind, grain.name);
     const Duration timeout =
         std::min<Duration>(options.activation_timeout, std::chrono::hours(24)) +
-        node_.ask_timeout();
+        node_.local().ask_timeout();
     const auto active = node_.system().ask(id, ActivateGrain(), timeout);
     if (active) return {};
     const Error& error = active.error();
@@ -104,7 +105,8 @@ class ActorStarter {
   }
 
   bool has_role(const std::string& role) const {
-    return !is_clustered_ || cluster::has_role(node_.settings().list("cluster.roles"), role);
+    return !is_clustered_ ||
+           cluster::has_role(node_.reloader().settings().list("cluster.roles"), role);
   }
 
   void skip(const std::string& name, const std::string& reason) {

@@ -47,9 +47,4 @@ Result<Kinds> register_kinds(const CommandLine& line, const Program& program) {
   return kinds;
 }
 
-Result<std::shared_ptr<const schema::MessageTypes>> load_types(const config::Settings& settings) {
-  return schema::MessageTypes::load(settings.text("plugins.proto-dir"),
-                                    !settings.is_default("plugins.proto-dir"));
-}
-
 }  // namespace goakt::daemon

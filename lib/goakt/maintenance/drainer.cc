@@ -10,8 +10,9 @@
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/timing.h"
+#include "goakt/config/reload.h"
 #include "goakt/maintenance/internal/waiting_tells.h"
-#include "goakt/node/node.h"
+#include "goakt/plugin/kinds.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -69,7 +70,7 @@ void report_grains(Operation& operation, const GrainAccess& grains, std::size_t 
 }
 
 // Returns the number of tells that still depend on the node, which is also in the result.
-std::uint64_t deliver_tells(Operation& operation, node::Node& node, TimePoint deadline) {
+std::uint64_t deliver_tells(Operation& operation, const Parts& parts, TimePoint deadline) {
   std::uint64_t reported = 0;
   const auto report = [&](std::uint64_t waiting) {
     if (std::exchange(reported, waiting) == waiting) return;
@@ -77,7 +78,7 @@ std::uint64_t deliver_tells(Operation& operation, node::Node& node, TimePoint de
     operation.set_result(result.set("waitingTells", waiting).dump());
   };
   operation.set_phase("delivering-tells");
-  const std::uint64_t left = await_waiting_tells(node, [&](std::uint64_t waiting) {
+  const std::uint64_t left = await_waiting_tells(parts, [&](std::uint64_t waiting) {
     report(waiting);
     return !operation.is_cancelled() && SystemClock::instance().now() < deadline;
   });
@@ -88,14 +89,6 @@ std::uint64_t deliver_tells(Operation& operation, node::Node& node, TimePoint de
 
 }  // namespace
 
-Drainer::Drainer(node::Node& node, cluster::PlacementService& placement,
-                 cluster::SharedRules& rules, Logger log, std::function<void()> on_leave)
-    : node_(node),
-      placement_(placement),
-      rules_(rules),
-      log_(std::move(log)),
-      on_leave_(std::move(on_leave)) {}
-
 OrRefusal<> Drainer::check_idle() const {
   MutexLock lock(mutex_);
   return check_idle_locked();
@@ -103,18 +96,19 @@ OrRefusal<> Drainer::check_idle() const {
 
 OrRefusal<> Drainer::check_idle_locked() const {
   if (has_decided_to_leave_ || is_shutting_down_)
-    return refuse(Problem::wrong_state, node_.id() + " is leaving the cluster");
+    return refuse(Problem::wrong_state, parts_.membership.id() + " is leaving the cluster");
   if (operation_ && !operation_->has_finished())
-    return refuse(Problem::drain_in_progress,
-                  node_.id() + " is being drained by " + operation_->id(),
-                  "wait for the operation, or end it: goaktctl node drain-cancel " + node_.id());
+    return refuse(
+        Problem::drain_in_progress,
+        parts_.membership.id() + " is being drained by " + operation_->id(),
+        "wait for the operation, or end it: goaktctl node drain-cancel " + parts_.membership.id());
   return {};
 }
 
 void Drainer::set_state(NodeState state, const Cause& cause) {
-  if (placement_.states()->own().state == state) return;
+  if (parts_.placement.states()->own().state == state) return;
   const WallTime now = SystemClock::instance().wall();
-  placement_.states()->change_own([&](cluster::MemberStatus& status) {
+  parts_.placement.states()->change_own([&](cluster::MemberStatus& status) {
     if (status.state == NodeState::active || !cause.reason.empty()) {
       status.reason = cause.reason;
       status.by = cause.by;
@@ -122,19 +116,19 @@ void Drainer::set_state(NodeState state, const Cause& cause) {
     }
     status.state = state;
   });
-  node_.attributes_changed();
   const std::string word(to_string(state));
-  node_.events().add({0, now, "node.state", node_.id(), word});
-  log_.info("node state changed", {{"state", word}, {"by", cause.by}, {"reason", cause.reason}});
+  parts_.on_state(word);
+  parts_.log.info("node state changed",
+                  {{"state", word}, {"by", cause.by}, {"reason", cause.reason}});
 }
 
 OrRefusal<> Drainer::cordon(const Cause& cause) {
   {
     MutexLock lock(mutex_);
     if (auto idle = check_idle_locked(); !idle) return idle;
-    if (placement_.accepts_actors()) set_state(NodeState::cordoned, cause);
+    if (parts_.placement.accepts_actors()) set_state(NodeState::cordoned, cause);
   }
-  placement_.announce();
+  parts_.placement.announce();
   return {};
 }
 
@@ -144,18 +138,18 @@ OrRefusal<> Drainer::uncordon(const Cause& cause) {
     if (auto idle = check_idle_locked(); !idle) return idle;
     set_state(NodeState::active, cause);
   }
-  placement_.announce();
+  parts_.placement.announce();
   return {};
 }
 
 std::size_t Drainer::count_active_others() const {
-  return static_cast<std::size_t>(
-      std::ranges::count(placement_.others(), NodeState::active, &cluster::MemberStatus::state));
+  return static_cast<std::size_t>(std::ranges::count(parts_.placement.others(), NodeState::active,
+                                                     &cluster::MemberStatus::state));
 }
 
 OrRefusal<> Drainer::check_survivors() const {
   const std::size_t active = count_active_others();
-  const std::size_t quorum = node_.cluster()->quorum();
+  const std::size_t quorum = parts_.membership.quorum();
   if (active >= quorum) return {};
   return refuse(Problem::no_eligible_node,
                 active == 0 ? "no other member is active"
@@ -165,10 +159,10 @@ OrRefusal<> Drainer::check_survivors() const {
 }
 
 std::vector<cluster::PlacedActor> Drainer::local_actors() const {
-  const bool relocates = node_.settings().flag("system.relocation");
-  const std::string id = node_.id();
+  const bool relocates = parts_.configuration.settings().flag("system.relocation");
+  const std::string id = parts_.membership.id();
   std::vector<cluster::PlacedActor> actors;
-  for (const Pid& actor : node_.system().actors()) {
+  for (const Pid& actor : parts_.system.actors()) {
     // Children stop with their parent, which creates them again.
     if (const Pid parent = actor.parent(); !parent || !parent.is_system()) continue;
     const std::string kind = actor.kind();
@@ -176,8 +170,8 @@ std::vector<cluster::PlacedActor> Drainer::local_actors() const {
                       .kind = kind,
                       .node = id,
                       .role = RemoteAccess::role_of(actor),
-                      .is_relocatable = relocates && actor.is_relocatable() &&
-                                        node_.kinds().find(kind) != nullptr,
+                      .is_relocatable =
+                          relocates && actor.is_relocatable() && parts_.kinds.find(kind) != nullptr,
                       .is_singleton = actor.is_singleton()});
   }
   std::ranges::sort(actors, {}, &cluster::PlacedActor::name);
@@ -194,7 +188,7 @@ std::size_t Drainer::count_movable_actors() const {
 cluster::MovePlan Drainer::plan_for(const std::vector<cluster::PlacedActor>& actors,
                                     const DrainRequest& request) const {
   if (actors.empty()) return {};
-  return cluster::plan_evacuation(actors, placement_.survey(), *rules_.cached(),
+  return cluster::plan_evacuation(actors, parts_.placement.survey(), *parts_.rules.cached(),
                                   {.to = request.to,
                                    .moves_pinned = request.is_forced,
                                    .moves_singletons = request.leaves,
@@ -206,7 +200,7 @@ OrRefusal<cluster::MovePlan> Drainer::plan(const DrainRequest& request) {
   if (!request.moves_actors) return cluster::MovePlan();
   if (request.is_forced) return plan_for(local_actors(), request);
   if (auto enough = check_survivors(); !enough) return tl::unexpected(enough.error());
-  GOAKT_CHECK(rules_.read());
+  GOAKT_CHECK(parts_.rules.read());
   cluster::MovePlan plan = plan_for(local_actors(), request);
   for (const cluster::PlannedMove& actor : plan.blocked)
     if (actor.problem == Problem::kind_not_registered)
@@ -225,13 +219,13 @@ OrRefusal<OperationPtr> Drainer::start(DrainRequest request) {
 
 Result<OperationPtr> Drainer::start_locked(DrainRequest request) {
   const OperationRequest description{
-      request.moves_actors ? "node.drain" : "node.leave", node_.id(), request.cause.by,
+      request.moves_actors ? "node.drain" : "node.leave", parts_.membership.id(), request.cause.by,
       request.cause.request_id,
       std::chrono::ceil<std::chrono::milliseconds>(request.limits.deadline)};
   const auto work = [this, request = std::move(request)](Operation& operation) {
     return run(operation, request);
   };
-  GOAKT_TRY(operation_, node_.operations().start(description, work));
+  GOAKT_TRY(operation_, parts_.operations.start(description, work));
   return operation_;
 }
 
@@ -239,25 +233,25 @@ Status Drainer::drain(Operation& operation, const DrainRequest& request) {
   // Actors that were accepted before the cordon belong to the plan.
   auto& clock = SystemClock::instance();
   const TimePoint began = clock.now();
-  while (placement_.is_starting_actors() && !operation.is_cancelled() &&
+  while (parts_.placement.is_starting_actors() && !operation.is_cancelled() &&
          clock.now() - began < request.limits.grace)
     clock.sleep_for(std::chrono::milliseconds(5));
-  const GrainAccess grains(node_.system());
+  const GrainAccess grains(parts_.system);
   const std::size_t active_grains = grains.count();
   MoveLimits limits = request.limits;
   if (active_grains != 0) {
-    deactivate_grains(operation, node_.system(), limits);
+    deactivate_grains(operation, parts_.system, limits);
     limits.deadline -= clock.now() - began;
   }
   const auto make_plan = [&](const cluster::MoveProgress& progress) {
     return plan_for(progress.remaining(local_actors()), request);
   };
   const auto has_left = [this](const std::string& name) {
-    return !RemoteAccess(node_.system()).find({}, name);
+    return !RemoteAccess(parts_.system).find({}, name);
   };
   std::uint64_t tells = 0;
   const auto finish = [&]() -> Status {
-    tells = deliver_tells(operation, node_, time_after(began, request.limits.deadline));
+    tells = deliver_tells(operation, parts_, time_after(began, request.limits.deadline));
     if (tells == 0) return {};
     return unexpected(
         Error(ErrorCode::request_timeout, "the actors have moved, but " + std::to_string(tells) +
@@ -265,17 +259,18 @@ Status Drainer::drain(Operation& operation, const DrainRequest& request) {
             .with_hint("drain the node again; goaktctl cluster check names full mailboxes"));
   };
   Status ended =
-      run_moves(operation, placement_,
+      run_moves(operation, parts_.placement,
                 {.plan = make_plan, .limits = limits, .has_left = has_left, .finish = finish});
   if (active_grains != 0) report_grains(operation, grains, active_grains);
   const OperationStatus status = operation.status();
   for (const OperationFailure& failure : status.failures)
-    log_.warn("an actor could not be moved", {{"actor", failure.id}, {"reason", failure.detail}});
+    parts_.log.warn("an actor could not be moved",
+                    {{"actor", failure.id}, {"reason", failure.detail}});
   if (tells != 0) {
-    log_.warn("the drain has ended before all tells were delivered",
-              {{"moved", status.done}, {"tells", tells}});
+    parts_.log.warn("the drain has ended before all tells were delivered",
+                    {{"moved", status.done}, {"tells", tells}});
   } else if (ended && status.failed == 0 && !operation.is_cancelled()) {
-    log_.info("drain finished", {{"moved", status.done}, {"skipped", status.skipped}});
+    parts_.log.info("drain finished", {{"moved", status.done}, {"skipped", status.skipped}});
   } else {
     const char* const why =
         operation.is_cancelled() ? "it has timed out or was cancelled" : "moves have failed";
@@ -286,18 +281,19 @@ Status Drainer::drain(Operation& operation, const DrainRequest& request) {
 
 void Drainer::warn_of_remaining_actors(const OperationStatus& status,
                                        const std::string& reason) const {
-  log_.warn("the drain has ended before all actors have moved",
-            {{"moved", status.done}, {"remaining", count_movable_actors()}, {"reason", reason}});
+  parts_.log.warn(
+      "the drain has ended before all actors have moved",
+      {{"moved", status.done}, {"remaining", count_movable_actors()}, {"reason", reason}});
 }
 
 Status Drainer::run(Operation& operation, const DrainRequest& request) {
   const auto enter = [&](NodeState state) {
     set_state(state, request.cause);
-    placement_.announce();
+    parts_.placement.announce();
   };
   Status ended;
   if (request.moves_actors) {
-    const NodeState before = placement_.states()->own().state;
+    const NodeState before = parts_.placement.states()->own().state;
     enter(NodeState::draining);
     // Of two members that begin at the same time, at least one now knows of the other.
     if (const auto enough = check_survivors(); !enough && !request.is_forced) {
@@ -317,7 +313,7 @@ Status Drainer::run(Operation& operation, const DrainRequest& request) {
     enter(NodeState::leaving);
     MutexLock lock(mutex_);
     has_decided_to_leave_ = true;
-    if (on_leave_ && !is_shutting_down_) on_leave_();
+    if (parts_.on_leave && !is_shutting_down_) parts_.on_leave();
   }
   return ended;
 }
@@ -328,14 +324,15 @@ bool Drainer::has_decided_to_leave() const {
 }
 
 void Drainer::drain_for_shutdown(const Cause& cause) {
-  const config::Settings settings = node_.settings();
-  if (!settings.flag("shutdown.drain") || !node_.system().is_running() ||
-      node_.cluster()->size() == 1)
+  const config::Settings settings = parts_.configuration.settings();
+  if (!settings.flag("shutdown.drain") || !parts_.system.is_running() ||
+      parts_.membership.size() == 1)
     return;
-  if (node_.is_paused() || !node_.cluster()->has_quorum() || count_active_others() == 0) {
-    if (node_.system().num_actors() != 0)
-      log_.warn("the node stops without a drain, because no member can take its actors now",
-                {{"remaining", count_movable_actors()}});
+  if (RemoteAccess(parts_.system).are_actors_paused() || !parts_.membership.has_quorum() ||
+      count_active_others() == 0) {
+    if (parts_.system.num_actors() != 0)
+      parts_.log.warn("the node stops without a drain, because no member can take its actors now",
+                      {{"remaining", count_movable_actors()}});
     return;
   }
   const MoveLimits limits{.grace = settings.duration("shutdown.actor-grace"),
@@ -353,11 +350,11 @@ bool Drainer::run_forced_drain(const Cause& cause, const MoveLimits& limits) {
       start_locked({.cause = cause, .limits = limits, .leaves = true, .is_forced = true});
   lock.unlock();
   if (!operation) {
-    log_.log(LogLevel::warn, "the node stops without a drain", operation.error());
+    parts_.log.log(LogLevel::warn, "the node stops without a drain", operation.error());
     return false;
   }
   (*operation)->wait(limits.deadline);
-  node_.operations().abort(**operation);
+  parts_.operations.abort(**operation);
   const OperationStatus status = (*operation)->status();
   if (!status.started) warn_of_remaining_actors(status, "it has timed out before it began");
   return status.state == OperationState::succeeded;
@@ -369,40 +366,41 @@ void Drainer::shut_down() {
   shutdown_began_ = SystemClock::instance().now();
   const OperationPtr replaced = has_decided_to_leave_ ? nullptr : operation_;
   lock.unlock();
-  if (replaced) node_.operations().abort(*replaced);
+  if (replaced) parts_.operations.abort(*replaced);
 
   const Cause cause{.by = "shutdown"};
   const bool was_requested = has_decided_to_leave();
-  const GrainAccess grains(node_.system());
+  const GrainAccess grains(parts_.system);
   const bool had_grains = grains.count() != 0;
   if (!was_requested) drain_for_shutdown(cause);
   // Other members send to the former grains of this node until it has forwarded a message of
   // theirs.
   const bool has_drained_grains = had_grains && grains.count() == 0;
   set_state(NodeState::leaving, cause);
-  placement_.announce();
+  parts_.placement.announce();
 
   // Clients need time to finish their requests, and to fetch the result of the operation.
-  const Duration linger = node_.settings().duration("shutdown.linger");
+  const Duration linger = parts_.configuration.settings().duration("shutdown.linger");
   lock.lock();
-  if (was_requested || has_drained_grains || placement_.is_forwarding())
+  if (was_requested || has_drained_grains || parts_.placement.is_forwarding())
     hurried_.wait_for(lock, linger, [this]() GOAKT_REQUIRES(mutex_) { return is_hurried_; });
 }
 
-void Drainer::finish_forwarding(cluster::ActorMover& mover) {
-  const bool is_quiet = mover.close(cluster::kForwardingTimeout);
-  const Duration timeout = node_.settings().duration("shutdown.drain-timeout");
-  const std::uint64_t tells = await_waiting_tells(node_, [&](std::uint64_t) {
-    const bool is_running = node_.system().is_running();
+void Drainer::finish_forwarding() {
+  const bool is_quiet = parts_.mover.close(cluster::kForwardingTimeout);
+  const Duration timeout = parts_.configuration.settings().duration("shutdown.drain-timeout");
+  const std::uint64_t tells = await_waiting_tells(parts_, [&](std::uint64_t) {
+    const bool is_running = parts_.system.is_running();
     MutexLock lock(mutex_);
     return is_running && !is_hurried_ && SystemClock::instance().now() - shutdown_began_ < timeout;
   });
   if (tells != 0) {
-    log_.warn("the node stops before all tells were delivered; they may be lost",
-              {{"tells", tells}});
-    if (node_.cluster()->size() != 1) is_drain_incomplete_ = true;
-  } else if (!is_quiet && !mover.close(2 * cluster::kForwardingQuietPeriod)) {
-    log_.warn("this node still forwards messages to actors that have moved; some may be lost");
+    parts_.log.warn("the node stops before all tells were delivered; they may be lost",
+                    {{"tells", tells}});
+    if (parts_.membership.size() != 1) is_drain_incomplete_ = true;
+  } else if (!is_quiet && !parts_.mover.close(2 * cluster::kForwardingQuietPeriod)) {
+    parts_.log.warn(
+        "this node still forwards messages to actors that have moved; some may be lost");
   }
   MutexLock lock(mutex_);
   is_hurried_ = true;  // nothing is left to skip
@@ -411,7 +409,7 @@ void Drainer::finish_forwarding(cluster::ActorMover& mover) {
 bool Drainer::hurry() {
   MutexLock lock(mutex_);
   if (std::exchange(is_hurried_, true)) return false;
-  if (operation_) node_.operations().cancel(*operation_);
+  if (operation_) parts_.operations.cancel(*operation_);
   hurried_.notify_all();
   return true;
 }

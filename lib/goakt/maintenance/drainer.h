@@ -2,27 +2,17 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
-#include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/placement/move_plan.h"
 #include "goakt/maintenance/move_operation.h"
 #include "goakt/maintenance/operations.h"
+#include "goakt/maintenance/parts.h"
 #include "goakt/maintenance/refusal.h"
 
 #include <atomic>
 #include <cstddef>
-#include <functional>
 #include <string>
 #include <vector>
-
-namespace goakt::cluster {
-class ActorMover;
-class SharedRules;
-}  // namespace goakt::cluster
-
-namespace goakt::node {
-class Node;
-}
 
 namespace goakt::maintenance {
 
@@ -57,10 +47,8 @@ struct DrainRequest {
 // Thread-safe.
 class GOAKT_API Drainer {
  public:
-  // The references must outlive this object and its operations. `on_leave` is called when the node
-  // should be stopped, and must not block.
-  Drainer(node::Node& node, cluster::PlacementService& placement, cluster::SharedRules& rules,
-          Logger log, std::function<void()> on_leave);
+  // `parts` must outlive it.
+  explicit Drainer(const Parts& parts) : parts_(parts) {}
 
   [[nodiscard]] OrRefusal<> check_idle() const;
   // Both succeed if there is nothing to change. A drained node counts as cordoned.
@@ -81,7 +69,7 @@ class GOAKT_API Drainer {
   // The last step before the actors stop. Refuses further moves, and blocks while messages arrive
   // for actors that have moved, or tells depend on this node. The latter ends at
   // shutdown.drain-timeout, which counts from the call of shut_down().
-  void finish_forwarding(cluster::ActorMover& mover);
+  void finish_forwarding();
   // Makes both return as soon as the moves in progress have ended and their messages have had a few
   // seconds. Returns false if that changes nothing.
   bool hurry();
@@ -109,11 +97,7 @@ class GOAKT_API Drainer {
   // Blocks. Returns true if the drain has succeeded.
   bool run_forced_drain(const Cause& cause, const MoveLimits& limits);
 
-  node::Node& node_;
-  cluster::PlacementService& placement_;
-  cluster::SharedRules& rules_;
-  const Logger log_;
-  const std::function<void()> on_leave_;
+  const Parts& parts_;
   std::atomic<bool> is_drain_incomplete_{false};
 
   mutable Mutex mutex_;

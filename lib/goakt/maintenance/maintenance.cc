@@ -12,16 +12,11 @@ constexpr std::chrono::seconds kMaintenanceInterval{1};
 
 }  // namespace
 
-Maintenance::Maintenance(node::Node& node, cluster::PlacementService& placement,
-                         std::shared_ptr<cluster::SharedRules> rules, Logger log,
-                         std::function<void()> on_leave)
-    : placement_(placement),
-      rules_(std::move(rules)),
-      drainer_(node, placement, *rules_, std::move(log), std::move(on_leave)),
-      rebalancer_(node, placement, *rules_) {
+Maintenance::Maintenance(Parts parts)
+    : parts_(std::move(parts)), drainer_(parts_), rebalancer_(parts_) {
   // The first spawns already need both. After a failure, the thread tries again.
-  static_cast<void>(rules_->read());
-  placement_.announce();
+  static_cast<void>(rules().read());
+  placement().announce();
   thread_ = std::thread([this] { run(); });
 }
 
@@ -30,8 +25,8 @@ Maintenance::~Maintenance() {
 }
 
 void Maintenance::set_weight(int weight) {
-  placement_.states()->change_own([&](cluster::MemberStatus& status) { status.weight = weight; });
-  placement_.announce();
+  placement().states()->change_own([&](cluster::MemberStatus& status) { status.weight = weight; });
+  placement().announce();
 }
 
 void Maintenance::run() {
@@ -40,16 +35,16 @@ void Maintenance::run() {
   while (!closed_.wait_for(lock, kMaintenanceInterval,
                            [this]() GOAKT_REQUIRES(mutex_) { return is_closed_; })) {
     lock.unlock();
-    rules_->repair();
-    rules_->refresh();
-    placement_.announce();
+    rules().repair();
+    rules().refresh();
+    placement().announce();
     rebalancer_.tick();
     lock.lock();
   }
 }
 
 void Maintenance::shut_down() {
-  placement_.abandon_delegated_moves();
+  placement().abandon_delegated_moves();
   rebalancer_.stop();
   drainer_.shut_down();
   close();

@@ -1,15 +1,13 @@
 #pragma once
 
 #include "goakt/base/export.h"
-#include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/maintenance/drainer.h"
+#include "goakt/maintenance/parts.h"
 #include "goakt/maintenance/rebalancer.h"
 
-#include <functional>
-#include <memory>
 #include <thread>
 
 namespace goakt::maintenance {
@@ -18,18 +16,15 @@ namespace goakt::maintenance {
 // of its own keeps states and rules current. Thread-safe, except for shut_down().
 class GOAKT_API Maintenance {
  public:
-  // Reads the rules and the states of the members. `placement` must be open; it and the node must
-  // outlive this object. For `on_leave`, see Drainer.
-  Maintenance(node::Node& node, cluster::PlacementService& placement,
-              std::shared_ptr<cluster::SharedRules> rules, Logger log,
-              std::function<void()> on_leave);
+  // Reads the rules and the states of the members.
+  explicit Maintenance(Parts parts);
   ~Maintenance();
   Maintenance(const Maintenance&) = delete;
   Maintenance& operator=(const Maintenance&) = delete;
 
-  cluster::PlacementService& placement() { return placement_; }
+  cluster::PlacementService& placement() { return parts_.placement; }
 
-  const std::shared_ptr<cluster::SharedRules>& rules() { return rules_; }
+  cluster::SharedRules& rules() { return parts_.rules; }
 
   Drainer& drainer() { return drainer_; }
 
@@ -44,8 +39,7 @@ class GOAKT_API Maintenance {
   void run();
   void close();
 
-  cluster::PlacementService& placement_;
-  const std::shared_ptr<cluster::SharedRules> rules_;
+  const Parts parts_;
   Drainer drainer_;
   Rebalancer rebalancer_;
 

@@ -6,9 +6,9 @@
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/survey.h"
 #include "goakt/cluster/timing.h"
+#include "goakt/config/reload.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/maintenance/move_operation.h"
-#include "goakt/node/node.h"
 
 #include <algorithm>
 #include <utility>
@@ -29,32 +29,29 @@ constexpr std::chrono::seconds kMapSettleTimeout{10};
 constexpr std::uint64_t kBusyMailboxDepth = 1'000;
 
 // While partitions move, a list of the actors may be incomplete.
-Status check_map_settled(const node::Node& node) {
+Status check_map_settled(const dmap::MapService* map) {
   const auto is_moving = [](const auto& partition) { return partition.owners.size() > 1; };
-  if (node.map() != nullptr && std::ranges::any_of(node.map()->status().partitions, is_moving))
+  if (map != nullptr && std::ranges::any_of(map->status().partitions, is_moving))
     return fail(ErrorCode::relocation_in_progress, "partitions of the distributed map are moving");
   return {};
 }
 
 }  // namespace
 
-Rebalancer::Rebalancer(node::Node& node, cluster::PlacementService& placement,
-                       cluster::SharedRules& rules)
-    : node_(node),
-      placement_(placement),
-      rules_(rules),
-      is_joining_(node.settings().flag("cluster.rebalance-on-join")),
+Rebalancer::Rebalancer(const Parts& parts)
+    : parts_(parts),
+      is_joining_(parts.configuration.settings().flag("cluster.rebalance-on-join")),
       join_deadline_(SystemClock::instance().now() + kJoinRebalanceTimeout) {}
 
 Result<cluster::MovePlan> Rebalancer::plan(const RebalanceOptions& options) const {
-  GOAKT_TRY(const PlacementRules rules, rules_.read());
-  GOAKT_TRY(auto actors, placement_.find_actors());
-  const std::vector<cluster::Host> hosts = placement_.survey();
+  GOAKT_TRY(const PlacementRules rules, parts_.rules.read());
+  GOAKT_TRY(auto actors, parts_.placement.find_actors());
+  const std::vector<cluster::Host> hosts = parts_.placement.survey();
   cluster::MovePlan ideal = cluster::plan_rebalance(actors, hosts, rules, options);
   if (ideal.moves.empty()) return ideal;
 
   GOAKT_TRY(const auto spared,
-            placement_.find_spared(actors, hosts, {options.min_age_ms, kBusyMailboxDepth}));
+            parts_.placement.find_spared(actors, hosts, {options.min_age_ms, kBusyMailboxDepth}));
   for (cluster::PlacedActor& actor : actors)
     if (spared.contains(actor.name)) actor.is_relocatable = false;
   cluster::MovePlan plan = cluster::plan_rebalance(actors, hosts, rules, options);
@@ -65,11 +62,12 @@ Result<cluster::MovePlan> Rebalancer::plan(const RebalanceOptions& options) cons
 }
 
 bool Rebalancer::is_own(const RebalanceClaim& claim) const {
-  return claim.owner == node_.id() && WallTime(Duration(claim.birthdate)) == node_.birthdate();
+  return claim.owner == parts_.membership.id() &&
+         WallTime(Duration(claim.birthdate)) == parts_.birthdate;
 }
 
 MemberHealth Rebalancer::health_of_owner(const RebalanceClaim& claim) const {
-  for (const cluster::MemberInfo& member : node_.cluster()->members())
+  for (const cluster::MemberInfo& member : parts_.membership.members())
     if (member.id == claim.owner && member.birthdate == WallTime(Duration(claim.birthdate)))
       return member.health;
   return MemberHealth::gone;
@@ -85,14 +83,14 @@ bool Rebalancer::is_turn_to_resume(const RebalanceClaim& claim) {
   if (std::exchange(abandoned_, claim) != claim) abandoned_at_ = now;
   const Duration grace =
       owner == MemberHealth::gone ? Duration::zero() : cluster::kLostSessionGrace;
-  const std::optional<Duration> delay =
-      cluster::duty_delay(cluster::known_members(*node_.cluster(), placement_.states().get()));
+  const std::optional<Duration> delay = cluster::duty_delay(
+      cluster::known_members(parts_.membership, parts_.placement.states().get()));
   return delay && now >= abandoned_at_ + grace + *delay;
 }
 
 std::optional<std::string> Rebalancer::find_draining() const {
-  std::vector<cluster::MemberStatus> members = placement_.others();
-  members.push_back(placement_.states()->own());
+  std::vector<cluster::MemberStatus> members = parts_.placement.others();
+  members.push_back(parts_.placement.states()->own());
   for (const cluster::MemberStatus& member : members)
     if (member.state == cluster::NodeState::draining) return member.id;
   return std::nullopt;
@@ -110,25 +108,25 @@ OrRefusal<OperationPtr> Rebalancer::start(const RebalanceOptions& options, const
 
 OrRefusal<OperationPtr> Rebalancer::claim_and_start(const RebalanceClaim& wanted, bool resumes,
                                                     const std::string& request_id) {
-  if (!node_.cluster()->has_quorum()) return fail(ErrorCode::cluster_quorum);
+  if (!parts_.membership.has_quorum()) return fail(ErrorCode::cluster_quorum);
   if (const auto id = find_draining())
     return refuse(Problem::drain_in_progress, *id + " is being drained", "try again afterwards");
   RebalanceClaim found;
   const auto claim = [&](PlacementRules& rules) {
     found = rules.rebalance;
-    rules.rebalance = {node_.id(), node_.birthdate().time_since_epoch().count(), wanted.by,
-                       wanted.options};
+    rules.rebalance = {parts_.membership.id(), parts_.birthdate.time_since_epoch().count(),
+                       wanted.by, wanted.options};
     if (resumes) return found == wanted;
     return is_own(found) || health_of_owner(found) == MemberHealth::gone;
   };
-  GOAKT_TRY(const bool is_claimed, rules_.update(claim));
+  GOAKT_TRY(const bool is_claimed, parts_.rules.update(claim));
   if (!is_claimed)
     return refuse(Problem::wrong_state, "a rebalance is running on " + found.owner,
                   "goaktctl op list --running --node " + found.owner);
   const auto work = [this, options = wanted.options](Operation& operation) {
     return run(operation, options);
   };
-  GOAKT_TRY(operation_, node_.operations().start(
+  GOAKT_TRY(operation_, parts_.operations.start(
                             {"placement.rebalance", "cluster", wanted.by, request_id}, work));
   return operation_;
 }
@@ -136,7 +134,7 @@ OrRefusal<OperationPtr> Rebalancer::claim_and_start(const RebalanceClaim& wanted
 Status Rebalancer::renew_claim(std::uint64_t remaining_moves) {
   if (const auto id = find_draining())
     return fail(ErrorCode::request_canceled, "the drain of " + *id + " has ended the rebalance");
-  const auto renewed = rules_.update([&](PlacementRules& rules) {
+  const auto renewed = parts_.rules.update([&](PlacementRules& rules) {
     rules.rebalance.options.max_moves = remaining_moves;
     return is_own(rules.rebalance);
   });
@@ -147,7 +145,7 @@ Status Rebalancer::renew_claim(std::uint64_t remaining_moves) {
 
 // After a failure, tick() tries again.
 void Rebalancer::release_claim() {
-  static_cast<void>(rules_.update(
+  static_cast<void>(parts_.rules.update(
       [this](PlacementRules& rules) { return is_own(std::exchange(rules.rebalance, {})); }));
 }
 
@@ -156,7 +154,7 @@ Status Rebalancer::run(Operation& operation, const RebalanceOptions& options) {
   MoveWork work;
   work.limits.concurrency = options.concurrency;
   work.plan = [&](const cluster::MoveProgress& progress) -> Result<cluster::MovePlan> {
-    if (SystemClock::instance().now() < settle_deadline) GOAKT_CHECK(check_map_settled(node_));
+    if (SystemClock::instance().now() < settle_deadline) GOAKT_CHECK(check_map_settled(parts_.map));
     RebalanceOptions rest = options;
     rest.max_moves -= progress.moved();
     return plan(rest);
@@ -164,7 +162,7 @@ Status Rebalancer::run(Operation& operation, const RebalanceOptions& options) {
   work.may_move = [&](const cluster::MoveProgress& progress, const cluster::MoveBatch& batch) {
     return renew_claim(options.max_moves - progress.moved() - batch.names.size());
   };
-  Status ended = run_moves(operation, placement_, work);
+  Status ended = run_moves(operation, parts_.placement, work);
   release_claim();
   is_joining_ = false;
   return ended;
@@ -174,7 +172,7 @@ void Rebalancer::tick() {
   MutexLock lock(mutex_);
   if (is_stopped_ || (operation_ && !operation_->has_finished())) return;
   if (SystemClock::instance().now() >= join_deadline_) is_joining_ = false;
-  const RebalanceClaim claim = rules_.cached()->rebalance;
+  const RebalanceClaim claim = parts_.rules.cached()->rebalance;
   // In a rolling update, all actors may have just moved.
   const RebalanceClaim on_join{.by = "cluster.rebalance-on-join", .options = {.min_age_ms = 0}};
   // After a refusal, the next call tries again.
@@ -189,7 +187,7 @@ void Rebalancer::tick() {
 void Rebalancer::stop() {
   MutexLock lock(mutex_);
   is_stopped_ = true;
-  if (operation_) node_.operations().abort(*operation_);
+  if (operation_) parts_.operations.abort(*operation_);
 }
 
 }  // namespace goakt::maintenance

@@ -5,21 +5,13 @@
 #include "goakt/cluster/members/member_health.h"
 #include "goakt/cluster/placement/move_plan.h"
 #include "goakt/maintenance/operations.h"
+#include "goakt/maintenance/parts.h"
 #include "goakt/maintenance/refusal.h"
 
 #include <atomic>
 #include <cstdint>
 #include <optional>
 #include <string>
-
-namespace goakt::cluster {
-class PlacementService;
-class SharedRules;
-}  // namespace goakt::cluster
-
-namespace goakt::node {
-class Node;
-}
 
 namespace goakt::maintenance {
 
@@ -29,8 +21,8 @@ namespace goakt::maintenance {
 // wait for the store.
 class GOAKT_API Rebalancer {
  public:
-  // The references must outlive this object and its operations.
-  Rebalancer(node::Node& node, cluster::PlacementService& placement, cluster::SharedRules& rules);
+  // `parts` must outlive it.
+  explicit Rebalancer(const Parts& parts);
 
   // Returns what a rebalance would move now. Young and busy actors are spared, and are listed as
   // staying if no others move in their place. Errors: those of the store and of remoting.
@@ -65,9 +57,7 @@ class GOAKT_API Rebalancer {
   Status renew_claim(std::uint64_t remaining_moves);
   void release_claim();
 
-  node::Node& node_;
-  cluster::PlacementService& placement_;
-  cluster::SharedRules& rules_;
+  const Parts& parts_;
   std::atomic<bool> is_joining_;
   // A node that could not start its rebalance until then becomes ready without one.
   const TimePoint join_deadline_;

@@ -5,7 +5,9 @@
 #include "goakt/base/text.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/base/uuid.h"
-#include "goakt/node/node.h"
+#include "goakt/maintenance/operations.h"
+#include "goakt/manage/lookup.h"
+#include "goakt/manage/spawner.h"
 
 #include <google/protobuf/wrappers.pb.h>
 
@@ -122,8 +124,9 @@ BenchResult send_asks(const Pid& to, const BenchRequest& request, MessageQuota& 
   return result;
 }
 
-BenchResult spawn_many(node::Node& node, const std::string& prefix, const BenchRequest& request,
-                       MessageQuota& quota, maintenance::Operation& operation) {
+BenchResult spawn_many(const LocalNode& node, const Spawner& spawner, const std::string& prefix,
+                       const BenchRequest& request, MessageQuota& quota,
+                       maintenance::Operation& operation) {
   BenchResult result;
   std::vector<Pid> spawned;
   while (quota.take(1) != 0) {
@@ -133,7 +136,7 @@ BenchResult spawn_many(node::Node& node, const std::string& prefix, const BenchR
     spawn.name = name;
     spawn.kind = request.kind;
     auto pid =
-        request.kind.empty() ? Result<Pid>(node.system().spawn<Sink>(name)) : node.spawn(spawn);
+        request.kind.empty() ? Result<Pid>(node.system().spawn<Sink>(name)) : spawner.spawn(spawn);
     if (!pid) {
       result.status = unexpected(std::move(pid).error());
       break;
@@ -221,7 +224,8 @@ Result<Message> bench_message(const Kind* kind, std::size_t size) {
           .with_hint("choose a message: goaktctl bench --type NAME --json '{...}'"));
 }
 
-Status run_bench(node::Node& node, const BenchRequest& options, maintenance::Operation& operation) {
+Status run_bench(const LocalNode& node, const Spawner& spawner, const BenchRequest& options,
+                 maintenance::Operation& operation) {
   using Type = BenchRequest::Type;
   BenchRequest request = options;
   if (!request.message)
@@ -231,12 +235,12 @@ Status run_bench(node::Node& node, const BenchRequest& options, maintenance::Ope
   bool own_target = false;
   if (request.type != Type::spawn) {
     if (!request.target.empty()) {
-      GOAKT_TRY(target, node.find(request.target));
+      GOAKT_TRY(target, find_here(node, request.target));
     } else if (!request.kind.empty()) {
       SpawnRequest spawn;
       spawn.name = name;
       spawn.kind = request.kind;
-      GOAKT_TRY(target, node.spawn(spawn));
+      GOAKT_TRY(target, spawner.spawn(spawn));
       own_target = true;
     } else if (request.type == Type::ask) {
       GOAKT_TRY(target, node.system().spawn<Echo>(name));
@@ -260,7 +264,8 @@ Status run_bench(node::Node& node, const BenchRequest& options, maintenance::Ope
       case Type::ask:
         return send_asks(target, request, quota, operation);
       default:
-        return spawn_many(node, name + "-" + std::to_string(i) + "-", request, quota, operation);
+        return spawn_many(node, spawner, name + "-" + std::to_string(i) + "-", request, quota,
+                          operation);
     }
   });
   // A tell returns before its message is handled.

@@ -15,11 +15,14 @@ namespace goakt {
 struct Kind;
 }
 
-namespace goakt::node {
-class Node;
+namespace goakt::maintenance {
+class Operation;
 }
 
 namespace goakt::manage {
+
+class LocalNode;
+class Spawner;
 
 // A benchmark of actors that runs inside the node, so that no client or network limits it.
 struct BenchRequest {
@@ -43,9 +46,10 @@ struct BenchRequest {
 [[nodiscard]] GOAKT_API Result<Message> bench_message(const Kind* kind, std::size_t size);
 
 // Runs the benchmark and sets the operation's result, a JSON object. Blocks until it has finished.
-// Errors: those of Node::find, Node::spawn and Pid::ask; unhandled if the target did not handle all
-// messages.
-[[nodiscard]] GOAKT_API Status run_bench(node::Node& node, const BenchRequest& request,
+// Errors: those of find_here, Spawner::spawn and Pid::ask; unhandled if the target did not handle
+// all messages.
+[[nodiscard]] GOAKT_API Status run_bench(const LocalNode& node, const Spawner& spawner,
+                                         const BenchRequest& request,
                                          maintenance::Operation& operation);
 
 }  // namespace goakt::manage

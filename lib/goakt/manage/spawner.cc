@@ -1,15 +1,14 @@
+#include "goakt/manage/spawner.h"
+
 #include "goakt/actor/remote/prepared_spawn.h"
 #include "goakt/base/address.h"
 #include "goakt/base/errors.h"
-#include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/placement/io/actor_placer.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/datacenter/datacenters.h"
-#include "goakt/node/cluster_services.h"
-#include "goakt/node/node.h"
-#include "goakt/node/remoting.h"
+#include "goakt/manage/lookup.h"
 #include "goakt/plugin/hosting.h"
 #include "goakt/remoting/actor_calls.h"
 #include "goakt/remoting/client.h"
@@ -17,9 +16,7 @@
 
 #include <thread>
 
-// The part of Node that spawns, finds and stops actors for operators.
-
-namespace goakt::node {
+namespace goakt::manage {
 
 namespace {
 
@@ -34,7 +31,7 @@ bool is_no_response(const Error& error) {
          error.is(ErrorCode::request_timeout);
 }
 
-Status check_is_no_grain(const Kinds& kinds, const manage::SpawnRequest& request) {
+Status check_is_no_grain(const Kinds& kinds, const SpawnRequest& request) {
   const Kind* const kind = kinds.find(request.kind);
   if (kind == nullptr || !kind->grain) return {};
   return unexpected(Error(ErrorCode::invalid_argument,
@@ -44,13 +41,13 @@ Status check_is_no_grain(const Kinds& kinds, const manage::SpawnRequest& request
 }
 
 // Returns true if only this node can run the actor.
-bool is_bound_here(const manage::SpawnRequest& request) {
+bool is_bound_here(const SpawnRequest& request) {
   if (request.singleton || !request.datacenter.empty()) return false;
   return !request.parent.empty() || (request.placement == Placement::local &&
                                      request.node.empty() && request.options.role.empty());
 }
 
-SpawnOnOptions choice_of(const manage::SpawnRequest& request) {
+SpawnOnOptions choice_of(const SpawnRequest& request) {
   const bool is_chosen = request.singleton || !request.node.empty();
   return {.placement = is_chosen ? Placement::round_robin : request.placement,
           .node = request.node,
@@ -60,25 +57,24 @@ SpawnOnOptions choice_of(const manage::SpawnRequest& request) {
 }
 
 // Returns true if an existing actor decides the result of a spawn that has failed with that error.
-bool may_exist(const manage::SpawnRequest& request, const Error& error) {
+bool may_exist(const SpawnRequest& request, const Error& error) {
   return error.is(ErrorCode::actor_already_exists) ||
          (request.if_absent && error.is(ErrorCode::no_eligible_node));
 }
 
 }  // namespace
 
-Result<std::optional<Pid>> Node::try_spawn(const manage::SpawnRequest& request) {
-  GOAKT_CHECK(check_is_no_grain(*kinds_, request));
+Result<std::optional<Pid>> Spawner::try_spawn(const SpawnRequest& request) const {
+  GOAKT_CHECK(check_is_no_grain(node_.kinds(), request));
   GOAKT_CHECK(names::check_user_actor(request.name));
   GOAKT_CHECK(internal::check_spawn_on_options(choice_of(request)));
-  if (services_->has_names() && request.parent.empty())
+  if (node_.registry() != nullptr && request.parent.empty())
     GOAKT_CHECK(cluster::check_cluster_name(request.name));
-  if (is_bound_here(request)) GOAKT_CHECK(plugin::find_kind(*kinds_, request.kind));
-  Status has_place =
-      is_bound_here(request) ? Status() : services_->placer()->check(choice_of(request));
+  if (is_bound_here(request)) GOAKT_CHECK(plugin::find_kind(node_.kinds(), request.kind));
+  Status has_place = is_bound_here(request) ? Status() : placer_.check(choice_of(request));
   if (!has_place && !may_exist(request, has_place.error()))
     return unexpected(std::move(has_place).error());
-  if (!request.parent.empty()) GOAKT_CHECK(find(request.parent));
+  if (!request.parent.empty()) GOAKT_CHECK(find_here(node_, request.parent));
   auto existing = find_existing(request);
   if (existing) {
     existing = accept_existing(request, *existing);
@@ -91,67 +87,69 @@ Result<std::optional<Pid>> Node::try_spawn(const manage::SpawnRequest& request) 
   return unexpected(existing.error().clone());
 }
 
-Result<Pid> Node::spawn_here(const manage::SpawnRequest& request) {
-  GOAKT_TRY(PreparedSpawn spawn, plugin::prepare_actor(*kinds_, request.kind, choice_of(request)));
+Result<Pid> Spawner::spawn_here(const SpawnRequest& request) const {
+  GOAKT_TRY(PreparedSpawn spawn,
+            plugin::prepare_actor(node_.kinds(), request.kind, choice_of(request)));
   auto& [recipe, options] = spawn;
   if (request.parent.empty())
-    return internal::spawn_recipe(*system_, request.name, std::move(recipe), std::move(options));
-  GOAKT_TRY(const Pid parent, find(request.parent));
+    return internal::spawn_recipe(node_.system(), request.name, std::move(recipe),
+                                  std::move(options));
+  GOAKT_TRY(const Pid parent, find_here(node_, request.parent));
   if (auto child = parent.child(request.name); child && child->is_running())
     return unexpected(errors::actor_already_exists(request.name));
   return internal::spawn_child(parent, request.name, std::move(recipe), std::move(options));
 }
 
-Result<Pid> Node::spawn(const manage::SpawnRequest& request) {
-  GOAKT_CHECK(check_is_no_grain(*kinds_, request));
+Result<Pid> Spawner::spawn(const SpawnRequest& request) const {
+  GOAKT_CHECK(check_is_no_grain(node_.kinds(), request));
   // An actor releases its name in the cluster shortly after it has stopped.
   const TimePoint deadline = SystemClock::instance().now() + kNameReleaseTimeout;
   for (;; std::this_thread::sleep_for(kNameReleaseTimeout / 100)) {
     auto pid = is_bound_here(request)
                    ? spawn_here(request)
-                   : system_->spawn_on(request.name, request.kind, choice_of(request));
+                   : node_.system().spawn_on(request.name, request.kind, choice_of(request));
     // Another member may have the kind. If this one does not either, it says which one is similar.
     if (!pid && pid.error().is(ErrorCode::type_not_registered))
-      GOAKT_CHECK(plugin::find_kind(*kinds_, request.kind));
+      GOAKT_CHECK(plugin::find_kind(node_.kinds(), request.kind));
     // Checked after the attempt, because another request may spawn the same name at the same time.
     if (pid || request.singleton || !may_exist(request, pid.error())) return pid;
     auto existing = find_existing(request);
     if (!existing && !existing.error().is(ErrorCode::actor_not_found)) return pid;
     if (existing) existing = accept_existing(request, *existing);
     if (existing || !existing.error().is(ErrorCode::actor_not_found)) return existing;
-    if (!services_->has_names() || !pid.error().is(ErrorCode::actor_already_exists) ||
+    if (node_.registry() == nullptr || !pid.error().is(ErrorCode::actor_already_exists) ||
         SystemClock::instance().now() >= deadline)
       return pid;
   }
 }
 
-Result<Pid> Node::find_existing(const manage::SpawnRequest& request) {
-  if (datacenters_ && !request.datacenter.empty()) {
-    auto places = datacenters_->choose(request.datacenter, request.name);
+Result<Pid> Spawner::find_existing(const SpawnRequest& request) const {
+  if (node_.datacenters() != nullptr && !request.datacenter.empty()) {
+    auto places = node_.datacenters()->choose(request.datacenter, request.name);
     // A datacenter that is drained keeps its actors.
     if (!places && places.error().is(ErrorCode::no_eligible_node) &&
         !request.datacenter.name.empty())
-      return system_->actor_of(request.name + "@" + request.datacenter.name);
+      return node_.system().actor_of(request.name + "@" + request.datacenter.name);
     if (!places) return unexpected(std::move(places).error());
-    return system_->actor_of(request.name + "@" + places->front().id);
+    return node_.system().actor_of(request.name + "@" + places->front().id);
   }
-  auto here = find(request.full_name());
-  if (here || !services_->has_names() || !request.parent.empty() ||
+  auto here = find_here(node_, request.full_name());
+  if (here || node_.registry() == nullptr || !request.parent.empty() ||
       !here.error().is(ErrorCode::actor_not_found))
     return here;
-  return services_->resolve(request.name, ask_timeout_);
+  return find_registered(node_, request.name);
 }
 
-Result<Pid> Node::accept_existing(const manage::SpawnRequest& request, const Pid& existing) const {
+Result<Pid> Spawner::accept_existing(const SpawnRequest& request, const Pid& existing) const {
   std::string kind = existing.kind();
   bool is_singleton = existing.is_singleton();
   std::string text = "the actor " + request.full_name() + " exists";
   if (!existing.is_local()) {
     GOAKT_TRY(const Address address, Address::parse(existing.path()));
     const auto ask = [&](auto query) {
-      return remoting_->client().call(wire::node_of(address), std::move(query), kPeerTimeout).get();
+      return node_.client()->call(wire::node_of(address), std::move(query), kPeerTimeout).get();
     };
-    text += " on " + member_id(address.host_port());
+    text += " on " + node_.member_id(address.host_port());
     auto known = ask(remoting::GetKind{request.name});
     if (!known && is_no_response(known.error()))
       return unexpected(
@@ -172,46 +170,4 @@ Result<Pid> Node::accept_existing(const manage::SpawnRequest& request, const Pid
               is_same_kind || kind.empty() ? text : text + " and is of kind " + kind);
 }
 
-Result<Pid> Node::find(std::string_view name, NameMatch match) {
-  auto pid = find_actor(*system_, name, match);
-  if (pid || !pid.error().is(ErrorCode::actor_not_found) || !pid.error().hint().empty()) return pid;
-  return unexpected(std::move(pid).error().with_hint("names are case sensitive: goaktctl ls " +
-                                                     std::string(name.substr(0, 3))));
-}
-
-Result<std::optional<std::string>> Node::find_other_node(std::string_view actor) {
-  if (!services_->has_names() || names::is_reserved(actor) || find(actor)) return std::nullopt;
-  if (!system_->is_running()) return fail(ErrorCode::actor_system_not_started);
-  auto found = services_->resolve(actor, ask_timeout_);
-  if (!found && found.error().is(ErrorCode::actor_not_found)) return std::nullopt;
-  if (!found)
-    return unexpected(std::move(found).error().while_doing("finding the node of the actor"));
-  const Pid pid = *std::move(found);
-  if (pid.is_local()) return std::nullopt;
-  GOAKT_TRY(const Address address, Address::parse(pid.path()));
-  return std::string(address.host_port());
-}
-
-Result<Pid> Node::find_on_any_node(std::string_view name) {
-  auto here = find(name);
-  if (here || !here.error().is(ErrorCode::actor_not_found)) return here;
-  const std::string_view top = name.substr(0, name.find('/'));
-  GOAKT_TRY(const auto other, find_other_node(top));
-  if (name == top && (other || datacenters_)) return system_->actor_of(name);
-  if (!other) return find(name);  // it may have arrived meanwhile
-  // The names of children are known to their own node only.
-  const HostPort address = parse_host_port(*other).value_or(HostPort());
-  const auto child =
-      remoting_->client().call(address, wire::FindActor{std::string(name)}, kPeerTimeout).get();
-  if (child) return remoting_->client().pid_of(*child);
-  if (child.error().is(ErrorCode::address_not_found)) return here;
-  return unexpected(child.error().clone());
-}
-
-Status Node::kill(std::string_view name) {
-  GOAKT_TRY(const Pid pid, find(name));
-  if (pid.is_system()) return fail(ErrorCode::shutdown_forbidden);
-  return pid.stop_blocking();
-}
-
-}  // namespace goakt::node
+}  // namespace goakt::manage

@@ -1,5 +1,7 @@
 #include "goakt/node/cluster_services.h"
 
+#include "goakt/actor/cluster/move.h"
+#include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/base/async/block_on.h"
@@ -21,6 +23,7 @@
 #include "goakt/cluster/topics/remote_topics.h"
 #include "goakt/node/internal/clustering.h"
 #include "goakt/node/internal/split_brain.h"
+#include "goakt/node/remoting.h"
 #include "goakt/plugin/hosting.h"
 
 #include <algorithm>
@@ -69,6 +72,15 @@ Error start_error(const Error& error, bool has_map) {
       .with_hint("check that etcd runs at these addresses");
 }
 
+// Stops the actor or grain whose name another node has taken over.
+void give_up_name(ActorSystem& system, const std::string& name) {
+  if (const auto grain = GrainId::from_path(name)) return GrainAccess(system).give_up(*grain);
+  const RemoteAccess runtime(system);
+  // In the order in which an actor passes these states.
+  const Pid starting = runtime.find_starting(name);
+  if (const Pid actor = starting ? starting : runtime.find({}, name)) stop_on_this_node(actor);
+}
+
 NodeMeta describe_system(ActorSystem& system, const config::Settings& settings) {
   const SystemOptions& options = RemoteAccess(system).options();
   return describe_node(settings, options.host, static_cast<std::uint16_t>(options.port));
@@ -100,6 +112,31 @@ ClusterPorts cluster_ports(ClusterMode mode, const Kinds& kinds) {
     ports.grains = std::make_shared<cluster::GrainPlacer>();
   }
   return ports;
+}
+
+void report_membership(ActorSystem& system, const cluster::MembershipEvent& event) {
+  using Kind = cluster::MembershipEvent::Kind;
+  const RemoteAccess runtime(system);
+  if (event.kind == Kind::left || event.kind == Kind::failed)
+    runtime.node_left(event.remoting.text());
+  const WallTime now = runtime.clock().wall();
+  switch (event.kind) {
+    case Kind::joined:
+      return runtime.publish(NodeJoined{event.node, now});
+    case Kind::left:
+      return runtime.publish(NodeLeft{event.node, now});
+    case Kind::failed:
+      return runtime.publish(NodeFailed{event.node, now});
+    case Kind::leader_changed:
+      return runtime.publish(LeaderChanged{event.node, now});
+  }
+}
+
+void report_peers(remoting::Client& client, const std::vector<cluster::NodeMeta>& peers,
+                  const Logger& log) {
+  auto& topics = static_cast<cluster::RemoteTopics&>(*client.runtime().ports().topic_relay);
+  if (const Status set = topics.set_peers(client, peers); !set)
+    log.log(LogLevel::warn, "a member gets no published messages", set.error());
 }
 
 ClusterServices::ClusterServices(ActorSystem& system, const Kinds& kinds, config::Settings settings,
@@ -353,26 +390,12 @@ void ClusterServices::start_placement() {
   placer_->open(parts());
 }
 
-// -- While it runs
-
-Result<Pid> ClusterServices::resolve(std::string_view name, Duration timeout) const {
-  // The callback may be dropped if the node stops, which would break a promise.
-  const auto begin = [&](std::function<void(Result<Pid>)> done) {
-    directory_->resolve(name, std::move(done));
-  };
-  return coro::block_on([&] { return coro::Strand::current().call<Pid>(begin); }, timeout);
-}
-
-std::vector<Pid> ClusterServices::singletons() const {
-  return directory_ ? directory_->singletons() : std::vector<Pid>();
-}
+// -- Stop
 
 void ClusterServices::halt() {
   is_halted_ = true;
   pause_->set_deadline(ActorPause::Reason::halted, TimePoint::min());
 }
-
-// -- Stop
 
 void ClusterServices::hand_over() {
   if (!relocator_) return;

@@ -27,6 +27,7 @@ namespace goakt::cluster {
 class ActorMover;
 class ActorPlacer;
 class GrainPlacer;
+struct MembershipEvent;
 class PlacementService;
 class RelocationService;
 }  // namespace goakt::cluster
@@ -47,6 +48,12 @@ ClusterMode cluster_mode(const config::Settings& settings);
 
 // Returns the ports that the actor system of a ClusterServices must have.
 ClusterPorts cluster_ports(ClusterMode mode, const Kinds& kinds);
+
+// Publishes the event on the system's stream. Watchers of a departed node's actors get Terminated.
+void report_membership(ActorSystem& system, const cluster::MembershipEvent& event);
+// Lets the topics of the client's system reach these members, and no others.
+void report_peers(remoting::Client& client, const std::vector<cluster::NodeMeta>& peers,
+                  const Logger& log);
 
 // Creates, connects and stops the parts that give the actors of a node their names and places in
 // the cluster: registry, directory, placers, mover and relocator.
@@ -115,24 +122,18 @@ class GOAKT_API ClusterServices {
   // Requires ClusterMode::registry.
   cluster::PlacementService& placement() const { return *placement_; }
 
-  // Returns true if open() has acquired a lease. The next three functions require that.
-  bool has_names() const { return mover_ != nullptr; }
+  // These require a registry, and that open() has succeeded.
+  cluster::ActorDirectory& directory() const { return *directory_; }
 
-  const std::shared_ptr<cluster::SharedRules>& rules() const { return rules_; }
+  cluster::SharedRules& rules() const { return *rules_; }
 
   cluster::ActorMover& mover() const { return *mover_; }
 
-  // Finds a top-level actor in this cluster, but not in other datacenters. Blocks. Errors: those of
-  // Directory::resolve, request_timeout.
-  [[nodiscard]] Result<Pid> resolve(std::string_view name, Duration timeout) const;
-
-  // These three are null, empty or 0 in a node without a registry.
+  // Null without a registry, and before start_placement().
   cluster::RelocationService* relocator() const { return relocator_.get(); }
 
-  std::vector<Pid> singletons() const;
-
   // Returns how many actors were stopped because another node had their name.
-  std::uint64_t stopped_duplicates() const { return stopped_duplicates_; }
+  const std::atomic<std::uint64_t>& stopped_duplicates() const { return stopped_duplicates_; }
 
  private:
   void create_registry();

@@ -2,9 +2,11 @@
 
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/inspection/inspect.h"
+#include "goakt/actor/lookup.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system_options.h"
 #include "goakt/base/async/task_thread.h"
+#include "goakt/base/errors.h"
 #include "goakt/base/hash.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/logging/log_output.h"
@@ -13,6 +15,7 @@
 #include "goakt/cluster/members/io/database_agreement.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/placement/io/actor_placer.h"
+#include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/config/remoting.h"
 #include "goakt/datacenter/datacenters.h"
 #include "goakt/discovery/peer_finder.h"
@@ -32,7 +35,6 @@
 #include "goakt/observe/audit_log.h"
 #include "goakt/plugin/application.h"
 #include "goakt/plugin/hosting.h"
-#include "goakt/plugin/internal/timed_call.h"
 #include "goakt/remoting/client.h"
 #include "goakt/state/client.h"
 
@@ -59,19 +61,18 @@ bool is_worth_recording(const Event& event) {
          !is_of_grain(std::get_if<ActorChildCreated>(&event));
 }
 
-}  // namespace
-
 // Records when the actor system begins to stop without a request, and when it has stopped.
-class Node::ShutdownStateHook final : public ShutdownHook {
+class LifecycleHook final : public ShutdownHook {
  public:
-  ShutdownStateHook(std::shared_ptr<ShutdownState> state, ShutdownPhase phase)
-      : state_(std::move(state)), phase_(phase) {}
+  LifecycleHook(std::shared_ptr<manage::Lifecycle> lifecycle, std::function<void()> on_failure,
+                ShutdownPhase phase)
+      : lifecycle_(std::move(lifecycle)), on_failure_(std::move(on_failure)), phase_(phase) {}
 
   Status execute(ActorSystem&) override {
     if (phase_ == ShutdownPhase::after_actors_stop) {
-      state_->ended = true;
-    } else if (!state_->requested && !state_->failed.exchange(true) && state_->on_failure) {
-      state_->on_failure();
+      lifecycle_->has_ended = true;
+    } else if (!lifecycle_->is_stopping && !lifecycle_->has_failed.exchange(true) && on_failure_) {
+      on_failure_();
     }
     return {};
   }
@@ -79,8 +80,54 @@ class Node::ShutdownStateHook final : public ShutdownHook {
   ShutdownPhase phase() const override { return phase_; }
 
  private:
-  const std::shared_ptr<ShutdownState> state_;
+  const std::shared_ptr<manage::Lifecycle> lifecycle_;
+  const std::function<void()> on_failure_;
   const ShutdownPhase phase_;
+};
+
+LogLevel configured_log_level(const config::Settings& settings) {
+  return parse_log_level(settings.text("log.level")).value_or(LogLevel::info);
+}
+
+// Ids of events differ between runs of a node, so that a client cannot mistake one for another.
+std::string origin_of_events(const config::Settings& settings, WallTime birthdate) {
+  return stable_hash_text(
+      settings.text("system.name") + std::to_string(birthdate.time_since_epoch().count()), 6);
+}
+
+// Ids of operations contain only the node, so that any run can tell whose they are.
+std::string tag_of_operations(const config::Settings& settings, const manage::LocalNode& node) {
+  return settings.flag("cluster.enabled")
+             ? maintenance::Operations::member_tag(node.remoting_address())
+             : stable_hash_text(settings.text("system.name"), 4);
+}
+
+// See LocalNode::id.
+std::string id_of_node(const config::Settings& settings, const cluster::NodeMeta& self) {
+  return settings.flag("cluster.enabled") ? self.peers_address()
+                                          : self.host + ":" + std::to_string(self.remoting_port);
+}
+
+// Lets `remoting` answer other nodes, and returns its client. Returns null without remoting.
+remoting::Client* serve_peers(Remoting* remoting, ActorSystem& system,
+                              const ClusterServices& services, const observe::AuditLog& audit_log) {
+  if (remoting == nullptr) return nullptr;
+  remoting->serve(system, services.service_options(), audit_log);
+  return &remoting->client();
+}
+
+}  // namespace
+
+struct Node::Foundation {
+  std::unique_ptr<const Kinds> kinds;
+  std::unique_ptr<plugin::Application> application;
+  std::shared_ptr<observe::TraceExporter> trace_exporter;
+  std::shared_ptr<manage::Lifecycle> lifecycle;
+  std::unique_ptr<observe::AuditLog> audit_log;
+  std::unique_ptr<ActorSystem> system;
+  std::unique_ptr<Remoting> remoting;
+  std::shared_ptr<cluster::DatabaseAgreement> database_agreement;
+  std::unique_ptr<controlplane::ControlPlane> control_plane;
 };
 
 Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kinds registered,
@@ -89,7 +136,7 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
   const Kinds& kinds = *kept;
   if (!options.logs) options.logs = std::make_shared<observe::LogRing>(nullptr);
   if (!options.types) {
-    GOAKT_TRY(options.types, load_message_types(settings));
+    GOAKT_TRY(options.types, schema::load_types(settings));
   }
   GOAKT_TRY(SystemOptions system_options, node::system_options(settings));
   system_options.logger = options.log.named("system");
@@ -103,10 +150,10 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
   const ClusterMode mode = cluster_mode(settings);
   if (mode == ClusterMode::registry)
     system_options.state.admit = std::bind_front(&cluster::DatabaseAgreement::admit, agreement);
-  auto shutdown = std::make_shared<ShutdownState>();
-  shutdown->on_failure = options.on_failure;
+  const auto lifecycle = std::make_shared<manage::Lifecycle>();
   for (const auto phase : {ShutdownPhase::before_unbind, ShutdownPhase::after_actors_stop})
-    system_options.shutdown_hooks.push_back(std::make_shared<ShutdownStateHook>(shutdown, phase));
+    system_options.shutdown_hooks.push_back(
+        std::make_shared<LifecycleHook>(lifecycle, options.on_failure, phase));
   GOAKT_TRY(auto control_plane,
             make_control_plane(settings, kinds.adapters(), options.log.named("dc")));
   auto audit_log = std::make_unique<observe::AuditLog>(options.logs);
@@ -132,105 +179,97 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
             RemoteAccess::create_system(settings.text("system.name"), std::move(system_options),
                                         cluster_ports(mode, kinds)));
   set_system_threads(*system, static_cast<std::size_t>(settings.number("system.system-threads")));
-  std::unique_ptr<Node> node(new Node(
-      settings, std::move(kept), std::move(application), std::move(system), std::move(remoting),
-      std::move(control_plane), std::move(audit_log), std::move(options), std::move(shutdown)));
-  node->database_agreement_ = agreement;
-  node->trace_exporter_ = exporter;
-  if (exporter)
-    node->set_reload_hook("tracing", [exporter](const config::Settings& fresh) {
-      return config::PreparedReload{{},
-                                    std::bind_front(&observe::TraceExporter::set_sample_ratio,
-                                                    exporter, fresh.real("tracing.sample-ratio"))};
-    });
-  node->set_reload_hook("state",
-                        [url](const config::Settings& fresh) -> Result<config::PreparedReload> {
-                          return config::PreparedReload{
-                              {}, [url, fresh] { url->set(fresh.text("state.postgres.url")); }};
-                        });
+  plugin::register_types(*system, kinds);
+  std::unique_ptr<Node> node(
+      new Node(settings, std::move(options),
+               {std::move(kept), std::move(application), exporter, lifecycle, std::move(audit_log),
+                std::move(system), std::move(remoting), agreement, std::move(control_plane)}));
+  node->reloader_.on_reload("state", [url](const config::Settings& fresh) {
+    url->set(fresh.text("state.postgres.url"));
+  });
   return node;
 }
 
-Node::Node(const config::Settings& settings, std::unique_ptr<const Kinds> kinds,
-           std::unique_ptr<plugin::Application> application, std::unique_ptr<ActorSystem> system,
-           std::unique_ptr<Remoting> remoting,
-           std::unique_ptr<controlplane::ControlPlane> control_plane,
-           std::unique_ptr<observe::AuditLog> audit_log, NodeOptions options,
-           std::shared_ptr<ShutdownState> shutdown)
-    : kinds_(std::move(kinds)),
-      application_(std::move(application)),
+Node::Node(const config::Settings& settings, NodeOptions options, Foundation foundation)
+    : kinds_(std::move(foundation.kinds)),
+      application_(std::move(foundation.application)),
+      trace_exporter_(std::move(foundation.trace_exporter)),
       options_(std::move(options)),
-      shutdown_(std::move(shutdown)),
-      audit_log_(std::move(audit_log)),
-      system_(std::move(system)),
-      remoting_(std::move(remoting)),
-      ask_timeout_(settings.duration("system.ask-timeout")),
+      lifecycle_(std::move(foundation.lifecycle)),
+      audit_log_(std::move(foundation.audit_log)),
+      system_(std::move(foundation.system)),
+      remoting_(std::move(foundation.remoting)),
+      database_agreement_(std::move(foundation.database_agreement)),
       birthdate_(SystemClock::instance().wall()),
-      reloader_(settings, options_.types,
-                {options_.load_settings, options_.before_reload, options_.after_reload}) {
-  plugin::register_types(*system_, *kinds_);
-  services_ = std::make_unique<ClusterServices>(
-      *system_, *kinds_, settings, birthdate_, options_.log.named("cluster"),
-      [this](std::string_view type, std::string actor, std::string reason) {
-        events_->add({0, SystemClock::instance().wall(), std::string(type), std::move(actor),
-                      std::move(reason)});
-      });
-  if (remoting_) {
-    remoting_->serve(*system_, services_->service_options(), *audit_log_);
+      // An actor system accepts subscribers before it starts.
+      events_(
+          *system_->subscribe({.capacity = observe::EventLog::kKept, .filter = is_worth_recording}),
+          origin_of_events(settings, birthdate_)),
+      attributes_{{options_.log, configured_log_level(settings)}},
+      types_(options_.types),
+      reloader_(settings, {options_.load_settings, options_.before_reload,
+                           [this](const auto& before, const auto& now, const auto& report) {
+                             if (options_.after_reload) options_.after_reload(before, now, report);
+                             if (report)
+                               events_.add("config.reloaded", "",
+                                           std::to_string(report->changed.size()) + " changed");
+                           }}),
+      services_(std::make_unique<ClusterServices>(
+          *system_, *kinds_, settings, birthdate_, options_.log.named("cluster"),
+          [this](std::string_view type, std::string actor, std::string reason) {
+            events_.add(type, std::move(actor), std::move(reason));
+          })),
+      local_(*system_, *kinds_, id_of_node(settings, services_->self()), birthdate_,
+             serve_peers(remoting_.get(), *system_, *services_, *audit_log_)),
+      health_(local_, *lifecycle_, *application_),
+      spawner_(local_, *services_->placer()),
+      operations_(tag_of_operations(settings, local_),
+                  [this](const maintenance::OperationStatus& status) {
+                    events_.add("operation.changed", "",
+                                status.id + " " + std::string(to_string(status.state)));
+                  }) {
+  datacenters_ = set_up_datacenters(
+      local_, settings, remoting_ ? remoting_->shared_client() : nullptr,
+      std::move(foundation.control_plane), services_->placer(), options_.log.named("dc"));
+  add_reload_hooks();
+}
+
+void Node::add_reload_hooks() {
+  using config::PreparedReload;
+  using config::Settings;
+  reloader_.set_hook("types", [this](const Settings& fresh) -> Result<PreparedReload> {
+    GOAKT_TRY(const auto types, schema::load_types(fresh));
+    return PreparedReload{{}, [this, types] { types_.set(types); }};
+  });
+  if (remoting_)
     reloader_.set_hook("remoting",
-                       [this](const config::Settings&) -> Result<config::PreparedReload> {
-                         return remoting_->tls().prepare_reload();
-                       });
-  }
-  datacenters_ = set_up_datacenters(*this, std::move(control_plane), services_->placer(),
-                                    options_.log.named("dc"));
+                       [this](const Settings&) { return remoting_->tls().prepare_reload(); });
   if (datacenters_)
     reloader_.set_hook("datacenters",
-                       control_plane_reload(*this, kinds_->adapters(), options_.log.named("dc")));
-  // Ids of events differ between runs of a node, so that a client cannot mistake one for another.
-  // Ids of operations contain only the node, so that any run can tell whose they are.
-  const std::string name = settings.text("system.name");
-  const std::string run = name + std::to_string(birthdate_.time_since_epoch().count());
-  // An actor system accepts subscribers before it starts.
-  events_ = std::make_unique<observe::EventLog>(
-      *system_->subscribe({.capacity = observe::EventLog::kKept, .filter = is_worth_recording}),
-      stable_hash_text(run, 6));
-  log_level_ = std::make_unique<observe::LogLevelControl>(
-      options_.log, parse_log_level(settings.text("log.level")).value_or(LogLevel::info));
-  reloader_.set_hook("system",
-                     [this](const config::Settings& fresh) -> Result<config::PreparedReload> {
-                       return config::PreparedReload{
-                           {}, [this, fresh] {
-                             tune_system(*system_, fresh);
-                             log_level_->configure(
-                                 parse_log_level(fresh.text("log.level")).value_or(LogLevel::info));
-                           }};
-                     });
-  reloader_.set_hook("application", [this](const config::Settings& fresh) {
+                       control_plane_reload(*datacenters_, reloader_, kinds_->adapters(),
+                                            options_.log.named("dc")));
+  reloader_.on_reload("system", [this](const Settings& fresh) {
+    tune_system(*system_, fresh);
+    attributes_.log_level.configure(configured_log_level(fresh));
+  });
+  reloader_.set_hook("application", [this](const Settings& fresh) {
     return application_->prepare_reload(fresh, *system_);
   });
-  reloader_.set_hook(
-      "audit", [this](const config::Settings& fresh) -> Result<config::PreparedReload> {
-        const std::string path = fresh.text("admin.audit-file");
-        // Checked only: opening would create the file, which a dry run must not do.
-        GOAKT_CHECK(observe::AuditLog::check(path));
-        return config::PreparedReload{
-            {}, [this, path] {
-              if (const Status opened = audit_log_->open(path); !opened)
-                options_.log.log(LogLevel::error,
-                                 "audit file not opened; the previous one stays in use",
-                                 opened.error());
-            }};
-      });
-  const std::string tag = remoting_ && settings.flag("cluster.enabled")
-                              ? maintenance::Operations::member_tag(
-                                    join_host_port(remoting_->host(), remoting_->port()))
-                              : stable_hash_text(name, 4);
-  operations_ =
-      std::make_unique<maintenance::Operations>(tag, [this](const maintenance::OperationStatus& s) {
-        events_->add({0, SystemClock::instance().wall(), "operation.changed", "",
-                      s.id + " " + std::string(to_string(s.state))});
-      });
+  reloader_.set_hook("audit", [this](const Settings& fresh) -> Result<PreparedReload> {
+    const std::string path = fresh.text("admin.audit-file");
+    // Checked only: opening would create the file, which a dry run must not do.
+    GOAKT_CHECK(observe::AuditLog::check(path));
+    const auto open = [this, path] {
+      if (const Status opened = audit_log_->open(path); !opened)
+        options_.log.log(LogLevel::error, "audit file not opened; the previous one stays in use",
+                         opened.error());
+    };
+    return PreparedReload{{}, open};
+  });
+  if (trace_exporter_)
+    reloader_.on_reload("tracing", [this](const Settings& fresh) {
+      trace_exporter_->set_sample_ratio(fresh.real("tracing.sample-ratio"));
+    });
 }
 
 Node::~Node() {
@@ -241,50 +280,7 @@ Node::~Node() {
   services_->close();
   if (bulk_) bulk_->stop();
   if (control_) control_->stop();
-  if (cluster_) cluster_->stop();
-}
-
-Node::Attributes Node::attributes() const {
-  MutexLock lock(mutex_);
-  return attributes_;
-}
-
-void Node::set_weight(int weight) {
-  if (maintenance_) maintenance_->set_weight(weight);
-  MutexLock lock(mutex_);
-  attributes_.weight = weight;
-  ++attributes_.version;
-}
-
-void Node::attributes_changed() {
-  MutexLock lock(mutex_);
-  ++attributes_.version;
-}
-
-void Node::register_log(std::string name, std::shared_ptr<const LogOutput> output) {
-  MutexLock lock(mutex_);
-  if (output)
-    logs_[std::move(name)] = std::move(output);
-  else
-    logs_.erase(name);
-}
-
-std::vector<LostLogLines> Node::lost_log_lines() const {
-  std::vector<LostLogLines> lost;
-  if (const auto audit = audit_log_->file())
-    lost.push_back({"audit", audit->dropped(), audit->failed()});
-  MutexLock lock(mutex_);
-  for (const auto& [name, output] : logs_)
-    lost.push_back({name, output->dropped(), output->failed()});
-  return lost;
-}
-
-Result<config::ReloadReport> Node::reload() {
-  auto report = reloader_.reload();
-  if (report)
-    events_->add({0, SystemClock::instance().wall(), "config.reloaded", "",
-                  std::to_string(report->changed.size()) + " changed"});
-  return report;
+  if (membership_) membership_->stop();
 }
 
 Status Node::start() {
@@ -295,37 +291,34 @@ Status Node::start() {
     static_cast<void>(stop());
     return joined;
   }
-  if (datacenters_) start_datacenters(*this, datacenters_);
+  if (datacenters_) start_datacenters(local_, datacenters_, events_);
   if (state::Client* const client = state_client(*system_)) client->start_polling();
-  started_ = true;
+  lifecycle_->has_started = true;
   return {};
 }
 
 Status Node::join() {
-  const config::Settings settings = this->settings();
+  const config::Settings settings = reloader_.settings();
   if (!settings.flag("cluster.enabled")) return {};
   const KeepWaiting keep_waiting = [this](std::string awaited) {
-    {
-      MutexLock lock(mutex_);
-      awaited_ = std::move(awaited);
-    }
+    lifecycle_->awaited.set(std::move(awaited));
     return !options_.is_cancelled || !options_.is_cancelled();
   };
   GOAKT_TRY(SharedStore store, SharedStore::open(settings, *remoting_));
   store_ = std::make_unique<SharedStore>(std::move(store));
   GOAKT_TRY(JoinedCluster joined, join_cluster(settings, kinds_->adapters(), *remoting_, *system_,
                                                birthdate_, *store_, options_.log, keep_waiting));
-  cluster_ = std::move(joined.membership);
+  membership_ = std::move(joined.membership);
   control_ = std::move(joined.control);
   peer_finder_ = std::move(joined.peer_finder);
   reloader_.set_hook("servers",
                      [this](const config::Settings& fresh) { return prepare_servers(fresh); });
   if (store_->store) {
-    database_agreement_->open(cluster_, services_->placement().states(),
+    database_agreement_->open(membership_, services_->placement().states(),
                               remoting_->shared_client());
     bulk_ = std::make_unique<TaskThread>("goakt-bulk", ThreadRole::shared);
   }
-  GOAKT_CHECK(services_->open({.members = cluster_,
+  GOAKT_CHECK(services_->open({.members = membership_,
                                .client = remoting_->shared_client(),
                                .store = store_->store,
                                .session_ttl = store_->session_ttl,
@@ -334,19 +327,46 @@ Status Node::join() {
                                .bulk = bulk_ ? bulk_->executor() : Executor(),
                                .keep_waiting = keep_waiting,
                                .check_store = [this] { return store_->check_partitions(); }}));
-  if (services_->has_names()) {
-    const Logger log = options_.log.named("cluster");
-    store_->check_replica_count(settings, log);
-    maintenance_ = std::make_unique<maintenance::Maintenance>(
-        *this, services_->placement(), services_->rules(), log, options_.on_leave);
+  if (store_->store) {
+    store_->check_replica_count(settings, options_.log.named("cluster"));
+    start_maintenance();
   }
   services_->start_placement();
+  manage::Cluster parts{*membership_, *peer_finder_, datacenters_.get()};
+  if (store_->store)
+    parts.registry.emplace(manage::Registry{*store_->store, services_->directory(),
+                                            *services_->relocator(), *maintenance_,
+                                            store_->map.get(), services_->stopped_duplicates()});
+  local_.set_cluster(parts);
   return {};
+}
+
+void Node::start_maintenance() {
+  const auto on_state = [this](std::string state) {
+    ++attributes_.version;
+    events_.add("node.state", local_.id(), std::move(state));
+  };
+  maintenance_ = std::make_unique<maintenance::Maintenance>(maintenance::Parts{
+      .system = *system_,
+      .kinds = *kinds_,
+      .configuration = reloader_,
+      .membership = *membership_,
+      .birthdate = birthdate_,
+      .placement = services_->placement(),
+      .rules = services_->rules(),
+      .mover = services_->mover(),
+      .client = remoting_->client(),
+      .map = store_->map.get(),
+      .operations = operations_,
+      .log = options_.log.named("cluster"),
+      .tells_for_former_actors = [this] { return remoting_->tells_for_former_actors(); },
+      .on_state = on_state,
+      .on_leave = options_.on_leave});
 }
 
 // Applies changes of discovery.*, and of the credentials for etcd.
 Result<config::PreparedReload> Node::prepare_servers(const config::Settings& fresh) {
-  const config::Settings current = settings();
+  const config::Settings current = reloader_.settings();
   const bool has_changed =
       std::any_of(config::keys().begin(), config::keys().end(), [&](const config::Key& key) {
         return key.name.starts_with("discovery.") && fresh.text(key.name) != current.text(key.name);
@@ -364,99 +384,25 @@ Result<config::PreparedReload> Node::prepare_servers(const config::Settings& fre
 }
 
 Status Node::stop() {
-  shutdown_->requested = true;
+  lifecycle_->is_stopping = true;
   const std::uint64_t earlier_dead_letters = system_->dead_letters_count();
   Status stopped = application_->stop(HookTime::before_drain, *system_);
   if (maintenance_) maintenance_->shut_down();
   services_->hand_over();
-  if (maintenance_) maintenance_->drainer().finish_forwarding(services_->mover());
-  plugin::add_error(stopped, services_->stop());
+  if (maintenance_) maintenance_->drainer().finish_forwarding();
+  errors::add(stopped, services_->stop());
   if (datacenters_) datacenters_->stop();
   if (peer_finder_) peer_finder_->stop();
   // Same order as GoAkt: the node stays a member until its actors have stopped.
-  if (cluster_) cluster_->leave(kLeaveTimeout);
+  if (membership_) membership_->leave(kLeaveTimeout);
   if (control_) control_->stop();
   if (store_ && store_->map) store_->map->stop();
   if (remoting_) remoting_->close(kRemotingCloseTimeout);
   if (const std::uint64_t lost = system_->dead_letters_count() - earlier_dead_letters; lost != 0)
-    log().warn("messages have become dead letters during the stop", {{"messages", lost}});
-  plugin::add_error(stopped, application_->stop(HookTime::after_actors, *system_));
+    options_.log.warn("messages have become dead letters during the stop", {{"messages", lost}});
+  errors::add(stopped, application_->stop(HookTime::after_actors, *system_));
   if (trace_exporter_) trace_exporter_->close();
   return stopped;
-}
-
-bool Node::has_started() const {
-  return started_;
-}
-
-std::string Node::awaited() const {
-  MutexLock lock(mutex_);
-  return started_ ? std::string() : awaited_;
-}
-
-bool Node::has_failed() const {
-  return shutdown_->failed;
-}
-
-bool Node::has_ended() const {
-  return shutdown_->ended;
-}
-
-bool Node::is_alive() {
-  if (has_failed()) return false;
-  if (!system_->is_running()) return true;
-  const auto answer = ping(*system_, std::chrono::seconds(2));
-  return answer || !answer.error().is(ErrorCode::request_timeout);
-}
-
-cluster::RelocationService* Node::relocator() const {
-  return services_->relocator();
-}
-
-cluster::MeteredStore* Node::store() const {
-  return store_ ? store_->store.get() : nullptr;
-}
-
-dmap::MapService* Node::map() const {
-  return store_ ? store_->map.get() : nullptr;
-}
-
-std::vector<Pid> Node::singletons() const {
-  return services_->singletons();
-}
-
-std::uint64_t Node::stopped_duplicates() const {
-  return services_->stopped_duplicates();
-}
-
-bool Node::is_paused() const {
-  return RemoteAccess(*system_).are_actors_paused();
-}
-
-bool Node::is_paused(std::string_view remoting_address) const {
-  // Only the users of etcd announce whether they have a session.
-  if (!services_->has_names() || store_->map) return false;
-  const auto members = cluster_->members();
-  return std::any_of(members.begin(), members.end(), [&](const cluster::MemberInfo& member) {
-    return member.node && member.node->remoting_address().text() == remoting_address &&
-           member.node->goaktd && member.node->goaktd->store.empty();
-  });
-}
-
-std::string Node::id() const {
-  if (cluster_) return cluster_->id();
-  const std::string path = system_->no_sender().path();  // goakt://NAME@HOST:PORT/...
-  const auto at = path.find('@');
-  const auto slash = path.find('/', at);
-  return at == std::string::npos ? std::string() : path.substr(at + 1, slash - at - 1);
-}
-
-std::string Node::member_id(std::string_view remoting_address) const {
-  if (cluster_)
-    for (const cluster::MemberInfo& member : cluster_->members())
-      if (member.node && member.node->remoting_address().text() == remoting_address)
-        return member.id;
-  return std::string(remoting_address);
 }
 
 }  // namespace goakt::node

@@ -1,14 +1,15 @@
 #include "goakt/node/remoting.h"
 
 #include "goakt/base/address.h"
+#include "goakt/base/host_port.h"
 #include "goakt/base/mutex.h"
+#include "goakt/config/remoting.h"
 #include "goakt/net/connect.h"
 #include "goakt/net/local_address.h"
 #include "goakt/net/loop.h"
 #include "goakt/node/internal/datacenter_setup.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/observe/audit_log.h"
-#include "goakt/plugin/hosting.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/remote_nodes.h"
 #include "goakt/remoting/server.h"
@@ -27,6 +28,14 @@ namespace {
 // The number of I/O threads. Half of the processors are left to actors.
 std::size_t loop_count() {
   return std::clamp<std::size_t>(std::thread::hardware_concurrency() / 2, 1, 8);
+}
+
+remoting::ProtocolOptions protocols_of(const config::Settings& settings) {
+  remoting::ProtocolOptions options;
+  if (settings.text("remoting.protocol") == "legacy") options.protocol = remoting::Protocol::legacy;
+  if (settings.text("remoting.protocol") == "duplex") options.protocol = remoting::Protocol::duplex;
+  options.allow_duplex_with_goakt = config::goakt_version(settings) == GoaktVersion::v4_6;
+  return options;
 }
 
 net::Compression compression_of(const config::Settings& settings) {
@@ -94,6 +103,18 @@ class ClientRemoteNodes final : public remoting::RemoteNodes {
 };
 
 }  // namespace
+
+remoting::ClientOptions client_options(const config::Settings& settings) {
+  remoting::ClientOptions options;
+  options.max_frame_size = static_cast<std::uint32_t>(settings.number("remoting.max-frame-size"));
+  options.messages_per_frame = static_cast<std::size_t>(settings.number("remoting.coalesce-max"));
+  options.max_idle_connections =
+      static_cast<std::size_t>(settings.number("remoting.max-idle-conns"));
+  options.idle_timeout = settings.duration("remoting.idle-timeout");
+  options.protocols = protocols_of(settings);
+  options.watch_timeout = settings.duration("system.remote-watch-timeout");
+  return options;
+}
 
 struct Remoting::Parts {
   Parts(const config::Settings& given, Logger logger)
@@ -223,8 +244,12 @@ std::uint64_t Remoting::tells_for_former_actors() const {
   return parts_->service->tells_for_former_actors();
 }
 
-bool Remoting::is_secured() const {
-  return parts_->tls.server != nullptr;
+bool Remoting::trusts_nodes() const {
+  const config::Settings& settings = parts_->settings;
+  return settings.flag("remoting.insecure") ||
+         (settings.flag("remoting.trust-loopback") &&
+          is_loopback(settings.text("remoting.bind"))) ||
+         (parts_->tls.server != nullptr && settings.flag("tls.client-auth"));
 }
 
 const PeerTls& Remoting::tls() const {
@@ -232,7 +257,7 @@ const PeerTls& Remoting::tls() const {
 }
 
 std::optional<std::chrono::sys_seconds> Remoting::certificate_expiry() const {
-  return is_secured() ? parts_->tls.server->expiry() : std::nullopt;
+  return parts_->tls.server ? parts_->tls.server->expiry() : std::nullopt;
 }
 
 void Remoting::close(Duration timeout) {

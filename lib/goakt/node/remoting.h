@@ -26,12 +26,16 @@ class AuditLog;
 
 namespace goakt::remoting {
 class Client;
+struct ClientOptions;
 struct ServiceOptions;
 }  // namespace goakt::remoting
 
 namespace goakt::node {
 
 struct PeerTls;
+
+// Reads the keys remoting.*. The result has no serializers.
+remoting::ClientOptions client_options(const config::Settings& settings);
 
 // Remoting of one node: the server that answers other nodes, and the client through which this
 // node's actors reach theirs. The port is bound before the actor system exists, because the
@@ -81,8 +85,9 @@ class GOAKT_API Remoting {
   std::size_t parked_tells() const;
   // See remoting::Service::tells_for_former_actors.
   std::uint64_t tells_for_former_actors() const;
-  // Returns true if connections between nodes use TLS.
-  bool is_secured() const;
+  // Returns true if only trusted nodes can connect to this one: with TLS and client certificates,
+  // remoting.insecure or remoting.trust-loopback.
+  bool trusts_nodes() const;
   const PeerTls& tls() const;
   // When the certificate for connections to other nodes expires. Not set without TLS.
   std::optional<std::chrono::sys_seconds> certificate_expiry() const;

@@ -95,6 +95,10 @@ void EventLog::drain_source() {
   for (const Event& event : source_->drain()) append(std::visit(ToRecord{}, event));
 }
 
+void EventLog::add(std::string_view type, std::string actor, std::string reason) {
+  add({0, SystemClock::instance().wall(), std::string(type), std::move(actor), std::move(reason)});
+}
+
 void EventLog::add(EventRecord record) {
   {
     MutexLock lock(mutex_);

@@ -43,6 +43,8 @@ class GOAKT_API EventLog {
 
   // Adds an event that does not come from the actor system: "operation.changed", "config.reloaded".
   void add(EventRecord record);
+  // The same for one that has just happened, and has no further details.
+  void add(std::string_view type, std::string actor, std::string reason);
 
   // The events that are kept, oldest first. The ids have gaps where events were lost.
   std::vector<EventRecord> kept();

@@ -171,8 +171,8 @@ Status Application::stop_readiness_checks() {
   auto check = kinds_.readiness_checks.begin();
   for (ReadinessMonitor& monitor : monitors)
     if (const std::string& name = check++->name; !monitor.join(deadline))
-      add_error(all, fail(ErrorCode::request_timeout,
-                          "the readiness check " + name + " has not returned"));
+      errors::add(all, fail(ErrorCode::request_timeout,
+                            "the readiness check " + name + " has not returned"));
   return all;
 }
 
@@ -186,7 +186,7 @@ Status Application::stop(HookTime time, ActorSystem& system) {
     std::erase_if(due_stop_hooks_, is_due);
   }
   MutexLock turn(turn_mutex_);
-  for (; !hooks.empty(); hooks.pop_back()) add_error(all, run(*hooks.back(), system));
+  for (; !hooks.empty(); hooks.pop_back()) errors::add(all, run(*hooks.back(), system));
   return all;
 }
 

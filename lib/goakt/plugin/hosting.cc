@@ -1,13 +1,8 @@
 #include "goakt/plugin/hosting.h"
 
-#include "goakt/actor/cluster/move.h"
-#include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/base/text.h"
 #include "goakt/base/type_names.h"
-#include "goakt/cluster/members/io/membership.h"
-#include "goakt/cluster/topics/remote_topics.h"
-#include "goakt/config/remoting.h"
 
 #include <algorithm>
 #include <utility>
@@ -15,14 +10,6 @@
 namespace goakt::plugin {
 
 namespace {
-
-remoting::ProtocolOptions protocols_of(const config::Settings& settings) {
-  remoting::ProtocolOptions options;
-  if (settings.text("remoting.protocol") == "legacy") options.protocol = remoting::Protocol::legacy;
-  if (settings.text("remoting.protocol") == "duplex") options.protocol = remoting::Protocol::duplex;
-  options.allow_duplex_with_goakt = config::goakt_version(settings) == GoaktVersion::v4_6;
-  return options;
-}
 
 bool is_dependency(const Kinds& kinds, std::string_view name) {
   const auto types = kinds.dependencies();
@@ -75,51 +62,6 @@ Result<internal::ActorRecipe> make_actor(const Kinds& kinds, std::string_view na
         "\"" + kind->name + "\" is a kind of grain, which cannot be spawned; call it instead");
   defaults = kind->defaults;
   return kind->make(defaults);
-}
-
-remoting::ClientOptions client_options(const config::Settings& settings) {
-  remoting::ClientOptions options;
-  options.max_frame_size = static_cast<std::uint32_t>(settings.number("remoting.max-frame-size"));
-  options.messages_per_frame = static_cast<std::size_t>(settings.number("remoting.coalesce-max"));
-  options.max_idle_connections =
-      static_cast<std::size_t>(settings.number("remoting.max-idle-conns"));
-  options.idle_timeout = settings.duration("remoting.idle-timeout");
-  options.protocols = protocols_of(settings);
-  options.watch_timeout = settings.duration("system.remote-watch-timeout");
-  return options;
-}
-
-void give_up_name(ActorSystem& system, const std::string& name) {
-  if (const auto grain = GrainId::from_path(name)) return GrainAccess(system).give_up(*grain);
-  const RemoteAccess runtime(system);
-  // In the order in which an actor passes these states.
-  const Pid starting = runtime.find_starting(name);
-  if (const Pid actor = starting ? starting : runtime.find({}, name)) stop_on_this_node(actor);
-}
-
-void report_membership(ActorSystem& system, const cluster::MembershipEvent& event) {
-  using Kind = cluster::MembershipEvent::Kind;
-  const RemoteAccess runtime(system);
-  if (event.kind == Kind::left || event.kind == Kind::failed)
-    runtime.node_left(event.remoting.text());
-  const WallTime now = runtime.clock().wall();
-  switch (event.kind) {
-    case Kind::joined:
-      return runtime.publish(NodeJoined{event.node, now});
-    case Kind::left:
-      return runtime.publish(NodeLeft{event.node, now});
-    case Kind::failed:
-      return runtime.publish(NodeFailed{event.node, now});
-    case Kind::leader_changed:
-      return runtime.publish(LeaderChanged{event.node, now});
-  }
-}
-
-void report_peers(remoting::Client& client, const std::vector<cluster::NodeMeta>& peers,
-                  const Logger& log) {
-  auto& topics = static_cast<cluster::RemoteTopics&>(*client.runtime().ports().topic_relay);
-  if (const Status set = topics.set_peers(client, peers); !set)
-    log.log(LogLevel::warn, "a member gets no published messages", set.error());
 }
 
 }  // namespace goakt::plugin

@@ -2,23 +2,13 @@
 
 #include "goakt/actor/remote/prepared_spawn.h"
 #include "goakt/actor/system.h"
-#include "goakt/base/log.h"
 #include "goakt/base/result.h"
-#include "goakt/config/settings.h"
 #include "goakt/plugin/kinds.h"
-#include "goakt/remoting/client.h"
 
 #include <string>
 #include <string_view>
-#include <vector>
 
-namespace goakt::cluster {
-struct MembershipEvent;
-struct NodeMeta;
-}  // namespace goakt::cluster
-
-// Connects an actor system to the kinds, remoting and cluster of its node. Node and the nodes of a
-// TestCluster share these functions.
+// Connects an actor system to the kinds of its node, which may be that of a TestCluster.
 namespace goakt::plugin {
 
 // Makes the dependency types and the names of kinds known to a system that has not started.
@@ -35,17 +25,5 @@ void register_types(ActorSystem& system, const Kinds& kinds);
 // See remoting::ServiceOptions::make_actor.
 [[nodiscard]] Result<internal::ActorRecipe> make_actor(const Kinds& kinds, std::string_view name,
                                                        SpawnOptions& defaults);
-
-// Reads the keys remoting.*. The result has no serializers.
-remoting::ClientOptions client_options(const config::Settings& settings);
-
-// Stops the actor or grain whose name another node has taken over.
-void give_up_name(ActorSystem& system, const std::string& name);
-
-// Publishes the event on the system's stream. Watchers of a departed node's actors get Terminated.
-void report_membership(ActorSystem& system, const cluster::MembershipEvent& event);
-// Lets the topics of the client's system reach these members, and no others.
-void report_peers(remoting::Client& client, const std::vector<cluster::NodeMeta>& peers,
-                  const Logger& log);
 
 }  // namespace goakt::plugin

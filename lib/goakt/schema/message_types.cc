@@ -1,5 +1,6 @@
 #include "goakt/schema/message_types.h"
 
+#include "goakt/config/settings.h"
 #include "goakt/schema/internal/descriptor_sets.h"
 #include "goakt/schema/internal/example_message.h"
 #include "goakt/schema/internal/json_mapping.h"
@@ -129,6 +130,11 @@ const Descriptor* MessageTypes::find(std::string_view name) const {
 
 std::unique_ptr<google::protobuf::Message> MessageTypes::make(const Descriptor& type) const {
   return std::unique_ptr<google::protobuf::Message>(impl_->factory.GetPrototype(&type)->New());
+}
+
+Result<std::shared_ptr<const MessageTypes>> load_types(const config::Settings& settings) {
+  return MessageTypes::load(settings.text("plugins.proto-dir"),
+                            !settings.is_default("plugins.proto-dir"));
 }
 
 }  // namespace goakt::schema

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/export.h"
+#include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 
 #include <cstddef>
@@ -14,6 +15,10 @@ namespace google::protobuf {
 class Descriptor;
 class Message;
 }  // namespace google::protobuf
+
+namespace goakt::config {
+class Settings;
+}
 
 namespace goakt::schema {
 
@@ -78,5 +83,13 @@ class GOAKT_API MessageTypes {
 
   std::unique_ptr<Impl> impl_;
 };
+
+// The message types of a running node, which a reload replaces.
+using CurrentTypes = Guarded<std::shared_ptr<const MessageTypes>>;
+
+// Loads the descriptor sets in plugins.proto-dir. The default folder may be missing, a configured
+// one must exist. Error: invalid_argument.
+[[nodiscard]] GOAKT_API Result<std::shared_ptr<const MessageTypes>> load_types(
+    const config::Settings& settings);
 
 }  // namespace goakt::schema

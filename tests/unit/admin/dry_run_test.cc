@@ -1,4 +1,5 @@
 #include "goakt/actor/inspection/inspect.h"
+#include "goakt/manage/lookup.h"
 #include "tests/unit/admin/running_node.h"
 
 #include <map>
@@ -26,7 +27,7 @@ bool is_plan(const http::Response& response) {
 std::string state_of_node(node::Node& node) {
   std::string text;
   for (const char* name : {"a", "b", "idle"}) {
-    const auto pid = node.find(name);
+    const auto pid = manage::find_here(node.local(), name);
     if (!pid) continue;
     const auto facts = inspect(*pid);
     text += std::string(name) + " " + pid->incarnation_id() + " restarts " +
@@ -39,8 +40,8 @@ std::string state_of_node(node::Node& node) {
   text += "actors " + std::to_string(node.system().num_actors());
   text += " operations " + std::to_string(node.operations().all().size());
   text += " letters " + std::to_string(node.system().dead_letters_count());
-  text += " version " + std::to_string(node.attributes().version);
-  text += " level " + std::string(to_string(node.log_level().level()));
+  text += " version " + std::to_string(node.attributes().version.load());
+  text += " level " + std::string(to_string(node.attributes().log_level.level()));
   return text;
 }
 
@@ -190,10 +191,10 @@ TEST_CASE("dryRun can be in the query or in the body, and misspellings are rejec
     CHECK_MESSAGE(status_of(client, of("DELETE", std::string("/v1/actors/a?") + query)) == 400,
                   query);
   CHECK(status_of(client, post("/v1/actors/a/restart", R"({"dryRun":"yes"})")) == 400);
-  CHECK(running.node().find("a"));
-  CHECK(!running.node().find("c"));
+  CHECK(manage::find_here(running.node().local(), "a"));
+  CHECK(!manage::find_here(running.node().local(), "c"));
   CHECK(status_of(client, of("DELETE", "/v1/actors/a?dryRun=false")) == 204);
-  CHECK(!running.node().find("a"));
+  CHECK(!manage::find_here(running.node().local(), "a"));
 }
 
 TEST_CASE("an idempotency key of a dry run can be used for the change itself") {

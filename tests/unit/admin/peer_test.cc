@@ -1,3 +1,4 @@
+#include "goakt/manage/lookup.h"
 #include "goakt/node/remoting.h"
 #include "tests/unit/admin/running_node.h"
 
@@ -24,7 +25,7 @@ struct Fixture {
   // "/v1/actors?node=127.0.0.1:40123&..."
   http::Response about(const std::string& method, const std::string& target,
                        const std::string& body = {}, const std::string& query = {}) {
-    return call(client, of(method, target + "?node=" + there.node().id() + query, body));
+    return call(client, of(method, target + "?node=" + there.node().local().id() + query, body));
   }
 
   Running here{{"remoting.enabled", "true"}, {"remoting.port", "0"}};
@@ -41,9 +42,9 @@ TEST_CASE("an actor is spawned, read, asked and stopped on a node without an adm
   const auto spawned = f.about("POST", "/v1/actors", kSpawn);
   CHECK(spawned.status == 201);
   CHECK(contains(spawned.body, R"("actorKind":"test.quiet")"));
-  CHECK(contains(spawned.body, R"("node":")" + f.there.node().id() + '"'));
-  REQUIRE(f.there.node().find("a"));
-  CHECK_FALSE(f.here.node().find("a"));
+  CHECK(contains(spawned.body, R"("node":")" + f.there.node().local().id() + '"'));
+  REQUIRE(manage::find_here(f.there.node().local(), "a"));
+  CHECK_FALSE(manage::find_here(f.here.node().local(), "a"));
   const auto document = f.about("GET", "/v1/actors/a");
   CHECK(document.status == 200);
   CHECK(contains(document.body, R"("state":"running")"));
@@ -55,7 +56,7 @@ TEST_CASE("an actor is spawned, read, asked and stopped on a node without an adm
   CHECK(f.about("POST", "/v1/actors/a/messages", R"({"message":"hi"})").status == 202);
   CHECK(f.about("POST", "/v1/actors/a/restart").status == 200);
   CHECK(f.about("DELETE", "/v1/actors/a").status == 204);
-  CHECK_FALSE(f.there.node().find("a"));
+  CHECK_FALSE(manage::find_here(f.there.node().local(), "a"));
   const auto gone = f.about("GET", "/v1/actors/a");
   CHECK(gone.status == 404);
   CHECK(contains(gone.body, R"("code":"actor-not-found")"));
@@ -91,11 +92,11 @@ TEST_CASE("a dry run changes nothing on another node") {
     CHECK(plan.status == 200);
     CHECK(contains(plan.body, R"("kind":"Plan")"));
   }
-  const auto a = f.there.node().find("a");
+  const auto a = manage::find_here(f.there.node().local(), "a");
   REQUIRE(a);
   CHECK(a->restart_count() == 0);
   CHECK(a->processed_count() == 0);
-  CHECK_FALSE(f.there.node().find("b"));
+  CHECK_FALSE(manage::find_here(f.there.node().local(), "b"));
 }
 
 TEST_CASE("actors of another node are listed page by page, parents before their children") {
@@ -105,7 +106,7 @@ TEST_CASE("actors of another node are listed page by page, parents before their 
   child.name = "child";
   child.kind = "test.quiet";
   child.parent = "b";
-  REQUIRE(f.there.node().spawn(child));
+  REQUIRE(f.there.node().spawner().spawn(child));
   std::string names;
   std::string page;
   do {
@@ -144,7 +145,7 @@ TEST_CASE("requests that remoting does not support are rejected for another node
 
 TEST_CASE("another node can be pinged, and an unreachable one is reported") {
   Fixture f;
-  const std::string there = "/v1/nodes/" + f.there.node().id() + "/ping";
+  const std::string there = "/v1/nodes/" + f.there.node().local().id() + "/ping";
   const auto pinged = call(f.client, of("POST", there, R"({"count":3})"));
   CHECK(pinged.status == 200);
   CHECK(contains(pinged.body, "rttNanos"));
@@ -157,9 +158,9 @@ TEST_CASE("another node can be pinged, and an unreachable one is reported") {
 TEST_CASE("a viewer cannot make a node connect to others") {
   Fixture f;
   auto viewer = f.here.by_port();
-  const auto refused = call(viewer, of("GET", "/v1/actors?node=" + f.there.node().id()));
+  const auto refused = call(viewer, of("GET", "/v1/actors?node=" + f.there.node().local().id()));
   CHECK(refused.status == 403);
-  CHECK(call(viewer, of("GET", "/v1/actors?node=" + f.here.node().id())).status == 200);
+  CHECK(call(viewer, of("GET", "/v1/actors?node=" + f.here.node().local().id())).status == 200);
 }
 
 TEST_CASE("a node without remoting rejects requests about other nodes") {
@@ -177,7 +178,7 @@ TEST_CASE("what another node changes is in the audit log, with the address of th
     Running here{{"remoting.enabled", "true"}, {"remoting.port", "0"}};
     Running there{{"remoting.enabled", "true"}, {"remoting.port", "0"}, {"admin.audit-file", file}};
     auto client = here.by_socket();
-    const std::string node = "?node=" + there.node().id();
+    const std::string node = "?node=" + there.node().local().id();
     CHECK(call(client, of("POST", "/v1/actors" + node, kSpawn)).status == 201);
     CHECK(call(client, of("POST", "/v1/actors/a/restart" + node)).status == 200);
     CHECK(call(client, of("DELETE", "/v1/actors/a" + node)).status == 204);

@@ -1,4 +1,5 @@
 #include "goakt/manage/bench.h"
+#include "goakt/manage/lookup.h"
 #include "goakt/observe/stacks.h"
 #include "tests/unit/admin/running_node.h"
 
@@ -58,10 +59,10 @@ TEST_CASE("a node can be read, changed with If-Match, pinged and reloaded") {
       call(client, patch("/v1/nodes/self", R"({"logLevel":"debug","logLevelForMs":1})"));
   CHECK(level.status == 200);
   const auto deadline = std::chrono::steady_clock::now() + 20s;
-  while (running.node().log_level().level() != LogLevel::info &&
+  while (running.node().attributes().log_level.level() != LogLevel::info &&
          std::chrono::steady_clock::now() < deadline)
     std::this_thread::yield();
-  CHECK(running.node().log_level().level() == LogLevel::info);
+  CHECK(running.node().attributes().log_level.level() == LogLevel::info);
   CHECK(contains(call(client, post("/v1/nodes/self/ping", R"({"count":3})")).body, "rttNanos"));
   const auto config = call(client, get("/v1/nodes/self/config"));
   CHECK(contains(config.body, R"({"key":"admin.rate","value":"0","origin":"flag")"));
@@ -174,7 +175,7 @@ TEST_CASE("dead letters are listed, counted and sent again by their ids") {
   auto client = running.by_socket();
   REQUIRE(status_of(client, erase("/v1/actors/a")) == 204);
   running.spawn("b");
-  const auto pid = must(running.node().find("b"));
+  const auto pid = must(manage::find_here(running.node().local(), "b"));
   google::protobuf::DoubleValue number;
   number.set_value(1);
   REQUIRE(pid.tell(number));

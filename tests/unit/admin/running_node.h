@@ -67,7 +67,7 @@ class Running {
     manage::SpawnRequest spawn;
     spawn.name = name;
     spawn.kind = "test.quiet";
-    REQUIRE(node_->spawn(spawn));
+    REQUIRE(node_->spawner().spawn(spawn));
   }
 
  private:

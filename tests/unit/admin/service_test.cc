@@ -70,7 +70,7 @@ TEST_CASE("pages cover every actor once and end") {
     manage::SpawnRequest spawn;
     spawn.name = "actor-" + std::to_string(i);
     spawn.kind = "test.quiet";
-    REQUIRE(running.node().spawn(spawn));
+    REQUIRE(running.node().spawner().spawn(spawn));
   }
   auto client = running.by_port();
   std::size_t names = 0;

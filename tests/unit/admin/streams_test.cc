@@ -151,7 +151,7 @@ TEST_CASE("too many streams are rejected, and open ones do not block other reque
 
 TEST_CASE("the log can be read by level, and followed") {
   Running running;
-  const Logger log(running.node().log_sink());
+  const Logger log(running.node().options().logs);
   log.named("x").warn("careful", {{"n", 1}});
   log.info("quiet");
   auto client = running.by_socket();

@@ -3,6 +3,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/base/logging/log_format.h"
+#include "goakt/manage/lookup.h"
 #include "goakt/plugin/plugin.h"
 
 #include <doctest/doctest.h>
@@ -107,52 +108,54 @@ TEST_CASE("names of kinds and dependencies are the same regardless of case and s
 
   const auto node = started();
   manage::SpawnRequest spawn = request("a", " Test.PINGER ");
-  const auto pid = node->spawn(spawn);
+  const auto pid = node->spawner().spawn(spawn);
   REQUIRE(pid);
   CHECK(pid->kind() == "test.pinger");
   spawn.if_absent = true;
-  const auto same = node->spawn(spawn);
+  const auto same = node->spawner().spawn(spawn);
   REQUIRE(same);
   CHECK(*same == *pid);
 }
 
 TEST_CASE("actors are spawned by kind, found by name and stopped") {
   const auto node = started();
-  const auto pid = node->spawn(request("a", "test.pinger"));
+  const auto pid = node->spawner().spawn(request("a", "test.pinger"));
   REQUIRE(pid);
   CHECK(pid->kind() == "test.pinger");
-  const auto child = node->spawn(request("b", "test.pinger", "a"));
+  const auto child = node->spawner().spawn(request("b", "test.pinger", "a"));
   REQUIRE(child);
   CHECK(child->parent() == *pid);
-  const auto found = node->find("a/b");
+  const auto found = manage::find_here(node->local(), "a/b");
   REQUIRE(found);
   CHECK(*found == *child);
   const auto answer = found->ask<int>(Ping{}, 10s);
   REQUIRE(answer);
   CHECK(*answer == 1);
-  CHECK(node->find("GoAktSystemGuardian"));
-  REQUIRE(node->kill("a"));
-  CHECK(code_of(node->find("a")) == ErrorCode::actor_not_found);
-  CHECK(code_of(node->find("a/b")) == ErrorCode::actor_not_found);
+  CHECK(manage::find_here(node->local(), "GoAktSystemGuardian"));
+  REQUIRE(node->system().kill("a"));
+  CHECK(code_of(manage::find_here(node->local(), "a")) == ErrorCode::actor_not_found);
+  CHECK(code_of(manage::find_here(node->local(), "a/b")) == ErrorCode::actor_not_found);
 }
 
 TEST_CASE("an invalid spawn request fails with the reason and has no side effects") {
   const auto node = started();
-  REQUIRE(node->spawn(request("a", "test.pinger")));
-  const auto unknown = node->spawn(request("x", "test.pnger"));
+  REQUIRE(node->spawner().spawn(request("a", "test.pinger")));
+  const auto unknown = node->spawner().spawn(request("x", "test.pnger"));
   CHECK(code_of(unknown) == ErrorCode::type_not_registered);
   CHECK(unknown.error().hint() == "did you mean test.pinger?");
-  CHECK(code_of(node->spawn(request("a", "test.pinger"))) == ErrorCode::actor_already_exists);
-  CHECK(code_of(node->spawn(request("x", "test.pinger", "nobody"))) == ErrorCode::actor_not_found);
-  CHECK(!node->spawn(request("GoAktX", "test.pinger")));
-  CHECK(!node->spawn(request("", "test.pinger")));
+  CHECK(code_of(node->spawner().spawn(request("a", "test.pinger"))) ==
+        ErrorCode::actor_already_exists);
+  CHECK(code_of(node->spawner().spawn(request("x", "test.pinger", "nobody"))) ==
+        ErrorCode::actor_not_found);
+  CHECK(!node->spawner().spawn(request("GoAktX", "test.pinger")));
+  CHECK(!node->spawner().spawn(request("", "test.pinger")));
   CHECK(node->system().num_actors() == 1);
 
   manage::SpawnRequest again = request("a", "test.pinger");
   again.if_absent = true;
-  CHECK(node->spawn(again));
+  CHECK(node->spawner().spawn(again));
   again.kind = "test.fragile";
-  CHECK(code_of(node->spawn(again)) == ErrorCode::actor_already_exists);
+  CHECK(code_of(node->spawner().spawn(again)) == ErrorCode::actor_already_exists);
 }
 
 namespace {
@@ -202,7 +205,7 @@ std::unique_ptr<Node> started(NodeOptions options) {
 TEST_CASE("messages of the runtime are in the log of the node") {
   const auto lines = std::make_shared<Lines>();
   const auto node = started({.log = Logger(lines)});
-  const auto pid = node->spawn(request("a", "test.pinger"));
+  const auto pid = node->spawner().spawn(request("a", "test.pinger"));
   REQUIRE(pid);
   CHECK(pid->tell(Fragile::Unknown{}));
   CHECK(eventually([&] { return lines->has("dead letter"); }));
@@ -212,16 +215,16 @@ TEST_CASE("a node has failed if its actor system stops without a request") {
   const auto lines = std::make_shared<Lines>();
   std::atomic<bool> told = false;
   const auto node = started({.log = Logger(lines), .on_failure = [&] { told = true; }});
-  CHECK(node->is_alive());
-  CHECK(!node->has_failed());
+  CHECK(node->health().is_alive());
+  CHECK(!node->health().has_failed());
   PanicSignal signal;
   signal.reason = "broken within";
   REQUIRE(RemoteAccess(node->system()).system_guardian().tell(std::move(signal)));
-  CHECK(eventually([&] { return node->has_ended(); }));
+  CHECK(eventually([&] { return node->health().has_ended(); }));
   CHECK(told);
-  CHECK(node->has_failed());
-  CHECK(node->has_started());
-  CHECK(!node->is_alive());
+  CHECK(node->health().has_failed());
+  CHECK(node->health().has_started());
+  CHECK(!node->health().is_alive());
   CHECK(lines->has("a system actor failed: stopping the actor system"));
   CHECK(lines->has("broken within"));
 }
@@ -230,9 +233,9 @@ TEST_CASE("a node that stops on request has not failed") {
   std::atomic<bool> told = false;
   const auto node = started({.on_failure = [&] { told = true; }});
   REQUIRE(node->stop());
-  CHECK(node->has_ended());
-  CHECK(!node->has_failed());
-  CHECK(node->is_alive());
+  CHECK(node->health().has_ended());
+  CHECK(!node->health().has_failed());
+  CHECK(node->health().is_alive());
   CHECK(!told);
 }
 
@@ -244,34 +247,27 @@ TEST_CASE("each reload reports the keys that need a restart, and does not apply 
                                                             {"log.level", "debug"}}});
   };
   const auto node = started(std::move(options));
-  const auto tried = node->try_reload();
+  const auto tried = node->reloader().try_reload();
   REQUIRE(tried);
   CHECK(tried->changed == std::vector<std::string>{"log.level"});
   CHECK(tried->needs_restart == std::vector<std::string>{"system.name"});
-  CHECK(node->settings().text("log.level") == "info");
-  const auto first = node->reload();
+  CHECK(node->reloader().settings().text("log.level") == "info");
+  const auto first = node->reloader().reload();
   REQUIRE(first);
   CHECK(first->changed == std::vector<std::string>{"log.level"});
   CHECK(first->needs_restart == std::vector<std::string>{"system.name"});
-  CHECK(node->settings().text("system.name") == "goakt");
-  CHECK(node->settings().text("log.level") == "debug");
-  const auto second = node->reload();
+  CHECK(node->reloader().settings().text("system.name") == "goakt");
+  CHECK(node->reloader().settings().text("log.level") == "debug");
+  const auto second = node->reloader().reload();
   REQUIRE(second);
   CHECK(second->changed.empty());
   CHECK(second->needs_restart == std::vector<std::string>{"system.name"});
 }
 
-TEST_CASE("system actors cannot be killed") {
-  const auto node = started();
-  const Status killed = node->kill("GoAktSystemGuardian");
-  REQUIRE(!killed);
-  CHECK(killed.error().is(ErrorCode::shutdown_forbidden));
-}
-
 TEST_CASE("events are kept in order with growing ids") {
   const auto node = started();
-  REQUIRE(node->spawn(request("a", "test.pinger")));
-  REQUIRE(node->kill("a"));
+  REQUIRE(node->spawner().spawn(request("a", "test.pinger")));
+  REQUIRE(node->system().kill("a"));
   const auto events = node->events().kept();
   REQUIRE(events.size() >= 2);
   std::uint64_t last = 0;

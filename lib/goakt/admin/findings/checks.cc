@@ -5,9 +5,11 @@
 #include "goakt/admin/resources/actor_json.h"
 #include "goakt/admin/rest.h"
 #include "goakt/admin/routes/members.h"
+#include "goakt/admin/routes/needs.h"
 #include "goakt/base/async/pending_call.h"
 #include "goakt/base/errors.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
+#include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/cluster/store/io/metered_store.h"
 #include "goakt/cluster/store/keys.h"
@@ -17,10 +19,10 @@
 #include "goakt/datacenter/selection.h"
 #include "goakt/discovery/peer_finder.h"
 #include "goakt/maintenance/maintenance.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/health.h"
+#include "goakt/manage/local_node.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remoting/client.h"
-#include "goakt/rest/gateway/readiness.h"
 #include "goakt/state/client.h"
 #include "goakt/wire/member_requests.h"
 
@@ -40,10 +42,17 @@ using cluster::kProbeTimeout;
 // One run of all checks.
 class Inspection {
  public:
-  explicit Inspection(node::Node& inspected)
-      : node(inspected), cluster(*node.cluster()), members(cluster.members()) {}
+  Inspection(const manage::LocalNode& inspected, const manage::Health& its_health,
+             node::Remoting& its_remoting)
+      : node(inspected),
+        health(its_health),
+        remoting(its_remoting),
+        cluster(node.cluster()->members),
+        members(cluster.members()) {}
 
-  node::Node& node;
+  const manage::LocalNode& node;
+  const manage::Health& health;
+  node::Remoting& remoting;
   const cluster::Membership& cluster;
   const std::vector<cluster::MemberInfo> members;
 
@@ -86,7 +95,7 @@ class Inspection {
 
 void inspect_readiness(Inspection& in) {
   const std::string id = in.node.id();
-  for (const Check& check : check_readiness(in.node)) {
+  for (const manage::Check& check : in.health.readiness()) {
     if (!check.ok && check.problem == Problem::application_not_ready)
       in.add(FindingKind::application, id, id + ": " + check.detail + ": " + check.cause);
     // A node that is drained or is stopping is not ready either, but on purpose.
@@ -120,7 +129,6 @@ void inspect_members(Inspection& in) {
 
 // Gossip also works through third members, and without the other two ports.
 void inspect_ports(Inspection& in) {
-  node::Remoting& remoting = *in.node.remoting();
   for (const cluster::MemberInfo& member : in.members) {
     if (member.self || !member.is_present() || !member.node) continue;
     const cluster::NodeMeta& meta = *member.node;
@@ -131,12 +139,12 @@ void inspect_ports(Inspection& in) {
     };
     const auto connect_to = [&](const char* use, std::uint16_t port) {
       probe_port(use, port,
-                 [&](auto done) { remoting.try_connect(meta.host, port, kProbeTimeout, done); });
+                 [&](auto done) { in.remoting.try_connect(meta.host, port, kProbeTimeout, done); });
     };
     connect_to("gossip", meta.discovery_port);
-    if (in.node.map() != nullptr) connect_to("map", meta.peers_port);
+    if (need_map(in.node)) connect_to("map", meta.peers_port);
     if (meta.remoting_port == 0) continue;
-    const auto client = remoting.probe_client(meta.goaktd.has_value());
+    const auto client = in.remoting.probe_client(meta.goaktd.has_value());
     probe_port("remoting", meta.remoting_port, [&](auto done) {
       client->call(meta.remoting_address(), wire::GetKinds(), kProbeTimeout).then(done);
     });
@@ -168,11 +176,11 @@ void inspect_store(Inspection& in) {
   }
   cluster::SplitBrainResolver* const resolver = in.cluster.resolver();
   // On the losing side of a split, this node itself refuses to use the store.
-  if (in.node.store() == nullptr || (resolver != nullptr && !resolver->check())) return;
+  if (in.node.registry() == nullptr || (resolver != nullptr && !resolver->check())) return;
   // An entry with a ttl, because a full etcd still reads, and renews the sessions that it has.
   in.probe(FindingKind::store, {}, "the store of names accepts no writes", [&](auto done) {
-    in.node.store()->create(std::string(cluster::kProbeKey), in.node.id(), cluster::kProbeKeyTtl,
-                            done);
+    in.node.registry()->store.create(std::string(cluster::kProbeKey), in.node.id(),
+                                     cluster::kProbeKeyTtl, done);
   });
 }
 
@@ -208,7 +216,7 @@ void inspect_durable_state(Inspection& in) {
 
 void inspect_congestion(Inspection& in) {
   constexpr auto kToleratedWait = std::chrono::seconds(5);
-  std::vector<std::string> actors = in.node.remoting()->client().congested_actors(kToleratedWait);
+  std::vector<std::string> actors = in.node.client()->congested_actors(kToleratedWait);
   actors.resize(std::min(actors.size(), kNamedActors));
   for (const std::string& actor : actors)
     in.add(FindingKind::congested, actor,
@@ -229,16 +237,15 @@ std::string names_by_reason(const std::vector<wire::NotRelocated>& actors) {
   return text;
 }
 
-void inspect_relocation(Inspection& in) {
-  if (in.node.relocator() == nullptr) return;
-  const cluster::RelocatorStatus status = in.node.relocator()->status(kNamedActors);
+void inspect_relocation(Inspection& in, const manage::Registry& registry) {
+  const cluster::RelocatorStatus status = registry.relocator.status(kNamedActors);
   if (!status.error.empty())
     in.add(FindingKind::store, "relocation",
            "no actor is relocated, because the store of names fails: " + status.error);
   for (const std::string& node : status.absent)
     in.add(FindingKind::responds, node,
            node + " is not a member, but still holds the names of its actors");
-  if (const WallTime lost_at = in.node.relocator()->last_loss();
+  if (const WallTime lost_at = registry.relocator.last_loss();
       SystemClock::instance().wall() < lost_at + cluster::kLossReportTime)
     in.add(FindingKind::partitions, {},
            "partitions of the map have lost all copies at " + time_text(lost_at) +
@@ -250,9 +257,8 @@ void inspect_relocation(Inspection& in) {
              (status.waiting > status.examples.size() ? "; and others" : ""));
 }
 
-void inspect_placement_rules(Inspection& in) {
-  if (in.node.maintenance() == nullptr) return;
-  auto conflicts = in.node.maintenance()->rules()->cached()->conflicts();
+void inspect_placement_rules(Inspection& in, const manage::Registry& registry) {
+  auto conflicts = registry.maintenance.rules().cached()->conflicts();
   conflicts.resize(std::min(conflicts.size(), kNamedActors));
   for (const auto& conflict : conflicts)
     in.add(FindingKind::rule_conflict, conflict.rule,
@@ -260,8 +266,8 @@ void inspect_placement_rules(Inspection& in) {
                "; kept: " + conflict.kept + "; discarded: " + conflict.discarded);
 }
 
-void inspect_singletons(Inspection& in) {
-  for (const Pid& actor : in.node.singletons()) {
+void inspect_singletons(Inspection& in, const manage::Registry& registry) {
+  for (const Pid& actor : registry.directory.singletons()) {
     if (!actor.is_suspended()) continue;
     const std::string name(actor.name());
     if (const auto info = inspect(actor))
@@ -272,7 +278,7 @@ void inspect_singletons(Inspection& in) {
 }
 
 void inspect_discovery(Inspection& in) {
-  for (const discovery::ProviderStatus& one : in.node.peer_finder()->status())
+  for (const discovery::ProviderStatus& one : in.node.cluster()->peer_finder.status())
     if (one.failing_since)
       in.add(FindingKind::discovery, one.provider,
              one.provider + " has failed since " + time_text(*one.failing_since) + ": " +
@@ -298,7 +304,7 @@ void inspect_datacenters(Inspection& in) {
     // No actor has an empty name, so the member responds without a lookup.
     in.probe(FindingKind::datacenter_link, other.id, "messages cannot reach " + other.id,
              [&](auto done) {
-               datacenter::search_endpoints(in.node.remoting()->probe_client(is_goaktd), other, {},
+               datacenter::search_endpoints(in.remoting.probe_client(is_goaktd), other, {},
                                             kProbeTimeout, done);
              });
   }
@@ -306,13 +312,16 @@ void inspect_datacenters(Inspection& in) {
 
 }  // namespace
 
-Findings run_checks(node::Node& node) {
-  Inspection inspection(node);
+Findings run_checks(const manage::LocalNode& node, const manage::Health& health,
+                    node::Remoting& remoting) {
+  Inspection inspection(node, health, remoting);
   for (const auto check :
        {inspect_readiness, inspect_members, inspect_ports, inspect_resolver, inspect_store,
-        inspect_durable_state, inspect_congestion, inspect_relocation, inspect_placement_rules,
-        inspect_singletons, inspect_discovery, inspect_datacenters})
+        inspect_durable_state, inspect_congestion, inspect_discovery, inspect_datacenters})
     check(inspection);
+  if (const manage::Registry* const registry = node.registry())
+    for (const auto check : {inspect_relocation, inspect_placement_rules, inspect_singletons})
+      check(inspection, *registry);
   return std::move(inspection).finish();
 }
 

@@ -2,8 +2,13 @@
 
 #include "goakt/admin/findings/finding.h"
 
+namespace goakt::manage {
+class Health;
+class LocalNode;
+}  // namespace goakt::manage
+
 namespace goakt::node {
-class Node;
+class Remoting;
 }
 
 namespace goakt::admin {
@@ -11,6 +16,7 @@ namespace goakt::admin {
 // Returns what is wrong according to this node, which must have joined a cluster. Probes the other
 // members, the store and the other datacenters, and blocks for up to four seconds. The cost does
 // not depend on the number of actors that run.
-Findings run_checks(node::Node& node);
+Findings run_checks(const manage::LocalNode& node, const manage::Health& health,
+                    node::Remoting& remoting);
 
 }  // namespace goakt::admin

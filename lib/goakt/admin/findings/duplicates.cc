@@ -12,7 +12,7 @@
 #include "goakt/cluster/store/io/metered_store.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remoting/client.h"
 
@@ -47,7 +47,7 @@ bool is_go(const cluster::MemberInfo& member) {
 
 // These two return the reason if the member does not list all of its names.
 std::optional<std::string> list_goaktd_names(Request request, const cluster::MemberInfo& member,
-                                             const Router& here, node::Node& node,
+                                             const Router& here, const manage::LocalNode& node,
                                              const OnName& on_name) {
   request.path = "/v1/cluster/names";
   for (std::string cursor = "0"; !cursor.empty();) {
@@ -62,9 +62,9 @@ std::optional<std::string> list_goaktd_names(Request request, const cluster::Mem
   return std::nullopt;
 }
 
-std::optional<std::string> list_go_names(const cluster::NodeMeta& member, node::Node& node,
+std::optional<std::string> list_go_names(const cluster::NodeMeta& member, node::Remoting& remoting,
                                          const OnName& on_name) {
-  const auto client = node.remoting()->probe_client(/*is_goaktd=*/false);
+  const auto client = remoting.probe_client(/*is_goaktd=*/false);
   const auto actors =
       cluster::await_go_actors(*client, member.remoting_address(), cluster::kProbeTimeout);
   if (!actors) return errors::in_one_line(actors.error().message());
@@ -74,12 +74,12 @@ std::optional<std::string> list_go_names(const cluster::NodeMeta& member, node::
 
 // Returns the names of the actors on the Go members, each with the id of a member that has it.
 std::map<std::string, std::string> find_go_names(const std::vector<cluster::MemberInfo>& members,
-                                                 node::Node& node) {
+                                                 node::Remoting& remoting) {
   std::map<std::string, std::string> names;
   for (const cluster::MemberInfo& member : members) {
     const auto add = [&](std::string name) { names.try_emplace(std::move(name), member.id); };
     // find_duplicates() reports a member that does not respond.
-    if (is_go(member)) list_go_names(*member.node, node, add);
+    if (is_go(member)) list_go_names(*member.node, remoting, add);
   }
   return names;
 }
@@ -87,7 +87,8 @@ std::map<std::string, std::string> find_go_names(const std::vector<cluster::Memb
 // Adds a finding to `failures` for each member that does not list its names.
 SharedNames find_shared_names(const Request& request,
                               const std::vector<cluster::MemberInfo>& members, const Router& here,
-                              node::Node& node, Findings& failures) {
+                              const manage::LocalNode& node, node::Remoting& remoting,
+                              Findings& failures) {
   std::unordered_map<std::string, const cluster::MemberInfo*> hosts;
   SharedNames shared;
   for (const cluster::MemberInfo& member : members) {
@@ -95,7 +96,7 @@ SharedNames find_shared_names(const Request& request,
       const auto& [known, host] = *hosts.try_emplace(std::move(name), &member).first;
       if (host != &member) shared[known].insert({host->id, member.id});
     };
-    if (const auto reason = is_go(member) ? list_go_names(*member.node, node, add)
+    if (const auto reason = is_go(member) ? list_go_names(*member.node, remoting, add)
                                           : list_goaktd_names(request, member, here, node, add))
       failures.push_back(
           {FindingKind::responds, member.id, member.id + " does not list its actors: " + *reason});
@@ -105,7 +106,7 @@ SharedNames find_shared_names(const Request& request,
 
 }  // namespace
 
-HandlerResult list_running_names(const Request& request, node::Node& node) {
+HandlerResult list_running_names(const Request& request, const manage::LocalNode& node) {
   const auto cursor = query_number(request, "cursor", 0, 0, INT64_MAX);
   if (!cursor) return problem(cursor.error());
   Json names = Json::array();
@@ -133,13 +134,14 @@ HandlerResult list_running_names(const Request& request, node::Node& node) {
 }
 
 Findings find_duplicates(const Request& request, const std::vector<cluster::MemberInfo>& members,
-                         const Router& here, node::Node& node) {
+                         const Router& here, const manage::LocalNode& node,
+                         node::Remoting& remoting) {
   Findings findings;
   if (members.size() < 2) return findings;
-  const SharedNames first = find_shared_names(request, members, here, node, findings);
+  const SharedNames first = find_shared_names(request, members, here, node, remoting, findings);
   if (first.empty()) return findings;
   // An actor that has moved between two of the lists is in both, but not a second time.
-  SharedNames confirmed = find_shared_names(request, members, here, node, findings);
+  SharedNames confirmed = find_shared_names(request, members, here, node, remoting, findings);
   std::erase_if(confirmed, [&](const auto& item) {
     const auto earlier = first.find(item.first);
     return earlier == first.end() || earlier->second != item.second;
@@ -161,11 +163,13 @@ Findings find_duplicates(const Request& request, const std::vector<cluster::Memb
   return findings;
 }
 
-Findings find_unregistered(const std::vector<cluster::MemberInfo>& members, node::Node& node) {
-  auto suspects = find_go_names(members, node);
+Findings find_unregistered(const std::vector<cluster::MemberInfo>& members,
+                           const manage::LocalNode& node, node::Remoting& remoting) {
+  auto suspects = find_go_names(members, remoting);
   if (suspects.empty()) return {};
   // A store that fails is a finding of its own.
-  const auto records = coro::block_on([&] { return node.store()->list(cluster::kActorPrefix); });
+  const auto records =
+      coro::block_on([&] { return node.registry()->store.list(cluster::kActorPrefix); });
   if (!records) return {};
   for (const cluster::StoreEntry& record : *records)
     suspects.erase(record.key.substr(cluster::kActorPrefix.size()));
@@ -173,8 +177,8 @@ Findings find_unregistered(const std::vector<cluster::MemberInfo>& members, node
   Findings findings;
   for (const auto& [name, id] : suspects) {
     // A list can omit the entries that the map is moving.
-    const auto record =
-        coro::block_on([&, key = cluster::actor_key(name)] { return node.store()->get(key); });
+    const auto record = coro::block_on(
+        [&, key = cluster::actor_key(name)] { return node.registry()->store.get(key); });
     if (!record || findings.size() > kNamedActors) break;
     if (!*record)
       findings.push_back(
@@ -183,7 +187,7 @@ Findings find_unregistered(const std::vector<cluster::MemberInfo>& members, node
   }
   if (findings.empty()) return findings;
   // An actor that has stopped since the first list needs no record.
-  const auto running = find_go_names(members, node);
+  const auto running = find_go_names(members, remoting);
   std::erase_if(findings, [&](const Finding& one) { return !running.contains(one.subject); });
   if (findings.size() > kNamedActors)
     findings.back() = {

@@ -4,7 +4,9 @@
 #include "goakt/base/limits.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/health.h"
+#include "goakt/manage/local_node.h"
+#include "goakt/observe/event_log.h"
 #include "goakt/observe/exposition.h"
 
 #include <algorithm>
@@ -29,20 +31,12 @@ Findings findings_without(const Findings& findings, const Findings& others) {
   return rest;
 }
 
-void announce_finding(node::Node& node, const Finding& finding, bool is_raised) {
-  const std::string_view check = finding.text().name;
-  node.log().named("cluster").log(is_raised ? LogLevel::warn : LogLevel::info,
-                                  is_raised ? "finding raised" : "finding cleared",
-                                  {{"check", check}, {"detail", finding.detail}});
-  node.events().add({0, SystemClock::instance().wall(),
-                     is_raised ? "finding.raised" : "finding.cleared", finding.subject,
-                     std::string(check) + ": " + finding.detail, finding.to_json().dump()});
-}
-
 }  // namespace
 
-FindingMonitor::FindingMonitor(node::Node& node) : node_(node) {
-  if (node.settings().flag("cluster.enabled")) thread_ = std::thread([this] { run(); });
+FindingMonitor::FindingMonitor(const manage::LocalNode& node, const manage::Health& health,
+                               node::Remoting* remoting, observe::EventLog& events, Logger log)
+    : node_(node), health_(health), remoting_(remoting), events_(events), log_(std::move(log)) {
+  if (remoting_ != nullptr) thread_ = std::thread([this] { run(); });
 }
 
 FindingMonitor::~FindingMonitor() {
@@ -65,18 +59,29 @@ void FindingMonitor::run() {
   }
 }
 
+void FindingMonitor::announce(const Finding& finding, bool is_raised) {
+  const std::string_view check = finding.text().name;
+  log_.log(is_raised ? LogLevel::warn : LogLevel::info,
+           is_raised ? "finding raised" : "finding cleared",
+           {{"check", check}, {"detail", finding.detail}});
+  events_.add({0, SystemClock::instance().wall(), is_raised ? "finding.raised" : "finding.cleared",
+               finding.subject, std::string(check) + ": " + finding.detail,
+               finding.to_json().dump()});
+}
+
 Findings FindingMonitor::check() {
-  if (!node_.has_started() || node_.cluster() == nullptr || !node_.system().is_running()) return {};
+  if (!health_.has_started() || node_.cluster() == nullptr || !node_.system().is_running())
+    return {};
   const TimePoint begin = SystemClock::instance().now();
-  Findings found = run_checks(node_);
+  Findings found = run_checks(node_, health_, *remoting_);
   // The node may have closed its own connections meanwhile.
   if (!node_.system().is_running()) return {};
   MutexLock lock(mutex_);
   add_refusals(found);
   // A check whose probes have timed out can end after a later one.
   if (begin < checked_at_) return found;
-  for (const Finding& one : findings_without(findings_, found)) announce_finding(node_, one, false);
-  for (const Finding& one : findings_without(found, findings_)) announce_finding(node_, one, true);
+  for (const Finding& one : findings_without(findings_, found)) announce(one, false);
+  for (const Finding& one : findings_without(found, findings_)) announce(one, true);
   checked_at_ = begin;
   findings_ = found;
   return found;
@@ -96,7 +101,6 @@ void FindingMonitor::add_refusals(Findings& found) {
 }
 
 void FindingMonitor::add_metrics(observe::Exposition& out) const {
-  if (node_.cluster() == nullptr) return;
   out.family("goakt_findings", observe::Exposition::Type::gauge,
              "Findings of this node at its last check; goaktctl cluster check describes them.");
   MutexLock lock(mutex_);

@@ -1,7 +1,8 @@
 #pragma once
 
-#include "goakt/admin/findings/finding.h"
+#include "goakt/admin/findings/checks.h"
 #include "goakt/base/clock.h"
+#include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
 
 #include <cstdint>
@@ -9,13 +10,10 @@
 #include <string_view>
 #include <thread>
 
-namespace goakt::node {
-class Node;
-}
-
 namespace goakt::observe {
+class EventLog;
 class Exposition;
-}
+}  // namespace goakt::observe
 
 namespace goakt::admin {
 
@@ -23,8 +21,9 @@ namespace goakt::admin {
 // becomes an event and a log line. Thread-safe.
 class FindingMonitor {
  public:
-  // `node` must outlive it.
-  explicit FindingMonitor(node::Node& node);
+  // The arguments must outlive it. `remoting` is null unless the node is to join a cluster.
+  FindingMonitor(const manage::LocalNode& node, const manage::Health& health,
+                 node::Remoting* remoting, observe::EventLog& events, Logger log);
   // Waits for a periodic check that is running.
   ~FindingMonitor();
   FindingMonitor(const FindingMonitor&) = delete;
@@ -43,10 +42,15 @@ class FindingMonitor {
   };
 
   void run();
+  void announce(const Finding& finding, bool is_raised);
   // Adds a finding for each limit at which this process has refused work recently.
   void add_refusals(Findings& found) GOAKT_REQUIRES(mutex_);
 
-  node::Node& node_;
+  const manage::LocalNode& node_;
+  const manage::Health& health_;
+  node::Remoting* const remoting_;
+  observe::EventLog& events_;
+  const Logger log_;
   mutable Mutex mutex_;
   CondVar stopping_;
   bool is_stopping_ GOAKT_GUARDED_BY(mutex_) = false;

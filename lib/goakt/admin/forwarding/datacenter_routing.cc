@@ -4,14 +4,15 @@
 #include "goakt/base/address.h"
 #include "goakt/datacenter/datacenters.h"
 #include "goakt/datacenter/selection.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
+#include "goakt/manage/lookup.h"
 
 #include <string_view>
 
 namespace goakt::admin {
 
 OrProblem<std::optional<std::string>> route_to_datacenter(std::string& name, const Request& request,
-                                                          node::Node& node) {
+                                                          const manage::LocalNode& node) {
   if (node.datacenters() == nullptr) return std::nullopt;
   const auto [actor, place] = datacenter::split_name(name);
   if (actor.empty()) return std::nullopt;
@@ -25,7 +26,7 @@ OrProblem<std::optional<std::string>> route_to_datacenter(std::string& name, con
     const bool may_leave = request.role >= Role::operate && path == actor &&
                            (request.is_safe() || request.route->is_call);
     if (!may_leave) return std::nullopt;
-    const auto here = node.find(actor, NameMatch::unambiguous);
+    const auto here = find_here(node, actor, NameMatch::unambiguous);
     if (here || here.error().is(ErrorCode::ambiguous_name)) return std::nullopt;
   } else {
     top.append("@").append(place);

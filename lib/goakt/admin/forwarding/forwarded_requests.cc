@@ -1,9 +1,6 @@
 #include "goakt/admin/forwarding/forwarded_requests.h"
 
 #include "goakt/admin/pipeline/request_pipeline.h"
-#include "goakt/base/host_port.h"
-#include "goakt/config/settings.h"
-#include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remoting/admin_request.h"
 
@@ -43,18 +40,10 @@ remoting::AdminResponse refusal_of_forwarded(const remoting::AdminRequest& forwa
 
 }  // namespace
 
-bool trusts_nodes(node::Node& node) {
-  const config::Settings settings = node.settings();
-  return settings.flag("remoting.insecure") ||
-         (settings.flag("remoting.trust-loopback") &&
-          is_loopback(settings.text("remoting.bind"))) ||
-         (node.remoting()->is_secured() && settings.flag("tls.client-auth"));
-}
-
-ForwardedRequests::ForwardedRequests(node::Node& node, RequestPipeline& pipeline)
-    : node_(node), pipeline_(pipeline) {
-  if (node_.remoting() == nullptr) return;
-  node_.remoting()->set_admin_handler([this](remoting::AdminRequest forwarded, auto respond) {
+ForwardedRequests::ForwardedRequests(node::Remoting& remoting, std::string node_id,
+                                     RequestPipeline& pipeline)
+    : remoting_(remoting), node_id_(std::move(node_id)), pipeline_(pipeline) {
+  remoting_.set_admin_handler([this](remoting::AdminRequest forwarded, auto respond) {
     Quota::Share share = in_pool_.take_request(bytes_of_forwarded(forwarded));
     if (!share) return respond(refusal_of_forwarded(forwarded));
     WorkerPool& workers = forwarded.method == "GET" ? readers_ : changers_;
@@ -64,7 +53,7 @@ ForwardedRequests::ForwardedRequests(node::Node& node, RequestPipeline& pipeline
 }
 
 ForwardedRequests::~ForwardedRequests() {
-  if (node_.remoting() != nullptr) node_.remoting()->set_admin_handler({});
+  remoting_.set_admin_handler({});
 }
 
 remoting::AdminResponse ForwardedRequests::handle(remoting::AdminRequest forwarded) {
@@ -79,17 +68,15 @@ remoting::AdminResponse ForwardedRequests::handle(remoting::AdminRequest forward
   request.request_id = std::move(forwarded.request_id);
   request.is_forwarded = true;
   parse_role(forwarded.role, request.role);
-  const bool is_lowered = request.role > Role::viewer && !trusts_nodes(node_);
+  const bool is_lowered = request.role > Role::viewer && !remoting_.trusts_nodes();
   if (is_lowered) request.role = Role::viewer;
 
   Response response = pipeline_.handle_forwarded(request);
-  // The id changes while the node joins.
-  const auto id = [this] { return node_.has_started() ? node_.id() : "this node"; };
   const bool lacks_trust = response.status == 403 && is_lowered;
   if (lacks_trust) {
     response =
         ProblemDetails(Problem::forbidden,
-                       "without TLS and client certificates between the nodes, " + id() +
+                       "without TLS and client certificates between the nodes, " + node_id_ +
                            " gives other nodes the role viewer only")
             .with_hint(
                 "set tls.cert, tls.key and tls.ca on all nodes, or use the admin API of that "
@@ -102,12 +89,12 @@ remoting::AdminResponse ForwardedRequests::handle(remoting::AdminRequest forward
             .with_hint("use the admin API of that node: goaktctl --endpoint")
             .to_response(request);
   } else if (response.body.size() > forwarded.max_response) {
-    response =
-        ProblemDetails(Problem::invalid_argument,
-                       "the response of " + id() + " has " + std::to_string(response.body.size()) +
-                           " bytes; the limit is " + std::to_string(forwarded.max_response))
-            .with_hint("request fewer items")
-            .to_response(request);
+    response = ProblemDetails(Problem::invalid_argument, "the response of " + node_id_ + " has " +
+                                                             std::to_string(response.body.size()) +
+                                                             " bytes; the limit is " +
+                                                             std::to_string(forwarded.max_response))
+                   .with_hint("request fewer items")
+                   .to_response(request);
   }
   return to_forwarded(std::move(response), lacks_trust || !pipeline_.is_open());
 }

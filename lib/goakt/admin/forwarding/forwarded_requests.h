@@ -5,9 +5,10 @@
 #include "goakt/rest/worker_pool.h"
 
 #include <cstddef>
+#include <string>
 
 namespace goakt::node {
-class Node;
+class Remoting;
 }
 
 namespace goakt::remoting {
@@ -19,18 +20,14 @@ namespace goakt::admin {
 
 class RequestPipeline;
 
-// Returns true if only trusted nodes can connect to this one: with TLS and client certificates,
-// remoting.insecure or remoting.trust-loopback. The node must have remoting.
-bool trusts_nodes(node::Node& node);
-
 // Handles the requests that other members forward to this node: see forwarder.h.
 //
 // If this node trusts the others, a request has the role that its caller has on the other node.
 // Otherwise, any local user could claim any role, so it has at most that of a viewer.
 class ForwardedRequests {
  public:
-  // `node` and `pipeline` must outlive it.
-  ForwardedRequests(node::Node& node, RequestPipeline& pipeline);
+  // `remoting` and `pipeline` must outlive it.
+  ForwardedRequests(node::Remoting& remoting, std::string node_id, RequestPipeline& pipeline);
   // Waits for the requests that are being handled.
   ~ForwardedRequests();
   ForwardedRequests(const ForwardedRequests&) = delete;
@@ -39,7 +36,8 @@ class ForwardedRequests {
  private:
   remoting::AdminResponse handle(remoting::AdminRequest forwarded);
 
-  node::Node& node_;
+  node::Remoting& remoting_;
+  const std::string node_id_;
   RequestPipeline& pipeline_;
   Quota in_pool_{Limit::admin_requests, Quota::kRequestBytes};
   // A change may wait for an actor for a minute, which must not make this node look silent.

@@ -2,7 +2,6 @@
 
 #include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/forwarding/datacenter_routing.h"
-#include "goakt/admin/forwarding/forwarded_requests.h"
 #include "goakt/admin/forwarding/member_request.h"
 #include "goakt/admin/forwarding/remoting_adapter.h"
 #include "goakt/admin/resources/query_values.h"
@@ -12,8 +11,9 @@
 #include "goakt/base/formats/json.h"
 #include "goakt/base/host_port.h"
 #include "goakt/maintenance/maintenance.h"
+#include "goakt/manage/local_node.h"
+#include "goakt/manage/lookup.h"
 #include "goakt/net/endpoint.h"
-#include "goakt/node/node.h"
 
 #include <optional>
 #include <string>
@@ -69,7 +69,7 @@ std::string top_level_name(std::string_view name) {
 }
 
 // The id of an operation says which member has it.
-OtherNode find_operation_owner(std::string_view id, node::Node& node) {
+OtherNode find_operation_owner(std::string_view id, const manage::LocalNode& node) {
   for (const cluster::MemberInfo& member : known_members(node)) {
     if (member.self || !member.is_present() || !member.node) continue;
     std::string address = member.node->remoting_address().text();
@@ -78,9 +78,10 @@ OtherNode find_operation_owner(std::string_view id, node::Node& node) {
   return std::nullopt;
 }
 
-bool is_leaving(node::Node& node) {
-  return node.maintenance() != nullptr &&
-         node.maintenance()->placement().states()->own().state == cluster::NodeState::leaving;
+bool is_leaving(const manage::LocalNode& node) {
+  return node.registry() != nullptr &&
+         node.registry()->maintenance.placement().states()->own().state ==
+             cluster::NodeState::leaving;
 }
 
 // Normalises "10.0.0.4:50052" or "[::1]:50052"; localhost is accepted as well. Returns nothing if
@@ -96,7 +97,8 @@ std::optional<std::string> parse_remoting_address(std::string_view text) {
 
 // Returns the id of the member with that remoting address if it has failed, so that nobody waits
 // for its response.
-std::optional<std::string> find_failed(std::string_view remoting_address, node::Node& node) {
+std::optional<std::string> find_failed(std::string_view remoting_address,
+                                       const manage::LocalNode& node) {
   for (const cluster::MemberInfo& member : known_members(node))
     if (member.state == gossip::State::dead && member.node &&
         member.node->remoting_address().text() == remoting_address)
@@ -116,7 +118,7 @@ bool reports_missing_actor(const Response& response) {
 }
 
 // Sets `request.actor` if the actor is looked up in this cluster.
-OrProblem<OtherNode> find_node_of_named_actor(Request& request, node::Node& node) {
+OrProblem<OtherNode> find_node_of_named_actor(Request& request, const manage::LocalNode& node) {
   std::string name = named_actor(request);
   if (request.route->target.place != Target::Place::body && !is_leaving(node)) {
     const std::size_t size = name.size();
@@ -128,16 +130,16 @@ OrProblem<OtherNode> find_node_of_named_actor(Request& request, node::Node& node
   const std::string actor = top_level_name(name);
   if (actor.empty()) return std::nullopt;
   // Nothing has been sent yet, so the client can safely turn to another endpoint.
-  if (is_leaving(node) && !node.find(actor))
+  if (is_leaving(node) && !find_here(node, actor))
     return problem(Problem::stopping, "the node is leaving the cluster");
-  const auto other = node.find_other_node(actor);
+  const auto other = find_other_node(node, actor);
   if (!other && (request.method != "DELETE" || !runs_nowhere(other.error())))
     return problem(other.error());
   if (node.cluster() != nullptr) request.actor = actor;
   return other.value_or(std::nullopt);
 }
 
-OrProblem<OtherNode> find_node_of_target(Request& request, node::Node& node) {
+OrProblem<OtherNode> find_node_of_target(Request& request, const manage::LocalNode& node) {
   const Target::Kind kind = request.route->target.kind;
   if (kind == Target::Kind::operation)
     if (auto owner = find_operation_owner(request.param("id"), node)) return owner;
@@ -149,30 +151,30 @@ OrProblem<OtherNode> find_node_of_target(Request& request, node::Node& node) {
   return *record ? OtherNode((*record)->owner.node.text()) : std::nullopt;
 }
 
-OrProblem<void> check_node_in_path(const Request& request, node::Node& node) {
+OrProblem<void> check_node_in_path(const Request& request, const manage::LocalNode& node) {
   if (request.route->target.kind != Target::Kind::node) return {};
   return check_is_this_node(request.param("node"), node);
 }
 
 // Refuses a request that names another node than this one, or an unknown one.
-OrProblem<void> check_is_for_this_node(const Request& request, node::Node& node) {
+OrProblem<void> check_is_for_this_node(const Request& request, const manage::LocalNode& node) {
   if (auto details = check_scope(request, node)) return problem(*std::move(details));
   return check_node_in_path(request, node);
 }
 
 // Asks the request's node where its actor is now, because this node may have cached an old address.
 // Returns a value for `target_node`.
-OrProblem<std::string> find_current_node(const Request& request, node::Node& node) {
+OrProblem<std::string> find_current_node(const Request& request, const manage::LocalNode& node) {
   if (request.target_node.empty()) {
-    const auto other = node.find_other_node(request.actor);
+    const auto other = find_other_node(node, request.actor);
     if (!other) return problem(other.error());
     if (*other) return **other;
-    if (!node.find(request.actor)) return problem(errors::actor_not_found(request.actor));
+    if (!find_here(node, request.actor)) return problem(errors::actor_not_found(request.actor));
     return std::string();
   }
   const auto found = remoting_adapter::look_up(request.actor, request, node);
   if (!found) return problem(found.error());
-  const bool is_here = found->host_port() == own_remoting_address(node);
+  const bool is_here = found->host_port() == node.remoting_address();
   return std::string(is_here ? "" : found->host_port());
 }
 
@@ -180,7 +182,7 @@ ProblemDetails too_many_waits() {
   return {Problem::rate_limited, "too many requests are waiting for other nodes"};
 }
 
-ProblemDetails cannot_forward(const Request& request, const node::Node& node) {
+ProblemDetails cannot_forward(const Request& request, const manage::LocalNode& node) {
   return ProblemDetails(Problem::peer_unsupported, "remoting, the only connection to " +
                                                        request.target_node +
                                                        ", does not support this request")
@@ -192,7 +194,7 @@ ProblemDetails cannot_forward(const Request& request, const node::Node& node) {
 
 }  // namespace
 
-std::optional<std::string> find_peer(const std::string& name, node::Node& node) {
+std::optional<std::string> find_peer(const std::string& name, const manage::LocalNode& node) {
   if (name.empty() || check_is_this_node(name, node)) return std::nullopt;
   auto address = parse_remoting_address(name);
   const auto member = find_member(node, name);
@@ -212,7 +214,7 @@ OrProblem<void> Forwarder::locate(Request& request) const {
   if (!*other) return check_is_for_this_node(request, node_);
   // Some routes are public, but the state of other nodes is not.
   if (auto refusal = check_role(request, Role::viewer)) return problem(*std::move(refusal));
-  if (node_.remoting() == nullptr) {
+  if (node_.client() == nullptr) {
     return problem(
         ProblemDetails(Problem::feature_disabled, "remoting is disabled on this node")
             .with_hint("set remoting.enabled = true on this node and on the other one; by "
@@ -229,7 +231,7 @@ OrProblem<void> Forwarder::locate(Request& request) const {
 
 void Forwarder::locate_again(Request& request) const {
   if (request.actor.empty()) return;
-  if (const auto other = node_.find_other_node(request.actor))
+  if (const auto other = find_other_node(node_, request.actor))
     request.target_node = other->value_or("");
 }
 
@@ -286,7 +288,7 @@ bool Forwarder::is_forwarded_whole(const Request& request) const {
   const Route& route = *request.route;
   if (!route.forwards || !find_goaktd(node_, request.target_node)) return false;
   // Members are usually configured alike, so this spares the other one a refusal in its audit log.
-  return request.is_safe() || !route.by_remoting || trusts_nodes(node_);
+  return request.is_safe() || !route.by_remoting || trusts_nodes_;
 }
 
 HandlerResult Forwarder::ask_target_node(const Request& request) const {

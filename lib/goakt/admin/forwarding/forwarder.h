@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
-namespace goakt::node {
-class Node;
+namespace goakt::manage {
+class LocalNode;
 }
 
 namespace goakt::admin {
@@ -15,7 +15,7 @@ class AdminMetrics;
 
 // The remoting address of another node, for its address or the id of a member. Returns nothing if
 // `name` is empty, means this node or is unknown.
-std::optional<std::string> find_peer(const std::string& name, node::Node& node);
+std::optional<std::string> find_peer(const std::string& name, const manage::LocalNode& node);
 
 // Runs the route of a request on the node that the request is about, which follows from the query
 // parameters `node` and `nodes`, or else from the route's Target. It knows no route by name.
@@ -27,9 +27,10 @@ std::optional<std::string> find_peer(const std::string& name, node::Node& node);
 // All requests must have been matched to their routes. Thread-safe.
 class Forwarder {
  public:
-  // All arguments must outlive it.
-  Forwarder(node::Node& node, const Router& router, AdminMetrics& admin_metrics)
-      : node_(node), router_(router), admin_metrics_(admin_metrics) {}
+  // The references must outlive it. For `trusts_nodes`, see node::Remoting.
+  Forwarder(const manage::LocalNode& node, bool trusts_nodes, const Router& router,
+            AdminMetrics& admin_metrics)
+      : node_(node), trusts_nodes_(trusts_nodes), router_(router), admin_metrics_(admin_metrics) {}
 
   // Sets the `target_node` and `actor` of a request of a client. Errors: node_not_found,
   // feature_disabled if remoting is disabled, and those of check_scope().
@@ -49,7 +50,8 @@ class Forwarder {
   HandlerResult ask_target_node(const Request& request) const;
   bool is_forwarded_whole(const Request& request) const;
 
-  node::Node& node_;
+  const manage::LocalNode& node_;
+  const bool trusts_nodes_;
   const Router& router_;
   AdminMetrics& admin_metrics_;
 };

@@ -3,8 +3,8 @@
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/base/errors.h"
+#include "goakt/manage/local_node.h"
 #include "goakt/net/endpoint.h"
-#include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remoting/client.h"
 
@@ -53,9 +53,9 @@ using Pending = std::future<Result<remoting::AdminResponse>>;
 
 // The result is not valid if the member does not support forwarded requests.
 Pending send_to(const cluster::MemberInfo& member, const remoting::AdminRequest& request,
-                Duration timeout, node::Node& node) {
+                Duration timeout, const manage::LocalNode& node) {
   if (!is_goaktd(member)) return {};
-  return node.remoting()->client().call(member.node->remoting_address(), request, timeout).start();
+  return node.client()->call(member.node->remoting_address(), request, timeout).start();
 }
 
 MemberResponse wait_for(Pending pending, const cluster::MemberInfo& member,
@@ -97,7 +97,8 @@ Request without_target(Request request) {
 using Members = std::vector<cluster::MemberInfo>;
 
 // The members in a list such as "all" or "self,10.0.0.4:3320", each once.
-tl::expected<Members, ProblemDetails> listed_members(std::string_view list, node::Node& node) {
+tl::expected<Members, ProblemDetails> listed_members(std::string_view list,
+                                                     const manage::LocalNode& node) {
   Members present = present_members(node);
   if (list == "all") return present;
   Members chosen;
@@ -161,9 +162,9 @@ bool is_goaktd(const cluster::MemberInfo& member) {
          member.node->remoting_port != 0;
 }
 
-std::vector<cluster::MemberInfo> known_members(node::Node& node) {
+std::vector<cluster::MemberInfo> known_members(const manage::LocalNode& node) {
   if (node.cluster() == nullptr) return {};
-  auto members = node.cluster()->members();
+  auto members = node.cluster()->members.members();
   const auto address = [](const cluster::MemberInfo& member) {
     return net::Endpoint::parse(member.id).value_or(member.gossip);
   };
@@ -172,7 +173,7 @@ std::vector<cluster::MemberInfo> known_members(node::Node& node) {
   return members;
 }
 
-std::vector<cluster::MemberInfo> present_members(node::Node& node) {
+std::vector<cluster::MemberInfo> present_members(const manage::LocalNode& node) {
   if (node.cluster() == nullptr) {
     cluster::MemberInfo self;
     self.id = node.id();
@@ -184,7 +185,7 @@ std::vector<cluster::MemberInfo> present_members(node::Node& node) {
   return members;
 }
 
-std::optional<cluster::MemberInfo> find_goaktd(node::Node& node,
+std::optional<cluster::MemberInfo> find_goaktd(const manage::LocalNode& node,
                                                std::string_view remoting_address) {
   for (auto& member : present_members(node))
     if (is_goaktd(member) && member.node->remoting_address().text() == remoting_address)
@@ -193,7 +194,7 @@ std::optional<cluster::MemberInfo> find_goaktd(node::Node& node,
 }
 
 MemberResponse ask_member(const Request& request, const cluster::MemberInfo& member,
-                          node::Node& node) {
+                          const manage::LocalNode& node) {
   const Request copy = without_target(request);
   return wait_for(send_to(member, forwarded(copy, kMaxForwardedBody),
                           timeout_of(copy, member, kReadTimeout), node),
@@ -201,7 +202,8 @@ MemberResponse ask_member(const Request& request, const cluster::MemberInfo& mem
 }
 
 MemberResponses::MemberResponses(Request request, std::vector<cluster::MemberInfo> members,
-                                 const Router& here, node::Node& node, Duration read_timeout)
+                                 const Router& here, const manage::LocalNode& node,
+                                 Duration read_timeout)
     : request_(without_target(std::move(request))), members_(std::move(members)) {
   const auto copy = forwarded(
       request_, std::min(kMaxForwardedBody, kMaxTotal / std::max<std::size_t>(members_.size(), 1)));
@@ -220,7 +222,8 @@ Response MemberResponses::next() {
   return wait_for(std::move(pending), member, request_);
 }
 
-HandlerResult ask_listed_members(const Request& request, const Router& here, node::Node& node) {
+HandlerResult ask_listed_members(const Request& request, const Router& here,
+                                 const manage::LocalNode& node) {
   const auto members = listed_members(request.query_value("nodes"), node);
   if (!members) return problem(members.error());
   MemberResponses responses(request, *members, here, node);

@@ -14,8 +14,8 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::node {
-class Node;
+namespace goakt::manage {
+class LocalNode;
 }
 
 // Requests that this node forwards to other members of its cluster. Only goaktd supports them; for
@@ -29,11 +29,12 @@ ProblemDetails no_response(const std::string& node, const Error& error);
 // Returns true if the member is present and is a goaktd.
 bool is_goaktd(const cluster::MemberInfo& member);
 // The members that this node knows, ordered by address. Empty without a cluster.
-std::vector<cluster::MemberInfo> known_members(node::Node& node);
+std::vector<cluster::MemberInfo> known_members(const manage::LocalNode& node);
 // Those that are present, this node included. Without a cluster, only this node.
-std::vector<cluster::MemberInfo> present_members(node::Node& node);
+std::vector<cluster::MemberInfo> present_members(const manage::LocalNode& node);
 // The present goaktd with that remoting address, IP:PORT.
-std::optional<cluster::MemberInfo> find_goaktd(node::Node& node, std::string_view remoting_address);
+std::optional<cluster::MemberInfo> find_goaktd(const manage::LocalNode& node,
+                                               std::string_view remoting_address);
 
 // How long another member may take to respond to a GET request, in addition to the time for which
 // the request measures. A member that gossip suspects to have failed has only a second.
@@ -49,7 +50,7 @@ struct MemberResponse : Response {
 
 // Sends the request to another member and waits for the response: see MemberResponses::next().
 MemberResponse ask_member(const Request& request, const cluster::MemberInfo& member,
-                          node::Node& node);
+                          const manage::LocalNode& node);
 
 // The responses to one request, which several members handle at the same time.
 class MemberResponses {
@@ -60,7 +61,7 @@ class MemberResponses {
   // Sends the request, without the parameters that choose the node, to all `members`. `here`
   // handles that of this node, before the constructor returns. `node` must outlive this object.
   MemberResponses(Request request, std::vector<cluster::MemberInfo> members, const Router& here,
-                  node::Node& node, Duration read_timeout = kReadTimeout);
+                  const manage::LocalNode& node, Duration read_timeout = kReadTimeout);
 
   // Waits for the response of the next member, in the order of `members`, for at most the time that
   // the request may take. If the member does not respond, the response is a problem document:
@@ -78,6 +79,7 @@ class MemberResponses {
 
 // Responds to a GET request with the documents of the members in its query parameter `nodes`:
 // "all", or ids separated by commas.
-HandlerResult ask_listed_members(const Request& request, const Router& here, node::Node& node);
+HandlerResult ask_listed_members(const Request& request, const Router& here,
+                                 const manage::LocalNode& node);
 
 }  // namespace goakt::admin

@@ -5,7 +5,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/datacenter/datacenters.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
 #include "goakt/remoting/actor_calls.h"
 #include "goakt/wire/member_requests.h"
 
@@ -108,7 +108,7 @@ Result<Json> peer_actor_document(const Peer& peer, const Address& actor) {
 }
 
 Result<Json> remote_actor_document(const Request& request, const Peer& peer, const Address& actor,
-                                   node::Node& node) {
+                                   const manage::LocalNode& node) {
   if (const auto member = find_goaktd(node, node_id(peer))) {
     Request about_actor;
     about_actor.method = "GET";

@@ -13,8 +13,8 @@
 #include <string_view>
 #include <utility>
 
-namespace goakt::node {
-class Node;
+namespace goakt::manage {
+class LocalNode;
 }
 
 namespace goakt::admin {
@@ -43,7 +43,8 @@ std::string peer_name(const Address& actor);
 // The same document as the actor's node returns, if that is a goaktd of the cluster; otherwise
 // peer_actor_document(). `request` is the caller's.
 [[nodiscard]] Result<Json> remote_actor_document(const Request& request, const Peer& peer,
-                                                 const Address& actor, node::Node& node);
+                                                 const Address& actor,
+                                                 const manage::LocalNode& node);
 
 struct PeerTreeShape {
   std::int64_t max_children;

@@ -10,7 +10,8 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/base/type_names.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
+#include "goakt/manage/spawner.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remoting/actor_calls.h"
 #include "goakt/remoting/client.h"
@@ -64,16 +65,18 @@ struct Found {
   Address address;
 };
 
-Peer peer_of(const Request& request, node::Node& node, Duration timeout = kCallTimeout) {
-  return {node.remoting()->client(), parse_host_port(request.target_node).value_or(HostPort()),
+Peer peer_of(const Request& request, const manage::LocalNode& node,
+             Duration timeout = kCallTimeout) {
+  return {*node.client(), parse_host_port(request.target_node).value_or(HostPort()),
           time_for_peer(request, timeout)};
 }
 
-Peer peer_at(const Address& actor, node::Node& node, Duration timeout) {
-  return {node.remoting()->client(), wire::node_of(actor), timeout};
+Peer peer_at(const Address& actor, const manage::LocalNode& node, Duration timeout) {
+  return {*node.client(), wire::node_of(actor), timeout};
 }
 
-tl::expected<Found, ProblemDetails> find_actor(const Request& request, node::Node& node,
+tl::expected<Found, ProblemDetails> find_actor(const Request& request,
+                                               const manage::LocalNode& node,
                                                Duration timeout = kCallTimeout) {
   Peer peer = peer_of(request, node, timeout);
   auto address = peer.ask(wire::FindActor{std::string(name_of(request))});
@@ -90,14 +93,15 @@ tl::expected<Found, ProblemDetails> find_actor(const Request& request, node::Nod
   return Found{std::move(peer), *std::move(address)};
 }
 
-tl::expected<Found, ProblemDetails> find_peer_user_actor(const Request& request, node::Node& node) {
+tl::expected<Found, ProblemDetails> find_peer_user_actor(const Request& request,
+                                                         const manage::LocalNode& node) {
   const std::string_view name = name_of(request);
   if (names::is_reserved(name.substr(name.rfind('/') + 1)))
     return problem(Problem::system_actor, std::string(name) + " belongs to the runtime");
   return find_actor(request, node);
 }
 
-HandlerResult document_of(const Request& request, const Found& actor, node::Node& node,
+HandlerResult document_of(const Request& request, const Found& actor, const manage::LocalNode& node,
                           int status = 200) {
   auto document = remote_actor_document(request, actor.peer, actor.address, node);
   if (!document) return call_problem(request, document.error());
@@ -138,8 +142,8 @@ tl::expected<bool, ProblemDetails> exists_already(const Request& request, const 
 }
 
 // A command for an existing actor.
-Prepared plan_command(const Request& request, node::Node& node, const std::string& verb,
-                      CommandActor::Verb act) {
+Prepared plan_command(const Request& request, const manage::LocalNode& node,
+                      const std::string& verb, CommandActor::Verb act) {
   auto actor = find_peer_user_actor(request, node);
   if (!actor) return problem(actor.error());
   const std::string name(name_of(request));
@@ -156,21 +160,23 @@ Prepared plan_command(const Request& request, node::Node& node, const std::strin
 
 }  // namespace
 
-OrProblem<Address> look_up(const std::string& actor, const Request& request, node::Node& node) {
+OrProblem<Address> look_up(const std::string& actor, const Request& request,
+                           const manage::LocalNode& node) {
   auto address = peer_of(request, node).ask(wire::FindActor{actor});
   if (!address) return call_problem(request, address.error());
   return *std::move(address);
 }
 
-OrProblem<Pid> find_peer_pid(const Request& request, node::Node& node, Duration timeout) {
+OrProblem<Pid> find_peer_pid(const Request& request, const manage::LocalNode& node,
+                             Duration timeout) {
   const auto actor = find_actor(request, node, timeout);
   if (!actor) return problem(actor.error());
-  const auto pid = node.remoting()->client().pid_of(actor->address);
+  const auto pid = node.client()->pid_of(actor->address);
   if (!pid) return problem(pid.error());
   return *pid;
 }
 
-Prepared ping(const Request& request, node::Node& node) {
+Prepared ping(const Request& request, const manage::LocalNode& node) {
   const auto count = ping_count(request);
   if (!count) return problem(count.error());
   return PlannedChange{
@@ -192,13 +198,13 @@ Prepared ping(const Request& request, node::Node& node) {
       }};
 }
 
-HandlerResult get_actor(const Request& request, node::Node& node) {
+HandlerResult get_actor(const Request& request, const manage::LocalNode& node) {
   const auto actor = find_actor(request, node);
   if (!actor) return problem(actor.error());
   return document_of(request, *actor, node);
 }
 
-HandlerResult list_actors(const Request& request, node::Node& node) {
+HandlerResult list_actors(const Request& request, const manage::LocalNode& node) {
   for (const auto& [key, value] : request.query) {
     if (key != "state" && key != "role" && key != "filter" && key != "sort" && key != "system")
       continue;
@@ -243,7 +249,7 @@ HandlerResult list_actors(const Request& request, node::Node& node) {
   return json_response(list_json(std::move(items), std::move(next)));
 }
 
-HandlerResult get_tree(const Request& request, node::Node& node) {
+HandlerResult get_tree(const Request& request, const manage::LocalNode& node) {
   const auto depth = query_number(request, "depth", 3, 0, 100);
   if (!depth) return problem(depth.error());
   const auto most = query_number(request, "maxChildren", 20, 1, 10'000);
@@ -274,13 +280,14 @@ HandlerResult get_tree(const Request& request, node::Node& node) {
   return json_response(json);
 }
 
-Prepared spawn_actor(const Request& request, node::Node& node) {
+Prepared spawn_actor(const Request& request, const manage::LocalNode& node,
+                     const manage::Spawner& spawner) {
   auto spawn = read_spawn(request, node);
   if (!spawn) return problem(std::move(spawn).error());
   // The placer respects cordons, which GoAkt's request to spawn does not report.
   if (spawn->parent.empty() && find_goaktd(node, request.target_node)) {
     spawn->node = request.target_node;
-    return plan_spawn(request, *std::move(spawn), node);
+    return plan_spawn(request, *std::move(spawn), node, spawner);
   }
   if (const Status named = names::check_user_actor(spawn->name); !named)
     return problem(named.error());
@@ -307,7 +314,7 @@ Prepared spawn_actor(const Request& request, node::Node& node) {
       }};
 }
 
-Prepared stop_actor(const Request& request, node::Node& node) {
+Prepared stop_actor(const Request& request, const manage::LocalNode& node) {
   const std::string name(name_of(request));
   const auto actor = find_peer_user_actor(request, node);
   if (!actor && query_flag(request, "ifExists") && actor.error().code() == Problem::actor_not_found)
@@ -326,11 +333,11 @@ Prepared stop_actor(const Request& request, node::Node& node) {
       }};
 }
 
-Prepared restart_actor(const Request& request, node::Node& node) {
+Prepared restart_actor(const Request& request, const manage::LocalNode& node) {
   return plan_command(request, node, "restart", CommandActor::Verb::restart);
 }
 
-Prepared reinstate_actor(const Request& request, node::Node& node) {
+Prepared reinstate_actor(const Request& request, const manage::LocalNode& node) {
   return plan_command(request, node, "reinstate", CommandActor::Verb::reinstate);
 }
 

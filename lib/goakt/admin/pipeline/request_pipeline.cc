@@ -6,7 +6,7 @@
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/config/settings.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
 
 #include <algorithm>
 #include <chrono>
@@ -40,30 +40,27 @@ std::string seconds_text(Duration wait) {
 }  // namespace
 
 Result<std::unique_ptr<RequestPipeline>> RequestPipeline::open(const config::Settings& settings,
-                                                               node::Node& node,
-                                                               const Router& router,
-                                                               AdminMetrics& admin_metrics) {
+                                                               const Parts& parts) {
   GOAKT_TRY(auto access, Access::open(settings));
-  return std::unique_ptr<RequestPipeline>(
-      new RequestPipeline(settings, node, router, admin_metrics, std::move(access)));
+  return std::unique_ptr<RequestPipeline>(new RequestPipeline(settings, parts, std::move(access)));
 }
 
-RequestPipeline::RequestPipeline(const config::Settings& settings, node::Node& node,
-                                 const Router& router, AdminMetrics& admin_metrics,
+RequestPipeline::RequestPipeline(const config::Settings& settings, const Parts& parts,
                                  std::unique_ptr<Access> access)
-    : node_(node),
-      router_(router),
-      admin_metrics_(admin_metrics),
-      forwarder_(node, router, admin_metrics),
+    : node_(parts.node),
+      health_(parts.health),
+      router_(parts.router),
+      admin_metrics_(parts.admin_metrics),
+      forwarder_(node_, parts.trusts_nodes, router_, admin_metrics_),
+      startup_routes_(parts.startup_routes),
       access_(std::move(access)),
       // Writes are limited to two fifths: 20 of the default 50 requests per second.
       rate_limit_(static_cast<double>(settings.number("admin.rate")),
                   static_cast<double>(settings.number("admin.rate")) * 0.4,
                   SystemClock::instance()),
       idempotency_(SystemClock::instance()),
-      audit_(node.audit_log(), admin_metrics.unaudited_refusals, SystemClock::instance()) {
+      audit_(parts.audit_log, admin_metrics_.unaudited_refusals, SystemClock::instance()) {
   add_console_routes(console_routes_);
-  add_startup_routes(startup_routes_, node, admin_metrics);
 }
 
 Result<std::function<void()>> RequestPipeline::prepare_reload(const config::Settings& settings) {
@@ -132,7 +129,7 @@ bool RequestPipeline::is_served_while_starting(const Request& request) const {
 }
 
 Response RequestPipeline::starting_response(const Request& request) const {
-  return ProblemDetails(Problem::starting, startup_text(request, node_))
+  return ProblemDetails(Problem::starting, startup_text(request, health_))
       .with_hint("see goaktctl logs, or wait with: goaktctl wait endpoint")
       .to_response(request);
 }
@@ -178,23 +175,18 @@ Response RequestPipeline::process(Request& request) {
 void RequestPipeline::record(const Request& request, const Response& response, Duration took) {
   if (is_denial(response)) return record_refusal(request, response, took);
   count(request, response, took);
-  if (!request.is_safe()) audit_.record({request, response.status, took, node_id()});
+  if (!request.is_safe()) audit_.record({request, response.status, took, node_.id()});
 }
 
 void RequestPipeline::record_refusal(const Request& request, const Response& response,
                                      Duration took) {
   count(request, response, took);
   if (!request.is_safe() || is_denial(response))
-    audit_.record_refusal({request, response.status, took, node_id()});
+    audit_.record_refusal({request, response.status, took, node_.id()});
 }
 
 void RequestPipeline::count(const Request& request, const Response& response, Duration took) {
   admin_metrics_.requests.count(request.route_path(), response.status, took);
-}
-
-// The id changes while the node joins.
-std::string RequestPipeline::node_id() const {
-  return is_open_ ? node_.id() : std::string();
 }
 
 }  // namespace goakt::admin

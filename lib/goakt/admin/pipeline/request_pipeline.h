@@ -20,9 +20,10 @@ namespace goakt::config {
 class Settings;
 }
 
-namespace goakt::node {
-class Node;
-}
+namespace goakt::manage {
+class Health;
+class LocalNode;
+}  // namespace goakt::manage
 
 namespace goakt::admin {
 
@@ -31,10 +32,20 @@ namespace goakt::admin {
 // and metrics. Thread-safe.
 class RequestPipeline {
  public:
+  // All of these must outlive the pipeline.
+  struct Parts {
+    const manage::LocalNode& node;
+    const manage::Health& health;
+    observe::AuditLog& audit_log;
+    const Router& router;
+    const Router& startup_routes;
+    AdminMetrics& admin_metrics;
+    bool trusts_nodes;  // see node::Remoting
+  };
+
   // Errors: those of Access::open.
   [[nodiscard]] static Result<std::unique_ptr<RequestPipeline>> open(
-      const config::Settings& settings, node::Node& node, const Router& router,
-      AdminMetrics& admin_metrics);
+      const config::Settings& settings, const Parts& parts);
 
   // Sets the caller and the role of a request whose body has not been read, and returns the
   // response if it is refused. Does not block.
@@ -45,8 +56,7 @@ class RequestPipeline {
   // this node.
   Response handle_forwarded(Request& request);
 
-  // Ends the startup phase, in which the node is not thread-safe and therefore only the routes of
-  // add_startup_routes() are served.
+  // Ends the startup phase, in which only the startup routes are served.
   void open_all_routes() { is_open_ = true; }
 
   bool is_open() const { return is_open_; }
@@ -56,8 +66,8 @@ class RequestPipeline {
   [[nodiscard]] Result<std::function<void()>> prepare_reload(const config::Settings& settings);
 
  private:
-  RequestPipeline(const config::Settings& settings, node::Node& node, const Router& router,
-                  AdminMetrics& admin_metrics, std::unique_ptr<Access> access);
+  RequestPipeline(const config::Settings& settings, const Parts& parts,
+                  std::unique_ptr<Access> access);
 
   std::optional<Response> find_refusal(Request& request);
   std::optional<Response> authorize(Request& request) const;
@@ -69,14 +79,14 @@ class RequestPipeline {
   void record(const Request& request, const Response& response, Duration took);
   void record_refusal(const Request& request, const Response& response, Duration took = {});
   void count(const Request& request, const Response& response, Duration took);
-  std::string node_id() const;
 
-  node::Node& node_;
+  const manage::LocalNode& node_;
+  const manage::Health& health_;
   const Router& router_;
   AdminMetrics& admin_metrics_;
   const Forwarder forwarder_;
   Router console_routes_;
-  Router startup_routes_;
+  const Router& startup_routes_;
   std::atomic<bool> is_open_{false};
   std::unique_ptr<Access> access_;
   RateLimit rate_limit_;

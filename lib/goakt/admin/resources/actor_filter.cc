@@ -7,7 +7,8 @@
 #include "goakt/admin/resources/selection.h"
 #include "goakt/admin/rest.h"
 #include "goakt/base/type_names.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
+#include "goakt/manage/lookup.h"
 
 #include <algorithm>
 #include <charconv>
@@ -172,7 +173,7 @@ tl::expected<ActorFilter::Term, ProblemDetails> ActorFilter::parse(std::string_v
 }
 
 tl::expected<ActorFilter, ProblemDetails> ActorFilter::of(const Request& request,
-                                                          node::Node& node) {
+                                                          const manage::LocalNode& node) {
   ActorFilter filter;
   filter.is_node_paused_ = node.is_paused();
   const std::string_view prefix = request.query_value("prefix");
@@ -180,7 +181,7 @@ tl::expected<ActorFilter, ProblemDetails> ActorFilter::of(const Request& request
   filter.prefix_ = prefix.substr(slash + 1);
   if (slash != std::string_view::npos) filter.prefix_parent_ = prefix.substr(0, slash);
   if (const std::string_view parent = request.query_value("parent"); !parent.empty()) {
-    const auto pid = node.find(parent, NameMatch::unambiguous);
+    const auto pid = find_here(node, parent, NameMatch::unambiguous);
     if (!pid && !pid.error().is(ErrorCode::actor_not_found)) return problem(pid.error());
     Term term;
     term.field = Field::child_of;

@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::node {
-class Node;
+namespace goakt::manage {
+class LocalNode;
 }
 
 namespace goakt::admin {
@@ -23,7 +23,7 @@ class ActorFilter {
  public:
   // Errors: invalid_argument; ambiguous_name for the parent.
   [[nodiscard]] static tl::expected<ActorFilter, ProblemDetails> of(const Request& request,
-                                                                    node::Node& node);
+                                                                    const manage::LocalNode& node);
 
   // Returns true if the actor fulfils all terms.
   bool matches(const Pid& pid) const;

@@ -7,7 +7,7 @@
 #include "goakt/actor/system.h"
 #include "goakt/admin/resources/rates.h"
 #include "goakt/base/formats/timestamp.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
 
 #include <ctime>
 
@@ -19,7 +19,7 @@ double seconds(std::chrono::milliseconds time) {
   return std::chrono::duration<double>(time).count();
 }
 
-Json actor_header(const Pid& pid, const node::Node& node, const char* kind) {
+Json actor_header(const Pid& pid, const manage::LocalNode& node, const char* kind) {
   Json json;
   json.set("kind", kind).set("name", pid.name()).set("address", pid.path());
   json.set("actorKind", pid.kind()).set("node", node.id()).set("impl", "cpp");
@@ -101,13 +101,13 @@ std::string parent_name(const Pid& pid) {
   return std::string(parent.name());
 }
 
-Json actor_summary(const Pid& pid, const node::Node& node) {
+Json actor_summary(const Pid& pid, const manage::LocalNode& node) {
   Json json = actor_header(pid, node, "ActorSummary");
   json.set("metrics", actor_metrics(pid));
   return json;
 }
 
-Json actor_document(const Pid& pid, node::Node& node, Rates* rates) {
+Json actor_document(const Pid& pid, const manage::LocalNode& node, Rates* rates) {
   Json json = actor_header(pid, node, "Actor");
   json.set("incarnation", pid.incarnation_id());
   if (const auto facts = inspect(pid)) {

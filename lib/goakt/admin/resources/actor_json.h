@@ -11,8 +11,8 @@ class Passivation;
 class Pid;
 }  // namespace goakt
 
-namespace goakt::node {
-class Node;
+namespace goakt::manage {
+class LocalNode;
 }
 
 namespace goakt::admin {
@@ -20,15 +20,15 @@ namespace goakt::admin {
 class Rates;
 
 // The state as the API writes it: "running", "suspended", "stopping", "stopped", or "paused" for
-// actors that would run if their node were not paused (node::Node::is_paused).
+// actors that would run if their node were not paused (LocalNode::is_paused).
 std::string_view state_of(const Pid& pid, bool is_node_paused);
 // The name of the parent; empty if the parent is a system actor.
 std::string parent_name(const Pid& pid);
 
 // The document ActorSummary, for lists: data that is cheap to read.
-Json actor_summary(const Pid& pid, const node::Node& node);
+Json actor_summary(const Pid& pid, const manage::LocalNode& node);
 // The document Actor with all details. It has message rates if `rates` is not null.
-Json actor_document(const Pid& pid, node::Node& node, Rates* rates = nullptr);
+Json actor_document(const Pid& pid, const manage::LocalNode& node, Rates* rates = nullptr);
 
 // For example {"type": "time-based", "timeoutMs": 120000}.
 Json passivation_json(const Passivation& passivation);

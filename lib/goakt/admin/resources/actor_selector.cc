@@ -2,13 +2,15 @@
 
 #include "goakt/admin/rest.h"
 #include "goakt/base/errors.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
+#include "goakt/manage/lookup.h"
 
 namespace goakt::admin {
 
 tl::expected<ActorSelector, ProblemDetails> ActorSelector::resolve(
-    std::string_view name, node::Node& node, std::set<std::string, std::less<>> known) {
-  const auto running = node.find(name, NameMatch::unambiguous);
+    std::string_view name, const manage::LocalNode& node,
+    std::set<std::string, std::less<>> known) {
+  const auto running = find_here(node, name, NameMatch::unambiguous);
   if (running) {
     const std::string address = running->path();
     if (exact_name(address) == name) return ActorSelector(name);

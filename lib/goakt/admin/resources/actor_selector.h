@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::node {
-class Node;
+namespace goakt::manage {
+class LocalNode;
 }
 
 namespace goakt::admin {
@@ -26,7 +26,7 @@ class ActorSelector {
   // the actor's address. Error: ambiguous_name.
   template <class Record>
   [[nodiscard]] static tl::expected<ActorSelector, ProblemDetails> of(
-      std::string_view name, node::Node& node, const std::vector<Record>& records,
+      std::string_view name, const manage::LocalNode& node, const std::vector<Record>& records,
       std::string Record::*address) {
     if (!is_short(name)) return ActorSelector(name);
     std::set<std::string, std::less<>> known;
@@ -51,7 +51,8 @@ class ActorSelector {
   }
 
   static tl::expected<ActorSelector, ProblemDetails> resolve(
-      std::string_view name, node::Node& node, std::set<std::string, std::less<>> known);
+      std::string_view name, const manage::LocalNode& node,
+      std::set<std::string, std::less<>> known);
 
   std::string name_;  // exact name or address; empty for all
 };

@@ -3,6 +3,7 @@
 #include "goakt/admin/rest.h"
 #include "goakt/base/hash.h"
 #include "goakt/base/text.h"
+#include "goakt/manage/local_node.h"
 
 namespace goakt::admin {
 
@@ -62,6 +63,11 @@ tl::expected<Cursor, ProblemDetails> Cursor::parse(std::string_view text, std::s
             .with_hint("start the list again, without page"));
   }
   return Cursor{take(rest)};
+}
+
+std::string list_scope(std::string_view list, const manage::LocalNode& node) {
+  return std::string(list) + "|" + node.id() + "|" +
+         std::to_string(node.birthdate().time_since_epoch().count());
 }
 
 }  // namespace goakt::admin

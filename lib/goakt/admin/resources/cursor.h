@@ -7,6 +7,10 @@
 #include <string>
 #include <string_view>
 
+namespace goakt::manage {
+class LocalNode;
+}
+
 namespace goakt::admin {
 
 // The position of the next page of a list. A response contains it as `next`, and the client sends
@@ -25,5 +29,8 @@ struct Cursor {
                                                                   std::string_view scope,
                                                                   WallTime now);
 };
+
+// The scope of a list whose positions are valid only in this run of the node.
+std::string list_scope(std::string_view list, const manage::LocalNode& node);
 
 }  // namespace goakt::admin

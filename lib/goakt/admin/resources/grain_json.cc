@@ -3,13 +3,13 @@
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/admin/resources/actor_json.h"
 #include "goakt/cluster/store/actor_record.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
 
 namespace goakt::admin {
 
 namespace {
 
-const char* state_of_grain(const Pid& actor, const node::Node& node) {
+const char* state_of_grain(const Pid& actor, const manage::LocalNode& node) {
   if (actor.is_stopping()) return "deactivating";
   // A grain is never left suspended, so this one is starting or restarting.
   if (actor.is_suspended()) return "activating";
@@ -18,7 +18,7 @@ const char* state_of_grain(const Pid& actor, const node::Node& node) {
 }
 
 // `of_actor` is a document of the grain's actor.
-Json live_grain(const GrainId& id, const Pid& actor, Json of_actor, const node::Node& node) {
+Json live_grain(const GrainId& id, const Pid& actor, Json of_actor, const manage::LocalNode& node) {
   Json json = grain_in_state(id, state_of_grain(actor, node));
   for (const char* const key : {"node", "impl", "address", "metrics"})
     json.set(key, std::move(of_actor[key]));
@@ -40,11 +40,12 @@ Json grain_in_state(const GrainId& id, const char* state) {
   return json;
 }
 
-Json grain_summary(const GrainId& id, const Pid& actor, const node::Node& node) {
+Json grain_summary(const GrainId& id, const Pid& actor, const manage::LocalNode& node) {
   return live_grain(id, actor, actor_summary(actor, node), node);
 }
 
-Json grain_document(const GrainId& id, const Pid& actor, node::Node& node, Rates& rates) {
+Json grain_document(const GrainId& id, const Pid& actor, const manage::LocalNode& node,
+                    Rates& rates) {
   Json json = live_grain(id, actor, actor_document(actor, node, &rates), node);
   const GrainOptions& options = *GrainAccess(node.system()).options_of(id.kind());
   json.set("eager", options.eager);
@@ -55,7 +56,7 @@ Json grain_document(const GrainId& id, const Pid& actor, node::Node& node, Rates
 }
 
 Json registered_grain(const GrainId& id, const cluster::ActorRecord& record,
-                      const node::Node& node) {
+                      const manage::LocalNode& node) {
   Json json = grain_in_state(id, "active");
   json.set("node", node.member_id(record.owner.node.text()));
   json.set("impl", record.owner.is_goaktd() ? "cpp" : "go").set("eager", record.is_eager);

@@ -10,8 +10,8 @@ namespace goakt::cluster {
 struct ActorRecord;
 }
 
-namespace goakt::node {
-class Node;
+namespace goakt::manage {
+class LocalNode;
 }
 
 namespace goakt::admin {
@@ -24,11 +24,12 @@ std::optional<GrainId> grain_of(const Pid& actor);
 // The document Grain with the id and a state only.
 Json grain_in_state(const GrainId& id, const char* state);
 // The same for a grain of this node, with the data that is cheap to read.
-Json grain_summary(const GrainId& id, const Pid& actor, const node::Node& node);
+Json grain_summary(const GrainId& id, const Pid& actor, const manage::LocalNode& node);
 // The same with all details.
-Json grain_document(const GrainId& id, const Pid& actor, node::Node& node, Rates& rates);
+Json grain_document(const GrainId& id, const Pid& actor, const manage::LocalNode& node,
+                    Rates& rates);
 // The same for a grain of another node, as far as its record tells.
 Json registered_grain(const GrainId& id, const cluster::ActorRecord& record,
-                      const node::Node& node);
+                      const manage::LocalNode& node);
 
 }  // namespace goakt::admin

@@ -2,8 +2,8 @@
 
 #include "goakt/admin/resources/operation_json.h"
 #include "goakt/admin/routes/members.h"
-#include "goakt/admin/routes/routes.h"
-#include "goakt/node/node.h"
+#include "goakt/admin/routes/needs.h"
+#include "goakt/manage/local_node.h"
 
 #include <utility>
 
@@ -20,25 +20,21 @@ tl::unexpected<ProblemDetails> problem(const maintenance::Refusal& refusal) {
   return problem(ProblemDetails(refusal.problem, refusal.detail).with_hint(refusal.hint));
 }
 
-std::optional<ProblemDetails> check_maintenance(const node::Node& node) {
-  if (node.maintenance() != nullptr) return std::nullopt;
-  if (node.cluster() == nullptr) return not_clustered();
-  return ProblemDetails(Problem::feature_disabled, "this needs a cluster with an actor registry")
-      .with_hint("set cluster.store to map or etcd");
-}
-
-Preparer with_maintenance(node::Node& node, MaintenancePreparer prepare) {
-  return [&node, prepare](const Request& request) -> Prepared {
-    if (auto missing = check_maintenance(node)) return problem(*std::move(missing));
-    const auto body = Json::parse(request.body.empty() ? "{}" : request.body);
-    if (!body) return problem(body.error());
-    Fields fields(*body);
-    return prepare(request, fields, node);
-  };
+Preparer with_maintenance(
+    const manage::LocalNode& node,
+    std::function<Prepared(const Request&, Fields&, maintenance::Maintenance&)> prepare) {
+  return with_part(node, need_registry,
+                   [prepare = std::move(prepare)](const Request& request,
+                                                  const manage::Registry& registry) -> Prepared {
+                     const auto body = Json::parse(request.body.empty() ? "{}" : request.body);
+                     if (!body) return problem(body.error());
+                     Fields fields(*body);
+                     return prepare(request, fields, registry.maintenance);
+                   });
 }
 
 tl::expected<std::string, ProblemDetails> present_member_id(std::string_view text,
-                                                            node::Node& node) {
+                                                            const manage::LocalNode& node) {
   if (text.starts_with("node/")) text.remove_prefix(text.find('/') + 1);  // from goaktctl -o name
   if (check_is_this_node(text, node)) return node.id();
   if (const auto member = find_member(node, text); member && member->is_present())

@@ -2,15 +2,16 @@
 
 #include "goakt/admin/rest.h"
 #include "goakt/cluster/placement/move_plan.h"
+#include "goakt/maintenance/maintenance.h"
 #include "goakt/maintenance/operations.h"
 #include "goakt/maintenance/refusal.h"
 
-#include <optional>
+#include <functional>
 #include <string>
 #include <string_view>
 
-namespace goakt::node {
-class Node;
+namespace goakt::manage {
+class LocalNode;
 }
 
 // What the routes have in common that take nodes out of service and move actors.
@@ -19,17 +20,15 @@ namespace goakt::admin {
 
 tl::unexpected<ProblemDetails> problem(const maintenance::Refusal& refusal);
 
-// Returns why Node::maintenance() is null, if it is.
-std::optional<ProblemDetails> check_maintenance(const node::Node& node);
-
 // Returns the function of a route that calls `prepare` with the members of the body, which may be
-// absent, if the node has a Maintenance.
-using MaintenancePreparer = Prepared (*)(const Request&, Fields&, node::Node&);
-Preparer with_maintenance(node::Node& node, MaintenancePreparer prepare);
+// absent, if the cluster has an actor registry.
+Preparer with_maintenance(
+    const manage::LocalNode& node,
+    std::function<Prepared(const Request&, Fields&, maintenance::Maintenance&)> prepare);
 
 // Returns the id of the present member that "self", "leader", an id or its beginning means.
 tl::expected<std::string, ProblemDetails> present_member_id(std::string_view text,
-                                                            node::Node& node);
+                                                            const manage::LocalNode& node);
 
 // Describes the plan in the summary and the detail of the change.
 void describe_plan(const cluster::MovePlan& plan, PlannedChange& change);

@@ -3,8 +3,8 @@
 #include "goakt/admin/forwarding/forwarder.h"
 #include "goakt/admin/forwarding/member_request.h"
 #include "goakt/admin/resources/query_values.h"
-#include "goakt/admin/routes/datacenters.h"
 #include "goakt/admin/routes/members.h"
+#include "goakt/admin/routes/needs.h"
 #include "goakt/base/text.h"
 #include "goakt/datacenter/selection.h"
 #include "goakt/maintenance/maintenance.h"
@@ -124,7 +124,7 @@ bool is_sent_to_node(const Request& request) {
 
 // Reads the member "node". Returns false if this node cannot spawn the actor there.
 bool read_node(const std::string& text, const Request& request, manage::SpawnRequest& spawn,
-               node::Node& node) {
+               const manage::LocalNode& node) {
   const auto other = find_peer(text, node);
   if (!request.target_node.empty()) return other == request.target_node;
   if (!other) return check_is_this_node(text, node).has_value();
@@ -135,12 +135,12 @@ bool read_node(const std::string& text, const Request& request, manage::SpawnReq
 
 // A spawn is local by default. Rules and cordons need the placer instead, which applies the rules
 // if the request names no place, and otherwise rejects a cordoned node.
-void respect_rules(bool names_place, manage::SpawnRequest& spawn, node::Node& node) {
-  maintenance::Maintenance* const maintenance = node.maintenance();
-  if (maintenance == nullptr || !spawn.parent.empty() || !spawn.node.empty() || spawn.singleton)
+void respect_rules(bool names_place, manage::SpawnRequest& spawn, const manage::LocalNode& node) {
+  const manage::Registry* const registry = node.registry();
+  if (registry == nullptr || !spawn.parent.empty() || !spawn.node.empty() || spawn.singleton)
     return;
-  const bool is_cordoned = !maintenance->placement().accepts_actors();
-  const auto rules = maintenance->rules()->cached();
+  const bool is_cordoned = !registry->maintenance.placement().accepts_actors();
+  const auto rules = registry->maintenance.rules().cached();
   if (names_place && is_cordoned) spawn.node = node.id();
   if (!names_place &&
       (is_cordoned || rules->policy_of(spawn.kind) || rules->pins.contains(spawn.name)))
@@ -148,7 +148,7 @@ void respect_rules(bool names_place, manage::SpawnRequest& spawn, node::Node& no
 }
 
 void read_place(Fields& fields, const Request& request, manage::SpawnRequest& spawn,
-                node::Node& node) {
+                const manage::LocalNode& node) {
   const auto text = fields.text("node");
   if (text && !read_node(*text, request, spawn, node))
     fields.add_error("node", "is not a known node");
@@ -171,7 +171,7 @@ void read_place(Fields& fields, const Request& request, manage::SpawnRequest& sp
 }
 
 void read_datacenter(Fields& fields, const Request& request, manage::SpawnRequest& spawn,
-                     const node::Node& node) {
+                     const manage::LocalNode& node) {
   DatacenterSelector& selector = spawn.datacenter;
   selector.name = fields.text("dc").value_or("");
   selector.region = fields.text("region").value_or("");
@@ -190,7 +190,7 @@ void read_datacenter(Fields& fields, const Request& request, manage::SpawnReques
     fields.add_error("dc", "cannot be combined with a parent, a node, a role or a singleton");
 }
 
-ProblemDetails unsupported(const char* feature, const node::Node& node) {
+ProblemDetails unsupported(const char* feature, const manage::LocalNode& node) {
   if (node.cluster() == nullptr)
     return {Problem::not_clustered, std::string(feature) + " need a cluster"};
   return {Problem::feature_disabled, "this version does not support " + std::string(feature)};
@@ -230,7 +230,7 @@ manage::SpawnRequest read_actor(Fields& fields, const Kinds& kinds) {
 }
 
 tl::expected<manage::SpawnRequest, ProblemDetails> read_spawn(const Request& request,
-                                                              node::Node& node) {
+                                                              const manage::LocalNode& node) {
   const auto body = Json::parse(request.body);
   if (!body) return problem(body.error());
   Fields fields(*body);
@@ -238,10 +238,10 @@ tl::expected<manage::SpawnRequest, ProblemDetails> read_spawn(const Request& req
   spawn.if_absent = fields.flag("ifAbsent").value_or(false);
   read_place(fields, request, spawn, node);
   read_datacenter(fields, request, spawn, node);
-  if (!spawn.datacenter.empty() && node.datacenters() == nullptr)
-    return problem(datacenters_disabled(node));
+  if (!spawn.datacenter.empty())
+    if (const auto others = need_datacenters(node); !others) return problem(others.error());
   if (spawn.singleton && node.cluster() == nullptr) return problem(unsupported("singletons", node));
-  if (spawn.singleton && node.relocator() == nullptr)
+  if (spawn.singleton && node.registry() == nullptr)
     return problem(
         Problem::feature_disabled,
         "singletons need an actor registry, which this cluster does not have: cluster.store");

@@ -1,7 +1,8 @@
 #pragma once
 
 #include "goakt/admin/rest.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
+#include "goakt/manage/spawner.h"
 #include "goakt/plugin/kinds.h"
 
 namespace goakt::admin {
@@ -16,6 +17,6 @@ std::string_view placement_word(Placement placement);
 // Reads the body of a spawn request, for this node or for the request's target node. Errors:
 // not_clustered, or feature_disabled in a cluster, for singletons and datacenters.
 tl::expected<manage::SpawnRequest, ProblemDetails> read_spawn(const Request& request,
-                                                              node::Node& node);
+                                                              const manage::LocalNode& node);
 
 }  // namespace goakt::admin

@@ -7,6 +7,7 @@
 #include "goakt/base/address.h"
 #include "goakt/datacenter/selection.h"
 #include "goakt/maintenance/maintenance.h"
+#include "goakt/manage/spawner.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remoting/client.h"
 
@@ -22,17 +23,18 @@ namespace {
 constexpr std::chrono::seconds kMemberTimeout{5};
 
 // The response to a spawn. The new actor may run on another member of the cluster.
-HandlerResult describe_new_actor(const Request& request, const Pid& pid, node::Node& node) {
+HandlerResult describe_new_actor(const Request& request, const Pid& pid,
+                                 const manage::LocalNode& node) {
   const std::string parent = parent_name(pid);
   std::string location = "/v1/actors/" + (parent.empty() ? "" : parent + "%2F");
   location += pid.name();
   Json document;
   if (pid.is_local()) {
     document = actor_document(pid, node);
-    if (request.is_forwarded) location += "?node=" + own_remoting_address(node);
+    if (request.is_forwarded) location += "?node=" + node.remoting_address();
   } else {
     const Address address = Address::parse(pid.path()).value_or(Address());
-    const Peer peer{node.remoting()->client(), wire::node_of(address), kMemberTimeout};
+    const Peer peer{*node.client(), wire::node_of(address), kMemberTimeout};
     auto received = remote_actor_document(request, peer, address, node);
     if (!received) return problem(received.error());
     document = *std::move(received);
@@ -44,13 +46,13 @@ HandlerResult describe_new_actor(const Request& request, const Pid& pid, node::N
 }
 
 // " on 10.0.0.4:3320", or nothing for this node.
-std::string place_text(const manage::SpawnRequest& spawn, const node::Node& node) {
+std::string place_text(const manage::SpawnRequest& spawn, const manage::LocalNode& node) {
   if (!spawn.datacenter.empty())
     return " in a datacenter with " + datacenter::describe(spawn.datacenter);
   if (!spawn.node.empty()) return " on " + node.member_id(spawn.node);
   if (spawn.placement == Placement::local) return {};
-  if (node.maintenance() != nullptr) {
-    const auto rules = node.maintenance()->rules()->cached();
+  if (node.registry() != nullptr) {
+    const auto rules = node.registry()->maintenance.rules().cached();
     if (rules->policy_of(spawn.kind) || rules->pins.contains(spawn.name))
       return " on a node chosen by the placement rules";
   }
@@ -58,8 +60,9 @@ std::string place_text(const manage::SpawnRequest& spawn, const node::Node& node
 }
 
 tl::expected<std::string, ProblemDetails> summary_of(const manage::SpawnRequest& spawn,
-                                                     node::Node& node) {
-  const auto existing = node.try_spawn(spawn);
+                                                     const manage::LocalNode& node,
+                                                     const manage::Spawner& spawner) {
+  const auto existing = spawner.try_spawn(spawn);
   if (!existing) return problem(existing.error());
   if (*existing) return "would do nothing: " + spawn.full_name() + " exists";
   return "would start " + spawn.full_name() + " of kind " + spawn.kind + place_text(spawn, node);
@@ -67,15 +70,16 @@ tl::expected<std::string, ProblemDetails> summary_of(const manage::SpawnRequest&
 
 }  // namespace
 
-Prepared plan_spawn(const Request& request, manage::SpawnRequest spawn, node::Node& node) {
+Prepared plan_spawn(const Request& request, manage::SpawnRequest spawn,
+                    const manage::LocalNode& node, const manage::Spawner& spawner) {
   PlannedChange change{"actor.spawn", spawn.name, {}, {}};
   if (request.dry_run) {
-    auto summary = summary_of(spawn, node);
+    auto summary = summary_of(spawn, node, spawner);
     if (!summary) return problem(std::move(summary).error());
     change.summary = *std::move(summary);
   }
-  change.run = [&request, spawn = std::move(spawn), &node]() -> HandlerResult {
-    const auto pid = node.spawn(spawn);
+  change.run = [&request, spawn = std::move(spawn), &node, &spawner]() -> HandlerResult {
+    const auto pid = spawner.spawn(spawn);
     if (!pid) return problem(pid.error());
     return describe_new_actor(request, *pid, node);
   };

@@ -1,12 +1,14 @@
 #pragma once
 
 #include "goakt/admin/rest.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
+#include "goakt/manage/spawner.h"
 
 namespace goakt::admin {
 
 // Checks a request to spawn an actor on this node or on any other goaktd of the cluster. The
-// response to the spawn describes the actor. Errors: those of Node::try_spawn.
-Prepared plan_spawn(const Request& request, manage::SpawnRequest spawn, node::Node& node);
+// response to the spawn describes the actor. Errors: those of Spawner::try_spawn.
+Prepared plan_spawn(const Request& request, manage::SpawnRequest spawn,
+                    const manage::LocalNode& node, const manage::Spawner& spawner);
 
 }  // namespace goakt::admin

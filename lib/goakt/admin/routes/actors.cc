@@ -11,7 +11,9 @@
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
+#include "goakt/manage/lookup.h"
+#include "goakt/manage/spawner.h"
 
 #include <algorithm>
 #include <optional>
@@ -26,10 +28,6 @@ constexpr std::int64_t kLargestPage = 1'000;
 // The number of actors that one request examines, because a filter may match very few of them.
 constexpr std::size_t kMaxExaminedPerRequest = 20'000;
 constexpr std::size_t kScanStep = 4'096;
-
-std::string scope_of(node::Node& node) {
-  return "actors|" + node.events().id_text(0);
-}
 
 // The order of a list.
 struct Order {
@@ -75,8 +73,8 @@ tl::expected<Order, ProblemDetails> order_of(std::string_view text) {
 
 // Responds with the first `limit` matching actors in order. Error: sort_needs_scope if more than
 // one page of actors match.
-HandlerResult sorted(const Request& request, node::Node& node, const ActorFilter& filter,
-                     bool system, std::size_t limit) {
+HandlerResult sorted(const Request& request, const manage::LocalNode& node,
+                     const ActorFilter& filter, bool system, std::size_t limit) {
   const auto order = order_of(request.query_value("sort"));
   if (!order) return problem(order.error());
   std::vector<Pid> taken;
@@ -101,7 +99,7 @@ HandlerResult sorted(const Request& request, node::Node& node, const ActorFilter
   return json_response(list_json(std::move(items)));
 }
 
-HandlerResult list_actors(const Request& request, node::Node& node) {
+HandlerResult list_actors(const Request& request, const manage::LocalNode& node) {
   const auto limit = query_number(request, "limit", kDefaultPage, 1, kLargestPage);
   if (!limit) return problem(limit.error());
   const auto filter = ActorFilter::of(request, node);
@@ -111,7 +109,7 @@ HandlerResult list_actors(const Request& request, node::Node& node) {
   if (request.has_query("sort")) return sorted(request, node, *filter, system, most);
 
   const WallTime now = SystemClock::instance().wall();
-  auto cursor = Cursor::parse(request.query_value("page"), scope_of(node), now);
+  auto cursor = Cursor::parse(request.query_value("page"), list_scope("actors", node), now);
   if (!cursor) return problem(cursor.error());
   Json items = Json::array();
   std::size_t examined = 0;
@@ -124,27 +122,29 @@ HandlerResult list_actors(const Request& request, node::Node& node) {
     cursor->position = page.next;
   } while (cursor->position != 0 && items.items().size() < most &&
            examined < kMaxExaminedPerRequest);
-  Json json =
-      list_json(std::move(items),
-                cursor->position == 0 ? std::string() : cursor->to_text(scope_of(node), now));
+  Json json = list_json(std::move(items), cursor->position == 0
+                                              ? std::string()
+                                              : cursor->to_text(list_scope("actors", node), now));
   json.set("approxTotal", node.system().num_actors());
   return json_response(json);
 }
 
-HandlerResult get_actor(const Request& request, node::Node& node, Rates& rates) {
-  const auto pid = node.find(request.param("name"), NameMatch::unambiguous);
+HandlerResult get_actor(const Request& request, const manage::LocalNode& node, Rates& rates) {
+  const auto pid = find_here(node, request.param("name"), NameMatch::unambiguous);
   if (!pid) return problem(pid.error());
   return json_response(actor_document(*pid, node, &rates));
 }
 
-Prepared spawn_actor(const Request& request, node::Node& node) {
+Prepared spawn_actor(const Request& request, const manage::LocalNode& node,
+                     const manage::Spawner& spawner) {
   auto spawn = read_spawn(request, node);
   if (!spawn) return problem(std::move(spawn).error());
-  return plan_spawn(request, *std::move(spawn), node);
+  return plan_spawn(request, *std::move(spawn), node, spawner);
 }
 
 // Finds an actor that operators may change: system actors are rejected.
-tl::expected<Pid, ProblemDetails> find_user_actor(const Request& request, node::Node& node) {
+tl::expected<Pid, ProblemDetails> find_user_actor(const Request& request,
+                                                  const manage::LocalNode& node) {
   const auto pid = find_named_actor(request, node);
   if (!pid) return problem(pid.error());
   if (pid->is_system())
@@ -161,25 +161,27 @@ std::string and_children(const Pid& pid) {
 
 // Finds the actor of the request if it is registered but runs on no node.
 Result<std::optional<cluster::WaitingActor>> find_waiting_actor(const Request& request,
-                                                                node::Node& node) {
+                                                                const manage::LocalNode& node) {
   std::string_view name = request.param("name");
   if (name.starts_with('/')) name.remove_prefix(1);
-  if (node.relocator() == nullptr || name != request.actor || node.find(name)) return std::nullopt;
-  return node.relocator()->waiting_actors().find(request.actor);
+  if (node.registry() == nullptr || name != request.actor || find_here(node, name))
+    return std::nullopt;
+  return node.registry()->relocator.waiting_actors().find(request.actor);
 }
 
-PlannedChange remove_waiting_actor(const cluster::WaitingActor& actor, node::Node& node) {
+PlannedChange remove_waiting_actor(const cluster::WaitingActor& actor,
+                                   const manage::LocalNode& node) {
   const std::string name(actor.record.address.name());
   return {"actor.stop", name, "would remove " + name + ", which runs on no node",
           [actor, &node]() -> HandlerResult {
-            const Status removed = node.relocator()->waiting_actors().remove(actor);
+            const Status removed = node.registry()->relocator.waiting_actors().remove(actor);
             if (!removed) return problem(removed.error());
-            node.relocator()->wake();
+            node.registry()->relocator.wake();
             return no_content();
           }};
 }
 
-Prepared stop_actor(const Request& request, node::Node& node) {
+Prepared stop_actor(const Request& request, const manage::LocalNode& node) {
   const auto waiting = find_waiting_actor(request, node);
   if (!waiting) return problem(waiting.error());
   if (*waiting) return remove_waiting_actor(**waiting, node);
@@ -203,7 +205,7 @@ Prepared stop_actor(const Request& request, node::Node& node) {
 }
 
 // Responds with the document of the actor as it was before, because it has stopped.
-Prepared passivate(const Request& request, node::Node& node) {
+Prepared passivate(const Request& request, const manage::LocalNode& node) {
   const auto pid = find_user_actor(request, node);
   if (!pid) return problem(pid.error());
   const std::string name(exact_name(pid->path()));
@@ -226,7 +228,7 @@ void await_turn(IsDone is_done) {
     std::this_thread::sleep_for(std::chrono::milliseconds(1));
 }
 
-Prepared passivation(const Request& request, node::Node& node) {
+Prepared passivation(const Request& request, const manage::LocalNode& node) {
   const auto pid = find_user_actor(request, node);
   if (!pid) return problem(pid.error());
   const auto body = Json::parse(request.body);
@@ -259,7 +261,7 @@ Status reinstate(const Pid& pid) {
 
 // Creates the handler of a request that changes one existing user actor.
 template <class Act>
-Preparer on_actor(node::Node& node, const char* verb, Act act) {
+Preparer on_actor(const manage::LocalNode& node, const char* verb, Act act) {
   return [&node, verb, act](const Request& request) -> Prepared {
     const auto pid = find_user_actor(request, node);
     if (!pid) return problem(pid.error());
@@ -275,22 +277,30 @@ Preparer on_actor(node::Node& node, const char* verb, Act act) {
 
 }  // namespace
 
-void add_actor_routes(Router& router, node::Node& node, std::shared_ptr<Rates> rates) {
-  const auto with = [&node](HandlerResult (*handler)(const Request&, node::Node&)) -> Handler {
+void add_actor_routes(Router& router, const manage::LocalNode& node, const manage::Spawner& spawner,
+                      std::shared_ptr<Rates> rates) {
+  const auto with =
+      [&node](HandlerResult (*handler)(const Request&, const manage::LocalNode&)) -> Handler {
     return [&node, handler](const Request& request) { return handler(request, node); };
   };
-  const auto prepared = [&node](Prepared (*prepare)(const Request&, node::Node&)) -> Preparer {
+  const auto prepared =
+      [&node](Prepared (*prepare)(const Request&, const manage::LocalNode&)) -> Preparer {
     return [&node, prepare](const Request& request) { return prepare(request, node); };
   };
-  const auto adapted = [prepared](Prepared (*prepare)(const Request&, node::Node&)) {
+  const auto spawning = [&node, &spawner](auto prepare) -> Preparer {
+    return [&node, &spawner, prepare](const Request& request) {
+      return prepare(request, node, spawner);
+    };
+  };
+  const auto adapted = [prepared](Prepared (*prepare)(const Request&, const manage::LocalNode&)) {
     return handler_of(prepared(prepare));
   };
   router.add("GET", "/v1/actors", Role::viewer, with(list_actors))
       .about(Target::actor_in_query("parent"))
       .or_by_remoting(with(remoting_adapter::list_actors));
-  router.change("POST", "/v1/actors", Role::operate, prepared(spawn_actor))
+  router.change("POST", "/v1/actors", Role::operate, spawning(spawn_actor))
       .about(Target::actor_in_body("parent"))
-      .or_by_remoting(adapted(remoting_adapter::spawn_actor));
+      .or_by_remoting(handler_of(spawning(remoting_adapter::spawn_actor)));
   router
       .add("GET", "/v1/actors/{name}", Role::viewer,
            [&node, rates](const Request& request) { return get_actor(request, node, *rates); })

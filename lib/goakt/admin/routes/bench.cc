@@ -4,7 +4,9 @@
 #include "goakt/admin/rest.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
-#include "goakt/node/node.h"
+#include "goakt/maintenance/operations.h"
+#include "goakt/manage/local_node.h"
+#include "goakt/manage/spawner.h"
 #include "goakt/rest/gateway/message_body.h"
 
 namespace goakt::admin {
@@ -13,16 +15,18 @@ namespace {
 
 // The message that the benchmark sends: that of the request, or one with `size` bytes of data.
 Result<Message> message_of(const std::optional<std::string>& body, const Kind* kind,
-                           std::size_t size, const node::Node& node) {
+                           std::size_t size, const schema::CurrentTypes& types) {
   if (!body) return manage::bench_message(kind, size);
-  auto parts = MessageBody::of_operator(*body, node.types());
+  auto parts = MessageBody::of_operator(*body, types.get());
   if (!parts) return fail(ErrorCode::invalid_message, "message: " + parts.error().detail());
   return parts->parse_for(kind);
 }
 
 // {"type", "target" | "kind", "messages" | "forMs", "sizeBytes" | "message": {"type", "message" |
 // "raw"}, "senders", "inFlight", "force"}
-Prepared bench(const Request& request, node::Node& node) {
+Prepared bench(const Request& request, const manage::LocalNode& node,
+               const manage::Spawner& spawner, const schema::CurrentTypes& types,
+               maintenance::Operations& operations) {
   const auto body = Json::parse(request.body);
   if (!body) return problem(body.error());
   Fields fields(*body);
@@ -69,17 +73,17 @@ Prepared bench(const Request& request, node::Node& node) {
     return problem(Problem::kind_not_registered,
                    "no kind \"" + options.kind + "\" is registered here");
   if (options.type != manage::BenchRequest::Type::spawn) {
-    auto sent = message_of(message, kind, options.size, node);
+    auto sent = message_of(message, kind, options.size, types);
     if (!sent) return problem(sent.error());
     options.message = std::make_shared<const Message>(*std::move(sent));
   }
   maintenance::OperationRequest spec{"bench", options.target.empty() ? node.id() : options.target,
                                      request.caller, request.request_id};
   return PlannedChange{"bench", spec.target, "would measure " + type + " on " + spec.target,
-                       [spec, options, &node]() -> HandlerResult {
-                         auto operation = node.operations().start(
-                             spec, [&node, options](maintenance::Operation& running) {
-                               return manage::run_bench(node, options, running);
+                       [spec, options, &node, &spawner, &operations]() -> HandlerResult {
+                         auto operation = operations.start(
+                             spec, [&node, &spawner, options](maintenance::Operation& running) {
+                               return manage::run_bench(node, spawner, options, running);
                              });
                          if (!operation) return problem(operation.error());
                          return accepted_response(**operation);
@@ -88,9 +92,12 @@ Prepared bench(const Request& request, node::Node& node) {
 
 }  // namespace
 
-void add_bench_routes(Router& router, node::Node& node) {
+void add_bench_routes(Router& router, const manage::LocalNode& node, const manage::Spawner& spawner,
+                      const schema::CurrentTypes& types, maintenance::Operations& operations) {
   router.change("POST", "/v1/bench", Role::admin,
-                [&node](const Request& request) { return bench(request, node); });
+                [&node, &spawner, &types, &operations](const Request& request) {
+                  return bench(request, node, spawner, types, operations);
+                });
 }
 
 }  // namespace goakt::admin

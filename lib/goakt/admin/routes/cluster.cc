@@ -4,12 +4,16 @@
 #include "goakt/admin/rest.h"
 #include "goakt/admin/routes/datacenters.h"
 #include "goakt/admin/routes/members.h"
+#include "goakt/admin/routes/needs.h"
 #include "goakt/admin/routes/routes.h"
-#include "goakt/node/node.h"
-#include "goakt/rest/gateway/readiness.h"
+#include "goakt/cluster/members/io/membership.h"
+#include "goakt/manage/health.h"
+#include "goakt/manage/local_node.h"
+#include "goakt/manage/lookup.h"
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -20,8 +24,9 @@ namespace {
 
 using gossip::State;
 
-Json cluster_json(node::Node& node) {
-  const cluster::Membership& cluster = *node.cluster();
+HandlerResult get_cluster(const manage::LocalNode& node, const manage::Health& health,
+                          const Request&, const manage::Cluster& parts) {
+  const cluster::Membership& cluster = parts.members;
   std::array<std::size_t, 4> counts{};
   for (const auto& view : cluster.members()) ++counts[static_cast<std::size_t>(view.state)];
   Json members;
@@ -33,14 +38,14 @@ Json cluster_json(node::Node& node) {
   json.set("leader", cluster.leader()).set("members", std::move(members));
   json.set("quorum", cluster.quorum()).set("hasQuorum", cluster.has_quorum());
   Json obstacles = Json::array();
-  for (const Check& check : check_readiness(node))
+  for (const manage::Check& check : health.readiness())
     if (!check.ok) obstacles.push_back(std::string(check.name) + ": " + check.detail);
   json.set("notReady", std::move(obstacles));
   json.set("healthScore", facts.health).set("newsQueued", facts.queued);
-  if (cluster.resolver() != nullptr) json.set("splitBrain", split_brain_json(node));
+  if (cluster.resolver() != nullptr) json.set("splitBrain", split_brain_json(*cluster.resolver()));
   add_datacenter(json, node);
-  if (node.map() != nullptr) json.set("partitions", partition_counts(node));
-  return json;
+  if (const auto map = need_map(node)) json.set("partitions", partition_counts(**map, node.id()));
+  return json_response(json);
 }
 
 // An actor and its node. `document` is the document Actor that the node has sent.
@@ -53,7 +58,8 @@ Json place_json(const Json& document) {
 }
 
 // What the registry alone says about an actor, because its node does not respond.
-Json registered_place(std::string_view name, const std::string& host_port, node::Node& node) {
+Json registered_place(std::string_view name, const std::string& host_port,
+                      const manage::LocalNode& node) {
   Json json;
   json.set("name", name).set("node", node.member_id(host_port));
   json.set("address", "goakt://" + std::string(node.system().name()) + "@" + host_port + "/" +
@@ -64,12 +70,12 @@ Json registered_place(std::string_view name, const std::string& host_port, node:
 
 // Finds the nodes that run an actor of that name. If the cluster has an actor registry, the
 // registry knows the node of a top-level actor; otherwise all members are asked.
-HandlerResult find_node_of_actor(const Request& request, const Router& here, node::Node& node) {
-  if (node.cluster() == nullptr) return problem(not_clustered());
+HandlerResult find_node_of_actor(const Router& here, const manage::LocalNode& node,
+                                 const Request& request, const manage::Cluster&) {
   const std::string_view name = request.query_value("actor");
   if (name.empty()) return problem(Problem::invalid_argument, "the parameter actor is required");
   const std::string_view top = name.substr(0, name.find('/'));
-  auto owner = node.find_other_node(top);
+  auto owner = find_other_node(node, top);
   if (!owner) return problem(owner.error());
   std::vector<cluster::MemberInfo> asked = present_members(node);
   if (*owner)
@@ -93,7 +99,7 @@ HandlerResult find_node_of_actor(const Request& request, const Router& here, nod
                   (document ? document->text("detail") : member.id + ": invalid response");
   }
   // The actor may have left this node while the members were asked.
-  if (items.items().empty() && !*owner) owner = node.find_other_node(top);
+  if (items.items().empty() && !*owner) owner = find_other_node(node, top);
   if (!owner) return problem(owner.error());
   if (items.items().empty() && *owner) items.push_back(registered_place(name, **owner, node));
   if (!items.items().empty()) return json_response(list_json(std::move(items)));
@@ -105,15 +111,14 @@ HandlerResult find_node_of_actor(const Request& request, const Router& here, nod
 
 }  // namespace
 
-void add_cluster_routes(Router& router, node::Node& node) {
-  router.add("GET", "/v1/cluster", Role::viewer, [&node](const Request&) -> HandlerResult {
-    if (node.cluster() == nullptr) return problem(not_clustered());
-    return json_response(cluster_json(node));
-  });
+void add_cluster_routes(Router& router, const manage::LocalNode& node,
+                        const manage::Health& health) {
+  router.add("GET", "/v1/cluster", Role::viewer,
+             with_part(node, need_cluster,
+                       std::bind_front(get_cluster, std::cref(node), std::cref(health))));
   router.add("GET", "/v1/partitions/lookup", Role::viewer,
-             [&router, &node](const Request& request) {
-               return find_node_of_actor(request, router, node);
-             });
+             with_part(node, need_cluster,
+                       std::bind_front(find_node_of_actor, std::cref(router), std::cref(node))));
 }
 
 }  // namespace goakt::admin

@@ -4,13 +4,15 @@
 #include "goakt/admin/resources/actor_json.h"
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/routes/members.h"
+#include "goakt/admin/routes/needs.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/text.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
 
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -72,7 +74,9 @@ double dead_letters_rate(const ActorSystem& system) {
 }
 
 // Checks the further conditions that the parameters of the request set.
-tl::expected<Findings, ProblemDetails> check_conditions(const Request& request, node::Node& node) {
+tl::expected<Findings, ProblemDetails> check_conditions(const Request& request,
+                                                        const manage::LocalNode& node,
+                                                        const cluster::Membership& membership) {
   const auto min_members = query_number(request, "minMembers", 1, 1, 100'000);
   if (!min_members) return problem(min_members.error());
   const auto settled = query_number(request, "settledMs", 0, 0, 86'400'000);
@@ -88,12 +92,12 @@ tl::expected<Findings, ProblemDetails> check_conditions(const Request& request, 
           {FindingKind::dead_letters, node.id(),
            std::to_string(rate) + " per second on " + node.id() + " in the last minute"});
   }
-  if (const std::size_t size = node.cluster()->size(); std::cmp_less(size, *min_members))
+  if (const std::size_t size = membership.size(); std::cmp_less(size, *min_members))
     findings.push_back({FindingKind::members,
                         {},
                         std::to_string(size) + " members are present, fewer than " +
                             std::to_string(*min_members)});
-  for (const cluster::MemberInfo& member : node.cluster()->members()) {
+  for (const cluster::MemberInfo& member : membership.members()) {
     if (query_flag(request, "noDrains") && member_state(member, node) == "draining")
       findings.push_back({FindingKind::drains, member.id, member.id + " is being drained"});
     if (*settled > 0 &&
@@ -105,9 +109,10 @@ tl::expected<Findings, ProblemDetails> check_conditions(const Request& request, 
   return findings;
 }
 
-HandlerResult check_cluster(const Request& request, const Router& here, node::Node& node) {
-  if (node.cluster() == nullptr) return problem(not_clustered());
-  const auto unmet = check_conditions(request, node);
+HandlerResult check_cluster(const Router& here, const manage::LocalNode& node,
+                            node::Remoting* remoting, const Request& request,
+                            const manage::Cluster& parts) {
+  const auto unmet = check_conditions(request, node, parts.members);
   if (!unmet) return problem(unmet.error());
   ClusterReport report;
   report.add(*unmet, node.id());
@@ -136,31 +141,34 @@ HandlerResult check_cluster(const Request& request, const Router& here, node::No
                           member.id + " does not report its findings: " + document.text("detail")};
     report.add(silence.to_json(), node.id());
   }
-  if (node.store() != nullptr) {
-    report.add(find_duplicates(question, compared, here, node), node.id());
+  if (parts.registry) {
+    report.add(find_duplicates(question, compared, here, node, *remoting), node.id());
     // Waiting for the same timeouts again would exceed that of the client.
     if (!report.has(FindingKind::responds) && !report.has(FindingKind::store))
-      report.add(find_unregistered(compared, node), node.id());
+      report.add(find_unregistered(compared, node, *remoting), node.id());
   }
   return json_response(report.to_json());
 }
 
-HandlerResult own_findings(FindingMonitor& monitor, node::Node& node) {
-  if (node.cluster() == nullptr) return problem(not_clustered());
+HandlerResult own_findings(const std::shared_ptr<FindingMonitor>& monitor,
+                           const manage::LocalNode& node, const Request&, const manage::Cluster&) {
   if (!node.system().is_running()) return problem(Problem::stopping, "the node is stopping");
   Json items = Json::array();
-  for (const Finding& finding : monitor.check()) items.push_back(finding.to_json());
+  for (const Finding& finding : monitor->check()) items.push_back(finding.to_json());
   return json_response(list_json(std::move(items)));
 }
 
 }  // namespace
 
-void add_check_routes(Router& router, node::Node& node, std::shared_ptr<FindingMonitor> monitor) {
-  router.add("GET", "/v1/cluster/check", Role::viewer, [&router, &node](const Request& request) {
-    return check_cluster(request, router, node);
-  });
+void add_check_routes(Router& router, const manage::LocalNode& node, node::Remoting* remoting,
+                      std::shared_ptr<FindingMonitor> monitor) {
+  router.add(
+      "GET", "/v1/cluster/check", Role::viewer,
+      with_part(node, need_cluster,
+                std::bind_front(check_cluster, std::cref(router), std::cref(node), remoting)));
   router.add("GET", "/v1/cluster/findings", Role::viewer,
-             [monitor, &node](const Request&) { return own_findings(*monitor, node); });
+             with_part(node, need_cluster,
+                       std::bind_front(own_findings, std::move(monitor), std::cref(node))));
   router.add("GET", "/v1/cluster/names", Role::viewer,
              [&node](const Request& request) { return list_running_names(request, node); });
 }

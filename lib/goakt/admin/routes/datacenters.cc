@@ -1,13 +1,15 @@
 #include "goakt/admin/routes/datacenters.h"
 
 #include "goakt/admin/resources/actor_json.h"
+#include "goakt/admin/routes/needs.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/datacenter/datacenters.h"
 #include "goakt/datacenter/selection.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
 #include "goakt/observe/exposition.h"
 
 #include <algorithm>
+#include <functional>
 #include <optional>
 #include <utility>
 
@@ -22,7 +24,7 @@ std::string version_tag(const controlplane::Record& record) {
 }
 
 Json datacenter_json(const controlplane::Record& record, const datacenter::Snapshot& known,
-                     const node::Node& node) {
+                     datacenter::Datacenters& datacenters) {
   const controlplane::Datacenter& place = record.datacenter;
   const bool is_goaktd = place.labels.contains(controlplane::kImplLabel);
   Json labels = Json::object();
@@ -36,7 +38,7 @@ Json datacenter_json(const controlplane::Record& record, const datacenter::Snaps
   json.set("state", to_string(record.state)).set("impl", is_goaktd ? "cpp" : "go");
   json.set("nodes", record.endpoints.size()).set("endpoints", std::move(endpoints));
   json.set("leaseExpiry", time_text(record.lease_expiry)).set("version", record.version);
-  json.set("local", place.is_same(node.datacenters()->self()) && known.conflict.empty());
+  json.set("local", place.is_same(datacenters.self()) && known.conflict.empty());
   json.set("stale", known.is_stale);
   if (const auto reason = record.drain_reason()) {
     json.set("reason", *reason);
@@ -45,39 +47,48 @@ Json datacenter_json(const controlplane::Record& record, const datacenter::Snaps
   return json;
 }
 
-Response datacenter_response(const controlplane::Record& record, const node::Node& node) {
-  Response response = json_response(datacenter_json(record, node.datacenters()->snapshot(), node));
+Response datacenter_response(const controlplane::Record& record,
+                             datacenter::Datacenters& datacenters) {
+  Response response = json_response(datacenter_json(record, datacenters.snapshot(), datacenters));
   response.set_header("ETag", version_tag(record));
   return response;
 }
 
 // Stale records are returned, too: operators need them most while the control plane is down.
-tl::expected<datacenter::Snapshot, ProblemDetails> known_datacenters(const node::Node& node) {
-  if (node.datacenters() == nullptr) return problem(datacenters_disabled(node));
-  datacenter::Snapshot known = node.datacenters()->snapshot();
+tl::expected<datacenter::Snapshot, ProblemDetails> known_datacenters(
+    datacenter::Datacenters& datacenters) {
+  datacenter::Snapshot known = datacenters.snapshot();
   if (!known.is_ready) return problem(datacenter::staleness_error(known));
   return known;
 }
 
-tl::expected<controlplane::Record, ProblemDetails> named_datacenter(const Request& request,
-                                                                    const node::Node& node) {
-  const auto known = known_datacenters(node);
+tl::expected<controlplane::Record, ProblemDetails> named_datacenter(
+    const Request& request, datacenter::Datacenters& datacenters) {
+  const auto known = known_datacenters(datacenters);
   if (!known) return problem(known.error());
   auto record = datacenter::find_record(known->records, request.param("id"));
   if (!record) return problem(record.error());
   return *std::move(record);
 }
 
-HandlerResult list_datacenters(const node::Node& node) {
-  const auto known = known_datacenters(node);
+HandlerResult list_datacenters(const Request&, datacenter::Datacenters& datacenters) {
+  const auto known = known_datacenters(datacenters);
   if (!known) return problem(known.error());
   Json items = Json::array();
-  for (const auto& record : known->records) items.push_back(datacenter_json(record, *known, node));
+  for (const auto& record : known->records)
+    items.push_back(datacenter_json(record, *known, datacenters));
   return json_response(list_json(std::move(items)));
 }
 
-Prepared plan_datacenter_state(const Request& request, const node::Node& node, bool drains) {
-  const auto record = named_datacenter(request, node);
+HandlerResult get_datacenter(const Request& request, datacenter::Datacenters& datacenters) {
+  const auto record = named_datacenter(request, datacenters);
+  if (!record) return problem(record.error());
+  return datacenter_response(*record, datacenters);
+}
+
+Prepared plan_datacenter_state(bool drains, const Request& request,
+                               datacenter::Datacenters& datacenters) {
+  const auto record = named_datacenter(request, datacenters);
   if (!record) return problem(record.error());
   const auto body = Json::parse(request.body.empty() ? "{}" : request.body);
   if (!body) return problem(body.error());
@@ -97,20 +108,20 @@ Prepared plan_datacenter_state(const Request& request, const node::Node& node, b
   }
   const std::string verb = drains ? "drain" : "activate";
   return PlannedChange{"dc." + verb, record->id, "would " + verb + " the datacenter " + record->id,
-                       [&node, id = record->id, reason, version]() -> HandlerResult {
-                         const auto written = node.datacenters()->set_drained(id, reason, version);
+                       [&datacenters, id = record->id, reason, version]() -> HandlerResult {
+                         const auto written = datacenters.set_drained(id, reason, version);
                          if (!written) return problem(written.error());
-                         return datacenter_response(*written, node);
+                         return datacenter_response(*written, datacenters);
                        }};
 }
 
 }  // namespace
 
-void add_datacenter(Json& json, const node::Node& node) {
+void add_datacenter(Json& json, const manage::LocalNode& node) {
   if (node.datacenters() != nullptr) json.set("dc", node.datacenters()->self().id());
 }
 
-void add_datacenter_metrics(observe::Exposition& out, const node::Node& node) {
+void add_datacenter_metrics(observe::Exposition& out, const manage::LocalNode& node) {
   if (node.datacenters() == nullptr) return;
   constexpr auto kGauge = observe::Exposition::Type::gauge;
   const controlplane::Datacenter& self = node.datacenters()->self();
@@ -132,26 +143,14 @@ void add_datacenter_metrics(observe::Exposition& out, const node::Node& node) {
               static_cast<double>(node.datacenters()->changes()));
 }
 
-ProblemDetails datacenters_disabled(const node::Node& node) {
-  if (node.cluster() == nullptr) return not_clustered();
-  return ProblemDetails(Problem::feature_disabled, "this cluster is not connected to datacenters")
-      .with_hint("set datacenter.enabled, datacenter.name and datacenter.control-plane");
-}
-
-void add_datacenter_routes(Router& router, node::Node& node) {
-  router.add("GET", "/v1/dcs", Role::viewer,
-             [&node](const Request&) { return list_datacenters(node); });
-  router.add("GET", "/v1/dcs/{id}", Role::viewer, [&node](const Request& request) -> HandlerResult {
-    const auto record = named_datacenter(request, node);
-    if (!record) return problem(record.error());
-    return datacenter_response(*record, node);
-  });
-  router.change("POST", "/v1/dcs/{id}/drain", Role::admin, [&node](const Request& request) {
-    return plan_datacenter_state(request, node, true);
-  });
-  router.change("POST", "/v1/dcs/{id}/activate", Role::admin, [&node](const Request& request) {
-    return plan_datacenter_state(request, node, false);
-  });
+void add_datacenter_routes(Router& router, const manage::LocalNode& node) {
+  const auto with = [&node](auto function) { return with_part(node, need_datacenters, function); };
+  router.add("GET", "/v1/dcs", Role::viewer, with(list_datacenters));
+  router.add("GET", "/v1/dcs/{id}", Role::viewer, with(get_datacenter));
+  router.change("POST", "/v1/dcs/{id}/drain", Role::admin,
+                with(std::bind_front(plan_datacenter_state, true)));
+  router.change("POST", "/v1/dcs/{id}/activate", Role::admin,
+                with(std::bind_front(plan_datacenter_state, false)));
 }
 
 }  // namespace goakt::admin

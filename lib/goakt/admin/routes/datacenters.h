@@ -2,8 +2,8 @@
 
 #include "goakt/admin/rest.h"
 
-namespace goakt::node {
-class Node;
+namespace goakt::manage {
+class LocalNode;
 }
 
 namespace goakt::observe {
@@ -14,9 +14,7 @@ class Exposition;
 namespace goakt::admin {
 
 // Sets the member "dc" to the id of this node's datacenter.
-void add_datacenter(Json& json, const node::Node& node);
-void add_datacenter_metrics(observe::Exposition& out, const node::Node& node);
-// The problem of a request that needs datacenters, on a node without them.
-ProblemDetails datacenters_disabled(const node::Node& node);
+void add_datacenter(Json& json, const manage::LocalNode& node);
+void add_datacenter_metrics(observe::Exposition& out, const manage::LocalNode& node);
 
 }  // namespace goakt::admin

@@ -15,7 +15,8 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/text.h"
 #include "goakt/base/uuid.h"
-#include "goakt/node/node.h"
+#include "goakt/maintenance/operations.h"
+#include "goakt/manage/local_node.h"
 #include "goakt/rest/auth/access.h"
 #include "goakt/rest/gateway/ask_problem.h"
 #include "goakt/schema/message_json.h"
@@ -42,14 +43,15 @@ bool has_body(const Deadletter& letter) {
   return letter.message && *letter.message && !letter.message->is<NoMessage>();
 }
 
-Json letter_json(const Deadletter& letter, const node::Node& node, bool bodies) {
+Json letter_json(const Deadletter& letter, const manage::LocalNode& node,
+                 const schema::CurrentTypes& types, bool bodies) {
   Json json;
   json.set("id", id_of(letter)).set("time", time_text(letter.send_time)).set("node", node.id());
   json.set("from", letter.sender).set("to", letter.receiver).set("type", letter.type);
   json.set("reason", letter.reason);
   if (has_body(letter)) {
     if (const auto bytes = letter.message->serialize()) json.set("size", bytes->size());
-    if (bodies) json.set_raw("message", schema::json_from_message(*node.types(), *letter.message));
+    if (bodies) json.set_raw("message", schema::json_from_message(*types.get(), *letter.message));
   }
   json.set("replayable", has_body(letter) && letter.message->type().copy_construct != nullptr);
   return json;
@@ -68,13 +70,14 @@ struct LetterFilter {
   }
 };
 
-std::vector<Deadletter> all_letters(node::Node& node) {
+std::vector<Deadletter> all_letters(const manage::LocalNode& node) {
   DeadletterQuery all;
   all.limit = SIZE_MAX;
   return node.system().dead_letters(all);
 }
 
-tl::expected<LetterFilter, ProblemDetails> filter_of(const Request& request, node::Node& node,
+tl::expected<LetterFilter, ProblemDetails> filter_of(const Request& request,
+                                                     const manage::LocalNode& node,
                                                      const std::vector<Deadletter>& letters) {
   const auto since = query_time(request, "since");
   if (!since) return problem(since.error());
@@ -88,8 +91,10 @@ tl::expected<LetterFilter, ProblemDetails> filter_of(const Request& request, nod
 
 class DeadLetterStream final : public ObjectStream {
  public:
-  DeadLetterStream(node::Node& node, LetterFilter filter, bool bodies)
+  DeadLetterStream(const manage::LocalNode& node, const schema::CurrentTypes& types,
+                   LetterFilter filter, bool bodies)
       : node_(node),
+        types_(types),
         filter_(std::move(filter)),
         bodies_(bodies),
         seen_(node.system().dead_letters_count()) {}
@@ -110,28 +115,31 @@ class DeadLetterStream final : public ObjectStream {
       put(gap, {}, "gap");
     }
     for (const Deadletter& letter : letters)
-      if (filter_.matches(letter)) put(letter_json(letter, node_, bodies_), {}, "deadletter");
+      if (filter_.matches(letter))
+        put(letter_json(letter, node_, types_, bodies_), {}, "deadletter");
     return true;
   }
 
  private:
-  node::Node& node_;
+  const manage::LocalNode& node_;
+  const schema::CurrentTypes& types_;
   const LetterFilter filter_;
   const bool bodies_;
   std::uint64_t seen_;
 };
 
-HandlerResult list_dead_letters(const Request& request, node::Node& node,
-                                AdminMetrics& admin_metrics) {
+HandlerResult list_dead_letters(const Request& request, const manage::LocalNode& node,
+                                const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
   const std::vector<Deadletter> letters = all_letters(node);
   auto filter = filter_of(request, node, letters);
   if (!filter) return problem(filter.error());
   const bool bodies = request.role >= Role::operate;
   if (wants_to_follow(request))
-    return open_stream<DeadLetterStream>(request, admin_metrics, node, *std::move(filter), bodies);
+    return open_stream<DeadLetterStream>(request, admin_metrics, node, types, *std::move(filter),
+                                         bodies);
   return newest_items(
       request, letters, [&](const Deadletter& letter) { return filter->matches(letter); },
-      [&](const Deadletter& letter) { return letter_json(letter, node, bodies); });
+      [&](const Deadletter& letter) { return letter_json(letter, node, types, bodies); });
 }
 
 Json counts_json(const std::map<std::string, std::uint64_t>& counts, const char* label) {
@@ -144,7 +152,7 @@ Json counts_json(const std::map<std::string, std::uint64_t>& counts, const char*
   return list;
 }
 
-HandlerResult stats(const Request&, node::Node& node) {
+HandlerResult stats(const Request&, const manage::LocalNode& node) {
   std::map<std::string, std::uint64_t> reasons, types, receivers;
   const auto letters = all_letters(node);
   for (const Deadletter& letter : letters) {
@@ -161,7 +169,7 @@ HandlerResult stats(const Request&, node::Node& node) {
 }
 
 // The number of these letters that are still kept and whose receiver exists or is a grain.
-std::size_t count_sendable(node::Node& node, const std::vector<std::string>& ids) {
+std::size_t count_sendable(const manage::LocalNode& node, const std::vector<std::string>& ids) {
   const std::unordered_set<std::string> wanted(ids.begin(), ids.end());
   std::size_t count = 0;
   for (const Deadletter& letter : all_letters(node)) {
@@ -176,7 +184,7 @@ std::size_t count_sendable(node::Node& node, const std::vector<std::string>& ids
 
 // Sends a message to a grain, and waits for its commit.
 tl::expected<void, ProblemDetails> await_commit(const GrainId& to, Message message, const Pid& from,
-                                                node::Node& node) {
+                                                const manage::LocalNode& node) {
   const RemoteAccess runtime(node.system());
   return result_of_ask(await_call<Message>([&](auto done) {
            runtime.ask_async(to, std::move(message), from, node.ask_timeout(), std::move(done));
@@ -210,8 +218,8 @@ class ReplayKeys {
   std::map<std::weak_ptr<const Message>, Uuid, std::owner_less<>> keys_ GOAKT_GUARDED_BY(mutex_);
 };
 
-tl::expected<void, ProblemDetails> replay_letter(const Deadletter& letter, node::Node& node,
-                                                 ReplayKeys& keys) {
+tl::expected<void, ProblemDetails> replay_letter(const Deadletter& letter,
+                                                 const manage::LocalNode& node, ReplayKeys& keys) {
   const auto grain = GrainId::from_path(exact_name(letter.receiver));
   if (!has_body(letter) || !grain || !may_be_durable(*grain, node))
     return tell_again(node.system(), letter).map_error(&ProblemDetails::from_error);
@@ -240,8 +248,8 @@ std::string detail_with_hint(const ProblemDetails& details) {
   return details.detail() + (details.hint().empty() ? "" : "; " + details.hint());
 }
 
-Status replay_all(node::Node& node, const std::vector<std::string>& ids, ReplayKeys& keys,
-                  maintenance::Operation& op) {
+Status replay_all(const manage::LocalNode& node, const std::vector<std::string>& ids,
+                  ReplayKeys& keys, maintenance::Operation& op) {
   keys.prune();
   std::unordered_set<std::string> left(ids.begin(), ids.end());
   op.set_total(left.size());
@@ -263,7 +271,8 @@ Status replay_all(node::Node& node, const std::vector<std::string>& ids, ReplayK
   return {};
 }
 
-Prepared replay(const Request& request, node::Node& node, const std::shared_ptr<ReplayKeys>& keys) {
+Prepared replay(const Request& request, const manage::LocalNode& node,
+                maintenance::Operations& operations, const std::shared_ptr<ReplayKeys>& keys) {
   const auto body = Json::parse(request.body);
   if (!body) return problem(body.error());
   Fields fields(*body);
@@ -279,11 +288,11 @@ Prepared replay(const Request& request, node::Node& node, const std::shared_ptr<
   }
   maintenance::OperationRequest spec{"deadletter.replay", node.id(), request.caller,
                                      request.request_id};
-  change.run = [&node, keys, spec = std::move(spec), wanted = *ids]() -> HandlerResult {
-    auto operation =
-        node.operations().start(spec, [&node, keys, wanted](maintenance::Operation& op) {
-          return replay_all(node, wanted, *keys, op);
-        });
+  change.run = [&node, &operations, keys, spec = std::move(spec),
+                wanted = *ids]() -> HandlerResult {
+    auto operation = operations.start(spec, [&node, keys, wanted](maintenance::Operation& op) {
+      return replay_all(node, wanted, *keys, op);
+    });
     if (!operation) return problem(operation.error());
     return accepted_response(**operation);
   };
@@ -292,17 +301,18 @@ Prepared replay(const Request& request, node::Node& node, const std::shared_ptr<
 
 }  // namespace
 
-void add_dead_letter_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
+void add_dead_letter_routes(Router& router, const manage::LocalNode& node,
+                            const schema::CurrentTypes& types, maintenance::Operations& operations,
+                            AdminMetrics& admin_metrics) {
   router.add("GET", "/v1/deadletters", Role::viewer,
-             [&node, &admin_metrics](const Request& request) {
-               return list_dead_letters(request, node, admin_metrics);
+             [&node, &types, &admin_metrics](const Request& request) {
+               return list_dead_letters(request, node, types, admin_metrics);
              });
   router.add("GET", "/v1/deadletters/stats", Role::viewer,
              [&node](const Request& request) { return stats(request, node); });
   router.change("POST", "/v1/deadletters/replay", Role::operate,
-                [&node, keys = std::make_shared<ReplayKeys>()](const Request& request) {
-                  return replay(request, node, keys);
-                });
+                [&node, &operations, keys = std::make_shared<ReplayKeys>()](
+                    const Request& request) { return replay(request, node, operations, keys); });
 }
 
 }  // namespace goakt::admin

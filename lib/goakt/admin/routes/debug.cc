@@ -5,7 +5,8 @@
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/archive/archive.h"
-#include "goakt/node/node.h"
+#include "goakt/maintenance/operations.h"
+#include "goakt/manage/local_node.h"
 #include "goakt/observe/stacks.h"
 
 namespace goakt::admin {
@@ -52,7 +53,7 @@ std::string as_lines(const std::string& list) {
 }  // namespace
 
 Result<std::string> make_bundle(maintenance::Operation& operation, const Router& router,
-                                node::Node& node, const BundleOptions& options) {
+                                const manage::LocalNode& node, const BundleOptions& options) {
   const WallTime now = SystemClock::instance().wall();
   std::vector<ArchiveFile> files;
   const auto add = [&](std::string_view name, std::string content) {
@@ -101,8 +102,8 @@ Result<std::string> make_bundle(maintenance::Operation& operation, const Router&
 namespace {
 
 // The work of the operation. Clients download the bundle from the operation.
-Status attach_bundle(maintenance::Operation& operation, const Router& router, node::Node& node,
-                     const BundleOptions& options) {
+Status attach_bundle(maintenance::Operation& operation, const Router& router,
+                     const manage::LocalNode& node, const BundleOptions& options) {
   GOAKT_TRY(std::string bytes, make_bundle(operation, router, node, options));
   if (bytes.empty()) return {};
   Json result;
@@ -112,7 +113,8 @@ Status attach_bundle(maintenance::Operation& operation, const Router& router, no
   return {};
 }
 
-Prepared bundle(const Request& request, const Router& router, node::Node& node) {
+Prepared bundle(const Request& request, const Router& router, const manage::LocalNode& node,
+                maintenance::Operations& operations) {
   BundleOptions options;
   if (!request.body.empty()) {
     const auto body = Json::parse(request.body);
@@ -130,8 +132,8 @@ Prepared bundle(const Request& request, const Router& router, node::Node& node) 
   }
   maintenance::OperationRequest spec{"debug.bundle", node.id(), request.caller, request.request_id};
   return PlannedChange{"debug.bundle", node.id(), "would collect diagnostic data of " + node.id(),
-                       [spec, options, &router, &node]() -> HandlerResult {
-                         auto operation = node.operations().start(
+                       [spec, options, &router, &node, &operations]() -> HandlerResult {
+                         auto operation = operations.start(
                              spec, [&router, &node, options](maintenance::Operation& running) {
                                return attach_bundle(running, router, node, options);
                              });
@@ -142,7 +144,8 @@ Prepared bundle(const Request& request, const Router& router, node::Node& node) 
 
 }  // namespace
 
-void add_debug_routes(Router& router, node::Node& node, const AdminMetrics&) {
+void add_debug_routes(Router& router, const manage::LocalNode& node,
+                      maintenance::Operations& operations) {
   router.add("GET", "/v1/debug/stacks", Role::admin, [](const Request&) -> HandlerResult {
     Response response;
     response.content_type = kTextType;
@@ -150,7 +153,9 @@ void add_debug_routes(Router& router, node::Node& node, const AdminMetrics&) {
     return response;
   });
   router.change("POST", "/v1/debug/bundle", Role::admin,
-                [&router, &node](const Request& request) { return bundle(request, router, node); });
+                [&router, &node, &operations](const Request& request) {
+                  return bundle(request, router, node, operations);
+                });
 }
 
 }  // namespace goakt::admin

@@ -1,7 +1,8 @@
 #include "goakt/admin/resources/actor_json.h"
+#include "goakt/admin/routes/needs.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/discovery/peer_finder.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
 
 #include <optional>
 #include <string>
@@ -30,19 +31,17 @@ Json provider_json(const discovery::ProviderStatus& status) {
   return json;
 }
 
-HandlerResult list_providers(const node::Node& node) {
-  if (node.peer_finder() == nullptr) return problem(not_clustered());
+HandlerResult list_providers(const Request&, const manage::Cluster& parts) {
   Json items = Json::array();
-  for (const discovery::ProviderStatus& status : node.peer_finder()->status())
+  for (const discovery::ProviderStatus& status : parts.peer_finder.status())
     items.push_back(provider_json(status));
   return json_response(list_json(std::move(items)));
 }
 
 }  // namespace
 
-void add_discovery_routes(Router& router, node::Node& node) {
-  router.add("GET", "/v1/discovery", Role::viewer,
-             [&node](const Request&) { return list_providers(node); });
+void add_discovery_routes(Router& router, const manage::LocalNode& node) {
+  router.add("GET", "/v1/discovery", Role::viewer, with_part(node, need_cluster, list_providers));
 }
 
 }  // namespace goakt::admin

@@ -1,10 +1,12 @@
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/admin/resources/move_requests.h"
 #include "goakt/admin/routes/members.h"
+#include "goakt/admin/routes/needs.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/maintenance/maintenance.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
 
+#include <functional>
 #include <utility>
 
 // Routes that take nodes out of service.
@@ -24,24 +26,25 @@ maintenance::Cause read_cause(const Request& request, Fields& fields) {
 }
 
 template <bool kCordons>
-Prepared change_cordon(const Request& request, Fields& fields, node::Node& node) {
+Prepared change_cordon(const OwnNode& own, const Request& request, Fields& fields,
+                       maintenance::Maintenance& maintenance) {
   const maintenance::Cause cause = read_cause(request, fields);
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
-  maintenance::Drainer& drainer = node.maintenance()->drainer();
+  maintenance::Drainer& drainer = maintenance.drainer();
   if (const auto idle = drainer.check_idle(); !idle) return problem(idle.error());
   const std::string verb = kCordons ? "cordon" : "uncordon";
-  return PlannedChange{"node." + verb, node.id(), "would " + verb + " " + node.id(),
-                       [&node, &drainer, cause]() -> HandlerResult {
+  return PlannedChange{"node." + verb, own.node.id(), "would " + verb + " " + own.node.id(),
+                       [own, &drainer, cause]() -> HandlerResult {
                          const auto done =
                              kCordons ? drainer.cordon(cause) : drainer.uncordon(cause);
                          if (!done) return problem(done.error());
-                         return own_node_response(node);
+                         return own_node_response(own);
                        }};
 }
 
 Prepared prepare_drain(const char* action, maintenance::DrainRequest drain, Fields& fields,
-                       node::Node& node) {
+                       const manage::LocalNode& node, maintenance::Drainer& drainer) {
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
   for (std::string& target : drain.to) {
@@ -51,7 +54,6 @@ Prepared prepare_drain(const char* action, maintenance::DrainRequest drain, Fiel
       return problem(Problem::invalid_argument, "a node cannot be the target of its own drain");
     target = *id;
   }
-  maintenance::Drainer& drainer = node.maintenance()->drainer();
   const auto plan = drainer.plan(drain);
   if (!plan) return problem(plan.error());
   PlannedChange change{action, node.id(), {}, [&drainer, drain] {
@@ -69,7 +71,8 @@ Prepared prepare_drain(const char* action, maintenance::DrainRequest drain, Fiel
   return change;
 }
 
-Prepared drain_node(const Request& request, Fields& fields, node::Node& node) {
+Prepared drain_node(const OwnNode& own, const Request& request, Fields& fields,
+                    maintenance::Maintenance& maintenance) {
   maintenance::DrainRequest drain{.cause = read_cause(request, fields)};
   if (const auto time = fields.integer("deadlineMs", 1, kMaxDrainTime.count()))
     drain.limits.deadline = std::chrono::milliseconds(*time);
@@ -83,22 +86,23 @@ Prepared drain_node(const Request& request, Fields& fields, node::Node& node) {
     return problem(Problem::forbidden, "a drain with leave needs the role admin");
   drain.is_forced = fields.flag("force").value_or(false);
   drain.keeps_cordoned = fields.flag("keepCordoned").value_or(true);
-  return prepare_drain("node.drain", std::move(drain), fields, node);
+  return prepare_drain("node.drain", std::move(drain), fields, own.node, maintenance.drainer());
 }
 
-Prepared leave_cluster(const Request& request, Fields& fields, node::Node& node) {
+Prepared leave_cluster(const OwnNode& own, const Request& request, Fields& fields,
+                       maintenance::Maintenance& maintenance) {
   return prepare_drain("node.leave",
                        {.cause = read_cause(request, fields),
                         .moves_actors = fields.flag("drain").value_or(true),
                         .leaves = true},
-                       fields, node);
+                       fields, own.node, maintenance.drainer());
 }
 
 // The youngest member is first and the leader last, so that leadership and singletons move once.
-HandlerResult upgrade_order(const Request& request, node::Node& node) {
-  if (node.cluster() == nullptr) return problem(not_clustered());
+HandlerResult upgrade_order(const manage::LocalNode& node, const Request& request,
+                            const manage::Cluster& parts) {
   const std::string_view wanted = request.query_value("appVersion");
-  const std::vector<cluster::MemberInfo> members = node.cluster()->members();
+  const std::vector<cluster::MemberInfo> members = parts.members.members();
   Json items = Json::array();
   for (auto member = members.rbegin(); member != members.rend(); ++member) {
     Json item = member_json(*member, node);
@@ -110,22 +114,21 @@ HandlerResult upgrade_order(const Request& request, node::Node& node) {
 
 }  // namespace
 
-void add_drain_routes(Router& router, node::Node& node) {
-  router
-      .change("POST", "/v1/nodes/{node}/cordon", Role::operate,
-              with_maintenance(node, change_cordon<true>))
+void add_drain_routes(Router& router, const OwnNode& own) {
+  const auto with = [&own](auto prepare) {
+    return with_maintenance(own.node, std::bind_front(prepare, own));
+  };
+  router.change("POST", "/v1/nodes/{node}/cordon", Role::operate, with(change_cordon<true>))
       .about(Target::node());
-  router
-      .change("POST", "/v1/nodes/{node}/uncordon", Role::operate,
-              with_maintenance(node, change_cordon<false>))
+  router.change("POST", "/v1/nodes/{node}/uncordon", Role::operate, with(change_cordon<false>))
       .about(Target::node());
-  router.change("POST", "/v1/nodes/{node}/drain", Role::operate, with_maintenance(node, drain_node))
+  router.change("POST", "/v1/nodes/{node}/drain", Role::operate, with(drain_node))
       .about(Target::node());
-  router
-      .change("POST", "/v1/nodes/{node}/leave", Role::admin, with_maintenance(node, leave_cluster))
+  router.change("POST", "/v1/nodes/{node}/leave", Role::admin, with(leave_cluster))
       .about(Target::node());
-  router.add("GET", "/v1/cluster/upgrade-order", Role::viewer,
-             [&node](const Request& request) { return upgrade_order(request, node); });
+  router.add(
+      "GET", "/v1/cluster/upgrade-order", Role::viewer,
+      with_part(own.node, need_cluster, std::bind_front(upgrade_order, std::cref(own.node))));
 }
 
 }  // namespace goakt::admin

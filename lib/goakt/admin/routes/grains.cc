@@ -13,7 +13,7 @@
 #include "goakt/base/text.h"
 #include "goakt/cluster/store/io/metered_store.h"
 #include "goakt/cluster/store/keys.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
 #include "goakt/rest/gateway/ask_problem.h"
 #include "goakt/rest/gateway/state_store.h"
 
@@ -48,11 +48,11 @@ bool is_listed(const GrainId& id, const Request& request) {
          id.to_string().starts_with(request.query_value("prefix"));
 }
 
-HandlerResult list_grains(const Request& request, node::Node& node) {
+HandlerResult list_grains(const Request& request, const manage::LocalNode& node) {
   const auto limit = query_number(request, "limit", 100, 1, 1'000);
   if (!limit) return problem(limit.error());
   const auto most = static_cast<std::size_t>(*limit);
-  const std::string scope = "grains|" + node.events().id_text(0);
+  const std::string scope = list_scope("grains", node);
   const WallTime now = SystemClock::instance().wall();
   auto cursor = Cursor::parse(request.query_value("page"), scope, now);
   if (!cursor) return problem(cursor.error());
@@ -73,7 +73,7 @@ HandlerResult list_grains(const Request& request, node::Node& node) {
 }
 
 tl::expected<Pid, ProblemDetails> find_active_grain(const GrainId& id, const Request& request,
-                                                    node::Node& node) {
+                                                    const manage::LocalNode& node) {
   if (const Status valid = id.validate(); !valid) return problem(valid.error());
   if (const Pid actor = GrainAccess(node.system()).find(id)) return actor;
   if (!request.has_query("node")) return problem(grain_not_active(id));
@@ -94,7 +94,8 @@ Prepared with_missing_kind(Prepared prepared) {
 }
 
 tl::expected<void, ProblemDetails> await_activation(const GrainId& id, const Request& request,
-                                                    node::Node& node, AdminMetrics& admin_metrics,
+                                                    const manage::LocalNode& node,
+                                                    AdminMetrics& admin_metrics,
                                                     ProblemDetails (*describe)(const Error&)) {
   const auto slot = admin_metrics.begin_wait();
   if (!slot) return problem(Problem::rate_limited, "too many requests are waiting");
@@ -105,8 +106,8 @@ tl::expected<void, ProblemDetails> await_activation(const GrainId& id, const Req
   return {};
 }
 
-Prepared activate_grain(const Request& request, node::Node& node, AdminMetrics& admin_metrics,
-                        Rates& rates) {
+Prepared activate_grain(const Request& request, const manage::LocalNode& node,
+                        AdminMetrics& admin_metrics, Rates& rates) {
   const GrainId id = requested_grain(request);
   if (const Status possible = check_can_activate(id, node); !possible)
     return problem(possible.error());
@@ -125,7 +126,8 @@ Prepared activate_grain(const Request& request, node::Node& node, AdminMetrics& 
   return PlannedChange{"grain.activate", id.to_string(), "would activate " + id.to_string(), run};
 }
 
-Prepared deactivate_grain(const Request& request, node::Node& node, AdminMetrics& admin_metrics) {
+Prepared deactivate_grain(const Request& request, const manage::LocalNode& node,
+                          AdminMetrics& admin_metrics) {
   const GrainId id = requested_grain(request);
   const auto actor = find_active_grain(id, request, node);
   if (!actor) return problem(actor.error());
@@ -150,14 +152,15 @@ Prepared deactivate_grain(const Request& request, node::Node& node, AdminMetrics
 
 // GoAkt (Go) has no request that describes its grains, so the following functions respond from
 // their records. Those of this cluster say nothing about the grains of other nodes.
-std::optional<ProblemDetails> check_has_records(const Request& request, node::Node& node) {
+std::optional<ProblemDetails> check_has_records(const Request& request,
+                                                const manage::LocalNode& node) {
   const auto member = find_member(node, node.member_id(request.target_node));
-  if (member && member->is_present() && node.store() != nullptr) return std::nullopt;
+  if (member && member->is_present() && node.registry() != nullptr) return std::nullopt;
   return ProblemDetails(Problem::peer_unsupported, "the grains of " + request.target_node +
                                                        " are not registered in this cluster");
 }
 
-HandlerResult list_registered_grains(const Request& request, node::Node& node) {
+HandlerResult list_registered_grains(const Request& request, const manage::LocalNode& node) {
   if (auto details = check_has_records(request, node)) return problem(*std::move(details));
   const std::string& member = request.target_node;
   const auto page = IdPage::of(request);
@@ -167,7 +170,7 @@ HandlerResult list_registered_grains(const Request& request, node::Node& node) {
   // The store cannot list a range, so this is the only way to read less than all records.
   if (const GrainId of_kind(request.query_value("kind"), "0"); of_kind.validate())
     prefix.append(of_kind.kind()).append("/");
-  const auto entries = coro::block_on([&] { return node.store()->list(prefix); });
+  const auto entries = coro::block_on([&] { return node.registry()->store.list(prefix); });
   if (!entries) return records_unavailable(entries.error());
   std::vector<Json> items;
   for (const cluster::StoreEntry& entry : *entries) {
@@ -181,7 +184,7 @@ HandlerResult list_registered_grains(const Request& request, node::Node& node) {
   return page->respond(std::move(items));
 }
 
-HandlerResult get_registered_grain(const Request& request, node::Node& node) {
+HandlerResult get_registered_grain(const Request& request, const manage::LocalNode& node) {
   if (auto details = check_has_records(request, node)) return problem(*std::move(details));
   const std::string& member = request.target_node;
   const GrainId id = requested_grain(request);
@@ -197,11 +200,11 @@ HandlerResult get_registered_grain(const Request& request, node::Node& node) {
 }  // namespace
 
 tl::expected<std::optional<cluster::ActorRecord>, ProblemDetails> find_grain_elsewhere(
-    const GrainId& id, node::Node& node) {
-  if (node.store() == nullptr || !id.validate() || GrainAccess(node.system()).find(id))
+    const GrainId& id, const manage::LocalNode& node) {
+  if (node.registry() == nullptr || !id.validate() || GrainAccess(node.system()).find(id))
     return std::nullopt;
   const auto entry =
-      coro::block_on([&] { return node.store()->get(cluster::actor_key(id.path())); });
+      coro::block_on([&] { return node.registry()->store.get(cluster::actor_key(id.path())); });
   if (!entry) return records_unavailable(entry.error());
   auto record = *entry ? cluster::ActorRecord::decode((*entry)->value) : std::nullopt;
   const auto is_owner = [&](const cluster::MemberInfo& member) {
@@ -212,10 +215,10 @@ tl::expected<std::optional<cluster::ActorRecord>, ProblemDetails> find_grain_els
 }
 
 // In a cluster, only the activation shows whether any member has the kind.
-Status check_can_activate(const GrainId& id, node::Node& node) {
+Status check_can_activate(const GrainId& id, const manage::LocalNode& node) {
   GOAKT_CHECK(id.validate());
   const Kind* const kind = node.kinds().find(id.kind());
-  if (kind != nullptr ? kind->grain.has_value() : node.store() != nullptr) return {};
+  if (kind != nullptr ? kind->grain.has_value() : node.registry() != nullptr) return {};
   const std::string name = "\"" + std::string(id.kind()) + "\"";
   return unexpected(Error(ErrorCode::grain_not_registered,
                           kind != nullptr ? name + " is a kind of actor, not of grain"
@@ -223,17 +226,17 @@ Status check_can_activate(const GrainId& id, node::Node& node) {
                         .with_hint("goaktctl kind list"));
 }
 
-OrProblem<void> activate_for_tell(const GrainId& id, const Request& request, node::Node& node,
-                                  AdminMetrics& admin_metrics) {
+OrProblem<void> activate_for_tell(const GrainId& id, const Request& request,
+                                  const manage::LocalNode& node, AdminMetrics& admin_metrics) {
   if (GrainAccess(node.system()).find(id).is_running() ||
       find_grain_elsewhere(id, node).value_or(std::nullopt))
     return {};
   return await_activation(id, request, node, admin_metrics, problem_of_ask);
 }
 
-bool may_be_durable(const GrainId& id, node::Node& node) {
+bool may_be_durable(const GrainId& id, const manage::LocalNode& node) {
   if (const Kind* const kind = node.kinds().find(id.kind())) return kind->durable.has_value();
-  if (node.store() == nullptr) return false;
+  if (node.registry() == nullptr) return false;
   const auto record = find_grain_elsewhere(id, node).value_or(std::nullopt);
   return !record || find_goaktd(node, record->owner.node.text());
 }
@@ -243,7 +246,7 @@ ProblemDetails grain_not_active(const GrainId& id) {
       .with_hint("its next message activates it; goaktctl grain list shows the active ones");
 }
 
-void add_grain_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics,
+void add_grain_routes(Router& router, const manage::LocalNode& node, AdminMetrics& admin_metrics,
                       const std::shared_ptr<Rates>& rates) {
   router
       .add("GET", "/v1/grains", Role::viewer,

@@ -7,8 +7,8 @@
 #include <memory>
 #include <optional>
 
-namespace goakt::node {
-class Node;
+namespace goakt::manage {
+class LocalNode;
 }
 
 namespace goakt::admin {
@@ -16,21 +16,21 @@ namespace goakt::admin {
 class AdminMetrics;
 class Rates;
 
-void add_grain_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics,
+void add_grain_routes(Router& router, const manage::LocalNode& node, AdminMetrics& admin_metrics,
                       const std::shared_ptr<Rates>& rates);
 
 // Returns the record of a grain that is active on another present member. Blocks. Error:
 // cluster_unavailable.
 tl::expected<std::optional<cluster::ActorRecord>, ProblemDetails> find_grain_elsewhere(
-    const GrainId& id, node::Node& node);
+    const GrainId& id, const manage::LocalNode& node);
 // Errors: grain_not_registered, and those of GrainId::validate().
-[[nodiscard]] Status check_can_activate(const GrainId& id, node::Node& node);
+[[nodiscard]] Status check_can_activate(const GrainId& id, const manage::LocalNode& node);
 // Waits until a grain is active on some member. Without that, the sender of a tell would not learn
 // of an unknown kind, or of an activation that fails. Problems: those of a call.
-OrProblem<void> activate_for_tell(const GrainId& id, const Request& request, node::Node& node,
-                                  AdminMetrics& admin_metrics);
+OrProblem<void> activate_for_tell(const GrainId& id, const Request& request,
+                                  const manage::LocalNode& node, AdminMetrics& admin_metrics);
 // Returns true unless the grain is known not to be durable. Blocks.
-bool may_be_durable(const GrainId& id, node::Node& node);
+bool may_be_durable(const GrainId& id, const manage::LocalNode& node);
 ProblemDetails grain_not_active(const GrainId& id);
 
 }  // namespace goakt::admin

@@ -1,10 +1,10 @@
+#include "goakt/manage/health.h"
+
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/rest.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/mutex.h"
-#include "goakt/node/node.h"
-#include "goakt/rest/gateway/readiness.h"
 
 #include <chrono>
 #include <map>
@@ -15,6 +15,8 @@
 namespace goakt::admin {
 
 namespace {
+
+using manage::Check;
 
 // Remembers when the result of each check changed, as far as requests have shown it. Thread-safe.
 class History {
@@ -41,7 +43,7 @@ class History {
 
 // Responds with 200 and "ok", or with the problem of the first failed check. With `verbose`, with
 // the results of all checks.
-HandlerResult health(const Request& request, std::vector<Check> checks, History& history) {
+HandlerResult health_response(const Request& request, std::vector<Check> checks, History& history) {
   for (Check& check : checks)
     if (!check.cause.empty() && request.role != Role::none) check.detail += ": " + check.cause;
   const Check* failing = nullptr;
@@ -67,19 +69,19 @@ HandlerResult health(const Request& request, std::vector<Check> checks, History&
 }
 
 // Stays successful after the start, also while the node stops.
-std::vector<Check> startup(const node::Node& node) {
-  const bool started = node.has_started();
+std::vector<Check> startup(const manage::Health& health) {
+  const bool started = health.has_started();
   return {{"started", started, Problem::starting, started ? "" : "the node is starting"}};
 }
 
 // Fails if the runtime's own threads do not respond in time. A node that stops on request is alive.
-std::vector<Check> liveness(node::Node& node) {
-  const bool ok = node.is_alive();
-  if (!node.system().is_running()) {
+std::vector<Check> liveness(ActorSystem& system, const manage::Health& health) {
+  const bool ok = health.is_alive();
+  if (!system.is_running()) {
     return {{"runtime", ok, Problem::stopping,
              ok ? "not running" : "the actor system has failed; the log has the reason"}};
   }
-  const DispatcherStats facts = inspect_dispatcher(node.system());
+  const DispatcherStats facts = inspect_dispatcher(system);
   return {{"runtime", ok, Problem::node_timeout, ok ? "" : "no response within 2 s"},
           {"workers", true, Problem::node_timeout,
            std::to_string(facts.busy) + " of " + std::to_string(facts.workers) + " busy"}};
@@ -87,42 +89,43 @@ std::vector<Check> liveness(node::Node& node) {
 
 }  // namespace
 
-std::string startup_text(const Request& request, const node::Node& node) {
+std::string startup_text(const Request& request, const manage::Health& health) {
   if (request.role == Role::none) return "the node is starting";
   const std::string awaited =
-      node.has_started() ? "its start hooks and configured actors" : node.awaited();
+      health.has_started() ? "its start hooks and configured actors" : health.awaited();
   return "the node is starting" + (awaited.empty() ? "" : " and waits for " + awaited);
 }
 
-void add_startup_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
+void add_startup_health_routes(Router& router, const manage::Health& health) {
   const auto history = std::make_shared<History>();
   for (const char* const path : {"/healthz", "/readyz", "/startupz"})
-    router.add("GET", path, Role::none, [&node, history](const Request& request) {
-      return health(request, {{"started", false, Problem::starting, startup_text(request, node)}},
-                    *history);
+    router.add("GET", path, Role::none, [&health, history](const Request& request) {
+      return health_response(request,
+                             {{"started", false, Problem::starting, startup_text(request, health)}},
+                             *history);
     });
-  router.add("GET", "/livez", Role::none, [&node, history](const Request& request) {
-    const bool ok = !node.has_failed();
-    return health(request,
-                  {{"runtime", ok, Problem::stopping,
-                    ok ? "starting" : "the actor system has failed; the log has the reason"}},
-                  *history);
+  router.add("GET", "/livez", Role::none, [&health, history](const Request& request) {
+    const bool ok = !health.has_failed();
+    return health_response(
+        request,
+        {{"runtime", ok, Problem::stopping,
+          ok ? "starting" : "the actor system has failed; the log has the reason"}},
+        *history);
   });
-  add_log_routes(router, node, admin_metrics);
 }
 
-void add_health_routes(Router& router, node::Node& node) {
+void add_health_routes(Router& router, ActorSystem& system, const manage::Health& health) {
   const auto history = std::make_shared<History>();
-  const Handler ready = [&node, history](const Request& request) {
-    return health(request, check_readiness(node), *history);
+  const Handler ready = [&health, history](const Request& request) {
+    return health_response(request, health.readiness(), *history);
   };
   router.add("GET", "/healthz", Role::none, ready);
   router.add("GET", "/readyz", Role::none, ready);
-  router.add("GET", "/startupz", Role::none, [&node, history](const Request& request) {
-    return health(request, startup(node), *history);
+  router.add("GET", "/startupz", Role::none, [&health, history](const Request& request) {
+    return health_response(request, startup(health), *history);
   });
-  router.add("GET", "/livez", Role::none, [&node, history](const Request& request) {
-    return health(request, liveness(node), *history);
+  router.add("GET", "/livez", Role::none, [&system, &health, history](const Request& request) {
+    return health_response(request, liveness(system, health), *history);
   });
 }
 

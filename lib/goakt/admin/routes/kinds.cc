@@ -2,7 +2,7 @@
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/type_names.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
 #include "goakt/schema/message_types.h"
 
 #include <chrono>
@@ -38,7 +38,7 @@ Json kind_json(const Kind& kind, const std::string& node_id) {
 constexpr std::chrono::seconds kKindsTimeout{2};
 
 // Describes a kind and lists the members that have it. The kind may be registered only on others.
-HandlerResult get_kind(const Request& request, const Router& here, node::Node& node) {
+HandlerResult get_kind(const Request& request, const Router& here, const manage::LocalNode& node) {
   const std::string_view wanted = request.param("kind");
   const auto members = present_members(node);
   Request list = request;
@@ -67,7 +67,8 @@ HandlerResult get_kind(const Request& request, const Router& here, node::Node& n
 
 }  // namespace
 
-void add_kind_routes(Router& router, node::Node& node) {
+void add_kind_routes(Router& router, const manage::LocalNode& node,
+                     const schema::CurrentTypes& types) {
   router.add("GET", "/v1/kinds", Role::viewer, [&node](const Request& request) -> HandlerResult {
     const std::string_view type = request.query_value("type");
     Json items = Json::array();
@@ -77,10 +78,10 @@ void add_kind_routes(Router& router, node::Node& node) {
   });
   router.add("GET", "/v1/kinds/{kind}", Role::viewer,
              [&router, &node](const Request& request) { return get_kind(request, router, node); });
-  router.add("GET", "/v1/types", Role::viewer, [&node](const Request& request) -> HandlerResult {
+  router.add("GET", "/v1/types", Role::viewer, [&types](const Request& request) -> HandlerResult {
     const auto limit = query_number(request, "limit", 1'000, 1, 10'000);
     if (!limit) return problem(limit.error());
-    const auto names = node.types()->names(request.query_value("prefix"));
+    const auto names = types.get()->names(request.query_value("prefix"));
     Json items = Json::array();
     for (const schema::MessageTypeName& type : names) {
       if (items.items().size() == static_cast<std::size_t>(*limit)) break;
@@ -92,8 +93,8 @@ void add_kind_routes(Router& router, node::Node& node) {
     return json_response(list_json(std::move(items)));
   });
   router.add(
-      "GET", "/v1/types/{name}", Role::viewer, [&node](const Request& request) -> HandlerResult {
-        const auto type = node.types()->describe(request.param("name"));
+      "GET", "/v1/types/{name}", Role::viewer, [&types](const Request& request) -> HandlerResult {
+        const auto type = types.get()->describe(request.param("name"));
         if (!type) {
           return problem(
               ProblemDetails(Problem::type_not_found,

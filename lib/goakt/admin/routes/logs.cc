@@ -1,7 +1,8 @@
 #include "goakt/admin/resources/object_stream.h"
 #include "goakt/admin/resources/selection.h"
 #include "goakt/admin/routes/routes.h"
-#include "goakt/node/node.h"
+#include "goakt/observe/event_log.h"
+#include "goakt/observe/log_ring.h"
 
 namespace goakt::admin {
 
@@ -24,12 +25,12 @@ struct LineFilter {
 
 class LogStream final : public ObjectStream {
  public:
-  LogStream(node::Node& node, LineFilter filter, std::uint64_t after)
-      : node_(node), filter_(std::move(filter)), after_(after) {}
+  LogStream(observe::LogRing& lines, LineFilter filter, std::uint64_t after)
+      : lines_(lines), filter_(std::move(filter)), after_(after) {}
 
  protected:
   bool poll() override {
-    const auto tail = node_.logs().after(after_, 256, std::chrono::seconds(1));
+    const auto tail = lines_.after(after_, 256, std::chrono::seconds(1));
     if (tail.missed > 0) {
       Json gap;
       gap.set("type", "gap").set("missed", tail.missed);
@@ -44,12 +45,13 @@ class LogStream final : public ObjectStream {
   }
 
  private:
-  node::Node& node_;
+  observe::LogRing& lines_;
   const LineFilter filter_;
   std::uint64_t after_;
 };
 
-HandlerResult logs(const Request& request, node::Node& node, AdminMetrics& admin_metrics) {
+HandlerResult logs(const Request& request, observe::LogRing& lines, observe::EventLog& events,
+                   AdminMetrics& admin_metrics) {
   const auto since = query_time(request, "since");
   if (!since) return problem(since.error());
   LineFilter filter;
@@ -58,12 +60,12 @@ HandlerResult logs(const Request& request, node::Node& node, AdminMetrics& admin
   filter.part = request.query_value("grep");
   if (const auto level = parse_log_level(request.query_value("level"))) filter.least = *level;
   const bool follows = wants_to_follow(request);
-  const std::uint64_t received = follows ? 0 : last_received(request, node.events());
-  const auto kept = node.logs().after(received, observe::LogRing::kDefaultCapacity, {});
+  const std::uint64_t received = follows ? 0 : last_received(request, events);
+  const auto kept = lines.after(received, observe::LogRing::kDefaultCapacity, {});
   if (!follows) {
     // In the form of event ids, which identify the run of the node.
     Json list;
-    list.set("last", node.events().id_text(kept.lines.empty() ? received : kept.lines.back().id));
+    list.set("last", events.id_text(kept.lines.empty() ? received : kept.lines.back().id));
     if (received != 0 && kept.missed > 0) list.set("missed", kept.missed);
     return newest_items(
         request, kept.lines, [&](const LogLine& line) { return filter.matches(line); },
@@ -75,22 +77,24 @@ HandlerResult logs(const Request& request, node::Node& node, AdminMetrics& admin
   }
   const auto limit = query_number(request, "limit", filter.since ? INT64_MAX : 0, 0, INT64_MAX);
   if (!limit) return problem(limit.error());
-  std::uint64_t after = node.logs().last_id();
+  std::uint64_t after = lines.last_id();
   std::int64_t taken = 0;
   for (auto it = kept.lines.rbegin(); it != kept.lines.rend() && taken < *limit; ++it) {
     if (!filter.matches(*it)) continue;
     ++taken;
     after = it->id - 1;
   }
-  return open_stream<LogStream>(request, admin_metrics, node, std::move(filter), after);
+  return open_stream<LogStream>(request, admin_metrics, lines, std::move(filter), after);
 }
 
 }  // namespace
 
-void add_log_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
-  router.add("GET", "/v1/logs", Role::operate, [&node, &admin_metrics](const Request& request) {
-    return logs(request, node, admin_metrics);
-  });
+void add_log_routes(Router& router, observe::LogRing& lines, observe::EventLog& events,
+                    AdminMetrics& admin_metrics) {
+  router.add("GET", "/v1/logs", Role::operate,
+             [&lines, &events, &admin_metrics](const Request& request) {
+               return logs(request, lines, events, admin_metrics);
+             });
 }
 
 }  // namespace goakt::admin

@@ -6,8 +6,8 @@
 #include "goakt/admin/routes/grains.h"
 #include "goakt/base/host_port.h"
 #include "goakt/maintenance/maintenance.h"
-#include "goakt/node/node.h"
-#include "goakt/node/remoting.h"
+#include "goakt/manage/local_node.h"
+#include "goakt/manage/lookup.h"
 
 #include <string>
 #include <utility>
@@ -44,16 +44,16 @@ std::string_view state_word(State state) {
   return "unknown";
 }
 
-std::string_view own_state(node::Node& node) {
+std::string_view own_state(const manage::LocalNode& node) {
   if (!node.system().is_running()) return "stopping";
-  if (node.maintenance() == nullptr) return "active";
-  return to_string(node.maintenance()->placement().states()->own().state);
+  if (node.registry() == nullptr) return "active";
+  return to_string(node.registry()->maintenance.placement().states()->own().state);
 }
 
-std::string_view member_state(const cluster::MemberInfo& view, node::Node& node) {
+std::string_view member_state(const cluster::MemberInfo& view, const manage::LocalNode& node) {
   if (view.self) return own_state(node);
-  if (view.state != State::alive || node.maintenance() == nullptr) return state_word(view.state);
-  return to_string(node.maintenance()->placement().states()->of(view).state);
+  if (view.state != State::alive || node.registry() == nullptr) return state_word(view.state);
+  return to_string(node.registry()->maintenance.placement().states()->of(view).state);
 }
 
 void add_membership(Json& json, const cluster::MemberInfo& view) {
@@ -61,7 +61,7 @@ void add_membership(Json& json, const cluster::MemberInfo& view) {
   json.set("since", time_text(view.since));
 }
 
-Json member_json(const cluster::MemberInfo& view, node::Node& node) {
+Json member_json(const cluster::MemberInfo& view, const manage::LocalNode& node) {
   Json json;
   json.set("kind", "Node").set("id", view.id).set("state", member_state(view, node));
   json.set("leader", view.leader);
@@ -81,23 +81,18 @@ Json member_json(const cluster::MemberInfo& view, node::Node& node) {
   }
   json.set("roles", std::move(roles));
   add_membership(json, view);
-  if (node.maintenance() != nullptr)
-    add_status(json, node.maintenance()->placement().states()->of(view));
+  if (node.registry() != nullptr)
+    add_status(json, node.registry()->maintenance.placement().states()->of(view));
   return json;
 }
 
-std::string own_remoting_address(node::Node& node) {
-  const auto* remoting = node.remoting();
-  if (remoting == nullptr) return {};
-  return join_host_port(remoting->host(), remoting->port());
-}
-
-std::optional<cluster::MemberInfo> find_member(node::Node& node, std::string_view text) {
+std::optional<cluster::MemberInfo> find_member(const manage::LocalNode& node,
+                                               std::string_view text) {
   if (node.cluster() == nullptr || text.empty()) return std::nullopt;
   std::optional<cluster::MemberInfo> found;
   const bool is_whole_id = parse_host_port(text).has_value();
   std::size_t begun = 0;
-  for (auto& view : node.cluster()->members()) {
+  for (auto& view : node.cluster()->members.members()) {
     if (view.id == text || (text == "leader" && view.leader)) return std::move(view);
     if (!view.is_present() || is_whole_id || !view.id.starts_with(text)) continue;
     ++begun;
@@ -106,7 +101,8 @@ std::optional<cluster::MemberInfo> find_member(node::Node& node, std::string_vie
   return begun == 1 ? std::move(found) : std::nullopt;
 }
 
-tl::expected<void, ProblemDetails> check_is_this_node(std::string_view text, node::Node& node) {
+tl::expected<void, ProblemDetails> check_is_this_node(std::string_view text,
+                                                      const manage::LocalNode& node) {
   if (node.cluster() == nullptr) {
     if (means_this_node(text, node.id())) return {};
     return problem(
@@ -114,7 +110,7 @@ tl::expected<void, ProblemDetails> check_is_this_node(std::string_view text, nod
                        "no node \"" + std::string(text) + "\" is known here")
             .with_hint("this node is not a member of a cluster; its id is " + node.id()));
   }
-  if (text == "self" || text == node.id() || text == own_remoting_address(node)) return {};
+  if (text == "self" || text == node.id() || text == node.remoting_address()) return {};
   const auto found = find_member(node, text);
   if (!found) {
     return problem(ProblemDetails(Problem::node_not_found,
@@ -128,17 +124,18 @@ tl::expected<void, ProblemDetails> check_is_this_node(std::string_view text, nod
                      .with_hint("use an endpoint of that node: goaktctl --endpoint"));
 }
 
-Result<Pid> find_named_actor(const Request& request, node::Node& node) {
-  auto here = node.find(request.param("name"));
+Result<Pid> find_named_actor(const Request& request, const manage::LocalNode& node) {
+  auto here = find_here(node, request.param("name"));
   if (here || request.actor.empty()) return here;
-  GOAKT_TRY(const auto other, node.find_other_node(request.actor));
+  GOAKT_TRY(const auto other, find_other_node(node, request.actor));
   if (other) return fail(ErrorCode::relocation_in_progress);
-  return node.find(request.param("name"));
+  return find_here(node, request.param("name"));
 }
 
-tl::expected<Pid, ProblemDetails> find_local_actor(std::string_view name, node::Node& node,
+tl::expected<Pid, ProblemDetails> find_local_actor(std::string_view name,
+                                                   const manage::LocalNode& node,
                                                    std::string remedy) {
-  auto here = node.find(name);
+  auto here = find_here(node, name);
   if (here) return *here;
   if (const auto grain = GrainId::from_path(name)) {
     const auto record = find_grain_elsewhere(*grain, node);
@@ -150,7 +147,7 @@ tl::expected<Pid, ProblemDetails> find_local_actor(std::string_view name, node::
                        .with_hint(std::move(remedy) + id));
   }
   if (here.error().is(ErrorCode::actor_not_found)) {
-    const auto other = node.find_other_node(name.substr(0, name.find('/')));
+    const auto other = find_other_node(node, name.substr(0, name.find('/')));
     if (!other) return problem(other.error());
     if (*other) {
       const std::string id = node.member_id(**other);
@@ -162,7 +159,7 @@ tl::expected<Pid, ProblemDetails> find_local_actor(std::string_view name, node::
   return problem(here.error());
 }
 
-std::optional<ProblemDetails> check_scope(const Request& request, node::Node& node) {
+std::optional<ProblemDetails> check_scope(const Request& request, const manage::LocalNode& node) {
   const std::string_view wanted = request.query_value("node");
   if (!wanted.empty())
     if (auto self = check_is_this_node(wanted, node); !self) return std::move(self).error();

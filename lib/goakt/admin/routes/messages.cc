@@ -10,7 +10,8 @@
 #include "goakt/base/address.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/text.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
+#include "goakt/manage/lookup.h"
 #include "goakt/rest/gateway/ask_problem.h"
 #include "goakt/rest/gateway/call.h"
 #include "goakt/rest/gateway/receiver_kinds.h"
@@ -43,14 +44,14 @@ tl::unexpected<ProblemDetails> too_many_asks() {
 }
 
 // How long a tell to a durable grain waits for its commit.
-Duration commit_timeout(const Request& request, const node::Node& node) {
+Duration commit_timeout(const Request& request, const manage::LocalNode& node) {
   constexpr std::chrono::minutes kLongest{1};
   if (request.header("request-timeout").empty()) return node.ask_timeout();
   return time_for_peer(request, kLongest);
 }
 
 // Returns true if the receiver waits until its node can reach the store of names.
-bool is_paused(const Ref& to, const node::Node& node) {
+bool is_paused(const Ref& to, const manage::LocalNode& node) {
   if (to.handle() == nullptr || to.handle()->is_local()) return node.is_paused();
   const auto address = Address::parse(to.handle()->path());
   return address && node.is_paused(address->host_port());
@@ -61,7 +62,7 @@ class OperatorCall {
  public:
   // Problems: those of MessageCall::prepare().
   static OrProblem<OperatorCall> prepare(const Ref& to, const Kind* kind, MessageBody body,
-                                         CallKey key, node::Node& node) {
+                                         CallKey key, const manage::LocalNode& node) {
     OperatorCall self(to, node);
     self.call_->to = to;
     self.call_->body = std::move(body);
@@ -115,7 +116,7 @@ class OperatorCall {
     std::promise<OrProblem<Message>> promise;
   };
 
-  OperatorCall(Ref to, node::Node& node) : node_(&node), to_(std::move(to)) {}
+  OperatorCall(Ref to, const manage::LocalNode& node) : node_(&node), to_(std::move(to)) {}
 
   OrProblem<Message> await() {
     // The timers of a system that stops no longer end the call.
@@ -127,7 +128,7 @@ class OperatorCall {
     return problem(RemoteAccess(node_->system()).report_timeout(to_, type_, timeout_));
   }
 
-  node::Node* node_;
+  const manage::LocalNode* node_;
   Ref to_;
   std::string type_;
   MessageBody::Types types_;
@@ -137,17 +138,18 @@ class OperatorCall {
 };
 
 // The actor may have moved away since the request was routed to this node.
-Result<Pid> find_receiver(const Request& request, node::Node& node) {
+Result<Pid> find_receiver(const Request& request, const manage::LocalNode& node) {
   const std::string_view name = request.param("name");
-  auto here = node.find(name);
+  auto here = find_here(node, name);
   if (here) return here;
   const Pid moved = RemoteAccess(node.system()).find_moved(name);
-  if (!moved || !node.find_on_any_node(name)) return find_named_actor(request, node);
+  if (!moved || !find_on_any_node(node, name)) return find_named_actor(request, node);
   return moved;
 }
 
 // Each request to another node takes at most `timeout`.
-OrProblem<Ref> receiver_of(const Request& request, Duration timeout, node::Node& node) {
+OrProblem<Ref> receiver_of(const Request& request, Duration timeout,
+                           const manage::LocalNode& node) {
   if (request.params.contains("kind")) {
     GrainId grain(request.param("kind"), request.param("name"));
     if (const Status possible = check_can_activate(grain, node); !possible)
@@ -164,8 +166,8 @@ OrProblem<Ref> receiver_of(const Request& request, Duration timeout, node::Node&
 }
 
 // A tell to a grain that may be durable succeeds only when its changes are committed.
-HandlerResult run_tell(OperatorCall& call, const Ref& to, const Request& request, node::Node& node,
-                       AdminMetrics& admin_metrics) {
+HandlerResult run_tell(OperatorCall& call, const Ref& to, const Request& request,
+                       const manage::LocalNode& node, AdminMetrics& admin_metrics) {
   const GrainId* const grain = to.grain();
   if (grain != nullptr && !GrainAccess(node.system()).is_durable(grain->kind()))
     if (auto active = activate_for_tell(*grain, request, node, admin_metrics); !active)
@@ -193,11 +195,12 @@ HandlerResult run_ask(OperatorCall& call, Duration timeout, bool wants_bytes,
   return json_response(reply->set("nanos", took.count()));
 }
 
-Prepared plan_call(const Request& request, node::Node& node, AdminMetrics& admin_metrics) {
+Prepared plan_call(const Request& request, const manage::LocalNode& node,
+                   const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
   const bool asks = request.route->path.ends_with("/ask");
   std::optional<Duration> timeout;
   bool wants_bytes = false;
-  auto body = MessageBody::of_operator(request.body, node.types(), [&](Fields& fields) {
+  auto body = MessageBody::of_operator(request.body, types.get(), [&](Fields& fields) {
     if (!asks) return;
     if (const auto given = fields.integer("timeoutMs", 1, kMaxAskMs))
       timeout = std::chrono::milliseconds(*given);
@@ -242,8 +245,13 @@ std::string line_of(std::int64_t number, const OrProblem<Json>& result) {
 // message, in the same order.
 class Batch {
  public:
-  Batch(node::Node& node, std::int64_t first_line, CallKey key, Duration commit_timeout)
-      : node_(node), key_(std::move(key)), commit_timeout_(commit_timeout), line_(first_line) {}
+  Batch(const manage::LocalNode& node, const schema::CurrentTypes& types, std::int64_t first_line,
+        CallKey key, Duration commit_timeout)
+      : node_(node),
+        types_(types),
+        key_(std::move(key)),
+        commit_timeout_(commit_timeout),
+        line_(first_line) {}
 
   // Returns true if the line has a valid message; if it is invalid, the response has its problem.
   // Empty lines have a number, but no response.
@@ -299,7 +307,7 @@ class Batch {
   OrProblem<Line> read(std::string_view text, std::int64_t number) {
     std::string name;
     std::optional<Duration> timeout;
-    auto body = MessageBody::of_operator(text, node_.types(), [&](Fields& fields) {
+    auto body = MessageBody::of_operator(text, types_.get(), [&](Fields& fields) {
       name = fields.required_text("to");
       if (const auto given =
               fields.integer("ask", 1, kMaxAskMs, ": the timeout of the ask in milliseconds"))
@@ -337,13 +345,14 @@ class Batch {
       GOAKT_CHECK(to.grain()->validate());
       return Receiver{to, await_kind_of(to, node_)};
     }
-    GOAKT_TRY(const Pid pid, node_.find_on_any_node(name));
+    GOAKT_TRY(const Pid pid, find_on_any_node(node_, name));
     const Receiver receiver{pid, await_kind_of(pid, node_)};
     if (!pid.is_local()) remote_.emplace(name, receiver);
     return receiver;
   }
 
-  node::Node& node_;
+  const manage::LocalNode& node_;
+  const schema::CurrentTypes& types_;
   const CallKey key_;
   const Duration commit_timeout_;
   std::int64_t line_;
@@ -362,7 +371,8 @@ void for_each_line(std::string_view text, Take take) {
   }
 }
 
-Prepared send_lines(const Request& request, node::Node& node, AdminMetrics& admin_metrics) {
+Prepared send_lines(const Request& request, const manage::LocalNode& node,
+                    const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
   const auto first = query_number(request, "firstLine", 1, 1, INT64_MAX / 2);
   if (!first) return problem(first.error());
   const std::string_view text = request.body;
@@ -375,7 +385,7 @@ Prepared send_lines(const Request& request, node::Node& node, AdminMetrics& admi
   const Duration timeout = commit_timeout(request, node);
   PlannedChange change{"messages.send", node.id(), {}, {}};
   if (request.dry_run) {
-    Batch batch(node, *first, *key, timeout);
+    Batch batch(node, types, *first, *key, timeout);
     std::size_t good = 0;
     for_each_line(text, [&](std::string_view line) { good += batch.take(line, false) ? 1 : 0; });
     change.summary = "would send " + std::to_string(good) + " messages";
@@ -387,11 +397,11 @@ Prepared send_lines(const Request& request, node::Node& node, AdminMetrics& admi
     return change;
   }
   // `text` refers to the request, which outlives this function.
-  change.run = [&node, &admin_metrics, text, first = *first, key = *key,
+  change.run = [&node, &types, &admin_metrics, text, first = *first, key = *key,
                 timeout]() -> HandlerResult {
     const auto slot = admin_metrics.begin_wait();
     if (!slot) return too_many_asks();
-    Batch batch(node, first, key, timeout);
+    Batch batch(node, types, first, key, timeout);
     for_each_line(text, [&](std::string_view line) { batch.take(line, true); });
     Response response;
     response.content_type = kLinesType;
@@ -403,10 +413,11 @@ Prepared send_lines(const Request& request, node::Node& node, AdminMetrics& admi
 
 }  // namespace
 
-void add_message_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
+void add_message_routes(Router& router, const manage::LocalNode& node,
+                        const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
   const auto add_call = [&](std::string_view path, auto plan) -> Route& {
-    const auto prepare = [plan, &node, &admin_metrics](const Request& request) {
-      return plan(request, node, admin_metrics);
+    const auto prepare = [plan, &node, &types, &admin_metrics](const Request& request) {
+      return plan(request, node, types, admin_metrics);
     };
     return router.change("POST", path, Role::operate, prepare, Router::kMessageBody).as_call();
   };

@@ -1,6 +1,6 @@
 #include "goakt/admin/routes/openapi.h"
 #include "goakt/admin/routes/routes.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
 #include "goakt/plugin/plugin.h"
 
 #include <sys/utsname.h>
@@ -22,7 +22,7 @@ HandlerResult index(const Request& request) {
   return json_response(json);
 }
 
-HandlerResult version(const Request&, node::Node& node) {
+HandlerResult version(const Request&, const manage::LocalNode& node) {
   Json json;
   json.set("kind", "Version").set("version", GOAKT_VERSION).set("buildId", library_build_id());
   json.set("impl", "cpp").set("goakt", "4.4.3").set("compiler", __VERSION__);
@@ -38,7 +38,7 @@ HandlerResult version(const Request&, node::Node& node) {
 
 }  // namespace
 
-void add_meta_routes(Router& router, node::Node& node) {
+void add_meta_routes(Router& router, const manage::LocalNode& node) {
   router.add("GET", "/v1", Role::none, index);
   router.add("GET", "/v1/openapi.yaml", Role::none, [](const Request&) -> HandlerResult {
     Response response;

@@ -1,4 +1,3 @@
-#include "goakt/actor/cluster/directory.h"
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/inspect.h"
@@ -13,14 +12,17 @@
 #include "goakt/base/resources.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
+#include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/cluster/store/io/metered_store.h"
 #include "goakt/discovery/peer_finder.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/gossip/packet.h"
+#include "goakt/maintenance/operations.h"
+#include "goakt/manage/local_node.h"
 #include "goakt/net/tls.h"
-#include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
+#include "goakt/observe/audit_log.h"
 #include "goakt/observe/exposition.h"
 #include "goakt/observe/trace_exporter.h"
 #include "goakt/plugin/plugin.h"
@@ -105,7 +107,7 @@ observe::Buckets in_seconds(const PowerHistogram& ns) {
   return result;
 }
 
-void actors(Exposition& out, node::Node& node) {
+void actors(Exposition& out, const manage::LocalNode& node) {
   const auto kinds = kinds_of(node.system());
   per_kind(out, kinds, "goakt_actors", Type::gauge, "Number of user actors.", &KindMetric::actors);
   per_kind(out, kinds, "goakt_messages_processed_total", Type::counter,
@@ -127,7 +129,7 @@ void actors(Exposition& out, node::Node& node) {
     if (kind.processing.count != 0) out.sample({{"kind", kind.kind}}, in_seconds(kind.processing));
 }
 
-void grains(Exposition& out, node::Node& node) {
+void grains(Exposition& out, const manage::LocalNode& node) {
   const std::vector<GrainKindMetric> kinds = GrainAccess(node.system()).metrics();
   if (kinds.empty()) return;
   per_kind(out, kinds, "goakt_grains", Type::gauge, "Number of active grains.",
@@ -141,7 +143,7 @@ void grains(Exposition& out, node::Node& node) {
 
 // The current mailbox depths of all user actors and grains. They are read one by one, because the
 // counters by kind have neither these buckets nor the maximum.
-void mailboxes(Exposition& out, node::Node& node) {
+void mailboxes(Exposition& out, const manage::LocalNode& node) {
   observe::Buckets depths{{0, 1, 10, 100, 1'000, 10'000, 100'000}};
   std::uint64_t fullest = 0;
   for_each_actor_and_grain(node.system(), false, [&](const Pid& pid) {
@@ -156,7 +158,7 @@ void mailboxes(Exposition& out, node::Node& node) {
             static_cast<double>(fullest));
 }
 
-void runtime(Exposition& out, node::Node& node) {
+void runtime(Exposition& out, const manage::LocalNode& node) {
   out.gauge("goakt_uptime_seconds", "Time since the actor system started.",
             std::chrono::duration<double>(node.system().uptime()).count());
   out.family("goakt_dead_letters_total", Type::counter,
@@ -198,10 +200,10 @@ void runtime(Exposition& out, node::Node& node) {
 }
 
 // The members of the cluster, and the state of the gossip protocol.
-void membership(Exposition& out, node::Node& node) {
-  if (node.cluster() == nullptr) return;
+void membership(Exposition& out, const manage::LocalNode& node,
+                const cluster::Membership& cluster) {
   using gossip::State;
-  const cluster::Membership& cluster = *node.cluster();
+
   std::map<std::string_view, std::size_t> states, peers{{"cpp", 0}, {"go", 0}};
   for (const State state : {State::alive, State::suspect, State::dead, State::left})
     states[state_word(state)] = 0;
@@ -218,21 +220,6 @@ void membership(Exposition& out, node::Node& node) {
   out.gauge("goakt_cluster_leader", "1 if this member is the leader.", cluster.is_leader() ? 1 : 0);
   out.gauge("goakt_cluster_quorum", "1 if the quorum of members is present.",
             cluster.has_quorum() ? 1 : 0);
-  if (const cluster::RelocationService* const relocator = node.relocator()) {
-    out.gauge(
-        "goakt_actors_quarantined",
-        "Actors that no node starts because they have crashed processes; 0 except on the leader.",
-        static_cast<double>(relocator->quarantined()));
-    out.counter("goakt_relocated_total",
-                "Actors of nodes that have left, started on other nodes by this one as the leader.",
-                static_cast<double>(relocator->relocated()));
-    out.counter("goakt_relocation_failed_total",
-                "Actors of nodes that have left that could not be started on other nodes.",
-                static_cast<double>(relocator->failed()));
-    out.gauge("goakt_actors_waiting",
-              "Actors without a node, on the member that relocates them; 0 on the others.",
-              static_cast<double>(relocator->status(0).waiting));
-  }
   if (cluster.resolver() != nullptr) {
     const auto split = cluster.resolver()->status();
     out.gauge("goakt_split_brain", "1 while the split-brain resolver lets this node run no actors.",
@@ -276,10 +263,25 @@ void membership(Exposition& out, node::Node& node) {
             static_cast<double>(facts.queued));
 }
 
+void relocation(Exposition& out, const cluster::RelocationService& relocator) {
+  out.gauge(
+      "goakt_actors_quarantined",
+      "Actors that no node starts because they have crashed processes; 0 except on the leader.",
+      static_cast<double>(relocator.quarantined()));
+  out.counter("goakt_relocated_total",
+              "Actors of nodes that have left, started on other nodes by this one as the leader.",
+              static_cast<double>(relocator.relocated()));
+  out.counter("goakt_relocation_failed_total",
+              "Actors of nodes that have left that could not be started on other nodes.",
+              static_cast<double>(relocator.failed()));
+  out.gauge("goakt_actors_waiting",
+            "Actors without a node, on the member that relocates them; 0 on the others.",
+            static_cast<double>(relocator.status(0).waiting));
+}
+
 // What this node sends to other nodes, and their connections to it.
-void remoting_traffic(Exposition& out, node::Node& node) {
-  if (node.remoting() == nullptr) return;
-  const remoting::ClientStats sent = node.remoting()->client().stats();
+void remoting_traffic(Exposition& out, node::Remoting& link) {
+  const remoting::ClientStats sent = link.client().stats();
   out.counter("goakt_remoting_tells_total", "Tells to actors of other nodes.",
               static_cast<double>(sent.tells));
   out.counter("goakt_remoting_tells_failed_total",
@@ -292,7 +294,7 @@ void remoting_traffic(Exposition& out, node::Node& node) {
             static_cast<double>(sent.backlogged_tells));
   out.gauge("goakt_remoting_tells_parked",
             "Tells of other nodes that wait for a full mailbox on this one.",
-            static_cast<double>(node.remoting()->parked_tells()));
+            static_cast<double>(link.parked_tells()));
   out.counter("goakt_remoting_requests_total", "Asks and other requests to other nodes.",
               static_cast<double>(sent.requests));
   out.counter("goakt_remoting_requests_failed_total", "Requests that have got no response.",
@@ -307,18 +309,17 @@ void remoting_traffic(Exposition& out, node::Node& node) {
               static_cast<double>(sent.failed_system_messages));
   out.gauge("goakt_remoting_watchers",
             "Watches that actors of other nodes have on actors of this one.",
-            static_cast<double>(node.remoting()->client().runtime().remote_watchers()));
+            static_cast<double>(link.client().runtime().remote_watchers()));
   out.gauge("goakt_remoting_endpoints",
             "Other nodes that are in use, or to whose actors handles exist.",
             static_cast<double>(sent.endpoints));
   out.gauge("goakt_remoting_inbound_connections", "Open connections from other nodes.",
-            static_cast<double>(node.remoting()->inbound_connections()));
+            static_cast<double>(link.inbound_connections()));
 }
 
-void store_of_names(Exposition& out, node::Node& node) {
-  if (node.store() == nullptr) return;
+void store_of_names(Exposition& out, const manage::Registry& registry) {
   using cluster::MeteredStore;
-  const MeteredStore::AllCalls all = node.store()->calls();
+  const MeteredStore::AllCalls all = registry.store.calls();
   out.family("goakt_store_request_seconds", Type::histogram,
              "Duration of requests to the store of names, including those that have failed.");
   for (const MeteredStore::Calls& calls : all)
@@ -327,7 +328,7 @@ void store_of_names(Exposition& out, node::Node& node) {
              "Requests to the store of names that have failed.");
   for (const MeteredStore::Calls& calls : all)
     out.sample({{"operation", calls.operation}}, static_cast<double>(calls.errors));
-  const Directory::RunStats runs = RemoteAccess(node.system()).ports().directory->run_stats();
+  const Directory::RunStats runs = registry.directory.run_stats();
   out.gauge("goakt_schedule_runs_waiting", "Runs of shared schedules that wait for their claim.",
             static_cast<double>(runs.waiting));
   out.counter("goakt_schedule_runs_skipped_total",
@@ -335,10 +336,10 @@ void store_of_names(Exposition& out, node::Node& node) {
               static_cast<double>(runs.skipped));
   out.counter("goakt_duplicates_stopped_total",
               "Actors that this node has stopped because another node had their name.",
-              static_cast<double>(node.stopped_duplicates()));
+              static_cast<double>(registry.stopped_duplicates.load()));
 }
 
-void durable_state(Exposition& out, node::Node& node) {
+void durable_state(Exposition& out, const manage::LocalNode& node) {
   const state::Client* const database = state_client(node.system());
   if (database == nullptr) return;
   const state::ClientMetrics seen = database->metrics();
@@ -375,10 +376,9 @@ void durable_state(Exposition& out, node::Node& node) {
 }
 
 // This node's part of the distributed map.
-void distributed_map(Exposition& out, node::Node& node) {
-  if (node.map() == nullptr) return;
-  const dmap::MapStatus status = node.map()->status();
-  const std::string id = node.id();
+void distributed_map(Exposition& out, const std::string& id, const dmap::MapService& map,
+                     const cluster::RelocationService& relocator) {
+  const dmap::MapStatus status = map.status();
   std::size_t owned = 0, moving = 0, entries = 0, copies = 0;
   for (const dmap::PartitionStatus& partition : status.partitions) {
     if (!partition.owners.empty() && partition.owners.front() == id) ++owned;
@@ -400,18 +400,15 @@ void distributed_map(Exposition& out, node::Node& node) {
             "Identifies the distribution of the partitions; members with different values for long "
             "do not agree.",
             static_cast<double>(status.epoch % (std::uint64_t{1} << 32)));
-  if (const cluster::RelocationService* const relocator = node.relocator()) {
-    out.counter("goakt_map_partitions_lost_total",
-                "Partitions that have lost all copies, as found by this node as the leader.",
-                static_cast<double>(relocator->lost_partitions()));
-    out.gauge("goakt_map_last_loss_timestamp_seconds", "When it found the last of them, or 0.",
-              std::chrono::duration<double>(relocator->last_loss().time_since_epoch()).count());
-  }
+  out.counter("goakt_map_partitions_lost_total",
+              "Partitions that have lost all copies, as found by this node as the leader.",
+              static_cast<double>(relocator.lost_partitions()));
+  out.gauge("goakt_map_last_loss_timestamp_seconds", "When it found the last of them, or 0.",
+            std::chrono::duration<double>(relocator.last_loss().time_since_epoch()).count());
 }
 
-void discovery_providers(Exposition& out, node::Node& node) {
-  if (node.peer_finder() == nullptr) return;
-  const auto providers = node.peer_finder()->status();
+void discovery_providers(Exposition& out, const discovery::PeerFinder& finder) {
+  const auto providers = finder.status();
   out.family("goakt_discovery_up", Type::gauge,
              "1 if the last search for other members through the provider has succeeded.");
   for (const discovery::ProviderStatus& one : providers)
@@ -422,18 +419,22 @@ void discovery_providers(Exposition& out, node::Node& node) {
     out.sample({{"provider", one.provider}}, static_cast<double>(one.addresses.size()));
 }
 
-void administration(Exposition& out, node::Node& node, const AdminMetrics& admin_metrics) {
+void administration(Exposition& out, const MetricSources& sources,
+                    const AdminMetrics& admin_metrics) {
   out.gauge("goakt_operation_running", "Operations that have not finished.",
-            static_cast<double>(node.operations().running()));
+            static_cast<double>(sources.operations.running()));
   out.family("goakt_operations_total", Type::counter, "Operations that have finished.");
-  for (const auto& count : node.operations().counts())
+  for (const auto& count : sources.operations.counts())
     out.sample({{"type", count.type}, {"result", count.result}}, static_cast<double>(count.count));
   out.family("goakt_log_lines_lost_total", Type::counter,
              "Lines of the log and the audit file that were lost.");
-  for (const auto& lost : node.lost_log_lines()) {
-    out.sample({{"log", lost.log}, {"reason", "queue"}}, static_cast<double>(lost.dropped));
-    out.sample({{"log", lost.log}, {"reason", "write"}}, static_cast<double>(lost.failed));
-  }
+  const auto add_losses = [&out](std::string_view name, const LogOutput* log) {
+    if (log == nullptr) return;
+    out.sample({{"log", name}, {"reason", "queue"}}, static_cast<double>(log->dropped()));
+    out.sample({{"log", name}, {"reason", "write"}}, static_cast<double>(log->failed()));
+  };
+  add_losses("audit", sources.audit_log.file().get());
+  add_losses("node", sources.log_output);
   out.gauge("goakt_admin_streams", "Open streams.",
             static_cast<double>(admin_metrics.streams.used()));
   out.counter("goakt_admin_unaudited_refusals_total",
@@ -452,19 +453,20 @@ void limits_reached(Exposition& out) {
                static_cast<double>(times_reached(info.limit)));
 }
 
-void application(Exposition& out, node::Node& node) {
-  if (const observe::TraceExporter* const exporter = node.trace_exporter())
+void application(Exposition& out, const MetricSources& sources) {
+  if (const observe::TraceExporter* const exporter = sources.trace_exporter)
     out.family("goakt_spans_total", Type::counter,
                "Spans that the collector has accepted, and spans that were dropped.")
         .sample({{"result", "exported"}}, static_cast<double>(exporter->exported()))
         .sample({{"result", "dropped"}}, static_cast<double>(exporter->dropped()));
-  for (const metrics::Metric& metric : node.kinds().metrics()) metric.write(out);
+  for (const metrics::Metric& metric : sources.node.kinds().metrics()) metric.write(out);
 }
 
-void certificates(Exposition& out, node::Node& node, const AdminMetrics& admin_metrics) {
+void certificates(Exposition& out, const MetricSources& sources,
+                  const AdminMetrics& admin_metrics) {
   using Expiry = std::optional<std::chrono::sys_seconds>;
   const Expiry admin = admin_metrics.tls() ? admin_metrics.tls()->expiry() : std::nullopt;
-  const Expiry peers = node.remoting() ? node.remoting()->certificate_expiry() : std::nullopt;
+  const Expiry peers = sources.remoting ? sources.remoting->certificate_expiry() : std::nullopt;
   if (!admin && !peers) return;
   out.family("goakt_certificate_expiry_timestamp_seconds", Type::gauge,
              "When the certificate in use expires, in seconds since the Unix epoch: that of the "
@@ -483,7 +485,7 @@ std::size_t open_files() {
   return count > 3 ? count - 3 : 0;  // ".", ".." and the folder itself
 }
 
-void process(Exposition& out, node::Node& node) {
+void process(Exposition& out, const manage::LocalNode& node) {
   out.counter("process_cpu_seconds_total", "Processor time.", cpu_seconds());
   unsigned long size = 0;
   unsigned long resident = 0;
@@ -506,43 +508,51 @@ void process(Exposition& out, node::Node& node) {
 }
 
 // Returns the metrics in the text format of Prometheus or OpenMetrics.
-std::string metrics_text(node::Node& node, const AdminMetrics& admin_metrics,
+std::string metrics_text(const MetricSources& sources, const AdminMetrics& admin_metrics,
                          const FindingMonitor& monitor, bool open_metrics) {
+  const manage::LocalNode& node = sources.node;
   Exposition out(open_metrics);
   actors(out, node);
   grains(out, node);
   mailboxes(out, node);
   runtime(out, node);
-  membership(out, node);
-  monitor.add_metrics(out);
-  remoting_traffic(out, node);
-  store_of_names(out, node);
+  if (sources.remoting != nullptr) remoting_traffic(out, *sources.remoting);
+  if (const manage::Cluster* const parts = node.cluster()) {
+    membership(out, node, parts->members);
+    monitor.add_metrics(out);
+    discovery_providers(out, parts->peer_finder);
+    add_datacenter_metrics(out, node);
+  }
+  if (const manage::Registry* const registry = node.registry()) {
+    store_of_names(out, *registry);
+    relocation(out, registry->relocator);
+    if (registry->map != nullptr)
+      distributed_map(out, node.id(), *registry->map, registry->relocator);
+  }
   durable_state(out, node);
-  distributed_map(out, node);
-  discovery_providers(out, node);
-  add_datacenter_metrics(out, node);
-  administration(out, node, admin_metrics);
+  administration(out, sources, admin_metrics);
   limits_reached(out);
-  certificates(out, node, admin_metrics);
+  certificates(out, sources, admin_metrics);
   process(out, node);
-  application(out, node);
+  application(out, sources);
   return std::move(out).finish();
 }
 
 }  // namespace
 
-void add_metric_routes(Router& router, node::Node& node, const AdminMetrics& admin_metrics,
+void add_metric_routes(Router& router, const MetricSources& sources,
+                       const AdminMetrics& admin_metrics,
                        std::shared_ptr<const FindingMonitor> monitor) {
   router.add(
       "GET", "/metrics", Role::viewer,
-      [&node, &admin_metrics, monitor](const Request& request) -> HandlerResult {
+      [sources, &admin_metrics, monitor](const Request& request) -> HandlerResult {
         const bool open_metrics =
             request.header("accept").find("application/openmetrics-text") != std::string_view::npos;
         Response response;
         response.content_type = open_metrics
                                     ? "application/openmetrics-text; version=1.0.0; charset=utf-8"
                                     : "text/plain; version=0.0.4; charset=utf-8";
-        response.body = metrics_text(node, admin_metrics, *monitor, open_metrics);
+        response.body = metrics_text(sources, admin_metrics, *monitor, open_metrics);
         return response;
       });
 }

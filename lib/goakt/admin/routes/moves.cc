@@ -7,9 +7,10 @@
 #include "goakt/datacenter/datacenters.h"
 #include "goakt/datacenter/selection.h"
 #include "goakt/maintenance/maintenance.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 // Routes that move running actors. Any goaktd handles them, whichever members run the actors.
@@ -36,7 +37,8 @@ ChosenMove read_move(const char* type, const Request& request, Fields& fields) {
   return move;
 }
 
-Prepared prepare_move(ChosenMove move, const std::string& from, node::Node& node) {
+Prepared prepare_move(ChosenMove move, const std::string& from, const manage::LocalNode& node,
+                      maintenance::Operations& operations, maintenance::Maintenance& maintenance) {
   const auto source = find_member(node, from);
   if (source && source->node && !source->node->goaktd && !move.allows_stop_start)
     return problem(
@@ -51,11 +53,11 @@ Prepared prepare_move(ChosenMove move, const std::string& from, node::Node& node
       return problem(Problem::wrong_state, from + " is both the source and the target");
     options.to = {*id};
   }
-  maintenance::Maintenance& maintenance = *node.maintenance();
+
   const auto make_plan = [&maintenance, actors = std::move(move.actors),
                           options](const cluster::MoveProgress& progress) {
     return cluster::plan_evacuation(progress.remaining(actors), maintenance.placement().survey(),
-                                    *maintenance.rules()->cached(), options);
+                                    *maintenance.rules().cached(), options);
   };
   const cluster::MovePlan plan = make_plan(cluster::MoveProgress(1));
   for (const auto* obstacles : {&plan.blocked, &plan.staying}) {
@@ -68,15 +70,18 @@ Prepared prepare_move(ChosenMove move, const std::string& from, node::Node& node
                      limits = move.limits](maintenance::Operation& operation) {
     return maintenance::run_moves(operation, maintenance.placement(), {make_plan, limits});
   };
-  PlannedChange change{
-      move.operation.type, move.operation.target, {}, [&node, description = move.operation, work] {
-        return operation_response(node.operations().start(description, work));
-      }};
+  PlannedChange change{move.operation.type,
+                       move.operation.target,
+                       {},
+                       [&operations, description = move.operation, work] {
+                         return operation_response(operations.start(description, work));
+                       }};
   describe_plan(plan, change);
   return change;
 }
 
-Prepared move_actor(const Request& request, Fields& fields, node::Node& node) {
+Prepared move_actor(const manage::LocalNode& node, maintenance::Operations& operations,
+                    const Request& request, Fields& fields, maintenance::Maintenance& maintenance) {
   ChosenMove move = read_move("actor.move", request, fields);
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
@@ -87,16 +92,18 @@ Prepared move_actor(const Request& request, Fields& fields, node::Node& node) {
   if (name.find('/') != std::string::npos)
     return problem(Problem::invalid_argument,
                    "only top-level actors can move, by their names, not " + name);
-  if (const auto rules = node.maintenance()->rules()->read(); !rules) return problem(rules.error());
-  const auto found = node.maintenance()->placement().find_actors(name);
+  if (const auto rules = maintenance.rules().read(); !rules) return problem(rules.error());
+  const auto found = maintenance.placement().find_actors(name);
   if (!found) return problem(found.error());
   if (found->empty()) return problem(errors::actor_not_found(name));
   move.operation.target = name;
   move.actors = *found;
-  return prepare_move(std::move(move), found->front().node, node);
+  return prepare_move(std::move(move), found->front().node, node, operations, maintenance);
 }
 
-Prepared move_from_node(const Request& request, Fields& fields, node::Node& node) {
+Prepared move_from_node(const manage::LocalNode& node, maintenance::Operations& operations,
+                        const Request& request, Fields& fields,
+                        maintenance::Maintenance& maintenance) {
   ChosenMove move = read_move("placement.move", request, fields);
   const auto from = present_member_id(fields.required_text("from"), node);
   const auto kind = fields.text("kind");
@@ -104,9 +111,9 @@ Prepared move_from_node(const Request& request, Fields& fields, node::Node& node
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
   if (!from) return problem(from.error());
-  const auto rules = node.maintenance()->rules()->read();
+  const auto rules = maintenance.rules().read();
   if (!rules) return problem(rules.error());
-  auto all = node.maintenance()->placement().find_actors();
+  auto all = maintenance.placement().find_actors();
   if (!all) return problem(all.error());
   for (cluster::PlacedActor& actor : *all) {
     if (std::ssize(move.actors) == limit) break;
@@ -116,7 +123,7 @@ Prepared move_from_node(const Request& request, Fields& fields, node::Node& node
       move.actors.push_back(std::move(actor));
   }
   move.operation.target = *from;
-  return prepare_move(std::move(move), *from, node);
+  return prepare_move(std::move(move), *from, node, operations, maintenance);
 }
 
 // Reads "10%".
@@ -130,7 +137,7 @@ std::optional<std::uint32_t> read_tolerance(Fields& fields) {
   return std::nullopt;
 }
 
-Prepared rebalance(const Request& request, Fields& fields, node::Node& node) {
+Prepared rebalance(const Request& request, Fields& fields, maintenance::Maintenance& maintenance) {
   cluster::RebalanceOptions options{.kind = fields.text("kind").value_or("")};
   options.tolerance = read_tolerance(fields).value_or(options.tolerance);
   if (const auto count = fields.integer("maxMoves", 1, INT64_MAX))
@@ -141,7 +148,7 @@ Prepared rebalance(const Request& request, Fields& fields, node::Node& node) {
     options.min_age_ms = static_cast<std::uint32_t>(*time);
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
-  maintenance::Rebalancer& rebalancer = node.maintenance()->rebalancer();
+  maintenance::Rebalancer& rebalancer = maintenance.rebalancer();
   PlannedChange change{
       "placement.rebalance", "cluster", {}, [&rebalancer, &request, options] {
         return operation_response(rebalancer.start(options, request.caller, request.request_id));
@@ -156,11 +163,13 @@ Prepared rebalance(const Request& request, Fields& fields, node::Node& node) {
 
 }  // namespace
 
-void add_move_routes(Router& router, node::Node& node) {
-  router.change("POST", "/v1/actors/{name}/move", Role::operate,
-                with_maintenance(node, move_actor));
-  router.change("POST", "/v1/placement/move", Role::operate,
-                with_maintenance(node, move_from_node));
+void add_move_routes(Router& router, const manage::LocalNode& node,
+                     maintenance::Operations& operations) {
+  const auto with = [&](auto prepare) {
+    return with_maintenance(node, std::bind_front(prepare, std::cref(node), std::ref(operations)));
+  };
+  router.change("POST", "/v1/actors/{name}/move", Role::operate, with(move_actor));
+  router.change("POST", "/v1/placement/move", Role::operate, with(move_from_node));
   router.change("POST", "/v1/placement/rebalance", Role::operate,
                 with_maintenance(node, rebalance));
 }

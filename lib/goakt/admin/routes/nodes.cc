@@ -11,11 +11,14 @@
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/host_port.h"
-#include "goakt/node/node.h"
-#include "goakt/rest/gateway/readiness.h"
+#include "goakt/config/reload.h"
+#include "goakt/maintenance/maintenance.h"
+#include "goakt/manage/health.h"
+#include "goakt/manage/local_node.h"
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <iterator>
 
 namespace goakt::admin {
@@ -26,17 +29,17 @@ namespace {
 // useful without it.
 constexpr std::chrono::seconds kDetailsTimeout{2};
 
-std::string entity_tag(node::Node& node) {
-  return "\"" + std::to_string(node.attributes().version) + "\"";
+std::string entity_tag(const OwnNode& own) {
+  return "\"" + std::to_string(own.attributes.version.load()) + "\"";
 }
 
 // This node as the gossip protocol sees it; nothing without a cluster.
-std::optional<cluster::MemberInfo> own_view(node::Node& node) {
+std::optional<cluster::MemberInfo> own_view(const manage::LocalNode& node) {
   return node.cluster() == nullptr ? std::nullopt : find_member(node, node.id());
 }
 
 // The messages in the mailboxes of all user actors and grains.
-std::uint64_t queued_messages(node::Node& node) {
+std::uint64_t queued_messages(const manage::LocalNode& node) {
   std::uint64_t total = 0;
   for_each_actor_and_grain(node.system(), false,
                            [&](const Pid& pid) { total += pid.mailbox_depth(); });
@@ -44,7 +47,8 @@ std::uint64_t queued_messages(node::Node& node) {
 }
 
 // This node. `details` are those that take time to collect.
-Json node_json(node::Node& node, const std::optional<cluster::MemberInfo>& view, bool details) {
+Json node_json(const OwnNode& own, const std::optional<cluster::MemberInfo>& view, bool details) {
+  const manage::LocalNode& node = own.node;
   Json json;
   if (view) {
     json = member_json(*view, node);
@@ -53,16 +57,16 @@ Json node_json(node::Node& node, const std::optional<cluster::MemberInfo>& view,
     const HostPort address = parse_host_port(id).value_or(HostPort{id, 0});
     json.set("kind", "Node").set("id", id).set("host", address.host);
     json.set("remotingPort", address.port).set("roles", Json::array());
-    json.set("leader", node.cluster() == nullptr || node.cluster()->is_leader());
+    json.set("leader", node.cluster() == nullptr || node.cluster()->members.is_leader());
     json.set("impl", "cpp").set("birthdate", time_text(node.birthdate()));
   }
   json.set("state", own_state(node));
-  json.set("ready", is_ready(node));
+  json.set("ready", own.health.is_ready());
   json.set("version", GOAKT_VERSION).set("system", node.system().name());
   json.set("uptimeSeconds", std::chrono::duration<double>(node.system().uptime()).count());
   json.set("actors", node.system().num_actors()).set("grains", GrainAccess(node.system()).count());
-  json.set("weight", node.attributes().weight);
-  json.set("logLevel", to_string(node.log_level().level()));
+  json.set("weight", own.attributes.weight.load());
+  json.set("logLevel", to_string(own.attributes.log_level.level()));
   add_datacenter(json, node);
   const DispatcherStats dispatcher = inspect_dispatcher(node.system());
   if (dispatcher.workers > 0)
@@ -104,13 +108,14 @@ struct NodeFilter {
   }
 };
 
-HandlerResult list_nodes(const Request& request, const Router& here, node::Node& node) {
+HandlerResult list_nodes(const Request& request, const Router& here, const OwnNode& own) {
+  const manage::LocalNode& node = own.node;
   const NodeFilter filter{request.query_value("state"), request.query_value("impl"),
                           request.query_value("role")};
   const bool details = query_flag(request, "details");
   Json items = Json::array();
   if (node.cluster() == nullptr) {
-    if (filter.matches(own_state(node), "cpp", {})) items.push_back(node_json(node, {}, details));
+    if (filter.matches(own_state(node), "cpp", {})) items.push_back(node_json(own, {}, details));
     return json_response(list_json(std::move(items)));
   }
   std::vector<cluster::MemberInfo> chosen;
@@ -125,14 +130,15 @@ HandlerResult list_nodes(const Request& request, const Router& here, node::Node&
                  [](const cluster::MemberInfo& view) { return !view.self && is_goaktd(view); });
   MemberResponses responses(about_itself(request), asked, here, node, kDetailsTimeout);
   for (const cluster::MemberInfo& view : chosen) {
-    Json item = view.self ? node_json(node, view, details) : member_json(view, node);
+    Json item = view.self ? node_json(own, view, details) : member_json(view, node);
     if (details && !view.self && is_goaktd(view)) add_details(item, responses.next());
     items.push_back(std::move(item));
   }
   return json_response(list_json(std::move(items)));
 }
 
-HandlerResult get_node(const Request& request, node::Node& node) {
+HandlerResult get_node(const Request& request, const OwnNode& own) {
+  const manage::LocalNode& node = own.node;
   const std::string_view wanted = request.param("node");
   const auto member = wanted == "self" ? std::nullopt : find_member(node, wanted);
   if (member && !member->self) {
@@ -141,15 +147,22 @@ HandlerResult get_node(const Request& request, node::Node& node) {
     return json_response(json);
   }
   if (const auto self = check_is_this_node(wanted, node); !self) return problem(self.error());
-  return own_node_response(node);
+  return own_node_response(own);
+}
+
+void set_weight(const OwnNode& own, int weight) {
+  if (const manage::Registry* const registry = own.node.registry())
+    registry->maintenance.set_weight(weight);
+  own.attributes.weight = weight;
+  ++own.attributes.version;
 }
 
 // JSON merge patch (RFC 7396): members that are not in the body stay as they are.
-Prepared patch(const Request& request, node::Node& node) {
+Prepared patch(const OwnNode& own, const Request& request) {
   const std::string_view expected = request.header("if-match");
-  if (!expected.empty() && expected != "*" && expected != entity_tag(node)) {
+  if (!expected.empty() && expected != "*" && expected != entity_tag(own)) {
     return problem(Problem::version_mismatch,
-                   "the node has changed; its version is " + entity_tag(node));
+                   "the node has changed; its version is " + entity_tag(own));
   }
   const auto body = Json::parse(request.body);
   if (!body) return problem(body.error());
@@ -166,22 +179,22 @@ Prepared patch(const Request& request, node::Node& node) {
   std::string changes;
   if (weight) changes = "weight " + std::to_string(*weight);
   if (level) changes += (weight ? ", log level " : "log level ") + std::string(to_string(*level));
-  return PlannedChange{"node.change", node.id(),
+  return PlannedChange{"node.change", own.node.id(),
                        changes.empty() ? "would change nothing" : "would set " + changes,
-                       [weight, level, time, &node]() -> HandlerResult {
-                         if (weight) node.set_weight(static_cast<int>(*weight));
+                       [weight, level, time, own]() -> HandlerResult {
+                         if (weight) set_weight(own, static_cast<int>(*weight));
                          if (level) {
                            std::optional<std::chrono::milliseconds> duration;
                            if (time) duration = std::chrono::milliseconds(*time);
-                           node.log_level().set(*level, duration);
-                           node.attributes_changed();
+                           own.attributes.log_level.set(*level, duration);
+                           ++own.attributes.version;
                          }
-                         return own_node_response(node);
+                         return own_node_response(own);
                        }};
 }
 
 // Measures the round trip to the runtime's own threads, or to another node.
-Prepared ping_node(const Request& request, node::Node& node) {
+Prepared ping_node(const Request& request, const manage::LocalNode& node) {
   if (!request.target_node.empty()) return remoting_adapter::ping(request, node);
   const auto count = ping_count(request);
   if (!count) return problem(count.error());
@@ -212,6 +225,20 @@ std::string_view origin_text(config::Origin origin) {
   }
 }
 
+// The effective configuration as a list of keys, with secrets masked.
+Json config_json(const config::Settings& settings) {
+  Json items = Json::array();
+  for (const config::Key& key : settings.keys()) {
+    Json item;
+    const bool masked = key.secret && !settings.text(key.name).empty();
+    item.set("key", key.name);
+    item.set("value", masked ? std::string("<masked>") : settings.text(key.name));
+    item.set("origin", origin_text(settings.origin(key.name))).set("reload", key.reload);
+    items.push_back(std::move(item));
+  }
+  return list_json(std::move(items));
+}
+
 Json report_json(const config::ReloadReport& report) {
   const auto texts = [](const std::vector<std::string>& keys) {
     Json list = Json::array();
@@ -223,8 +250,8 @@ Json report_json(const config::ReloadReport& report) {
   return json;
 }
 
-HandlerResult run_reload(node::Node& node) {
-  const auto report = node.reload();
+HandlerResult run_reload(config::Reloader& reloader) {
+  const auto report = reloader.reload();
   if (!report) return problem(Problem::invalid_config, report.error().message());
   return json_response(report_json(*report));
 }
@@ -243,10 +270,10 @@ std::string plan_text(const config::ReloadReport& report) {
   return text;
 }
 
-Prepared reload(const Request& request, node::Node& node) {
-  PlannedChange change{"node.reload", node.id(), {}, [&node] { return run_reload(node); }};
+Prepared reload(const Request& request, const manage::LocalNode& node, config::Reloader& reloader) {
+  PlannedChange change{"node.reload", node.id(), {}, [&reloader] { return run_reload(reloader); }};
   if (request.dry_run) {
-    const auto report = node.try_reload();
+    const auto report = reloader.try_reload();
     if (!report) return problem(Problem::invalid_config, report.error().message());
     change.summary = plan_text(*report);
     change.detail = report_json(*report);
@@ -256,45 +283,33 @@ Prepared reload(const Request& request, node::Node& node) {
 
 }  // namespace
 
-Response own_node_response(node::Node& node) {
-  Response response = json_response(node_json(node, own_view(node), true));
-  response.set_header("ETag", entity_tag(node));
+Response own_node_response(const OwnNode& own) {
+  Response response = json_response(node_json(own, own_view(own.node), true));
+  response.set_header("ETag", entity_tag(own));
   return response;
 }
 
-Json config_json(node::Node& node) {
-  const config::Settings settings = node.settings();
-  Json items = Json::array();
-  for (const config::Key& key : settings.keys()) {
-    Json item;
-    const bool masked = key.secret && !settings.text(key.name).empty();
-    item.set("key", key.name);
-    item.set("value", masked ? std::string("<masked>") : settings.text(key.name));
-    item.set("origin", origin_text(settings.origin(key.name))).set("reload", key.reload);
-    items.push_back(std::move(item));
-  }
-  return list_json(std::move(items));
-}
-
-void add_node_routes(Router& router, node::Node& node, AdminMetrics&) {
-  const auto changing = [&node](Prepared (*prepare)(const Request&, node::Node&)) -> Preparer {
-    return [&node, prepare](const Request& request) { return prepare(request, node); };
-  };
-  router.add("GET", "/v1/nodes", Role::viewer, [&router, &node](const Request& request) {
-    return list_nodes(request, router, node);
-  });
+void add_node_routes(Router& router, const OwnNode& own, config::Reloader& reloader) {
+  router.add("GET", "/v1/nodes", Role::viewer,
+             [&router, own](const Request& request) { return list_nodes(request, router, own); });
   // Any member responds, because it also describes members that do not.
   router.add("GET", "/v1/nodes/{node}", Role::viewer,
-             [&node](const Request& request) { return get_node(request, node); });
-  router.change("PATCH", "/v1/nodes/{node}", Role::operate, changing(patch)).about(Target::node());
-  router.change("POST", "/v1/nodes/{node}/ping", Role::viewer, changing(ping_node))
+             [own](const Request& request) { return get_node(request, own); });
+  router.change("PATCH", "/v1/nodes/{node}", Role::operate, std::bind_front(patch, own))
+      .about(Target::node());
+  router
+      .change("POST", "/v1/nodes/{node}/ping", Role::viewer,
+              [own](const Request& request) { return ping_node(request, own.node); })
       .about(Target::node())
       .never_forwarded();
   router
       .add("GET", "/v1/nodes/{node}/config", Role::operate,
-           [&node](const Request&) { return json_response(config_json(node)); })
+           [&reloader](const Request&) { return json_response(config_json(reloader.settings())); })
       .about(Target::node());
-  router.change("POST", "/v1/nodes/{node}/reload", Role::admin, changing(reload))
+  router
+      .change(
+          "POST", "/v1/nodes/{node}/reload", Role::admin,
+          [own, &reloader](const Request& request) { return reload(request, own.node, reloader); })
       .about(Target::node());
 }
 

@@ -6,7 +6,7 @@
 #include "goakt/admin/routes/routes.h"
 #include "goakt/maintenance/maintenance.h"
 #include "goakt/maintenance/move_operation.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
 
 #include <thread>
 
@@ -93,14 +93,14 @@ class OperationStream final : public ObjectStream {
   bool sent_ = false;
 };
 
-HandlerResult list_operations(const Request& request, node::Node& node) {
+HandlerResult list_operations(const Request& request, maintenance::Operations& operations) {
   const auto limit = query_number(request, "limit", 100, 1, 1'000);
   if (!limit) return problem(limit.error());
   const bool running = query_flag(request, "running");
   const std::string_view state = request.query_value("state");
   const std::string_view type = request.query_value("type");
   Json items = Json::array();
-  for (const OperationPtr& operation : node.operations().all()) {
+  for (const OperationPtr& operation : operations.all()) {
     if (items.items().size() == static_cast<std::size_t>(*limit)) break;
     const OperationStatus status = operation->status();
     if ((running && is_finished(status.state)) ||
@@ -128,14 +128,14 @@ HandlerResult failures(const Request& request, const OperationPtr& operation) {
       list_json(std::move(items), more ? cursor->to_text(operation->id(), now) : std::string()));
 }
 
-Prepared cancel(node::Node& node, const OperationPtr& operation) {
+Prepared cancel(maintenance::Operations& operations, const OperationPtr& operation) {
   const auto already_finished = [] {
     return problem(Problem::wrong_state, "the operation has finished");
   };
   if (is_finished(operation->status().state)) return already_finished();
   return PlannedChange{"operation.cancel", operation->id(), "would cancel " + operation->id(),
-                       [operation, already_finished, &node]() -> HandlerResult {
-                         if (!node.operations().cancel(*operation)) return already_finished();
+                       [operation, already_finished, &operations]() -> HandlerResult {
+                         if (!operations.cancel(*operation)) return already_finished();
                          return accepted_response(*operation);
                        }};
 }
@@ -156,13 +156,14 @@ HandlerResult result(const OperationPtr& operation) {
 
 // Returns an operation of this node, or takes over that of a process that has failed.
 tl::expected<OperationPtr, ProblemDetails> find_operation(const Request& request,
-                                                          node::Node& node) {
+                                                          const manage::LocalNode& node,
+                                                          maintenance::Operations& operations) {
   const std::string id(request.param("id"));
-  if (OperationPtr own = node.operations().find(id)) return own;
+  if (OperationPtr own = operations.find(id)) return own;
   ProblemDetails unknown(Problem::operation_not_found, "no operation \"" + id + "\" is known");
-  if (node.maintenance() == nullptr || !id.starts_with("op-")) return problem(std::move(unknown));
+  if (node.registry() == nullptr || !id.starts_with("op-")) return problem(std::move(unknown));
   const auto recovered =
-      maintenance::recover_moves(id, node.operations(), node.maintenance()->placement());
+      maintenance::recover_moves(id, operations, node.registry()->maintenance.placement());
   if (!recovered) return problem(Problem::cluster_unavailable, recovered.error().message());
   if (*recovered) return *recovered;
   return problem(
@@ -171,16 +172,18 @@ tl::expected<OperationPtr, ProblemDetails> find_operation(const Request& request
 
 }  // namespace
 
-void add_operation_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
-  const auto on = [&node](auto act) -> Handler {
-    return [&node, act](const Request& request) -> HandlerResult {
-      const auto operation = find_operation(request, node);
+void add_operation_routes(Router& router, const manage::LocalNode& node,
+                          maintenance::Operations& operations, AdminMetrics& admin_metrics) {
+  const auto on = [&node, &operations](auto act) -> Handler {
+    return [&node, &operations, act](const Request& request) -> HandlerResult {
+      const auto operation = find_operation(request, node, operations);
       if (!operation) return problem(operation.error());
       return act(request, *operation);
     };
   };
-  router.add("GET", "/v1/operations", Role::viewer,
-             [&node](const Request& request) { return list_operations(request, node); });
+  router.add("GET", "/v1/operations", Role::viewer, [&operations](const Request& request) {
+    return list_operations(request, operations);
+  });
   router
       .add("GET", "/v1/operations/{id}", Role::viewer,
            on([](const Request&, const OperationPtr& operation) -> HandlerResult {
@@ -189,10 +192,10 @@ void add_operation_routes(Router& router, node::Node& node, AdminMetrics& admin_
       .about(Target::operation());
   router
       .change("POST", "/v1/operations/{id}/cancel", Role::operate,
-              [&node](const Request& request) -> Prepared {
-                const auto operation = find_operation(request, node);
+              [&node, &operations](const Request& request) -> Prepared {
+                const auto operation = find_operation(request, node, operations);
                 if (!operation) return problem(operation.error());
-                return cancel(node, *operation);
+                return cancel(operations, *operation);
               })
       .about(Target::operation());
   router

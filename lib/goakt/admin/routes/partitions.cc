@@ -1,13 +1,15 @@
 #include "goakt/admin/resources/query_values.h"
+#include "goakt/admin/routes/needs.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/store/io/map_store.h"
 #include "goakt/dmap/io/map_service.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
 
 #include <algorithm>
 #include <charconv>
 #include <cstddef>
+#include <functional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -18,14 +20,15 @@ namespace goakt::admin {
 
 namespace {
 
+struct MapMember {
+  std::string id;
+  std::size_t replica_count;
+};
+
 // Returns the partitions, or a problem if there are none.
 tl::expected<std::vector<dmap::PartitionStatus>, ProblemDetails> partitions_of(
-    const node::Node& node) {
-  if (node.cluster() == nullptr) return problem(not_clustered());
-  if (node.map() == nullptr)
-    return problem(ProblemDetails(Problem::feature_disabled, "this cluster has no distributed map")
-                       .with_hint("only clusters with cluster.store = \"map\" have partitions"));
-  dmap::MapStatus status = node.map()->status();
+    const dmap::MapService& map) {
+  dmap::MapStatus status = map.status();
   if (!status.is_ready || status.partitions.empty())
     return problem(Problem::starting, "this node has not received its partitions yet");
   return std::move(status.partitions);
@@ -35,10 +38,9 @@ bool is_moving(const dmap::PartitionStatus& partition) {
   return partition.owners.size() > 1;
 }
 
-Json partition_json(std::size_t id, const dmap::PartitionStatus& partition,
-                    const node::Node& node) {
+Json partition_json(std::size_t id, const dmap::PartitionStatus& partition, const MapMember& self) {
   // Further members in the list are about to drop their copies.
-  const auto wanted = static_cast<std::size_t>(node.settings().number("cluster.replica-count") - 1);
+  const auto wanted = self.replica_count - 1;
   Json backups = Json::array();
   for (std::size_t i = 0; i < std::min(wanted, partition.backups.size()); ++i)
     backups.push_back(partition.backups[i]);
@@ -51,12 +53,13 @@ Json partition_json(std::size_t id, const dmap::PartitionStatus& partition,
       .set("owner", owner)
       .set("backups", std::move(backups));
   json.set("movingFrom", std::move(previous));
-  if (owner == node.id()) json.set("entries", partition.primary_entries);
+  if (owner == self.id) json.set("entries", partition.primary_entries);
   return json;
 }
 
-HandlerResult list_partitions(const Request& request, const node::Node& node) {
-  const auto partitions = partitions_of(node);
+HandlerResult list_partitions(const MapMember& self, const Request& request,
+                              const dmap::MapService& map) {
+  const auto partitions = partitions_of(map);
   if (!partitions) return problem(partitions.error());
   std::size_t first = 0;
   std::size_t end = partitions->size();
@@ -70,15 +73,16 @@ HandlerResult list_partitions(const Request& request, const node::Node& node) {
   Json items = Json::array();
   for (std::size_t id = first; id < end; ++id) {
     const dmap::PartitionStatus& partition = (*partitions)[id];
-    if ((!only_owned || partition.owners.front() == node.id()) &&
+    if ((!only_owned || partition.owners.front() == self.id) &&
         (!only_moving || is_moving(partition)))
-      items.push_back(partition_json(id, partition, node));
+      items.push_back(partition_json(id, partition, self));
   }
   return json_response(list_json(std::move(items)));
 }
 
-HandlerResult get_partition(const Request& request, const node::Node& node) {
-  const auto partitions = partitions_of(node);
+HandlerResult get_partition(const MapMember& self, const Request& request,
+                            const dmap::MapService& map) {
+  const auto partitions = partitions_of(map);
   if (!partitions) return problem(partitions.error());
   const std::string_view text = request.param("id");
   std::size_t id = 0;
@@ -86,17 +90,17 @@ HandlerResult get_partition(const Request& request, const node::Node& node) {
   if (error != std::errc() || end != text.data() + text.size() || id >= partitions->size())
     return problem(Problem::invalid_argument,
                    "the id must be a number from 0 to " + std::to_string(partitions->size() - 1));
-  return json_response(partition_json(id, (*partitions)[id], node));
+  return json_response(partition_json(id, (*partitions)[id], self));
 }
 
 }  // namespace
 
-Json partition_counts(const node::Node& node) {
-  const dmap::MapStatus status = node.map()->status();
+Json partition_counts(const dmap::MapService& map, const std::string& id) {
+  const dmap::MapStatus status = map.status();
   const auto count = [&](const auto& condition) {
     return std::count_if(status.partitions.begin(), status.partitions.end(), condition);
   };
-  const std::string id = node.id();
+
   Json json;
   json.set("total", status.partitions.size());
   json.set("owned", count([&](const dmap::PartitionStatus& one) {
@@ -106,11 +110,13 @@ Json partition_counts(const node::Node& node) {
   return json;
 }
 
-void add_partition_routes(Router& router, node::Node& node) {
+void add_partition_routes(Router& router, const manage::LocalNode& node,
+                          std::size_t replica_count) {
+  const MapMember self{node.id(), replica_count};
   router.add("GET", "/v1/partitions", Role::viewer,
-             [&node](const Request& request) { return list_partitions(request, node); });
+             with_part(node, need_map, std::bind_front(list_partitions, self)));
   router.add("GET", "/v1/partitions/{id}", Role::viewer,
-             [&node](const Request& request) { return get_partition(request, node); });
+             with_part(node, need_map, std::bind_front(get_partition, self)));
 }
 
 }  // namespace goakt::admin

@@ -1,10 +1,12 @@
 #include "goakt/admin/resources/move_requests.h"
+#include "goakt/admin/routes/needs.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/base/type_names.h"
 #include "goakt/maintenance/maintenance.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
+#include "goakt/observe/event_log.h"
 
 #include <functional>
 #include <utility>
@@ -37,9 +39,8 @@ Json pin_json(const std::string& actor, const std::string& id) {
   return json;
 }
 
-HandlerResult list_rules(const Request& request, node::Node& node) {
-  if (auto missing = check_maintenance(node)) return problem(*std::move(missing));
-  const auto rules = node.maintenance()->rules()->read();
+HandlerResult list_rules(const Request& request, const manage::Registry& registry) {
+  const auto rules = registry.maintenance.rules().read();
   if (!rules) return problem(rules.error());
   const std::string_view wanted = request.query_value("kind");
   Json items = Json::array();
@@ -60,22 +61,21 @@ struct RuleChange {
   std::function<HandlerResult(PlacementRules&)> apply;
 };
 
-Prepared prepare_rule_change(const RuleChange& change, Fields& fields, node::Node& node) {
+Prepared prepare_rule_change(const RuleChange& change, Fields& fields, observe::EventLog& events,
+                             cluster::SharedRules& shared) {
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
-  cluster::SharedRules& shared = *node.maintenance()->rules();
   auto copy = shared.read();
   if (!copy) return problem(copy.error());
   if (auto tried = change.apply(*copy); !tried) return problem(std::move(tried).error());
-  const auto run = [change, &shared, &node]() -> HandlerResult {
+  const auto run = [change, &shared, &events]() -> HandlerResult {
     HandlerResult response;
     const auto written = shared.update([&](PlacementRules& rules) {
       response = change.apply(rules);
       return response.has_value();
     });
     if (!written) return problem(written.error());
-    if (*written)
-      node.events().add({0, SystemClock::instance().wall(), "placement.changed", "", change.text});
+    if (*written) events.add("placement.changed", "", change.text);
     return response;
   };
   return PlannedChange{change.action, change.target, "would " + change.text, run};
@@ -89,7 +89,7 @@ std::string policy_tag(const PlacementRules& rules, const std::string& kind) {
 
 // Sets the policy of the request's kind or, without one, removes it.
 Prepared change_policy(const std::optional<PlacementPolicy>& policy, const Request& request,
-                       Fields& fields, node::Node& node) {
+                       Fields& fields, observe::EventLog& events, cluster::SharedRules& shared) {
   const std::string kind = names::normalize_type(request.param("kind"));
   const auto apply = [kind, policy, &request](PlacementRules& rules) -> HandlerResult {
     const std::string_view expected = request.header("if-match");
@@ -107,10 +107,11 @@ Prepared change_policy(const std::optional<PlacementPolicy>& policy, const Reque
   };
   return prepare_rule_change({policy ? "placement.set" : "placement.unset", kind,
                               (policy ? "set the policy " : "remove the policy ") + kind, apply},
-                             fields, node);
+                             fields, events, shared);
 }
 
-Prepared set_policy(const Request& request, Fields& fields, node::Node& node) {
+Prepared set_policy(const manage::LocalNode& node, observe::EventLog& events,
+                    const Request& request, Fields& fields, maintenance::Maintenance& maintenance) {
   PlacementPolicy policy{.role = fields.text("role").value_or("")};
   if (const auto strategy = cluster::parse_strategy(fields.text("strategy").value_or("rr")))
     policy.strategy = *strategy;
@@ -122,21 +123,23 @@ Prepared set_policy(const Request& request, Fields& fields, node::Node& node) {
     if (!id && !parse_host_port(text)) return problem(id.error());
     policy.exclude.push_back(id.value_or(text));
   }
-  return change_policy(policy, request, fields, node);
+  return change_policy(policy, request, fields, events, maintenance.rules());
 }
 
-Prepared unset_policy(const Request& request, Fields& fields, node::Node& node) {
-  return change_policy(std::nullopt, request, fields, node);
+Prepared unset_policy(const manage::LocalNode&, observe::EventLog& events, const Request& request,
+                      Fields& fields, maintenance::Maintenance& maintenance) {
+  return change_policy(std::nullopt, request, fields, events, maintenance.rules());
 }
 
-Prepared pin_actor(const Request& request, Fields& fields, node::Node& node) {
+Prepared pin_actor(const manage::LocalNode& node, observe::EventLog& events, const Request& request,
+                   Fields& fields, maintenance::Maintenance& maintenance) {
   const std::string actor(request.param("actor"));
   if (const Status valid = names::check_user_actor(actor); !valid) return problem(valid.error());
   const std::string text = fields.required_text("node");
   if (text.empty()) return problem(ProblemDetails::invalid(fields.finish()));
   const auto id = present_member_id(text, node);
   if (!id) return problem(id.error());
-  const auto running = node.maintenance()->placement().find_actors(actor);
+  const auto running = maintenance.placement().find_actors(actor);
   if (!running) return problem(running.error());
   if (!running->empty() && running->front().is_singleton)
     return problem(ProblemDetails(Problem::singleton_not_movable,
@@ -147,30 +150,32 @@ Prepared pin_actor(const Request& request, Fields& fields, node::Node& node) {
     return json_response(pin_json(actor, id));
   };
   return prepare_rule_change({"placement.pin", actor, "pin " + actor + " to " + *id, apply}, fields,
-                             node);
+                             events, maintenance.rules());
 }
 
-Prepared unpin_actor(const Request& request, Fields& fields, node::Node& node) {
+Prepared unpin_actor(const manage::LocalNode&, observe::EventLog& events, const Request& request,
+                     Fields& fields, maintenance::Maintenance& maintenance) {
   const std::string actor(request.param("actor"));
   const auto apply = [actor](PlacementRules& rules) {
     rules.pins.erase(actor);
     return no_content();
   };
-  return prepare_rule_change({"placement.unpin", actor, "unpin " + actor, apply}, fields, node);
+  return prepare_rule_change({"placement.unpin", actor, "unpin " + actor, apply}, fields, events,
+                             maintenance.rules());
 }
 
 }  // namespace
 
-void add_placement_routes(Router& router, node::Node& node) {
-  router.add("GET", "/v1/placement", Role::viewer,
-             [&node](const Request& request) { return list_rules(request, node); });
-  router.change("PUT", "/v1/placement/{kind}", Role::operate, with_maintenance(node, set_policy));
-  router.change("DELETE", "/v1/placement/{kind}", Role::operate,
-                with_maintenance(node, unset_policy));
-  router.change("PUT", "/v1/placement/pins/{actor}", Role::operate,
-                with_maintenance(node, pin_actor));
-  router.change("DELETE", "/v1/placement/pins/{actor}", Role::operate,
-                with_maintenance(node, unpin_actor));
+void add_placement_routes(Router& router, const manage::LocalNode& node,
+                          observe::EventLog& events) {
+  const auto with = [&](auto prepare) {
+    return with_maintenance(node, std::bind_front(prepare, std::cref(node), std::ref(events)));
+  };
+  router.add("GET", "/v1/placement", Role::viewer, with_part(node, need_registry, list_rules));
+  router.change("PUT", "/v1/placement/{kind}", Role::operate, with(set_policy));
+  router.change("DELETE", "/v1/placement/{kind}", Role::operate, with(unset_policy));
+  router.change("PUT", "/v1/placement/pins/{actor}", Role::operate, with(pin_actor));
+  router.change("DELETE", "/v1/placement/pins/{actor}", Role::operate, with(unpin_actor));
 }
 
 }  // namespace goakt::admin

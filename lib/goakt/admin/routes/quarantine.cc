@@ -1,7 +1,8 @@
 #include "goakt/admin/resources/actor_json.h"
+#include "goakt/admin/routes/needs.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
 
 #include <string>
 #include <utility>
@@ -11,12 +12,6 @@ namespace goakt::admin {
 
 namespace {
 
-ProblemDetails no_quarantine(const node::Node& node) {
-  if (node.cluster() == nullptr) return not_clustered();
-  return ProblemDetails(Problem::feature_disabled, "the cluster has no actor registry")
-      .with_hint("set cluster.store");
-}
-
 Json quarantined_json(const cluster::ActorRecord& record) {
   Json json;
   json.set("kind", "QuarantinedActor").set("name", record.address.name());
@@ -25,9 +20,8 @@ Json quarantined_json(const cluster::ActorRecord& record) {
   return json;
 }
 
-HandlerResult list_quarantined(const node::Node& node) {
-  if (node.relocator() == nullptr) return problem(no_quarantine(node));
-  const auto actors = node.relocator()->waiting_actors().quarantined();
+HandlerResult list_quarantined(const Request&, const manage::Registry& registry) {
+  const auto actors = registry.relocator.waiting_actors().quarantined();
   if (!actors) return problem(actors.error());
   Json items = Json::array();
   for (const cluster::WaitingActor& actor : *actors)
@@ -35,31 +29,30 @@ HandlerResult list_quarantined(const node::Node& node) {
   return json_response(list_json(std::move(items)));
 }
 
-Prepared release_quarantined(const Request& request, const node::Node& node) {
-  cluster::RelocationService* const relocator = node.relocator();
-  if (relocator == nullptr) return problem(no_quarantine(node));
+Prepared release_quarantined(const Request& request, const manage::Registry& registry) {
+  cluster::RelocationService& relocator = registry.relocator;
   const std::string name(request.param("name"));
-  const auto found = relocator->waiting_actors().find(name);
+  const auto found = relocator.waiting_actors().find(name);
   if (!found) return problem(found.error());
   if (!*found || !(*found)->record.crashes.is_quarantined())
     return problem(ProblemDetails(Problem::actor_not_found, "no actor " + name + " is quarantined")
                        .with_hint("goaktctl quarantine list"));
   return PlannedChange{"quarantine.release", name, "would release " + name,
-                       [relocator, actor = **found]() -> HandlerResult {
-                         const Status released = relocator->waiting_actors().release(actor);
+                       [&relocator, actor = **found]() -> HandlerResult {
+                         const Status released = relocator.waiting_actors().release(actor);
                          if (!released) return problem(released.error());
-                         relocator->wake();
+                         relocator.wake();
                          return json_response(quarantined_json(actor.record));
                        }};
 }
 
 }  // namespace
 
-void add_quarantine_routes(Router& router, node::Node& node) {
+void add_quarantine_routes(Router& router, const manage::LocalNode& node) {
   router.add("GET", "/v1/quarantine", Role::viewer,
-             [&node](const Request&) { return list_quarantined(node); });
+             with_part(node, need_registry, list_quarantined));
   router.change("POST", "/v1/quarantine/{name}/release", Role::operate,
-                [&node](const Request& request) { return release_quarantined(request, node); });
+                with_part(node, need_registry, release_quarantined));
 }
 
 }  // namespace goakt::admin

@@ -3,7 +3,8 @@
 #include "goakt/admin/rest.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/formats/cron.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
+#include "goakt/manage/lookup.h"
 #include "goakt/rest/gateway/message_body.h"
 #include "goakt/rest/gateway/receiver_kinds.h"
 
@@ -44,13 +45,13 @@ HandlerResult not_found(std::string_view reference) {
   return problem(Problem::schedule_not_found, "no schedule \"" + std::string(reference) + "\"");
 }
 
-HandlerResult one(node::Node& node, std::string_view reference, int status) {
+HandlerResult one(const manage::LocalNode& node, std::string_view reference, int status) {
   const auto schedule = node.system().find_schedule(reference);
   if (!schedule) return not_found(reference);
   return json_response(schedule_json(*schedule, node.id()), status);
 }
 
-HandlerResult list_schedules(const Request& request, node::Node& node) {
+HandlerResult list_schedules(const Request& request, const manage::LocalNode& node) {
   const auto schedules = node.system().list_schedules();
   const auto target =
       ActorSelector::of(request.query_value("target"), node, schedules, &ScheduleInfo::target);
@@ -62,12 +63,13 @@ HandlerResult list_schedules(const Request& request, node::Node& node) {
 }
 
 // {"target", "ref", "inMs" | "everyMs" | "cron", "type", "message", "raw"}
-Prepared add(const Request& request, node::Node& node) {
+Prepared add(const Request& request, const manage::LocalNode& node,
+             const schema::CurrentTypes& types) {
   std::string target;
   std::optional<std::int64_t> in, every;
   std::optional<std::string> cron;
   ScheduleOptions options;
-  auto body = MessageBody::of_operator(request.body, node.types(), [&](Fields& fields) {
+  auto body = MessageBody::of_operator(request.body, types.get(), [&](Fields& fields) {
     target = fields.required_text("target");
     in = fields.integer("inMs", 0, kMaxScheduleMs);
     every = fields.integer("everyMs", 1, kMaxScheduleMs);
@@ -79,7 +81,7 @@ Prepared add(const Request& request, node::Node& node) {
       fields.add_error("inMs", "or everyMs or cron is required, and only one of them");
   });
   if (!body) return problem(body.error());
-  const auto pid = node.find_on_any_node(target);
+  const auto pid = find_on_any_node(node, target);
   if (!pid) return problem(pid.error());
   auto message = body->parse_for(await_kind_of(*pid, node));
   if (!message) return problem(message.error());
@@ -121,7 +123,7 @@ Prepared add(const Request& request, node::Node& node) {
 
 // Creates the handler of a request that changes an existing schedule.
 template <class Done>
-Preparer on_schedule(node::Node& node, const char* verb,
+Preparer on_schedule(const manage::LocalNode& node, const char* verb,
                      Status (ActorSystem::*act)(std::string_view), Done done) {
   return [=, &node](const Request& request) -> Prepared {
     const std::string reference(request.param("ref"));
@@ -144,11 +146,12 @@ Preparer on_schedule(node::Node& node, const char* verb,
 
 }  // namespace
 
-void add_schedule_routes(Router& router, node::Node& node) {
+void add_schedule_routes(Router& router, const manage::LocalNode& node,
+                         const schema::CurrentTypes& types) {
   router.add("GET", "/v1/schedules", Role::viewer,
              [&node](const Request& request) { return list_schedules(request, node); });
   router.change("POST", "/v1/schedules", Role::operate,
-                [&node](const Request& request) { return add(request, node); });
+                [&node, &types](const Request& request) { return add(request, node, types); });
   router.add("GET", "/v1/schedules/{ref}", Role::viewer,
              [&node](const Request& request) { return one(node, request.param("ref"), 200); });
   router.change("DELETE", "/v1/schedules/{ref}", Role::operate,

@@ -1,8 +1,9 @@
 #include "goakt/admin/routes/members.h"
+#include "goakt/admin/routes/needs.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
 
 #include <string>
 #include <utility>
@@ -18,16 +19,15 @@ Json member_ids_json(const std::vector<std::string>& ids) {
   return json;
 }
 
-Prepared prepare_down_unreachable(node::Node& node) {
-  if (node.cluster() == nullptr) return problem(not_clustered());
-  cluster::SplitBrainResolver* const resolver = node.cluster()->resolver();
+Prepared prepare_down_unreachable(const Request&, const manage::Cluster& parts) {
+  cluster::SplitBrainResolver* const resolver = parts.members.resolver();
   if (resolver == nullptr)
     return problem(Problem::feature_disabled,
                    "only clusters with cluster.store = \"map\" have a split-brain resolver");
   std::string ids;
   for (const std::string& id : resolver->status().unreachable)
     ids += (ids.empty() ? "" : ", ") + id;
-  return PlannedChange{"cluster.down-unreachable", node.id(),
+  return PlannedChange{"cluster.down-unreachable", parts.members.id(),
                        ids.empty() ? "would change nothing: no member is unreachable"
                                    : "would continue without " + ids,
                        [resolver]() -> HandlerResult {
@@ -39,8 +39,7 @@ Prepared prepare_down_unreachable(node::Node& node) {
 
 }  // namespace
 
-Json split_brain_json(node::Node& node) {
-  cluster::SplitBrainResolver& resolver = *node.cluster()->resolver();
+Json split_brain_json(cluster::SplitBrainResolver& resolver) {
   const cluster::SplitBrainStatus status = resolver.status();
   Json json;
   json.set("strategy", resolver.options().strategy.name());
@@ -49,9 +48,9 @@ Json split_brain_json(node::Node& node) {
   return json;
 }
 
-void add_split_brain_routes(Router& router, node::Node& node) {
+void add_split_brain_routes(Router& router, const manage::LocalNode& node) {
   router.change("POST", "/v1/cluster/down-unreachable", Role::admin,
-                [&node](const Request&) { return prepare_down_unreachable(node); });
+                with_part(node, need_cluster, prepare_down_unreachable));
 }
 
 }  // namespace goakt::admin

@@ -5,15 +5,17 @@
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/rest.h"
 #include "goakt/admin/routes/routes.h"
-#include "goakt/config/settings.h"
-#include "goakt/node/node.h"
+#include "goakt/maintenance/operations.h"
+#include "goakt/manage/local_node.h"
 #include "goakt/rest/gateway/feed.h"
 #include "goakt/rest/gateway/state_store.h"
+#include "goakt/schema/message_json.h"
 #include "goakt/state/client.h"
 #include "goakt/state/message_body.h"
 #include "goakt/state/repair.h"
 
 #include <filesystem>
+#include <functional>
 #include <future>
 #include <memory>
 #include <utility>
@@ -92,8 +94,8 @@ Prepared prune_store(const Request&, const StateStore& store) {
                        }};
 }
 
-Prepared reassign_store(node::Node& node) {
-  const auto store = StateStore::of_any_system(node);
+Prepared reassign_store(const manage::LocalNode& node, const schema::CurrentTypes& types) {
+  const auto store = StateStore::of_any_system(node, types);
   if (!store) return problem(store.error());
   const auto owner = store->database->owner();
   if (!owner) return read_problem(owner.error());
@@ -118,8 +120,9 @@ Prepared acknowledge_losses(const Request&, const StateStore& store) {
 }
 
 // {"file"}
-Prepared back_up_store(const Request& request, const StateStore& store) {
-  if (store.node.settings().text("state.engine") != "sqlite")
+Prepared back_up_store(maintenance::Operations& operations, bool is_sqlite, const Request& request,
+                       const StateStore& store) {
+  if (!is_sqlite)
     return problem(ProblemDetails(Problem::feature_disabled, "only a SQLite store can be copied")
                        .with_hint("for PostgreSQL, use pg_dump or pg_basebackup"));
   const auto body = Json::parse(request.body);
@@ -139,8 +142,8 @@ Prepared back_up_store(const Request& request, const StateStore& store) {
     return operation.commit() ? database->backup(file) : Status();
   };
   return PlannedChange{spec.type, file, "would copy the store to " + place,
-                       [store, spec, work]() -> HandlerResult {
-                         const auto operation = store.node.operations().start(spec, work);
+                       [&operations, spec, work]() -> HandlerResult {
+                         const auto operation = operations.start(spec, work);
                          if (!operation) return problem(operation.error());
                          return accepted_response(**operation);
                        }};
@@ -178,11 +181,13 @@ HandlerResult get_state(const Request& request, const StateStore& store) {
   return json_response(stored_state_json(**row).set_raw("state", store.json_of((*row)->state)));
 }
 
-Result<state::Value> encode_state(node::Node& node, std::string type, std::string_view json) {
-  GOAKT_TRY(const Message message, schema::message_from_json(*node.types(), type, json));
+Result<state::Value> encode_state(const StateStore& store, std::string type,
+                                  std::string_view json) {
+  GOAKT_TRY(const Message message, schema::message_from_json(*store.types.get(), type, json));
   const auto* const unknown = message.as<UnknownMessage>();
   GOAKT_TRY(std::string bytes, unknown ? Result<std::string>(unknown->bytes) : message.serialize());
-  if (const auto limit = state_client(node.system())->options().max_size; bytes.size() > limit)
+  if (const auto limit = state_client(store.node.system())->options().max_size;
+      bytes.size() > limit)
     return fail(ErrorCode::invalid_message, "the state has " + std::to_string(bytes.size()) +
                                                 " bytes, and the limit is " +
                                                 std::to_string(limit));
@@ -210,7 +215,7 @@ Prepared replace_state(const Request& request, const StateStore& store) {
   if (!*stored && *expected != 0) return problem(no_state(id));
   if (!*stored && !type)
     return problem(Problem::invalid_argument, "type is required, because " + id + " has no state");
-  const auto value = encode_state(store.node, type ? *type : (*stored)->state.type, *json);
+  const auto value = encode_state(store, type ? *type : (*stored)->state.type, *json);
   if (!value) return problem(value.error());
   const state::Repair repair = state::put_state(id, *expected, *value);
   const auto unmet = ProblemDetails(Problem::version_mismatch,
@@ -334,23 +339,27 @@ Prepared cancel_stored_reminder(const Request& request, const StateStore& store)
 
 }  // namespace
 
-void add_state_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
-  router.add("GET", "/v1/state/events", Role::operate,
-             [feed = std::make_shared<Feed>(node, admin_metrics.streams)](const Request& request) {
-               std::promise<HandlerResult> promise;
-               auto result = promise.get_future();
-               feed->serve(request, [promise = std::move(promise)](HandlerResult read) mutable {
-                 promise.set_value(std::move(read));
-               });
-               return result.get();
-             });
-  const auto with = [&node](auto function) { return with_store(node, function); };
+void add_state_routes(Router& router, const manage::LocalNode& node,
+                      const schema::CurrentTypes& types, maintenance::Operations& operations,
+                      bool is_sqlite, AdminMetrics& admin_metrics) {
+  router.add(
+      "GET", "/v1/state/events", Role::operate,
+      [feed = std::make_shared<Feed>(node, types, admin_metrics.streams)](const Request& request) {
+        std::promise<HandlerResult> promise;
+        auto result = promise.get_future();
+        feed->serve(request, [promise = std::move(promise)](HandlerResult read) mutable {
+          promise.set_value(std::move(read));
+        });
+        return result.get();
+      });
+  const auto with = [&node, &types](auto function) { return with_store(node, types, function); };
   router.add("GET", "/v1/state", Role::viewer, with(get_store));
   router.change("POST", "/v1/state/prune", Role::operate, with(prune_store));
   router.change("POST", "/v1/state/reassign", Role::admin,
-                [&node](const Request&) { return reassign_store(node); });
+                [&node, &types](const Request&) { return reassign_store(node, types); });
   router.change("POST", "/v1/state/acknowledge-loss", Role::admin, with(acknowledge_losses));
-  router.change("POST", "/v1/state/backup", Role::admin, with(back_up_store));
+  router.change("POST", "/v1/state/backup", Role::admin,
+                with(std::bind_front(back_up_store, std::ref(operations), is_sqlite)));
   router.add("GET", "/v1/state/actors", Role::viewer, with(list_states));
   router.add("GET", "/v1/state/actors/{id}", Role::operate, with(get_state));
   router.change("PUT", "/v1/state/actors/{id}", Role::admin, with(replace_state),

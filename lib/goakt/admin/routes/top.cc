@@ -8,7 +8,7 @@
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/mutex.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
 
 #include <algorithm>
 #include <thread>
@@ -65,7 +65,7 @@ struct TopOptions {
 // the first one of the next, so a client that repeats the request waits only once. Thread-safe.
 class Sampler {
  public:
-  explicit Sampler(node::Node& node) : node_(node) {}
+  explicit Sampler(const manage::LocalNode& node) : node_(node) {}
 
   // The first sample: that of an earlier request if it is recent, or else a new one.
   std::shared_ptr<const Sample> base(std::chrono::milliseconds window) {
@@ -136,13 +136,13 @@ class Sampler {
     std::push_heap(rows.begin(), rows.end(), larger);
   }
 
-  node::Node& node_;
+  const manage::LocalNode& node_;
   Mutex mutex_;
   std::shared_ptr<const Sample> last_ GOAKT_GUARDED_BY(mutex_);
 };
 
 // Ranks the receivers of the dead letters that are kept.
-std::vector<Row> by_dead_letters(node::Node& node, std::size_t most) {
+std::vector<Row> by_dead_letters(const manage::LocalNode& node, std::size_t most) {
   DeadletterQuery all;
   all.limit = SIZE_MAX;
   std::unordered_set<std::string> receivers;
@@ -159,8 +159,8 @@ std::vector<Row> by_dead_letters(node::Node& node, std::size_t most) {
   return rows;
 }
 
-HandlerResult top(const Request& request, node::Node& node, AdminMetrics& admin_metrics,
-                  Sampler& sampler) {
+HandlerResult top(const Request& request, const manage::LocalNode& node,
+                  AdminMetrics& admin_metrics, Sampler& sampler) {
   const auto rows_wanted = query_number(request, "rows", 20, 1, 1'000);
   if (!rows_wanted) return problem(rows_wanted.error());
   const auto window = query_number(request, "windowMs", 1'000, 10, 10'000);
@@ -204,7 +204,7 @@ HandlerResult top(const Request& request, node::Node& node, AdminMetrics& admin_
 
 }  // namespace
 
-void add_top_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
+void add_top_routes(Router& router, const manage::LocalNode& node, AdminMetrics& admin_metrics) {
   router.add("GET", "/v1/top", Role::viewer,
              [&node, &admin_metrics, sampler = std::make_shared<Sampler>(node)](
                  const Request& request) { return top(request, node, admin_metrics, *sampler); });

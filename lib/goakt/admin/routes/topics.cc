@@ -3,7 +3,7 @@
 #include "goakt/admin/resources/object_stream.h"
 #include "goakt/admin/rest.h"
 #include "goakt/admin/routes/routes.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
 #include "goakt/rest/gateway/message_body.h"
 
 #include <memory>
@@ -14,7 +14,7 @@ namespace goakt::admin {
 
 namespace {
 
-HandlerResult list_topics(node::Node& node) {
+HandlerResult list_topics(const manage::LocalNode& node) {
   Json items = Json::array();
   for (const TopicInfo& topic : node.system().topics()) {
     Json json;
@@ -24,7 +24,7 @@ HandlerResult list_topics(node::Node& node) {
   return json_response(list_json(std::move(items)));
 }
 
-HandlerResult get_topic(const Request& request, node::Node& node) {
+HandlerResult get_topic(const Request& request, const manage::LocalNode& node) {
   const std::string name(request.param("topic"));
   const auto stats = node.system().topic_stats(name, node.ask_timeout());
   if (!stats) return problem(stats.error());
@@ -36,10 +36,11 @@ HandlerResult get_topic(const Request& request, node::Node& node) {
   return json_response(json);
 }
 
-Prepared publish_message(const Request& request, node::Node& node) {
+Prepared publish_message(const Request& request, const manage::LocalNode& node,
+                         const schema::CurrentTypes& types) {
   const std::string topic(request.param("topic"));
   PublishOptions options;
-  auto body = MessageBody::of_operator(request.body, node.types(), [&](Fields& fields) {
+  auto body = MessageBody::of_operator(request.body, types.get(), [&](Fields& fields) {
     options = {fields.text("id").value_or("")};
   });
   if (!body) return problem(body.error());
@@ -60,8 +61,8 @@ Prepared publish_message(const Request& request, node::Node& node) {
 
 class TopicStream final : public ObjectStream {
  public:
-  TopicStream(const node::Node& node, std::unique_ptr<TopicTail> tail)
-      : node_(node), tail_(std::move(tail)) {}
+  TopicStream(const schema::CurrentTypes& types, std::unique_ptr<TopicTail> tail)
+      : types_(types), tail_(std::move(tail)) {}
 
  protected:
   bool poll() override {
@@ -69,7 +70,7 @@ class TopicStream final : public ObjectStream {
       Json json;
       json.set("type", "message").set("time", time_text(SystemClock::instance().wall()));
       json.set("messageType", message.type_name());
-      json.set_raw("message", schema::json_from_message(*node_.types(), message));
+      json.set_raw("message", schema::json_from_message(*types_.get(), message));
       put(json, {}, "message");
     }
     if (const std::uint64_t dropped = tail_->dropped(); dropped != dropped_) {
@@ -81,31 +82,33 @@ class TopicStream final : public ObjectStream {
   }
 
  private:
-  const node::Node& node_;
+  const schema::CurrentTypes& types_;
   const std::unique_ptr<TopicTail> tail_;
   std::uint64_t dropped_ = 0;
 };
 
-HandlerResult tail_topic(const Request& request, node::Node& node, AdminMetrics& admin_metrics) {
+HandlerResult tail_topic(const Request& request, const manage::LocalNode& node,
+                         const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
   auto tail = TopicTail::open(node.system(), request.param("topic"));
   if (!tail) return problem(tail.error());
-  return open_stream<TopicStream>(request, admin_metrics, node, *std::move(tail));
+  return open_stream<TopicStream>(request, admin_metrics, types, *std::move(tail));
 }
 
 }  // namespace
 
-void add_topic_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
+void add_topic_routes(Router& router, const manage::LocalNode& node,
+                      const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
   router.add("GET", "/v1/topics", Role::viewer,
              [&node](const Request&) { return list_topics(node); });
   router.add("GET", "/v1/topics/{topic}", Role::viewer,
              [&node](const Request& request) { return get_topic(request, node); });
   router.change(
       "POST", "/v1/topics/{topic}/messages", Role::operate,
-      [&node](const Request& request) { return publish_message(request, node); },
+      [&node, &types](const Request& request) { return publish_message(request, node, types); },
       Router::kMessageBody);
   router.add("GET", "/v1/topics/{topic}/stream", Role::viewer,
-             [&node, &admin_metrics](const Request& request) {
-               return tail_topic(request, node, admin_metrics);
+             [&node, &types, &admin_metrics](const Request& request) {
+               return tail_topic(request, node, types, admin_metrics);
              });
 }
 

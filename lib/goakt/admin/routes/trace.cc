@@ -3,7 +3,7 @@
 #include "goakt/admin/resources/object_stream.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
 #include "goakt/schema/message_json.h"
 
 namespace goakt::admin {
@@ -12,9 +12,9 @@ namespace {
 
 class TraceStream final : public ObjectStream {
  public:
-  TraceStream(const node::Node& node, std::unique_ptr<Tap> tap, Pid pid,
+  TraceStream(const schema::CurrentTypes& types, std::unique_ptr<Tap> tap, Pid pid,
               std::chrono::milliseconds time, std::uint64_t most, bool bodies)
-      : node_(node),
+      : types_(types),
         tap_(std::move(tap)),
         pid_(pid),
         until_(std::chrono::steady_clock::now() + time),
@@ -54,11 +54,11 @@ class TraceStream final : public ObjectStream {
     if (!message.sender.empty()) json.set("from", message.sender);
     json.set("nanos", message.took.count()).set("failed", message.threw);
     if (bodies_ && message.body)
-      json.set_raw("message", schema::json_from_message(*node_.types(), message.body));
+      json.set_raw("message", schema::json_from_message(*types_.get(), message.body));
     return json;
   }
 
-  const node::Node& node_;
+  const schema::CurrentTypes& types_;
   const std::unique_ptr<Tap> tap_;
   const Pid pid_;
   const std::chrono::steady_clock::time_point until_;
@@ -68,7 +68,8 @@ class TraceStream final : public ObjectStream {
 };
 
 // {"actor", "forMs", "max", "bodies"}
-Prepared trace(const Request& request, node::Node& node, AdminMetrics& admin_metrics) {
+Prepared trace(const Request& request, const manage::LocalNode& node,
+               const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
   const auto body = Json::parse(request.body);
   if (!body) return problem(body.error());
   Fields fields(*body);
@@ -84,12 +85,12 @@ Prepared trace(const Request& request, node::Node& node, AdminMetrics& admin_met
   // The request outlives the change, which refers to it.
   return PlannedChange{
       "trace", actor, "would show up to " + std::to_string(most) + " messages of " + actor,
-      [=, pid = *pid, &request, &node, &admin_metrics]() -> HandlerResult {
+      [=, pid = *pid, &request, &types, &admin_metrics]() -> HandlerResult {
         auto tap = Tap::open(pid, {.bodies = bodies});
         if (!tap && tap.error().is(ErrorCode::invalid_instance))
           return problem(Problem::feature_disabled, tap.error().message());
         if (!tap) return problem(tap.error());
-        return open_stream<TraceStream>(request, admin_metrics, node, *std::move(tap), pid,
+        return open_stream<TraceStream>(request, admin_metrics, types, *std::move(tap), pid,
                                         std::chrono::milliseconds(time),
                                         static_cast<std::uint64_t>(most), bodies);
       }};
@@ -97,10 +98,11 @@ Prepared trace(const Request& request, node::Node& node, AdminMetrics& admin_met
 
 }  // namespace
 
-void add_trace_routes(Router& router, node::Node& node, AdminMetrics& admin_metrics) {
+void add_trace_routes(Router& router, const manage::LocalNode& node,
+                      const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
   router.change("POST", "/v1/trace", Role::operate,
-                [&node, &admin_metrics](const Request& request) {
-                  return trace(request, node, admin_metrics);
+                [&node, &types, &admin_metrics](const Request& request) {
+                  return trace(request, node, types, admin_metrics);
                 });
 }
 

@@ -7,7 +7,8 @@
 #include "goakt/admin/resources/rates.h"
 #include "goakt/admin/routes/datacenters.h"
 #include "goakt/admin/routes/routes.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
+#include "goakt/manage/lookup.h"
 
 #include <algorithm>
 
@@ -78,7 +79,7 @@ Json subtree(const Pid& pid, std::string_view name, std::int64_t depth, const Sh
   return json;
 }
 
-HandlerResult get_tree(const Request& request, node::Node& node, Rates& rates) {
+HandlerResult get_tree(const Request& request, const manage::LocalNode& node, Rates& rates) {
   const auto depth = query_number(request, "depth", 3, 0, 100);
   if (!depth) return problem(depth.error());
   const auto most = query_number(request, "maxChildren", 20, 1, 10'000);
@@ -91,7 +92,7 @@ HandlerResult get_tree(const Request& request, node::Node& node, Rates& rates) {
   json.set("kind", "Tree").set("system", node.system().name()).set("node", node.id());
   add_datacenter(json, node);
   if (!root.empty()) {
-    const auto pid = node.find(root, NameMatch::unambiguous);
+    const auto pid = find_here(node, root, NameMatch::unambiguous);
     if (!pid) return problem(pid.error());
     Json children = Json::array();
     children.push_back(subtree(*pid, name_in_tree(*pid), *depth, shape, left));
@@ -115,7 +116,7 @@ HandlerResult get_tree(const Request& request, node::Node& node, Rates& rates) {
 
 }  // namespace
 
-void add_tree_routes(Router& router, node::Node& node, std::shared_ptr<Rates> rates) {
+void add_tree_routes(Router& router, const manage::LocalNode& node, std::shared_ptr<Rates> rates) {
   router
       .add("GET", "/v1/tree", Role::viewer,
            [&node, rates](const Request& request) { return get_tree(request, node, *rates); })

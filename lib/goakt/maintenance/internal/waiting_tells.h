@@ -1,11 +1,9 @@
 #pragma once
 
+#include "goakt/maintenance/parts.h"
+
 #include <cstdint>
 #include <functional>
-
-namespace goakt::node {
-class Node;
-}
 
 namespace goakt::maintenance {
 
@@ -19,7 +17,7 @@ namespace goakt::maintenance {
 //
 // Calls `keep_waiting` with the number of tells at short intervals. Returns that number if it gets
 // false or no other member is left, and otherwise 0.
-std::uint64_t await_waiting_tells(node::Node& node,
+std::uint64_t await_waiting_tells(const Parts& parts,
                                   const std::function<bool(std::uint64_t waiting)>& keep_waiting);
 
 }  // namespace goakt::maintenance

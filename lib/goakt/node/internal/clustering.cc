@@ -4,9 +4,9 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/text.h"
 #include "goakt/base/thread_role.h"
+#include "goakt/node/cluster_services.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/providers.h"
-#include "goakt/plugin/hosting.h"
 
 #include <algorithm>
 #include <atomic>

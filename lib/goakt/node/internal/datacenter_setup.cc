@@ -1,7 +1,6 @@
 #include "goakt/node/internal/datacenter_setup.h"
 
 #include "goakt/actor/remote/remote.h"
-#include "goakt/base/host_port.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/config/keys.h"
@@ -9,8 +8,6 @@
 #include "goakt/datacenter/datacenter_placer.h"
 #include "goakt/datacenter/datacenters.h"
 #include "goakt/node/internal/providers.h"
-#include "goakt/node/node.h"
-#include "goakt/node/remoting.h"
 
 #include <algorithm>
 #include <utility>
@@ -39,9 +36,9 @@ datacenter::DatacentersOptions datacenter_options(const config::Settings& settin
           .log = std::move(log)};
 }
 
-datacenter::Members datacenter_members(const Node& node) {
-  const cluster::Membership& membership = *node.cluster();
-  datacenter::Members members{{join_host_port(node.remoting()->host(), node.remoting()->port())}};
+datacenter::Members datacenter_members(const manage::LocalNode& node) {
+  const cluster::Membership& membership = node.cluster()->members;
+  datacenter::Members members{{node.remoting_address()}};
   // The losing side of a split must leave the record to the other one.
   const bool can_serve = membership.has_quorum() && !node.is_paused();
   bool has_working_elder = false;
@@ -63,16 +60,17 @@ std::string datacenter_id(const config::Settings& settings) {
 }
 
 std::shared_ptr<datacenter::Datacenters> set_up_datacenters(
-    Node& node, std::unique_ptr<controlplane::ControlPlane> control_plane,
-    std::shared_ptr<Placer> local, const Logger& log) {
-  const config::Settings settings = node.settings();
+    const manage::LocalNode& node, const config::Settings& settings,
+    std::shared_ptr<remoting::Client> client,
+    std::unique_ptr<controlplane::ControlPlane> control_plane, std::shared_ptr<Placer> local,
+    const Logger& log) {
   datacenter::DatacenterPlacer::Options placer{std::move(local)};
   std::shared_ptr<datacenter::Datacenters> datacenters;
   if (control_plane) {
     datacenters = std::make_shared<datacenter::Datacenters>(datacenter_options(settings, log),
                                                             std::move(control_plane));
     placer.datacenters = datacenters;
-    placer.client = node.remoting()->shared_client();
+    placer.client = std::move(client);
     placer.timeout = settings.duration("datacenter.request-timeout");
     // ActorSystem::actor_of must report "not found" before its own timeout has elapsed.
     const Duration lookup_timeout = std::min(placer.timeout, node.ask_timeout() * 3 / 4);
@@ -85,19 +83,23 @@ std::shared_ptr<datacenter::Datacenters> set_up_datacenters(
   return datacenters;
 }
 
-void start_datacenters(Node& node, const std::shared_ptr<datacenter::Datacenters>& datacenters) {
-  node.cluster()->on_change([datacenters] { datacenters->members_changed(); });
-  const auto add_event = [&node](const std::string& id, std::string_view state) {
-    node.events().add({0, SystemClock::instance().wall(), "dc.changed", id, std::string(state)});
+void start_datacenters(const manage::LocalNode& node,
+                       const std::shared_ptr<datacenter::Datacenters>& datacenters,
+                       observe::EventLog& events) {
+  node.cluster()->members.on_change([datacenters] { datacenters->members_changed(); });
+  const auto add_event = [&events](const std::string& id, std::string_view state) {
+    events.add("dc.changed", id, std::string(state));
   };
   datacenters->start({[&node] { return datacenter_members(node); }, add_event});
 }
 
-config::ReloadHook control_plane_reload(const Node& node, const Adapters& adapters, Logger log) {
-  return [&node, &adapters,
+config::ReloadHook control_plane_reload(datacenter::Datacenters& datacenters,
+                                        const config::Reloader& current, const Adapters& adapters,
+                                        Logger log) {
+  return [&datacenters, &current, &adapters,
           log = std::move(log)](const config::Settings& fresh) -> Result<config::PreparedReload> {
     // Keys that need a restart keep their values.
-    config::Settings settings = node.settings();
+    config::Settings settings = current.settings();
     bool has_changed = false;
     for (const config::Key& key : config::keys()) {
       if (!key.reload || !key.name.starts_with("datacenter.")) continue;
@@ -108,7 +110,7 @@ config::ReloadHook control_plane_reload(const Node& node, const Adapters& adapte
     const auto plane = std::make_shared<std::unique_ptr<controlplane::ControlPlane>>();
     GOAKT_TRY(*plane, make_control_plane(settings, adapters, log));
     return config::PreparedReload{
-        {}, [&node, plane] { node.datacenters()->set_plane(std::move(*plane)); }};
+        {}, [&datacenters, plane] { datacenters.set_plane(std::move(*plane)); }};
   };
 }
 

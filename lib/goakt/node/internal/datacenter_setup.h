@@ -6,6 +6,8 @@
 #include "goakt/config/reload.h"
 #include "goakt/config/settings.h"
 #include "goakt/controlplane/control_plane.h"
+#include "goakt/manage/local_node.h"
+#include "goakt/observe/event_log.h"
 #include "goakt/plugin/adapters.h"
 
 #include <memory>
@@ -18,8 +20,6 @@ class Datacenters;
 // Connects a node with other datacenters, as the settings datacenter.* say.
 namespace goakt::node {
 
-class Node;
-
 // Returns the id of this node's datacenter, or an empty text if datacenters are not enabled.
 std::string datacenter_id(const config::Settings& settings);
 
@@ -27,12 +27,18 @@ std::string datacenter_id(const config::Settings& settings);
 // its directory search other datacenters. Does not connect yet. Returns null if there is no control
 // plane. Requires: remoting is being served, and the actor system has not started.
 std::shared_ptr<datacenter::Datacenters> set_up_datacenters(
-    Node& node, std::unique_ptr<controlplane::ControlPlane> control_plane,
-    std::shared_ptr<Placer> local, const Logger& log);
+    const manage::LocalNode& node, const config::Settings& settings,
+    std::shared_ptr<remoting::Client> client,
+    std::unique_ptr<controlplane::ControlPlane> control_plane, std::shared_ptr<Placer> local,
+    const Logger& log);
 // Requires: the node has joined its cluster. Stop `datacenters` before the node leaves it.
-void start_datacenters(Node& node, const std::shared_ptr<datacenter::Datacenters>& datacenters);
-// Returns the hook that applies changed credentials for the control plane. The node and `adapters`
-// must outlive it.
-config::ReloadHook control_plane_reload(const Node& node, const Adapters& adapters, Logger log);
+void start_datacenters(const manage::LocalNode& node,
+                       const std::shared_ptr<datacenter::Datacenters>& datacenters,
+                       observe::EventLog& events);
+// Returns the hook that applies changed credentials for the control plane. The references must
+// outlive it.
+config::ReloadHook control_plane_reload(datacenter::Datacenters& datacenters,
+                                        const config::Reloader& current, const Adapters& adapters,
+                                        Logger log);
 
 }  // namespace goakt::node

@@ -19,11 +19,6 @@ std::atomic<int> abandoned_calls = 0;
 
 }  // namespace
 
-void add_error(Status& all, Status one) {
-  if (one) return;
-  all = all ? std::move(one) : unexpected(std::move(all).error().and_also(std::move(one).error()));
-}
-
 bool has_abandoned_calls() {
   return abandoned_calls != 0;
 }

@@ -9,9 +9,6 @@
 
 namespace goakt::plugin {
 
-// Adds the error of a step, if it has one, to those of the steps before it.
-void add_error(Status& all, Status one);
-
 // Calls a function of an application on a thread of its own; an exception is an error. Returns
 // nothing after `timeout`, or when `is_cancelled` returns true. The thread then keeps running: see
 // has_abandoned_calls().

@@ -2,8 +2,8 @@
 
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/base/formats/timestamp.h"
+#include "goakt/manage/local_node.h"
 #include "goakt/net/loop.h"
-#include "goakt/node/node.h"
 #include "goakt/rest/gateway/state_store.h"
 #include "goakt/rest/object_writer.h"
 #include "goakt/rest/query.h"
@@ -107,7 +107,7 @@ ProblemDetails cannot_continue(std::int64_t after, std::int64_t nearest) {
                  ", or goaktctl state events --after " + position);
 }
 
-Status database_health(node::Node& node) {
+Status database_health(const manage::LocalNode& node) {
   const state::Client* const client = state_client(node.system());
   return client != nullptr ? client->health() : Status();
 }
@@ -117,7 +117,8 @@ Status database_health(node::Node& node) {
 // The thread, and what belongs to it.
 class Feed::Reader {
  public:
-  explicit Reader(node::Node& node) : node_(node) {}
+  Reader(const manage::LocalNode& node, const schema::CurrentTypes& types)
+      : node_(node), types_(types) {}
 
   ~Reader() { thread_.stop(); }
 
@@ -168,7 +169,7 @@ class Feed::Reader {
   OrProblem<std::vector<state::EventRow>> read_rows(FeedPosition after, std::size_t limit,
                                                     bool is_first) {
     if (!store_) {
-      auto opened = StateStore::of(node_);
+      auto opened = StateStore::of(node_, types_);
       if (!opened) return problem(std::move(opened).error());
       store_.emplace(*std::move(opened));
     }
@@ -190,7 +191,7 @@ class Feed::Reader {
     json.back() = ',';
     json.append(R"("message":)")
         .append(schema::json_from_message(
-            *node_.types(), Message::make<UnknownMessage>(row.event.type, row.event.bytes),
+            *types_.get(), Message::make<UnknownMessage>(row.event.type, row.event.bytes),
             schema::Defaults::printed))
         .append("}");
     return {row.position, row.id.substr(0, row.id.find('/')), std::move(json)};
@@ -234,14 +235,16 @@ class Feed::Reader {
                      [this] { poll(); });
   }
 
-  node::Node& node_;
+  const manage::LocalNode& node_;
+  const schema::CurrentTypes& types_;
   std::optional<StateStore> store_;           // opened by the first request, and after an error
   std::list<Follower> followers_;             // poll() is scheduled unless it is empty
   net::Loop thread_{{.name = "goakt-feed"}};  // has no sockets, so its tasks may block
   net::Timer next_poll_{thread_};
 };
 
-Feed::Feed(node::Node& node, Quota& streams) : node_(node), streams_(streams) {}
+Feed::Feed(const manage::LocalNode& node, const schema::CurrentTypes& types, Quota& streams)
+    : node_(node), types_(types), streams_(streams) {}
 
 Feed::~Feed() = default;
 
@@ -251,7 +254,7 @@ void Feed::serve(const Request& request, net::Function<void(HandlerResult)> done
   if (const Status health = database_health(node_); !health) return done(problem(health.error()));
   Quota::Share place = waiting_.take();
   if (!place) return done(problem(Problem::rate_limited, "too many requests wait for the feed"));
-  std::call_once(has_reader_, [this] { reader_ = std::make_unique<Reader>(node_); });
+  std::call_once(has_reader_, [this] { reader_ = std::make_unique<Reader>(node_, types_); });
   reader_->post([reader = reader_.get(), query = *std::move(query), place = std::move(place),
                  done = std::move(done)]() mutable { done(reader->answer(std::move(query))); });
 }

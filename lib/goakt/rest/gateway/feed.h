@@ -3,13 +3,14 @@
 #include "goakt/base/async/quota.h"
 #include "goakt/net/function.h"
 #include "goakt/rest/router.h"
+#include "goakt/schema/message_types.h"
 
 #include <cstddef>
 #include <memory>
 #include <mutex>
 
-namespace goakt::node {
-class Node;
+namespace goakt::manage {
+class LocalNode;
 }
 
 namespace goakt::rest {
@@ -22,7 +23,7 @@ class Feed {
   static constexpr std::size_t kMaxWaiting = 512;  // requests that wait for the thread
 
   // Each follower has one of the `streams`.
-  Feed(node::Node& node, Quota& streams);
+  Feed(const manage::LocalNode& node, const schema::CurrentTypes& types, Quota& streams);
   ~Feed();
 
   // Calls `done` once, on any thread, with the events of the kinds that the caller may see. Never
@@ -32,7 +33,8 @@ class Feed {
  private:
   class Reader;
 
-  node::Node& node_;
+  const manage::LocalNode& node_;
+  const schema::CurrentTypes& types_;
   Quota& streams_;
   Quota waiting_{Limit::feed_requests, kMaxWaiting};
   // The first request starts the thread.

@@ -5,8 +5,7 @@
 #include "goakt/base/address.h"
 #include "goakt/base/async/pending_call.h"
 #include "goakt/base/limits.h"
-#include "goakt/node/node.h"
-#include "goakt/node/remoting.h"
+#include "goakt/manage/local_node.h"
 #include "goakt/remoting/actor_calls.h"
 #include "goakt/remoting/client.h"
 #include "goakt/schema/message_json.h"
@@ -20,15 +19,14 @@ namespace {
 
 constexpr std::chrono::seconds kKindTimeout{5};
 
-void ask_for_kind(const Pid& actor, node::Node& node,
+void ask_for_kind(const Pid& actor, const manage::LocalNode& node,
                   std::function<void(Result<const Kind*>)> done) {
   if (actor.is_local()) return done(node.kinds().find(actor.kind()));
   auto address = Address::parse(actor.path());
   if (!address) return done(unexpected(std::move(address).error()));
-  node.remoting()
-      ->client()
-      .call(wire::node_of(*address), remoting::GetKind{std::string(address->qualified_name())},
-            kKindTimeout)
+  node.client()
+      ->call(wire::node_of(*address), remoting::GetKind{std::string(address->qualified_name())},
+             kKindTimeout)
       .then([&node, done = std::move(done)](Result<std::string> kind) {
         done(std::move(kind).map([&](const std::string& name) { return node.kinds().find(name); }));
       });
@@ -41,7 +39,7 @@ bool runs_nowhere(const Error& lookup) {
 
 }  // namespace
 
-std::optional<const Kind*> local_kind_of(const Ref& to, node::Node& node) {
+std::optional<const Kind*> local_kind_of(const Ref& to, const manage::LocalNode& node) {
   if (const GrainId* const grain = to.grain()) {
     const Kind* const kind = node.kinds().find(grain->kind());
     return kind != nullptr && kind->grain ? kind : nullptr;
@@ -49,11 +47,11 @@ std::optional<const Kind*> local_kind_of(const Ref& to, node::Node& node) {
   const RemoteAccess runtime(node.system());
   const Pid actor = to.handle() != nullptr ? *to.handle() : runtime.find({}, *to.name());
   if (actor && actor.is_local()) return node.kinds().find(actor.kind());
-  if (to.handle() != nullptr || node.store() != nullptr) return std::nullopt;
+  if (to.handle() != nullptr || node.registry() != nullptr) return std::nullopt;
   return nullptr;
 }
 
-const Kind* await_kind_of(const Ref& to, node::Node& node) {
+const Kind* await_kind_of(const Ref& to, const manage::LocalNode& node) {
   if (const auto kind = local_kind_of(to, node)) return *kind;
   return await_call<const Kind*>(
              [&](auto done) { ask_for_kind(*to.handle(), node, std::move(done)); })

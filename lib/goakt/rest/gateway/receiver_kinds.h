@@ -16,8 +16,8 @@ namespace goakt {
 struct Kind;
 }
 
-namespace goakt::node {
-class Node;
+namespace goakt::manage {
+class LocalNode;
 }
 
 // The kind of a receiver decides which messages are parsed for it. It is null if this node does not
@@ -26,10 +26,10 @@ namespace goakt::rest {
 
 // Returns the kind of a grain or of an actor of this node. Returns nothing for an actor that is, or
 // may be, on another node.
-std::optional<const Kind*> local_kind_of(const Ref& to, node::Node& node);
+std::optional<const Kind*> local_kind_of(const Ref& to, const manage::LocalNode& node);
 
 // Returns the kind of any handle or grain. It blocks while the node of a remote actor is asked.
-const Kind* await_kind_of(const Ref& to, node::Node& node);
+const Kind* await_kind_of(const Ref& to, const manage::LocalNode& node);
 
 // The kinds of named actors on other members, for callers that cannot wait. Thread-safe.
 class KindCache : public std::enable_shared_from_this<KindCache> {
@@ -37,7 +37,7 @@ class KindCache : public std::enable_shared_from_this<KindCache> {
   // The cache is emptied when it has this many names.
   static constexpr std::size_t kMaxNames = 10'000;
 
-  explicit KindCache(node::Node& node) : node_(node) {}
+  explicit KindCache(const manage::LocalNode& node) : node_(node) {}
 
   // Returns the kind that was read last, if it handles the type. So a cached kind refuses no
   // message, although the name may belong to another actor by now.
@@ -50,7 +50,7 @@ class KindCache : public std::enable_shared_from_this<KindCache> {
  private:
   void remember(const std::string& name, std::optional<const Kind*> kind);
 
-  node::Node& node_;
+  const manage::LocalNode& node_;
   Mutex mutex_;
   std::unordered_map<std::string, const Kind*> kinds_ GOAKT_GUARDED_BY(mutex_);
 };

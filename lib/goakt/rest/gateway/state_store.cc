@@ -2,7 +2,7 @@
 
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/base/text.h"
-#include "goakt/node/node.h"
+#include "goakt/manage/local_node.h"
 #include "goakt/rest/query.h"
 #include "goakt/schema/message_json.h"
 #include "goakt/state/client.h"
@@ -13,7 +13,9 @@ namespace goakt::rest {
 
 namespace {
 
-tl::expected<StateStore, ProblemDetails> connect_store(node::Node& node, std::string_view system) {
+tl::expected<StateStore, ProblemDetails> connect_store(const manage::LocalNode& node,
+                                                       const schema::CurrentTypes& types,
+                                                       std::string_view system) {
   const state::Client* const client = state_client(node.system());
   if (client == nullptr || !client->options().engine)
     return problem(
@@ -23,21 +25,23 @@ tl::expected<StateStore, ProblemDetails> connect_store(node::Node& node, std::st
   auto connection = client->options().engine->connect(system);
   if (const auto& admit = client->options().admit)
     if (const Status admitted = admit(*connection); !admitted) return problem(admitted.error());
-  return StateStore{node, std::move(connection)};
+  return StateStore{node, types, std::move(connection)};
 }
 
 }  // namespace
 
-tl::expected<StateStore, ProblemDetails> StateStore::of(node::Node& node) {
-  return connect_store(node, node.system().name());
+tl::expected<StateStore, ProblemDetails> StateStore::of(const manage::LocalNode& node,
+                                                        const schema::CurrentTypes& types) {
+  return connect_store(node, types, node.system().name());
 }
 
-tl::expected<StateStore, ProblemDetails> StateStore::of_any_system(node::Node& node) {
-  return connect_store(node, {});
+tl::expected<StateStore, ProblemDetails> StateStore::of_any_system(
+    const manage::LocalNode& node, const schema::CurrentTypes& types) {
+  return connect_store(node, types, {});
 }
 
 std::string StateStore::json_of(const state::Value& value) const {
-  return schema::json_from_message(*node.types(),
+  return schema::json_from_message(*types.get(),
                                    Message::make<UnknownMessage>(value.type, value.bytes));
 }
 

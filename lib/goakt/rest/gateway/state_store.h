@@ -2,6 +2,7 @@
 
 #include "goakt/base/formats/json.h"
 #include "goakt/rest/router.h"
+#include "goakt/schema/message_types.h"
 #include "goakt/state/engine.h"
 
 #include <cstddef>
@@ -10,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::node {
-class Node;
+namespace goakt::manage {
+class LocalNode;
 }
 
 // What the routes under /v1/state share.
@@ -19,14 +20,17 @@ namespace goakt::rest {
 
 // The store of durable actors as one request uses it.
 struct StateStore {
-  node::Node& node;
+  const manage::LocalNode& node;
+  const schema::CurrentTypes& types;
   // Belongs to the request, so that no actor waits for an operator's query.
   std::shared_ptr<state::Connection> database;
 
   // Errors: feature_disabled, and state_unavailable if the node refuses its database.
-  static tl::expected<StateStore, ProblemDetails> of(node::Node& node);
+  static tl::expected<StateStore, ProblemDetails> of(const manage::LocalNode& node,
+                                                     const schema::CurrentTypes& types);
   // The same, but its requests also succeed if the store belongs to another actor system.
-  static tl::expected<StateStore, ProblemDetails> of_any_system(node::Node& node);
+  static tl::expected<StateStore, ProblemDetails> of_any_system(const manage::LocalNode& node,
+                                                                const schema::CurrentTypes& types);
 
   // The JSON form of a value, or {"@type", "@raw"} if its type is unknown or its bytes are corrupt.
   std::string json_of(const state::Value& value) const;
@@ -34,9 +38,9 @@ struct StateStore {
 
 // Turns a function of a request and the store into a Handler or a Preparer.
 template <class F>
-auto with_store(node::Node& node, F function) {
-  return [&node, function](const Request& request) {
-    const auto store = StateStore::of(node);
+auto with_store(const manage::LocalNode& node, const schema::CurrentTypes& types, F function) {
+  return [&node, &types, function](const Request& request) {
+    const auto store = StateStore::of(node, types);
     return store ? function(request, *store) : problem(store.error());
   };
 }

@@ -240,19 +240,17 @@ class WireWriter {
     for (const auto& [key, json] : object.members()) {
       if (is_in_any && key == "@type") continue;
       const FieldDescriptor* const found = index.find(key);
-      if (found == nullptr)
-        return maintenance::refuse(type.full_name() + " has no such field") || in(key);
+      if (found == nullptr) return refuse(type.full_name() + " has no such field") || in(key);
       if (is_absent(*found, json)) continue;
       const auto* const oneof = found->containing_oneof();
       const auto [entry, is_new] =
           present.emplace(oneof != nullptr ? oneof->field(0) : found, found);
-      if (!is_new)
-        return maintenance::refuse(entry->second->json_name() + " is already set") || in(key);
+      if (!is_new) return refuse(entry->second->json_name() + " is already set") || in(key);
       if (!field(*found, json)) return in(key);
     }
     for (const FieldDescriptor* wanted : index.required())
       if (!present.contains(wanted))
-        return maintenance::refuse("the field is required") || in(wanted->json_name());
+        return refuse("the field is required") || in(wanted->json_name());
     return true;
   }
 
@@ -335,7 +333,7 @@ class WireWriter {
     if (!json.is_object()) return expected("an object", json);
     if (json.members().empty()) return true;
     const Json* const url = json.find("@type");
-    if (url == nullptr) return maintenance::refuse("the field is required") || in("@type");
+    if (url == nullptr) return refuse("the field is required") || in("@type");
     const Descriptor* const type = url->is_string() ? type_of_url(types_, url->text()) : nullptr;
     if (type == nullptr)
       return expected("type.googleapis.com/TYPE with a known type", *url) || in("@type");
@@ -347,8 +345,7 @@ class WireWriter {
           (content == nullptr || type->full_name() != "google.protobuf.Empty"))
         return fields(*type, json, true);
       if (json.members().size() != (content != nullptr ? 2U : 1U))
-        return maintenance::refuse("an Any with a " + type->full_name() +
-                                   " has only @type and value");
+        return refuse("an Any with a " + type->full_name() + " has only @type and value");
       return content == nullptr || message(*type, *content) || in("value");
     });
   }
@@ -394,8 +391,7 @@ class WireWriter {
   template <class Write>
   bool deeper(const Write& write) {
     if (depth_ == kMaxMessageDepth)
-      return maintenance::refuse("nested deeper than " + std::to_string(kMaxMessageDepth) +
-                                 " messages");
+      return refuse("nested deeper than " + std::to_string(kMaxMessageDepth) + " messages");
     ++depth_;
     const bool is_written = write();
     --depth_;
@@ -417,13 +413,13 @@ class WireWriter {
   }
 
   // These return false. The first two record a mistake, and the others extend its path outwards.
-  bool maintenance::refuse(std::string mistake) {
+  bool refuse(std::string mistake) {
     mistake_ = std::move(mistake);
     return false;
   }
 
   bool expected(const std::string& what, const Json& found) {
-    return maintenance::refuse("expected " + what + ", found " + excerpt(found.dump()));
+    return refuse("expected " + what + ", found " + excerpt(found.dump()));
   }
 
   bool in(const std::string& key) {

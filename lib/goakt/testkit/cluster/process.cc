@@ -8,6 +8,7 @@
 #include "goakt/cluster/placement/io/actor_placer.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/node/cluster_services.h"
+#include "goakt/node/remoting.h"
 #include "goakt/node/system_options.h"
 #include "goakt/plugin/application.h"
 #include "goakt/plugin/hosting.h"
