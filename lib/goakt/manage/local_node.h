@@ -15,7 +15,6 @@
 namespace goakt::cluster {
 class ActorDirectory;
 class Membership;
-class MeteredStore;
 class RelocationService;
 }  // namespace goakt::cluster
 
@@ -41,9 +40,11 @@ class Client;
 
 namespace goakt::manage {
 
+class MeteredStore;
+
 // The parts of a member whose cluster has an actor registry.
 struct Registry {
-  cluster::MeteredStore& store;
+  MeteredStore& store;
   cluster::ActorDirectory& directory;
   cluster::RelocationService& relocator;
   maintenance::Maintenance& maintenance;

@@ -9,10 +9,10 @@
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/errors.h"
 #include "goakt/cluster/go/go_requests.h"
-#include "goakt/cluster/store/io/metered_store.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/manage/local_node.h"
+#include "goakt/manage/metered_store.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remoting/client.h"
 

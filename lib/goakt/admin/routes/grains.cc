@@ -11,9 +11,9 @@
 #include "goakt/admin/routes/members.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/text.h"
-#include "goakt/cluster/store/io/metered_store.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/manage/local_node.h"
+#include "goakt/manage/metered_store.h"
 #include "goakt/rest/gateway/ask_problem.h"
 #include "goakt/rest/gateway/state_store.h"
 

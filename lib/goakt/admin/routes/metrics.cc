@@ -14,12 +14,12 @@
 #include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
-#include "goakt/cluster/store/io/metered_store.h"
 #include "goakt/discovery/peer_finder.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/gossip/packet.h"
 #include "goakt/maintenance/operations.h"
 #include "goakt/manage/local_node.h"
+#include "goakt/manage/metered_store.h"
 #include "goakt/net/tls.h"
 #include "goakt/node/remoting.h"
 #include "goakt/observe/audit_log.h"
@@ -318,7 +318,7 @@ void remoting_traffic(Exposition& out, node::Remoting& link) {
 }
 
 void store_of_names(Exposition& out, const manage::Registry& registry) {
-  using cluster::MeteredStore;
+  using manage::MeteredStore;
   const MeteredStore::AllCalls all = registry.store.calls();
   out.family("goakt_store_request_seconds", Type::histogram,
              "Duration of requests to the store of names, including those that have failed.");

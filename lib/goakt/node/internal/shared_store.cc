@@ -146,7 +146,7 @@ Result<SharedStore> SharedStore::open(const config::Settings& settings, const Re
     };
   }
   if (kind == "etcd") {
-    shared.store = std::make_shared<cluster::MeteredStore>(etcd);
+    shared.store = std::make_shared<manage::MeteredStore>(etcd);
     shared.session_ttl = settings.duration("cluster.etcd.ttl");
   }
   if (kind != "map") return shared;
@@ -159,7 +159,7 @@ Result<SharedStore> SharedStore::open(const config::Settings& settings, const Re
   options.read_timeout = settings.duration("cluster.read-timeout");
   options.write_timeout = settings.duration("cluster.write-timeout");
   options.goakt_version = config::goakt_version(settings);
-  shared.store = std::make_shared<cluster::MeteredStore>(
+  shared.store = std::make_shared<manage::MeteredStore>(
       std::make_shared<cluster::MapStore>(shared.map, options));
   shared.session_ttl =
       std::max<Duration>(kMapSession, kTimeoutsPerMapSession * shared.resolver->options().timeout);

@@ -3,8 +3,8 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
-#include "goakt/cluster/store/io/metered_store.h"
 #include "goakt/config/settings.h"
+#include "goakt/manage/metered_store.h"
 #include "goakt/node/remoting.h"
 
 #include <functional>
@@ -23,7 +23,7 @@ namespace goakt::node {
 // The store that the members of a cluster share, as cluster.store says.
 struct SharedStore {
   // Null if the members share none: each has its own names.
-  std::shared_ptr<cluster::MeteredStore> store = nullptr;
+  std::shared_ptr<manage::MeteredStore> store = nullptr;
   // This node's part of the distributed map. Null for other stores. Stop it before `store` is
   // destroyed.
   std::shared_ptr<dmap::MapService> map = nullptr;

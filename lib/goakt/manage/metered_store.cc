@@ -1,8 +1,8 @@
-#include "goakt/cluster/store/io/metered_store.h"
+#include "goakt/manage/metered_store.h"
 
 #include <chrono>
 
-namespace goakt::cluster {
+namespace goakt::manage {
 
 template <class T>
 MeteredStore::Callback<T> MeteredStore::metered(Call call, Callback<T> done) const {
@@ -24,27 +24,28 @@ MeteredStore::AllCalls MeteredStore::calls() const {
   return meter_->calls;
 }
 
-void MeteredStore::get(std::string key, Callback<std::optional<StoreEntry>> done) {
+void MeteredStore::get(std::string key, Callback<std::optional<cluster::StoreEntry>> done) {
   store_->get(std::move(key), metered(kGet, std::move(done)));
 }
 
 void MeteredStore::create(std::string key, std::string value, Duration ttl,
-                          Callback<StoreWrite> done) {
+                          Callback<cluster::StoreWrite> done) {
   store_->create(std::move(key), std::move(value), ttl, metered(kWrite, std::move(done)));
 }
 
 void MeteredStore::create_expiring(std::string key, std::string value, Duration ttl,
-                                   Callback<StoreWrite> done) {
+                                   Callback<cluster::StoreWrite> done) {
   store_->create_expiring(std::move(key), std::move(value), ttl, metered(kWrite, std::move(done)));
 }
 
-void MeteredStore::replace(std::string key, std::string value, Expected expected,
-                           Callback<StoreWrite> done) {
+void MeteredStore::replace(std::string key, std::string value, cluster::Expected expected,
+                           Callback<cluster::StoreWrite> done) {
   store_->replace(std::move(key), std::move(value), std::move(expected),
                   metered(kWrite, std::move(done)));
 }
 
-void MeteredStore::remove(std::string key, Expected expected, Callback<StoreWrite> done) {
+void MeteredStore::remove(std::string key, cluster::Expected expected,
+                          Callback<cluster::StoreWrite> done) {
   store_->remove(std::move(key), std::move(expected), metered(kWrite, std::move(done)));
 }
 
@@ -52,7 +53,7 @@ void MeteredStore::renew(std::string key, Callback<bool> done) {
   store_->renew(std::move(key), metered(kRenew, std::move(done)));
 }
 
-void MeteredStore::list(std::string prefix, Callback<std::vector<StoreEntry>> done) {
+void MeteredStore::list(std::string prefix, Callback<std::vector<cluster::StoreEntry>> done) {
   store_->list(std::move(prefix), metered(kList, std::move(done)));
 }
 
@@ -60,9 +61,10 @@ void MeteredStore::increment(std::string key, Callback<std::uint64_t> done) {
   store_->increment(std::move(key), metered(kWrite, std::move(done)));
 }
 
-std::unique_ptr<StoreWatch> MeteredStore::watch(std::string prefix, WatchedChanges changes,
-                                                std::function<void(const StoreChange&)> on_change) {
+std::unique_ptr<cluster::StoreWatch> MeteredStore::watch(
+    std::string prefix, cluster::WatchedChanges changes,
+    std::function<void(const cluster::StoreChange&)> on_change) {
   return store_->watch(std::move(prefix), changes, std::move(on_change));
 }
 
-}  // namespace goakt::cluster
+}  // namespace goakt::manage

@@ -15,10 +15,10 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::cluster {
+namespace goakt::manage {
 
 // Passes all calls to another store, and counts their durations and errors. Thread-safe.
-class GOAKT_API MeteredStore final : public Store {
+class GOAKT_API MeteredStore final : public cluster::Store {
  public:
   // The calls of one operation that have ended, including those that have failed.
   struct Calls {
@@ -29,25 +29,28 @@ class GOAKT_API MeteredStore final : public Store {
 
   using AllCalls = std::array<Calls, 4>;
 
-  explicit MeteredStore(std::shared_ptr<Store> store) : store_(std::move(store)) {}
+  explicit MeteredStore(std::shared_ptr<cluster::Store> store) : store_(std::move(store)) {}
 
   AllCalls calls() const;
 
   using Store::get;
   using Store::list;
 
-  void get(std::string key, Callback<std::optional<StoreEntry>> done) override;
-  void create(std::string key, std::string value, Duration ttl, Callback<StoreWrite> done) override;
+  void get(std::string key, Callback<std::optional<cluster::StoreEntry>> done) override;
+  void create(std::string key, std::string value, Duration ttl,
+              Callback<cluster::StoreWrite> done) override;
   void create_expiring(std::string key, std::string value, Duration ttl,
-                       Callback<StoreWrite> done) override;
-  void replace(std::string key, std::string value, Expected expected,
-               Callback<StoreWrite> done) override;
-  void remove(std::string key, Expected expected, Callback<StoreWrite> done) override;
+                       Callback<cluster::StoreWrite> done) override;
+  void replace(std::string key, std::string value, cluster::Expected expected,
+               Callback<cluster::StoreWrite> done) override;
+  void remove(std::string key, cluster::Expected expected,
+              Callback<cluster::StoreWrite> done) override;
   void renew(std::string key, Callback<bool> done) override;
-  void list(std::string prefix, Callback<std::vector<StoreEntry>> done) override;
+  void list(std::string prefix, Callback<std::vector<cluster::StoreEntry>> done) override;
   void increment(std::string key, Callback<std::uint64_t> done) override;
-  std::unique_ptr<StoreWatch> watch(std::string prefix, WatchedChanges changes,
-                                    std::function<void(const StoreChange&)> on_change) override;
+  std::unique_ptr<cluster::StoreWatch> watch(
+      std::string prefix, cluster::WatchedChanges changes,
+      std::function<void(const cluster::StoreChange&)> on_change) override;
 
  private:
   // The indexes of Meter::calls.
@@ -63,7 +66,7 @@ class GOAKT_API MeteredStore final : public Store {
   Callback<T> metered(Call call, Callback<T> done) const;
 
   const std::shared_ptr<Meter> meter_ = std::make_shared<Meter>();
-  const std::shared_ptr<Store> store_;
+  const std::shared_ptr<cluster::Store> store_;
 };
 
-}  // namespace goakt::cluster
+}  // namespace goakt::manage
