@@ -31,6 +31,8 @@ Status check_spawn_options(const SpawnOptions& o) {
   if (o.passivation && o.passivation->kind() == Passivation::Kind::messages_count_based &&
       o.passivation->messages() == 0)
     return unexpected(errors::invalid_passivation_strategy(o.passivation->describe()));
+  if (o.long_lived && o.passivation && *o.passivation != Passivation::long_lived())
+    return refuse_option("passivation", "a long-lived actor", "set only one of the two");
   if (o.reentrancy && o.reentrancy->mode > ReentrancyMode::stash_non_reentrant)
     return fail(ErrorCode::invalid_reentrancy_mode);
   for (const auto& dependency : o.dependencies) {
@@ -82,6 +84,7 @@ Status check_grain_options(const GrainOptions& options) {
 }
 
 SpawnOptions with_defaults(const SpawnOptions& options, SpawnOptions of_kind) {
+  // The options that check_spawn_on_options() refuses are always those of the kind.
   SpawnOptions all = std::move(of_kind);
   // These two are forms of one option.
   if (options.passivation || options.long_lived) {
@@ -89,7 +92,6 @@ SpawnOptions with_defaults(const SpawnOptions& options, SpawnOptions of_kind) {
     all.long_lived = options.long_lived;
   }
   if (options.supervisor) all.supervisor = options.supervisor;
-  if (options.mailbox) all.mailbox = options.mailbox;
   if (options.stashing) all.stashing = true;
   if (options.reentrancy) all.reentrancy = options.reentrancy;
   // Of several dependencies with one id, the last one counts.
@@ -102,8 +104,6 @@ SpawnOptions with_defaults(const SpawnOptions& options, SpawnOptions of_kind) {
   if (options.init_timeout) all.init_timeout = options.init_timeout;
   if (!options.relocatable) all.relocatable = false;
   if (!options.role.empty()) all.role = options.role;
-  if (options.dispatcher != DispatcherKind::normal) all.dispatcher = options.dispatcher;
-  if (options.keep_on_restart) all.keep_on_restart = true;
   if (options.unique) all.unique = true;
   return all;
 }

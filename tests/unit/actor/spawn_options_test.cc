@@ -79,6 +79,7 @@ TEST_CASE("spawn_on refuses options that cannot travel or that contradict each o
   CHECK(why({.actor = {.dispatcher = DispatcherKind::blocking}}) != "");
   CHECK(why({.actor = {.keep_on_restart = true}}) != "");
   CHECK(why({.actor = {.supervisor = patient}}) != "");
+  CHECK(why({.actor = {.passivation = Passivation::time_based(1s), .long_lived = true}}) != "");
   CHECK(why({.placement = Placement::random, .node = "b:1"}) != "");
   CHECK(why({.node = "b:1", .singleton = one}) != "");
   CHECK(why({.singleton = one, .actor = {.passivation = Passivation::time_based(1s)}}) != "");

@@ -14,6 +14,7 @@
 #include <internal/peers.pb.h>
 #include <internal/remoting.pb.h>
 #include <memory>
+#include <type_traits>
 #include <vector>
 
 // Requests that spawn actors by kind.
@@ -69,8 +70,10 @@ RequestResult<SpawnOnOptions> read_options(const LocalNode& node, const Q& query
   options.relocatable = query.relocatable();
   options.stashing = query.enable_stash();
   if (query.has_reentrancy()) options.reentrancy = read_reentrancy(query.reentrancy());
+  // A record has the supervisor of its kind, too. A request has one only to replace that.
+  constexpr bool kIsRecord = std::is_same_v<Q, internalpb::Actor>;
   if (query.has_supervisor())
-    options.supervisor = read_supervisor(query.supervisor(), kind.supervisor);
+    options.supervisor = read_supervisor(query.supervisor(), kIsRecord ? kind.supervisor : nullptr);
   if constexpr (requires { query.role(); }) options.role = query.role();
   if constexpr (requires { query.singleton(); })
     if (query.has_singleton()) requested.singleton = read_singleton(query.singleton());
