@@ -189,6 +189,15 @@ TEST_CASE("a watch of an unknown name or of a grain that cannot be reached ends 
   }) == "nobody");
   CHECK(club.system->dead_letters_count() == 1);
   CHECK(club.pass(1min) == "grain/unknown/g");
+
+  // A lookup that fails for another reason leaves a dead letter.
+  const auto add_twin = [&](ReceiveContext& ctx) {
+    CHECK(ctx.spawn<Member>("twin", {}, &club.journal));
+  };
+  REQUIRE(club.spawn("b").tell(Run{add_twin}));
+  club.in_a(add_twin);
+  CHECK(club.in_a([](ReceiveContext& ctx) { ctx.watch("twin"); }) == "twin");
+  CHECK(club.system->dead_letters_count() == 2);
 }
 
 TEST_CASE("a schedule for a name or a grain outlives their actors") {

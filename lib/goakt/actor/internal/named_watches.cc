@@ -1,9 +1,11 @@
 #include "goakt/actor/internal/named_watches.h"
 
 #include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/internal/watch.h"
 #include "goakt/actor/messages.h"
@@ -50,7 +52,13 @@ void NamedWatches::look_up(Cell& cell, const Ref& target, std::uint64_t lookup) 
     });
   };
   if (const std::string* const name = target.name()) {
-    const auto done = [report](const Result<Pid>& actor) { report(actor ? *actor : Pid()); };
+    const auto done = [report, &system, watcher = pid_of(cell), target](const Result<Pid>& actor) {
+      // The actor may be alive, so operators should see why it counts as ended.
+      if (!actor && !actor.error().is(ErrorCode::actor_not_found))
+        dead_letter(system, watcher.path(), path_of(system, target), message_type<NoMessage>().name,
+                    actor.error().message());
+      report(actor ? *actor : Pid());
+    };
     if (system.hooks.names) return system.hooks.names->find_async(*name, done);
     return done(find_by_name(system, *name, NameUse::lookup));
   }
@@ -106,19 +114,26 @@ void NamedWatches::clear() {
   by_actor_.clear();
 }
 
+// A lookup may activate a grain, so it is output of the handler, and so is its end. The gate opens
+// in the actor's turn.
 void watch_address(Cell& cell, const Ref& target) {
-  if (target.handle() != nullptr && named_watches_or_null(cell) == nullptr)
-    return watch(cell, *target.handle());
-  CellExtension& x = extension_of(cell);
-  if (!x.named_watches) x.named_watches = std::make_unique<NamedWatches>();
-  x.named_watches->add(cell, target);
+  if (target.handle() == nullptr)
+    return emit([&cell, target] {
+      CellExtension& x = extension_of(cell);
+      if (!x.named_watches) x.named_watches = std::make_unique<NamedWatches>();
+      x.named_watches->add(cell, target);
+    });
+  NamedWatches* const watches = named_watches_or_null(cell);
+  watches != nullptr ? watches->add(cell, target) : watch(cell, *target.handle());
 }
 
 void unwatch_address(Cell& cell, const Ref& target) {
-  if (NamedWatches* const watches = named_watches_or_null(cell))
-    watches->remove(cell, target);
-  else if (target.handle() != nullptr)
-    unwatch(cell, *target.handle());
+  if (target.handle() == nullptr)
+    return emit([&cell, target] {
+      if (NamedWatches* const watches = named_watches_or_null(cell)) watches->remove(cell, target);
+    });
+  NamedWatches* const watches = named_watches_or_null(cell);
+  watches != nullptr ? watches->remove(cell, target) : unwatch(cell, *target.handle());
 }
 
 bool accept_terminated(Cell& cell, Envelope& notice) {

@@ -12,8 +12,8 @@
 // The death watch of a name or a grain is a lookup, followed by the ordinary watch of the handle
 // that it finds. Everything here runs in the watcher's turn.
 //
-// A grain is looked up by a message, so that the lookup activates it and keeps its place among the
-// watcher's tells: the grain replies to WatchGrain, and the sender of that reply is the handle.
+// A grain is looked up by a message, so that the lookup activates it and precedes the watcher's
+// later tells: the grain replies to WatchGrain, and the sender of that reply is the handle.
 namespace goakt::internal {
 
 // The names and grains that one actor watches: CellExtension::named_watches.
