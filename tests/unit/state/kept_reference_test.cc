@@ -79,6 +79,14 @@ bool is_stray_change(const Error& error) {
          error.message().find("kept from an earlier change()") != std::string::npos;
 }
 
+struct Errors final : LogSink {
+  void write(const LogRecord& record) noexcept override {
+    if (record.level == LogLevel::error) text += record.message;
+  }
+
+  std::string text;
+};
+
 struct Fixture {
   Fixture() {
     kit.register_grain<Keeper>();
@@ -87,7 +95,8 @@ struct Fixture {
 
   double number() { return kit.ask(keeper, Get()).number_value(); }
 
-  TestKit kit;
+  const std::shared_ptr<Errors> errors = std::make_shared<Errors>();
+  TestKit kit{1, {.logger = Logger(errors)}};
   const GrainOf<Keeper> keeper{"a"};
 };
 
@@ -112,37 +121,25 @@ TEST_CASE_FIXTURE(Fixture, "a small state is compared after every message") {
   CHECK(is_stray_change(kit.ask_error(keeper, Get{.writes = true})));
 }
 
-TEST_CASE_FIXTURE(Fixture, "a write to a large state that is not compared at once is found later") {
+TEST_CASE_FIXTURE(Fixture, "a write to a large state that is found late is logged and stored") {
   kit.ask(keeper, Fill{4 * kBudget});
   CHECK(number() == 1);
   kit.ask(keeper, Get{.writes = true});
   SUBCASE("by a read") {
     for (int i = 0; i < 3; ++i) CHECK(number() == 0);
-    CHECK(is_stray_change(kit.ask_error(keeper, Get())));
+    CHECK(errors->text == "");
+    CHECK(number() == 0);
+    kit.crash(keeper);
+    CHECK(number() == 0);
   }
   SUBCASE("by the next change") {
-    CHECK(is_stray_change(kit.ask_error(keeper, Fill())));
+    kit.ask(keeper, Fill());
   }
-  CHECK(number() == 1);
-}
-
-TEST_CASE("a write to a large state that only the deactivation finds is logged") {
-  struct Errors final : LogSink {
-    void write(const LogRecord& record) noexcept override {
-      if (record.level == LogLevel::error) text += record.message;
-    }
-
-    std::string text;
-  };
-
-  const auto errors = std::make_shared<Errors>();
-  TestKit kit(1, {.logger = Logger(errors)});
-  kit.register_grain<Keeper>();
-  const GrainOf<Keeper> keeper("a");
-  kit.ask(keeper, Fill{4 * kBudget});
-  for (const bool writes : {false, true}) kit.ask(keeper, Get{writes});
-  kit.deactivate(keeper);
-  CHECK(errors->text == "a durable actor has lost a change");
+  SUBCASE("by the deactivation") {
+    kit.deactivate(keeper);
+    CHECK(number() == 0);
+  }
+  CHECK(errors->text == "a durable actor has bypassed change()");
 }
 
 TEST_CASE_FIXTURE(Fixture, "a rollback that reorders a map is not taken for a change") {

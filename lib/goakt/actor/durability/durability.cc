@@ -158,9 +158,11 @@ bool Durability::drain() {
   // A handler that was destroyed while it waited has made no changes.
   handling_.reset();
   gate_.drop_staged();
-  if (std::exchange(audit_, {}).is_behind() && has_stray_change())
-    cell_.system->options.logger.log(LogLevel::error, "a durable actor has lost a change",
-                                     stray_change(), {{"actor", GrainId(id_).text()}});
+  if (std::exchange(audit_, {}).is_behind() && has_stray_change()) {
+    log_stray_change();
+    Handling last{.write = Write::changed};
+    if (auto changes = commit(last)) end_step(std::move(*changes));
+  }
   if (!activation_ || activation_->unconfirmed() == 0) return true;
   watch_drain();
   return false;
@@ -329,7 +331,7 @@ void Durability::hold(Output output) {
   std::visit(
       [this]<class Kind>(Kind& kind) {
         if constexpr (std::is_same_v<Kind, Delivery>)
-          gate_.hold(kind.to, std::move(kind.message));
+          gate_.hold(std::move(kind.to), std::move(kind.message));
         else if constexpr (!std::is_same_v<Kind, Immediate>)
           gate_.hold(std::move(kind));
         else if (handling_)
@@ -347,8 +349,8 @@ void Durability::before_wait() {
   if (!handling_) return;
   if (handling_->has_changes())
     throw Error(ErrorCode::invalid_argument, "a durable actor must not co_await after a change");
-  if (gate_.has_staged() && audit_.is_due(this_thread.handling, encoded_.size()) &&
-      has_stray_change()) {
+  if (gate_.has_staged() && !audit_.is_behind() &&
+      audit_.is_due(this_thread.handling, encoded_.size()) && has_stray_change()) {
     handling_->write = Write::changed;
     throw stray_change();
   }
@@ -398,8 +400,28 @@ void Durability::roll_back() {
 // Returns true if the state differs from the accepted one. Requires that this object has encoded
 // that one, which holds after a commit of the state and after a rollback.
 bool Durability::has_stray_change() const {
-  std::string bytes;
+  thread_local std::string bytes;  // Spares each read an allocation.
   return !kind_.state->codec->serialize(object().state_value(), bytes) || bytes != encoded_;
+}
+
+void Durability::log_stray_change() const {
+  cell_.system->options.logger.log(LogLevel::error, "a durable actor has bypassed change()",
+                                   stray_change(), {{"actor", id_}});
+}
+
+// Makes a stray write a change of this handler, which has not called change(). Fails if the handler
+// is certainly its author. Otherwise it may have been acknowledged, and must be stored.
+Status Durability::audit(Handling& handling, const MessageType& message) {
+  const bool is_due = audit_.is_due(&message, encoded_.size());
+  if (!is_due || !has_stray_change()) {
+    audit_.on_read(&message, is_due);
+    return {};
+  }
+  handling.write = Write::changed;
+  if (!audit_.is_behind()) return unexpected(stray_change());
+  log_stray_change();
+  audit_.on_change();
+  return {};
 }
 
 bool Durability::end_message(ReceiveContext& ctx) {
@@ -410,15 +432,9 @@ bool Durability::end_message(ReceiveContext& ctx) {
   Message message(std::exchange(Access::envelope(ctx), nullptr));
   std::unique_ptr<Error> failure = std::move(Access::error(ctx));
   std::unique_ptr<Error> rejection = std::move(Access::rejection(ctx));
-  if (handling.write == Write::none) {
-    const bool is_due = audit_.is_due(&message.type(), encoded_.size());
-    if (is_due && has_stray_change()) {
-      handling.write = Write::changed;  // It is rolled back like any other.
-      if (!failure) failure = std::make_unique<Error>(stray_change());
-    } else {
-      audit_.on_read(&message.type(), is_due);
-    }
-  }
+  if (handling.write == Write::none)
+    if (Status audited = audit(handling, message.type()); !audited && !failure)
+      failure = std::make_unique<Error>(std::move(audited).error());
   const bool has_changes = handling.has_changes();
 
   const bool forwards = (Access::outcome(ctx) & Access::kForward) != 0;
@@ -463,7 +479,7 @@ bool Durability::end_message(ReceiveContext& ctx) {
   if (forwards && !is_rolled_back) {
     // The reply leaves first, and the next receiver would take the message for an expired ask.
     if (is_ask && gate_.staged_reply(origin) != nullptr) message.get()->origin = 0;
-    gate_.hold(Access::forward_to(ctx), std::move(message), !is_ask && !handling.due_message);
+    gate_.hold(Ref(Access::forward_to(ctx)), std::move(message), !is_ask && !handling.due_message);
   } else if (is_ask) {
     if (failure)
       gate_.hold(Reply{origin, unexpected(mark_handler_error(failure->clone()))});
@@ -554,10 +570,9 @@ Durability& Durability::of_handler(DurableActor& actor) {
 
 void Durability::write_state(bool is_erased) {
   handling_->write = is_erased ? Write::erased : Write::changed;
-  // The last chance to tell an earlier write from those of this handler.
-  const bool is_stray = audit_.is_behind() && has_stray_change();
+  // From here on a stray write would pass for one of this handler.
+  if (audit_.is_behind() && has_stray_change()) log_stray_change();
   audit_.on_change();
-  if (is_stray) throw stray_change();
 }
 
 void Durability::add_effect(Effect effect) {

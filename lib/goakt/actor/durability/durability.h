@@ -121,6 +121,8 @@ class Durability final : public Transactions, public Gate {
   Result<state::Transaction> commit(Handling& handling);
   void roll_back();
   bool has_stray_change() const;
+  void log_stray_change() const;
+  Status audit(Handling& handling, const MessageType& message);
   void note_effect_on_release(std::uint64_t origin);
   void end_step(state::Transaction changes);
   void advance();

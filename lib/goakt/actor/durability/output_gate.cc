@@ -65,9 +65,9 @@ struct Discard {
 
 }  // namespace
 
-void OutputGate::hold(RefView to, Message message, bool is_handled_tell) {
-  hold(Parcel{Ref(to), std::move(message), to.handle() != nullptr ? pin(*to.handle()) : nullptr,
-              is_handled_tell});
+void OutputGate::hold(Ref to, Message message, bool is_handled_tell) {
+  auto pinned = to.handle() != nullptr ? pin(*to.handle()) : nullptr;
+  hold(Parcel{std::move(to), std::move(message), std::move(pinned), is_handled_tell});
 }
 
 const Result<Message>* OutputGate::staged_reply(std::uint64_t origin) const {

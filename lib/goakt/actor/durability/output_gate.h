@@ -46,7 +46,7 @@ class OutputGate {
   // Adds an output of the running step.
   void hold(Entry entry) { staged_.push_back(std::move(entry)); }
 
-  void hold(RefView to, Message message, bool is_handled_tell = false);
+  void hold(Ref to, Message message, bool is_handled_tell = false);
 
   bool has_staged() const { return !staged_.empty(); }
 

@@ -10,9 +10,10 @@
 #include <utility>
 #include <variant>
 
-// Everything by which the code of an actor affects others passes emit(). The output of most actors
-// leaves at once. That of a durable actor waits behind a gate until the state that it may reveal is
-// committed, and is discarded if the commit fails.
+// Everything that the code of an actor sends, starts or stops passes emit(). The output of most
+// actors leaves at once. That of a durable actor waits behind a gate until the state that it may
+// reveal is committed, and is discarded if the commit fails. An actor's own timers, subscriptions
+// and watches are no output: they only make it receive messages.
 namespace goakt::internal {
 
 // The result of an ask. That of a tell with an idempotency key is only stored, not sent.
