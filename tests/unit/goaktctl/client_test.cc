@@ -205,6 +205,22 @@ TEST_CASE("a write whose connection was lost is repeated at the same node, which
   CHECK(server.requests[1].find("Idempotency-Age: ") != std::string::npos);
 }
 
+TEST_CASE("a message whose connection was lost is repeated only if the user has given it a key") {
+  RawServer server({"", "",
+                    "HTTP/1.1 422 Unprocessable\r\nContent-Length: 31\r\n\r\n"
+                    R"({"code":"idempotency-mismatch"})"});
+  Client client = client_of({server.url()});
+  CHECK_FALSE(client.post("/v1/grains/cart/1/ask", "{}"));
+  const auto keyed = client.call(
+      {"POST", "/v1/grains/cart/1/ask", "{}", "application/json", {{"Idempotency-Key", "k"}}});
+  // The receiver refuses the repetition, so the outcome of the first attempt stays unknown.
+  REQUIRE_FALSE(keyed);
+  CHECK(keyed.error().exit == 6);
+  REQUIRE(server.requests.size() == 3);
+  CHECK(server.requests[0].find("Idempotency-Key") == std::string::npos);
+  CHECK(server.requests[1].find("Idempotency-Key: k") != std::string::npos);
+}
+
 TEST_CASE("a write whose connection was lost is not sent to another node") {
   std::atomic<int> other_calls{0};
   FakeServer other(always(200, other_calls));

@@ -19,6 +19,19 @@ bool is_read(const http::Request& request) {
   return request.method == "GET" || request.method == "HEAD";
 }
 
+bool has_key(const http::Request& request) {
+  return std::ranges::any_of(request.headers,
+                             [](const http::Header& header) { return header.name == kKeyHeader; });
+}
+
+// Returns true if the request sends messages to actors or grains.
+bool is_call(const http::Request& request) {
+  const auto path = std::string_view(request.target).substr(0, request.target.find('?'));
+  return path == "/v1/messages" ||
+         ((path.starts_with("/v1/actors/") || path.starts_with("/v1/grains/")) &&
+          (path.ends_with("/ask") || path.ends_with("/messages")));
+}
+
 // Returns true if the server did not process the request, so that any other may. A 503 because no
 // node is eligible for an actor is a final response, not a state of the server.
 bool was_turned_away(const http::Response& response) {
@@ -47,8 +60,9 @@ bool was_not_sent(const Error& error) {
 // Returns true if the request may be repeated after this error.
 bool worth_another_round(const http::Request& request, const Error& error) {
   if (error.is(ErrorCode::unreachable)) return true;
-  // Reads, DELETE and PUT are idempotent, a POST has an Idempotency-Key. Only PATCH is not safe.
-  return error.is(ErrorCode::connection_lost) && request.method != "PATCH";
+  // Reads, DELETE and PUT are idempotent.
+  return error.is(ErrorCode::connection_lost) &&
+         (request.method == "POST" ? has_key(request) : request.method != "PATCH");
 }
 
 // Returns true if a server may have executed a write although there is no response.
@@ -121,10 +135,8 @@ http::Request Client::prepare(Call call, std::string& id) {
   request.headers.push_back({"X-Request-Id", id});
   request.headers.push_back({"Accept", "*/*"});
   request.headers.push_back({"Request-Timeout", std::to_string(options_.timeout.count())});
-  const bool has_key =
-      std::any_of(request.headers.begin(), request.headers.end(),
-                  [](const http::Header& header) { return header.name == kKeyHeader; });
-  if (request.method == "POST" && !has_key)
+  // Only the user knows whether the receiver of a call keeps keys.
+  if (request.method == "POST" && !is_call(request) && !has_key(request))
     request.headers.push_back({std::string(kKeyHeader), make_ulid()});
   trace(1, request.method + " " + request.target);
   for (const http::Header& header : request.headers)

@@ -22,7 +22,7 @@ struct Answer {
 // The media type of a plan, the response to a call with Options::dry_run.
 inline constexpr std::string_view kPlanAnswer = "application/vnd.goakt.plan+json";
 
-// A POST with a key is executed at most once. Calls without this header get a new key.
+// A POST without this header gets a new key, unless it sends messages to actors or grains.
 inline constexpr std::string_view kKeyHeader = "Idempotency-Key";
 
 using CallResult = tl::expected<Answer, CallFailure>;
@@ -42,7 +42,7 @@ struct Call {
 // An endpoint that fails moves to the end of the list. A request that no server has processed (no
 // connection, status 429 or 503) is sent to the next endpoint, and in further rounds after a pause
 // that respects Retry-After. Reads are also repeated after other connection errors and status 502
-// and 504. Each POST has an Idempotency-Key, so it is repeated after a lost connection as well, but
+// and 504. A POST with an Idempotency-Key is repeated after a lost connection as well, but
 // only at the same endpoint, which knows the key. Idempotency-Age tells it when the first attempt
 // was made: a node that has restarted since does not know the key any more, and refuses. If all
 // endpoints fail, the result is the response of the first node that has responded.

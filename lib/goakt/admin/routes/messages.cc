@@ -20,6 +20,7 @@
 #include <algorithm>
 #include <chrono>
 #include <deque>
+#include <functional>
 #include <future>
 #include <memory>
 #include <optional>
@@ -195,9 +196,8 @@ HandlerResult run_ask(OperatorCall& call, Duration timeout, bool wants_bytes,
   return json_response(reply->set("nanos", took.count()));
 }
 
-Prepared plan_call(const Request& request, const manage::LocalNode& node,
+Prepared plan_call(bool asks, const Request& request, const manage::LocalNode& node,
                    const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
-  const bool asks = request.route->path.ends_with("/ask");
   std::optional<Duration> timeout;
   bool wants_bytes = false;
   auto body = MessageBody::of_operator(request.body, types.get(), [&](Fields& fields) {
@@ -210,10 +210,11 @@ Prepared plan_call(const Request& request, const manage::LocalNode& node,
   auto key = CallKey::of(request);
   if (!key) return problem(std::move(key).error());
   constexpr Duration kUsual = remoting_adapter::kCallTimeout;
-  const auto to = receiver_of(request, std::min(timeout.value_or(kUsual), kUsual), node);
+  const Duration for_peer = time_for_peer(request, std::min(timeout.value_or(kUsual), kUsual));
+  const auto to = receiver_of(request, for_peer, node);
   if (!to) return problem(to.error());
-  auto prepared =
-      OperatorCall::prepare(*to, await_kind_of(*to, node), *std::move(body), *std::move(key), node);
+  auto prepared = OperatorCall::prepare(*to, await_kind_of(*to, node, for_peer), *std::move(body),
+                                        *std::move(key), node);
   if (!prepared) return problem(std::move(prepared).error());
 
   // The request outlives the change.
@@ -421,9 +422,11 @@ void add_message_routes(Router& router, const manage::LocalNode& node,
     };
     return router.change("POST", path, Role::operate, prepare, Router::kMessageBody).as_call();
   };
-  for (const std::string verb : {"/messages", "/ask"}) {
-    add_call("/v1/actors/{name}" + verb, plan_call).about(Target::actor("name")).never_forwarded();
-    add_call("/v1/grains/{kind}/{name}" + verb, plan_call);
+  for (const bool asks : {false, true}) {
+    const std::string verb = asks ? "/ask" : "/messages";
+    const auto plan = std::bind_front(plan_call, asks);
+    add_call("/v1/actors/{name}" + verb, plan).about(Target::actor("name")).never_forwarded();
+    add_call("/v1/grains/{kind}/{name}" + verb, plan);
   }
   add_call("/v1/messages", send_lines);
 }

@@ -342,16 +342,18 @@ Prepared cancel_stored_reminder(const Request& request, const StateStore& store)
 void add_state_routes(Router& router, const manage::LocalNode& node,
                       const schema::CurrentTypes& types, maintenance::Operations& operations,
                       bool is_sqlite, AdminMetrics& admin_metrics) {
-  router.add(
-      "GET", "/v1/state/events", Role::operate,
-      [feed = std::make_shared<Feed>(node, types, admin_metrics.streams)](const Request& request) {
-        std::promise<HandlerResult> promise;
-        auto result = promise.get_future();
-        feed->serve(request, [promise = std::move(promise)](HandlerResult read) mutable {
-          promise.set_value(std::move(read));
-        });
-        return result.get();
-      });
+  router.add("GET", "/v1/state/events", Role::operate,
+             [feed = std::make_shared<Feed>(node, types, admin_metrics.streams),
+              &admin_metrics](const Request& request) -> HandlerResult {
+               const auto slot = admin_metrics.begin_wait();
+               if (!slot) return problem(Problem::rate_limited, "too many requests are waiting");
+               std::promise<HandlerResult> promise;
+               auto result = promise.get_future();
+               feed->serve(request, [promise = std::move(promise)](HandlerResult read) mutable {
+                 promise.set_value(std::move(read));
+               });
+               return result.get();
+             });
   const auto with = [&node, &types](auto function) { return with_store(node, types, function); };
   router.add("GET", "/v1/state", Role::viewer, with(get_store));
   router.change("POST", "/v1/state/prune", Role::operate, with(prune_store));

@@ -78,6 +78,9 @@ struct Follower {
 
 OrProblem<FeedQuery> read_feed_query(const Request& request, Quota& streams) {
   FeedQuery query{.grant = {request.role, request.kinds}};
+  // Other lists are read in that way. Ignoring it would repeat the first page for ever.
+  if (request.has_query("page"))
+    return problem(Problem::invalid_argument, "the feed has no pages: send next as after");
   // A client that reconnects repeats its first request, with the position that it has reached.
   std::string_view after = request.header("last-event-id");
   if (after.empty()) after = request.query_value("after");

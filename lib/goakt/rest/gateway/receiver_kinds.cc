@@ -10,23 +10,20 @@
 #include "goakt/remoting/client.h"
 #include "goakt/schema/message_json.h"
 
-#include <chrono>
 #include <utility>
 
 namespace goakt::rest {
 
 namespace {
 
-constexpr std::chrono::seconds kKindTimeout{5};
-
-void ask_for_kind(const Pid& actor, const manage::LocalNode& node,
+void ask_for_kind(const Pid& actor, const manage::LocalNode& node, Duration timeout,
                   std::function<void(Result<const Kind*>)> done) {
   if (actor.is_local()) return done(node.kinds().find(actor.kind()));
   auto address = Address::parse(actor.path());
   if (!address) return done(unexpected(std::move(address).error()));
   node.client()
       ->call(wire::node_of(*address), remoting::GetKind{std::string(address->qualified_name())},
-             kKindTimeout)
+             timeout)
       .then([&node, done = std::move(done)](Result<std::string> kind) {
         done(std::move(kind).map([&](const std::string& name) { return node.kinds().find(name); }));
       });
@@ -51,10 +48,10 @@ std::optional<const Kind*> local_kind_of(const Ref& to, const manage::LocalNode&
   return nullptr;
 }
 
-const Kind* await_kind_of(const Ref& to, const manage::LocalNode& node) {
+const Kind* await_kind_of(const Ref& to, const manage::LocalNode& node, Duration timeout) {
   if (const auto kind = local_kind_of(to, node)) return *kind;
   return await_call<const Kind*>(
-             [&](auto done) { ask_for_kind(*to.handle(), node, std::move(done)); })
+             [&](auto done) { ask_for_kind(*to.handle(), node, timeout, std::move(done)); })
       .value_or(nullptr);
 }
 
@@ -73,7 +70,7 @@ void KindCache::read(const std::string& name, std::function<void(Result<const Ki
   RemoteAccess(node_.system())
       .ports()
       .directory->resolve(name, [&node = node_, finish, done](Result<Pid> actor) {
-        if (actor) return ask_for_kind(*actor, node, finish);
+        if (actor) return ask_for_kind(*actor, node, kKindTimeout, finish);
         if (runs_nowhere(actor.error())) return finish(unexpected(std::move(actor).error()));
         done(unexpected(std::move(actor).error()));
       });

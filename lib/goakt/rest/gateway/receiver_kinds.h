@@ -1,9 +1,11 @@
 #pragma once
 
 #include "goakt/actor/ref.h"
+#include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 
+#include <chrono>
 #include <cstddef>
 #include <functional>
 #include <memory>
@@ -28,8 +30,11 @@ namespace goakt::rest {
 // may be, on another node.
 std::optional<const Kind*> local_kind_of(const Ref& to, const manage::LocalNode& node);
 
+inline constexpr std::chrono::seconds kKindTimeout{5};
+
 // Returns the kind of any handle or grain. It blocks while the node of a remote actor is asked.
-const Kind* await_kind_of(const Ref& to, const manage::LocalNode& node);
+const Kind* await_kind_of(const Ref& to, const manage::LocalNode& node,
+                          Duration timeout = kKindTimeout);
 
 // The kinds of named actors on other members, for callers that cannot wait. Thread-safe.
 class KindCache : public std::enable_shared_from_this<KindCache> {
