@@ -53,7 +53,8 @@ Status check_options(const SystemOptions& o) {
   return {};
 }
 
-// `system` owns the result.
+// `system` owns the result, and destroys it after its threads have ended but before its cells and
+// ports. So the destructors of routes and directories must not use a handle.
 internal::Hooks features_of(internal::System& system) {
   Directory* const directory = system.ports.directory.get();
   const auto is_member = [directory](std::string_view node) {

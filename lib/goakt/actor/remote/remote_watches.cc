@@ -6,6 +6,7 @@
 #include "goakt/actor/internal/watch.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/actor/remote/remote_cell.h"
+#include "goakt/base/assert.h"
 #include "goakt/base/limits.h"
 
 #include <chrono>
@@ -49,8 +50,10 @@ void RemoteWatches::add(const Pid& watcher) {
 
 void RemoteWatches::remove(const Pid& watcher) {
   MutexLock lock(mutex_);
-  if (--watch_counts_.at(watcher) != 0) return;
-  watch_counts_.erase(watcher);
+  const auto count = watch_counts_.find(watcher);
+  GOAKT_ASSERT(count != watch_counts_.end());
+  if (--count->second != 0) return;
+  watch_counts_.erase(count);
   watchers_.erase(watcher);
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/assert.h"
 #include "goakt/base/async/strand.h"
 #include "goakt/base/async/task_queue.h"
 
@@ -16,7 +17,7 @@ namespace goakt::coro {
 //
 // The last two arguments are for virtual time. The coroutines read `clock`, and `prepare_wait` is
 // called before each wait, with a function that tells whether it is over. If that returns false,
-// the result is system_shutting_down.
+// the result is system_shutting_down. Timers use the real clock, so there must be none then.
 template <class Begin>
 auto block_on(const Begin& begin, std::optional<Duration> timeout = {},
               Clock& clock = SystemClock::instance(),
@@ -24,12 +25,17 @@ auto block_on(const Begin& begin, std::optional<Duration> timeout = {},
     -> decltype(begin().await_resume()) {
   using T = typename decltype(begin().await_resume())::value_type;
   const auto tasks = std::make_shared<TaskQueue>();
-  const auto strand = std::make_shared<Strand>(clock, std::bind_front(&TaskQueue::add, tasks));
+  const auto post = [tasks, is_virtual = bool(prepare_wait)](Duration delay,
+                                                             std::function<void()> task) {
+    GOAKT_ASSERT(!is_virtual || delay <= Duration::zero());
+    tasks->add(delay, std::move(task));
+  };
+  const auto strand = std::make_shared<Strand>(clock, post);
   std::optional<Result<T>> result;
   const auto finish = [&](Result<T> value) {
     if (!result) result.emplace(std::move(value));
   };
-  if (timeout) tasks->add(*timeout, [&] { finish(fail(ErrorCode::request_timeout)); });
+  if (timeout) post(*timeout, [&] { finish(fail(ErrorCode::request_timeout)); });
   strand->serve<T>(finish, begin);
   while (!result && (!prepare_wait || prepare_wait([&] { return !tasks->empty(); })))
     tasks->take()();
