@@ -56,14 +56,15 @@ TEST_CASE("an error in a filter names the term") {
   for (const char* bad : {"x", "=", "nothing=1", "metrics.none>1", "metrics.mailbox>x",
                           "metrics.mailbox~1", "name>a", "name~(", "name~a{9999}", "state=runing",
                           "system!=yes", "kind=a,,", "metrics.mailbox>", "!", "node>x"}) {
-    const auto filter = ActorFilter::of(asking("filter", bad), running.node());
+    const auto filter = ActorFilter::of(asking("filter", bad), running.node().local());
     REQUIRE_MESSAGE(!filter, bad);
     CHECK(filter.error().code() == Problem::invalid_argument);
   }
   std::string many;
   for (int i = 0; i < 40; ++i) many += "kind=a,";
-  CHECK(!ActorFilter::of(asking("filter", many), running.node()));
-  CHECK(!ActorFilter::of(asking("filter", "name~" + std::string(200, 'a')), running.node()));
+  CHECK(!ActorFilter::of(asking("filter", many), running.node().local()));
+  CHECK(
+      !ActorFilter::of(asking("filter", "name~" + std::string(200, 'a')), running.node().local()));
 }
 
 TEST_CASE("filters, sorting and their limits") {
