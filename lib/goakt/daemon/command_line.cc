@@ -11,6 +11,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <cstdlib>
 #include <filesystem>
 #include <unistd.h>
 
@@ -350,6 +351,11 @@ config::Sources sources_of(const CommandLine& line, const Kinds& kinds, admin::C
     return combined(node::find_warnings(settings), admin::find_warnings(settings));
   };
   return sources;
+}
+
+std::string variable(const char* name) {
+  const char* const text = std::getenv(name);
+  return text == nullptr ? std::string() : std::string(text);
 }
 
 }  // namespace goakt::daemon

@@ -47,4 +47,7 @@ const Grammar& grammar();
 config::Sources sources_of(const CommandLine& line, const Kinds& kinds,
                            admin::CheckPhase phase = admin::CheckPhase::start);
 
+// Returns the value of an environment variable, or "" if it is not set.
+std::string variable(const char* name);
+
 }  // namespace goakt::daemon

@@ -9,7 +9,7 @@
 #include "goakt/daemon/initial_actors.h"
 #include "goakt/daemon/node_log.h"
 #include "goakt/daemon/registration.h"
-#include "goakt/node/server_check.h"
+#include "goakt/node/settings_check.h"
 #include "goakt/node/state_engine.h"
 #include "goakt/schema/message_types.h"
 

@@ -21,7 +21,6 @@
 #include "goakt/daemon/registration.h"
 #include "goakt/daemon/service_manager.h"
 #include "goakt/daemon/signals.h"
-#include "goakt/daemon/stop_request.h"
 #include "goakt/daemon/token_commands.h"
 #include "goakt/maintenance/maintenance.h"
 #include "goakt/node/node.h"

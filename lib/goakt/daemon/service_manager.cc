@@ -1,7 +1,7 @@
 #include "goakt/daemon/service_manager.h"
 
 #include "goakt/config/values.h"
-#include "goakt/daemon/environment.h"
+#include "goakt/daemon/command_line.h"
 
 #include <cstddef>
 #include <cstring>

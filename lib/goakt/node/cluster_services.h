@@ -10,7 +10,6 @@
 #include "goakt/cluster/members/node_meta.h"
 #include "goakt/cluster/placement/io/cluster_parts.h"
 #include "goakt/config/settings.h"
-#include "goakt/node/keep_waiting.h"
 #include "goakt/observe/event_log.h"
 #include "goakt/plugin/kinds.h"
 #include "goakt/remoting/service.h"
@@ -35,6 +34,10 @@ class RelocationService;
 namespace goakt::node {
 
 class ActorPause;
+
+// Polled by each step of a node's start that blocks, with what the step waits for. Operators read
+// that text after "waits for". Returns false if the start has been cancelled.
+using KeepWaiting = std::function<bool(std::string awaited)>;
 
 enum class ClusterMode : std::uint8_t {
   standalone,

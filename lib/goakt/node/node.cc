@@ -27,8 +27,6 @@
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/providers.h"
 #include "goakt/node/internal/shared_store.h"
-#include "goakt/node/internal/tracing_setup.h"
-#include "goakt/node/keep_waiting.h"
 #include "goakt/node/remoting.h"
 #include "goakt/node/state_engine.h"
 #include "goakt/node/system_options.h"

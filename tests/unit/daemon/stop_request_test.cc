@@ -1,4 +1,4 @@
-#include "goakt/daemon/stop_request.h"
+#include "goakt/daemon/signals.h"
 
 #include <doctest/doctest.h>
 

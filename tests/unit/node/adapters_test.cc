@@ -2,7 +2,7 @@
 
 #include "examples/discovery/file_provider.h"
 #include "goakt/node/node.h"
-#include "goakt/node/server_check.h"
+#include "goakt/node/settings_check.h"
 #include "goakt/plugin/plugin.h"
 
 #include <doctest/doctest.h>

@@ -8,8 +8,8 @@
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/config/settings.h"
 #include "goakt/discovery/peer_finder.h"
+#include "goakt/node/cluster_services.h"
 #include "goakt/node/internal/shared_store.h"
-#include "goakt/node/keep_waiting.h"
 #include "goakt/node/remoting.h"
 #include "goakt/plugin/adapters.h"
 
