@@ -31,7 +31,7 @@ class EtcdProvider final : public Provider, etcd::WatchListener {
 
  private:
   template <class T>
-  using Start = std::function<void(etcd::Client::Callback<T>)>;
+  using Start = std::function<void(Callback<T>)>;
 
   // Starts a call of the client and waits for its result.
   template <class T>

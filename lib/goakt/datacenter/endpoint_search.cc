@@ -49,7 +49,7 @@ struct EndpointSearch {
 
 coro::Task<> ask_endpoint(std::shared_ptr<EndpointSearch> search, HostPort member,
                           Duration timeout) {
-  auto response = coro::Strand::current().call<Address>([=](wire::Callback<Address> done) {
+  auto response = coro::Strand::current().call<Address>([=](Callback<Address> done) {
     const auto client = search->client.lock();
     if (!client) return done(fail(ErrorCode::system_shutting_down));
     client->call(member, search->request, timeout).then(std::move(done));
@@ -97,8 +97,7 @@ void search_endpoints(std::weak_ptr<remoting::Client> client, controlplane::Reco
   const auto sender = client.lock();
   if (!sender) return done(fail(ErrorCode::system_shutting_down));
   const Executor timers = [client](Duration delay, std::function<void()> task) {
-    if (const auto open = client.lock())
-      open->runtime().at(open->runtime().clock().now() + delay, std::move(task));
+    if (const auto open = client.lock()) open->runtime().after(delay, std::move(task));
   };
   const auto strand = std::make_shared<coro::Strand>(sender->runtime().clock(), timers.inlined());
   const auto search = std::make_shared<EndpointSearch>(

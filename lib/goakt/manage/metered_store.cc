@@ -5,7 +5,7 @@
 namespace goakt::manage {
 
 template <class T>
-MeteredStore::Callback<T> MeteredStore::metered(Call call, Callback<T> done) const {
+Callback<T> MeteredStore::metered(Call call, Callback<T> done) const {
   return [meter = meter_, call, begin = SystemClock::instance().now(),
           done = std::move(done)](Result<T> result) {
     const std::chrono::duration<double> took = SystemClock::instance().now() - begin;

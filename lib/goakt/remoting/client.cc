@@ -98,7 +98,7 @@ bool Client::prepare_wait(const std::function<bool()>& is_ready, Duration timeou
 
 void Client::send(const std::string& host, std::uint16_t port,
                   const google::protobuf::MessageLite& request, Duration timeout,
-                  wire::Callback<std::string> done, const MessageContext* context) {
+                  Callback<std::string> done, const MessageContext* context) {
   auto frame = request_frame(request, wire::headers_of(context), timeout, options_);
   if (!frame) return done(unexpected(std::move(frame).error()));
   endpoints_->find_or_add(host, port)

@@ -101,7 +101,7 @@ class GOAKT_API Client final : public wire::Caller {
   // response, on any thread. Other requests use call().
   void send(const std::string& host, std::uint16_t port,
             const google::protobuf::MessageLite& request, Duration timeout,
-            wire::Callback<std::string> done, const MessageContext* context = nullptr);
+            Callback<std::string> done, const MessageContext* context = nullptr);
 
   const wire::Serializers& serializers() const { return *options_.serializers; }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/address.h"
+#include "goakt/base/async/executor.h"
 #include "goakt/base/async/pending_call.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
@@ -25,9 +26,6 @@
 //     Encoded<Response> encode(const HostPort& node) const;
 //   };
 namespace goakt::wire {
-
-template <class T>
-using Callback = std::function<void(Result<T>)>;
 
 template <class Request>
 struct OpenCall;

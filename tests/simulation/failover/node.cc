@@ -107,7 +107,7 @@ void Node::call_map(std::string request, Duration timeout, ReplyCallback done) {
 
 void Node::spawn(const std::string& name) {
   if (!has_started_) return;
-  using Done = goakt::wire::Callback<void>;
+  using Done = goakt::Callback<void>;
   goakt::Rng& random = workload_.world.random();
   constexpr cluster::Strategy kPlacements[] = {
       cluster::Strategy::round_robin, cluster::Strategy::random, cluster::Strategy::least_load};

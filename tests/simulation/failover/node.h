@@ -90,7 +90,7 @@ class Node final : public Machine {
   void run(TimePoint now, const std::function<void()>& task) override;
 
  private:
-  using ReplyCallback = cluster::Store::Callback<goakt::dmap::Reply>;
+  using ReplyCallback = goakt::Callback<goakt::dmap::Reply>;
 
   struct MapCall {
     TimePoint deadline;

@@ -29,7 +29,7 @@ constexpr std::string_view kSingletonOptions{"\x1a\0", 2};
 
 // Calls start(i, Callback<void>) for each of `count` operations, and `done` when all have ended.
 template <class Start>
-void start_all(std::size_t count, const Start& start, Runtime::Callback<std::vector<Status>> done) {
+void start_all(std::size_t count, const Start& start, goakt::Callback<std::vector<Status>> done) {
   const auto results = std::make_shared<std::vector<Status>>(count);
   const auto open = std::make_shared<std::size_t>(count);
   for (std::size_t i = 0; i < count; ++i)
@@ -274,7 +274,7 @@ bool Runtime::has_report_of(const Runtime& other) const {
 // -- Messages
 
 // As cluster::ActorDirectory and RemoteAccess::has_actor do.
-void Runtime::has_actor(const Address& actor, goakt::cluster::Registry::Callback<bool> done) {
+void Runtime::has_actor(const Address& actor, goakt::Callback<bool> done) {
   const auto ask = [name = std::string(actor.name())](Runtime& node,
                                                       const Callback<bool>& respond) {
     const auto local = node.actors_.find(name);

@@ -32,7 +32,7 @@ class Workload;
 class Runtime final : public goakt::wire::Caller {
  public:
   template <class T>
-  using Callback = goakt::wire::Callback<T>;
+  using Callback = goakt::Callback<T>;
 
   enum class Phase : std::uint8_t { starting, running, moving };
 
@@ -130,7 +130,7 @@ class Runtime final : public goakt::wire::Caller {
   // messages.cc
   // Lets the mailbox of the actor, and all later messages, go to wherever the actor is.
   void make_forwarder(const std::string& name, const Actor& actor, MachineId expected);
-  void has_actor(const goakt::Address& actor, goakt::cluster::Registry::Callback<bool> done);
+  void has_actor(const goakt::Address& actor, goakt::Callback<bool> done);
   // Returns null unless the actor has started here.
   HandlePtr find_started(const std::string& name) const;
   // Returns what gets the messages of other nodes, or null.

@@ -83,15 +83,16 @@ class StoreClient::Requests final : public etcd::Api {
  public:
   explicit Requests(StoreClient& client) : client_(client) {}
 
-  void get(std::string key, Callback<std::optional<etcd::KeyValue>> done) override {
+  void get(std::string key, goakt::Callback<std::optional<etcd::KeyValue>> done) override {
     client_.call(std::move(done), [key](EtcdModel& store, bool) { return store.get(key); });
   }
 
-  void list(std::string prefix, Callback<std::vector<etcd::KeyValue>> done) override {
+  void list(std::string prefix, goakt::Callback<std::vector<etcd::KeyValue>> done) override {
     client_.call(std::move(done), [prefix](EtcdModel& store, bool) { return store.list(prefix); });
   }
 
-  void commit(etcd::Transaction transaction, Callback<etcd::TransactionResult> done) override {
+  void commit(etcd::Transaction transaction,
+              goakt::Callback<etcd::TransactionResult> done) override {
     client_.call(std::move(done), [transaction](EtcdModel& store, bool is_repeated) {
       auto result = store.commit(transaction);
       if (result) result->is_repeated = is_repeated;
@@ -99,18 +100,19 @@ class StoreClient::Requests final : public etcd::Api {
     });
   }
 
-  void grant(std::chrono::seconds ttl, Callback<etcd::LeaseId> done) override {
+  void grant(std::chrono::seconds ttl, goakt::Callback<etcd::LeaseId> done) override {
     client_.call(std::move(done), [ttl](EtcdModel& store, bool) { return store.grant(ttl); });
   }
 
-  void keep_key_alive(std::string key, etcd::LeaseId lease, Callback<etcd::Renewal> done) override {
+  void keep_key_alive(std::string key, etcd::LeaseId lease,
+                      goakt::Callback<etcd::Renewal> done) override {
     client_.call(std::move(done), [key, lease](EtcdModel& store, bool) {
       return etcd::Renewal{store.keep_alive(lease),
                            store.get(key).value_or(etcd::KeyValue()).lease};
     });
   }
 
-  void revoke(etcd::LeaseId lease, Callback<void> done) override {
+  void revoke(etcd::LeaseId lease, goakt::Callback<void> done) override {
     client_.call(std::move(done), [lease](EtcdModel& store, bool) { return store.revoke(lease); });
   }
 
@@ -192,9 +194,9 @@ void StoreClient::end_calls(TimePoint now) {
 }
 
 template <class T, class Request>
-void StoreClient::call(Callback<T> done, Request request) {
+void StoreClient::call(goakt::Callback<T> done, Request request) {
   const std::uint64_t number = ++last_call_;
-  const auto reply = std::make_shared<Callback<T>>(std::move(done));
+  const auto reply = std::make_shared<goakt::Callback<T>>(std::move(done));
   const auto finish = [number, reply](StoreClient& client, Result<T>& result) {
     if (client.calls_.erase(number) != 0) (*reply)(std::move(result));
   };
@@ -219,7 +221,7 @@ void StoreClient::call(Callback<T> done, Request request) {
 }
 
 void StoreClient::create(std::string key, std::string value, Duration ttl,
-                         Callback<StoreWrite> done) {
+                         goakt::Callback<StoreWrite> done) {
   if (ttl != Duration::zero())
     done = [this, now = world_.local_now(self_), done = std::move(done)](auto written) {
       if (written && written->applied) last_renewal_ = now;
@@ -228,7 +230,7 @@ void StoreClient::create(std::string key, std::string value, Duration ttl,
   EtcdStore::create(std::move(key), std::move(value), ttl, std::move(done));
 }
 
-void StoreClient::renew(std::string key, Callback<bool> done) {
+void StoreClient::renew(std::string key, goakt::Callback<bool> done) {
   done = [this, now = world_.local_now(self_), done = std::move(done)](auto exists) {
     if (exists && *exists) last_renewal_ = now;
     done(std::move(exists));

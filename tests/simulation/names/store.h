@@ -149,8 +149,9 @@ class StoreClient final : public goakt::cluster::EtcdStore {
   // Called by the server's messages on the stream of a watch.
   void on_watch_response(const etcd::WatchResponse& response);
 
-  void create(std::string key, std::string value, Duration ttl, Callback<StoreWrite> done) override;
-  void renew(std::string key, Callback<bool> done) override;
+  void create(std::string key, std::string value, Duration ttl,
+              goakt::Callback<StoreWrite> done) override;
+  void renew(std::string key, goakt::Callback<bool> done) override;
   std::unique_ptr<StoreWatch> watch(std::string prefix, WatchedChanges changes,
                                     std::function<void(const StoreChange&)> on_change) override;
 
@@ -179,7 +180,7 @@ class StoreClient final : public goakt::cluster::EtcdStore {
 
   // `request(store, is_repeated)` runs on the server, and returns the response.
   template <class T, class Request>
-  void call(Callback<T> done, Request request);
+  void call(goakt::Callback<T> done, Request request);
   // Lets the calls fail that have taken too long.
   void end_calls(TimePoint now);
   void connect(Connection& connection);

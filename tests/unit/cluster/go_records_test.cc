@@ -73,7 +73,7 @@ struct GoStarts {
   MemoryStore store{clock};
   std::shared_ptr<coro::Strand> strand =
       std::make_shared<coro::Strand>(clock, ManualExecutor(clock).executor());
-  std::map<std::string, Store::Callback<void>> respond;
+  std::map<std::string, goakt::Callback<void>> respond;
   std::map<std::string, bool> results;
 };
 

@@ -239,7 +239,7 @@ TEST_CASE("entries survive the crash of a member, and keep their versions") {
 TEST_CASE("for GoAkt 4.6, a record is replaced and removed only under its lock") {
   Cluster cluster(2);
   // The lock is not waited for, while the other requests have all the time that they need.
-  const auto send = [&](std::string request, Duration, Store::Callback<dmap::Reply> done) {
+  const auto send = [&](std::string request, Duration, goakt::Callback<dmap::Reply> done) {
     cluster.service(0)->call(std::move(request), kTimeout, std::move(done));
   };
   MapStore store(send, {.partitions = kPartitions,

@@ -38,7 +38,7 @@ struct Forwarder {
     return started;
   }
 
-  void answer(const Address& actor, const Registry::Callback<bool>& done) {
+  void answer(const Address& actor, const goakt::Callback<bool>& done) {
     const std::string node(actor.host_port());
     ++questions;
     const std::optional<bool> known = has_actor.at(node);

@@ -239,7 +239,7 @@ using Events = std::vector<std::string>;
 struct MapCluster {
   decltype(RegistryOptions::admit) admit_on(std::size_t self) {
     return [this, self](const std::string& name, Version version, bool asks_all,
-                        const Store::Callback<void>& done) {
+                        const goakt::Callback<void>& done) {
       if (!asks_all) return done({});
       const Node* const nodes[] = {&other, &target, &source};
       for (const Node* node : nodes) {

@@ -151,7 +151,7 @@ struct Leader final : wire::Caller {
   MemoryStore store{clock};
   ClusterView view;
   std::multimap<TimePoint, std::function<void()>> tasks;
-  std::vector<wire::Callback<std::vector<wire::NotRelocated>>> requests;
+  std::vector<goakt::Callback<std::vector<wire::NotRelocated>>> requests;
   std::vector<std::string> relocated, reports;
   std::shared_ptr<DepartedGoNodes> departed_go_nodes = std::make_shared<DepartedGoNodes>();
   // The Go nodes.

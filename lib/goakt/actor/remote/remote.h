@@ -232,6 +232,12 @@ class GOAKT_API RemoteAccess {
 
   // Runs a short task at that time on the timer thread.
   void at(TimePoint time, std::function<void()> task) const;
+
+  // The same after a delay, which makes it an Executor.
+  void after(Duration delay, std::function<void()> task) const {
+    at(clock().now() + delay, std::move(task));
+  }
+
   // Runs a task on a thread of that pool, unless the system stops first.
   void run_in(ThreadPool pool, std::function<void()> task) const;
   // Runs a short task that passes on messages in ThreadPool::delivery. If the system stops first,

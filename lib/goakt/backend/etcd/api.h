@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/backend/etcd/types.h"
+#include "goakt/base/async/executor.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 
@@ -42,9 +43,6 @@ struct Renewal {
 // documents their errors; the simulator has a model of the server.
 class GOAKT_API Api {
  public:
-  template <class T>
-  using Callback = std::function<void(Result<T>)>;
-
   Api() = default;
   Api(const Api&) = delete;
   Api& operator=(const Api&) = delete;

@@ -25,7 +25,7 @@ constexpr std::size_t kPageBytes = 2'000'000;
 struct GetCall {
   TimePoint limit;
   std::string key;
-  Client::Callback<std::optional<KeyValue>> done;
+  Callback<std::optional<KeyValue>> done;
 
   void fail(Error error) const { done(unexpected(std::move(error))); }
 };
@@ -33,7 +33,7 @@ struct GetCall {
 struct CommitCall {
   TimePoint limit;
   Transaction transaction;
-  Client::Callback<TransactionResult> done;
+  Callback<TransactionResult> done;
 
   void fail(Error error) const { done(unexpected(std::move(error))); }
 };

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/result.h"
 #include "goakt/base/thread_role.h"
 
 #include <concepts>
@@ -9,6 +10,10 @@
 #include <utility>
 
 namespace goakt {
+
+// Gets the result of an asynchronous call.
+template <class T>
+using Callback = std::function<void(Result<T>)>;
 
 // Runs a task after a delay, and never before the call returns. Tasks run one at a time, those with
 // the same time in the order of the calls. A handle that is cheap to copy. Thread-safe.

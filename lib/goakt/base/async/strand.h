@@ -31,9 +31,6 @@ namespace goakt::coro {
 // its coroutines yield() before a long step.
 class GOAKT_API Strand : public std::enable_shared_from_this<Strand> {
  public:
-  template <class T>
-  using Callback = std::function<void(Result<T>)>;
-
   // The calling thread is inside the strand while this exists. Its destructor runs the coroutines
   // that were woken and the outputs that were added. If there are none, the caller may hold any
   // mutex.

@@ -113,7 +113,7 @@ coro::Task<Status> relocate_to_go_node(Store& store, std::string name, std::stri
 }
 
 coro::Task<Status> activate_on_go_node(Store& store, Address grain, std::string record,
-                                       std::function<void(wire::Callback<void>)> request) {
+                                       std::function<void(Callback<void>)> request) {
   const std::string name(grain.qualified_name());
   const std::string key = actor_key(name);
   GOAKT_CO_TRY(const StoreWrite written,

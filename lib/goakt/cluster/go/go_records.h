@@ -49,7 +49,7 @@ coro::Task<Status> relocate_to_go_node(Store& store, std::string name, std::stri
 // Activates a grain on the Go node of its address, and returns the result of `request`. GoAkt
 // expects the caller to have written the record. Error: also actor_already_exists.
 coro::Task<Status> activate_on_go_node(Store& store, Address grain, std::string record,
-                                       std::function<void(wire::Callback<void>)> request);
+                                       std::function<void(Callback<void>)> request);
 
 // Removes the record of a grain if a Go node has written it for the node of that address. Returns
 // that record, or an empty text.

@@ -43,7 +43,7 @@ class GOAKT_API ActorLocator {
     Members members;
     // Asks the node of the address, which may be this one, whether the actor runs there or waits
     // there for the end of a move. An error means that this is not known yet.
-    std::function<void(const Address& actor, Registry::Callback<bool> done)> has_actor;
+    std::function<void(const Address& actor, Callback<bool> done)> has_actor;
     // Returns the number of times that the connection of tells to that node has been lost.
     std::function<std::uint64_t(const Address& actor)> lost_connections;
   };

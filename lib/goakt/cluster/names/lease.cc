@@ -17,11 +17,11 @@ Lease::Lease(Store& store, Clock& clock, Executor control, NodeSession first, Se
       events_(std::move(events)),
       session_(std::move(first)) {}
 
-void Lease::acquire(Store::Callback<void> done) {
+void Lease::acquire(Callback<void> done) {
   strand_->serve<void>(std::move(done), [this] { return begin(); });
 }
 
-void Lease::renew(Store::Callback<NodeSession> done) {
+void Lease::renew(Callback<NodeSession> done) {
   strand_->serve<NodeSession>(std::move(done), [this] { return next_renewal(); });
 }
 
@@ -35,7 +35,7 @@ void Lease::confirm(std::uint64_t term) {
   });
 }
 
-void Lease::end(Store::Callback<void> done) {
+void Lease::end(Callback<void> done) {
   strand_->serve<void>(std::move(done), [this] { return remove(); });
 }
 

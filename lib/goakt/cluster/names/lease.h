@@ -51,14 +51,14 @@ class Lease {
 
   // Acquires the lease, and renews it from then on. Waits until earlier sessions at the same
   // address have expired. Errors: address_in_use if one of them does not, and those of the store.
-  void acquire(Store::Callback<void> done);
+  void acquire(Callback<void> done);
   // Renews the lease now, and returns the session that holds it afterwards. Concurrent calls share
   // a request.
-  void renew(Store::Callback<NodeSession> done);
+  void renew(Callback<NodeSession> done);
   // Lets the actors run until that term ends, which it may have done already.
   void confirm(std::uint64_t term);
   // Removes the entry, so that other nodes need not wait for its expiry.
-  void end(Store::Callback<void> done);
+  void end(Callback<void> done);
 
   // Lets open and later calls fail. Call it before the destructor.
   void close() { strand_->close(); }

@@ -38,9 +38,6 @@ namespace goakt::cluster {
 template <class Message, class Receiver>
 class OrderedRoute : public std::enable_shared_from_this<OrderedRoute<Message, Receiver>> {
  public:
-  template <class T>
-  using Callback = std::function<void(Result<T>)>;
-
   virtual ~OrderedRoute() = default;
 
   // Holds up to kMaxHeldMessages. The limit does not apply to a message that this node has accepted

@@ -43,8 +43,7 @@ struct RegistryOptions {
   bool trusts_gossip = false;
   // SplitBrainResolver::admit, if the store can lose records or return outdated ones. A name is
   // then claimed only when it is admitted, and lost only if another member uses it.
-  std::function<void(const std::string& name, Version, bool asks_all, Store::Callback<void>)>
-      admit = {};
+  std::function<void(const std::string& name, Version, bool asks_all, Callback<void>)> admit = {};
 
   // The lease calls the next three in order. They must not wait, not even for the registry.
 
@@ -78,9 +77,6 @@ struct RegistryOptions {
 // it only wakes a thread or posts the result. Call close() before the store is destroyed.
 class GOAKT_API Registry {
  public:
-  template <class T>
-  using Callback = Store::Callback<T>;
-
   // The lease runs on `control`. Everything else runs on `bulk`, or on the thread that brings a
   // request or a response if its step is short. Both must run until stop() has ended.
   static std::shared_ptr<Registry> create(Store& store, Clock& clock, Executor control,

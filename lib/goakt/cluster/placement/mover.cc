@@ -87,7 +87,7 @@ void Mover::close() {
 }
 
 void Mover::move(std::vector<std::string> names, Host target, MoveOptions options,
-                 wire::Callback<std::vector<Status>> done) {
+                 Callback<std::vector<Status>> done) {
   strand_->serve<std::vector<Status>>(std::move(done), [&] {
     return move_batch(std::move(names), std::move(target), std::move(options));
   });

@@ -38,13 +38,13 @@ class MovableActor {
   virtual std::string kind() const = 0;
   virtual bool is_running() const = 0;
   // After a snapshot, resume() or forward() must follow. After an error, the actor stays.
-  virtual void stop(Duration grace, wire::Callback<Snapshot> done) = 0;
+  virtual void stop(Duration grace, Callback<Snapshot> done) = 0;
   // Lets stop() fail, unless it has ended.
   virtual void cancel_stop() = 0;
   // The actor continues on this node.
   virtual void resume() = 0;
   // The actor runs at that address now, where its messages must go.
-  virtual void forward(const Address& address, wire::Callback<void> done) = 0;
+  virtual void forward(const Address& address, Callback<void> done) = 0;
 };
 
 // Moves running actors of this node to other members, with their snapshots and without losing a
@@ -80,7 +80,7 @@ class Mover {
   // moving already), request_timeout, request_canceled, suspended, and those of the store and the
   // target.
   void move(std::vector<std::string> names, Host target, MoveOptions options,
-            wire::Callback<std::vector<Status>> done);
+            Callback<std::vector<Status>> done);
 
   // Abandons the moves. For a node whose actors have stopped.
   void close();

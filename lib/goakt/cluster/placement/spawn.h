@@ -40,11 +40,11 @@ struct SpawnEnvironment {
   // Increments a counter of this node, which replaces that of a store that fails.
   std::function<std::uint64_t(const std::string& counter)> count_here;
   // Starts the actor on the member. Error: actor_already_exists if the name is taken.
-  std::function<void(const KnownMember&, wire::Callback<void>)> start;
+  std::function<void(const KnownMember&, Callback<void>)> start;
   // Makes a running singleton the result of the spawn. Error: actor_not_found.
   std::function<Status(const Address&)> use_existing;
   // Fails if the node stops meanwhile.
-  std::function<void(Duration, wire::Callback<void>)> wait;
+  std::function<void(Duration, Callback<void>)> wait;
 };
 
 // Chooses the members that may run the actor, and tries one after the other while they certainly

@@ -12,7 +12,7 @@ coro::Pending<Result<T>> store_request(Begin begin) {
 }
 
 // A member of the map could report a write without a version, which the callers rely on.
-Store::Callback<StoreWrite> with_version(Store::Callback<StoreWrite> done) {
+Callback<StoreWrite> with_version(Callback<StoreWrite> done) {
   return [done = std::move(done)](Result<StoreWrite> result) {
     if (result && result->entry.version == 0 && (result->applied || !result->entry.value.empty()))
       return done(fail(ErrorCode::invalid_response, "the store has an entry without a version"));

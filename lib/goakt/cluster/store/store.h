@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/async/executor.h"
 #include "goakt/base/async/scope.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
@@ -100,9 +101,6 @@ class StoreWatch {
 // Thread-safe.
 class GOAKT_API Store {
  public:
-  template <class T>
-  using Callback = std::function<void(Result<T>)>;
-
   Store() = default;
   Store(const Store&) = delete;
   Store& operator=(const Store&) = delete;

@@ -35,9 +35,7 @@ Error not_joined() {
 std::unique_ptr<RunClaimer> make_run_claimer(const RemoteAccess& runtime, Store* store) {
   if (store == nullptr) return nullptr;
   // The messages of runs are sent by the timer thread, like those of other schedules.
-  const auto post = [runtime](Duration delay, std::function<void()> task) {
-    runtime.at(runtime.clock().now() + delay, std::move(task));
-  };
+  const auto post = std::bind_front(&RemoteAccess::after, runtime);
   return std::make_unique<RunClaimer>(*store, runtime.clock(), post, runtime.options().logger);
 }
 
@@ -160,7 +158,7 @@ class ActorDirectory::Names {
     const auto has_actor =
         [runtime, client, nodes = std::make_shared<QuestionsByNode>(),
          strand = std::make_shared<coro::Strand>(runtime.clock(), resolver_->timers().inlined())](
-            const Address& actor, Registry::Callback<bool> done) {
+            const Address& actor, Callback<bool> done) {
           if (actor.text().starts_with(runtime.prefix()))
             return done(runtime.has_actor(actor.name()));
           strand->serve<bool>(std::move(done), [&] { return ask_in_turn(client, nodes, actor); });

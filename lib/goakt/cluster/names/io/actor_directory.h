@@ -75,7 +75,7 @@ class GOAKT_API ActorDirectory final : public Directory {
   RunStats run_stats() const override;
 
   // Gets the record of an actor with which other nodes can start it; nothing if they must not.
-  using Offered = Registry::Callback<std::optional<std::string>>;
+  using Offered = Callback<std::optional<std::string>>;
 
   // When the actor of that name has stopped, offers it to other nodes instead of releasing its
   // name.

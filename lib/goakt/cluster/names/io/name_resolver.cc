@@ -35,9 +35,7 @@ NameResolver::NameResolver(ActorSystem& system, std::shared_ptr<remoting::Client
                            std::shared_ptr<Registry> registry,
                            std::shared_ptr<OtherClusters> others)
     : runtime_(system),
-      timers_([runtime = runtime_](Duration delay, std::function<void()> task) {
-        runtime.at(runtime.clock().now() + delay, std::move(task));
-      }),
+      timers_(std::bind_front(&RemoteAccess::after, runtime_)),
       client_(std::move(client)),
       registry_(std::move(registry)),
       others_(std::move(others)) {}

@@ -25,7 +25,7 @@ class LocalActor final : public MovableActor {
 
   bool is_running() const override { return actor_.is_running(); }
 
-  void stop(Duration grace, wire::Callback<Snapshot> done) override {
+  void stop(Duration grace, Callback<Snapshot> done) override {
     cancel_ = begin_move(actor_, grace, std::move(done));
   }
 
@@ -33,7 +33,7 @@ class LocalActor final : public MovableActor {
 
   void resume() override { cancel_move(actor_); }
 
-  void forward(const Address& address, wire::Callback<void> done) override {
+  void forward(const Address& address, Callback<void> done) override {
     auto route = directory_.route_after_move(actor_, address);
     if (!route) return done({});  // this node has stopped
     finish_move(actor_, address.text(), std::move(route), [done = std::move(done)] { done({}); });

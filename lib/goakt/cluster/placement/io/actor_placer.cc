@@ -126,7 +126,7 @@ Result<Pid> ActorPlacer::spawn(std::string_view name, std::string_view kind,
   };
   remoting::Client& client = *cluster->client;
   // All of these run on this thread, and so does the pre_start of an actor on this node.
-  const auto start = [&](const KnownMember& member, const wire::Callback<void>& done) {
+  const auto start = [&](const KnownMember& member, const Callback<void>& done) {
     if (member.is_self) return done(keep(spawn_here_(name, kind, options)));
     remoting::RemoteSpawn actor{.name = std::string(name),
                                 .kind = std::string(kind),
@@ -147,7 +147,7 @@ Result<Pid> ActorPlacer::spawn(std::string_view name, std::string_view kind,
       .count_here = std::bind_front(&ActorPlacer::count_here, this),
       .start = start,
       .use_existing = [&](const Address& address) { return keep(client.pid_of(address)); },
-      .wait = [this](Duration delay, const wire::Callback<void>& done) { done(wait(delay)); }};
+      .wait = [this](Duration delay, const Callback<void>& done) { done(wait(delay)); }};
   GOAKT_CHECK(run_spawn(client.runtime(),
                         [&] { return spawn_actor(environment, new_actor(name, kind, options)); }));
   return result;

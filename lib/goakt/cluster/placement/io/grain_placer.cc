@@ -64,7 +64,7 @@ Executor grain_executor(const RemoteAccess& runtime) {
     if (delay == Duration::zero())
       runtime.run_in(ThreadPool::delivery, std::move(task));
     else
-      runtime.at(runtime.clock().now() + delay, std::move(task));
+      runtime.after(delay, std::move(task));
   };
   return Executor(post).inlined(ThreadRole::control);
 }
@@ -135,7 +135,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     std::optional<Error> refusal = {};
   };
 
-  void post_activation(const GrainId& id, const Store::Callback<Pid>& done) {
+  void post_activation(const GrainId& id, const Callback<Pid>& done) {
     grains_.post(id, [weak = weak_from_this(), id, done] {
       if (const auto self = weak.lock()) done(self->activate_claimed(id));
     });
@@ -221,7 +221,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
         .rules = std::bind_front(&SharedRules::cached, cluster.rules),
         .count_here = [this](const std::string&) { return ++own_count_; },
         .start =
-            [this, id, go_record, attempts](const KnownMember& member, wire::Callback<void> done) {
+            [this, id, go_record, attempts](const KnownMember& member, Callback<void> done) {
               strand->serve<void>(std::move(done),
                                   [&] { return try_member(id, go_record, member, attempts); });
             },
@@ -245,8 +245,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     const std::string_view system = member.host.is_goaktd ? runtime_.system().name() : "";
     const Address grain = wire::grain_address(id, system, node.host, node.port);
     const std::string record = wire::encode_grain_like(grain, go_record);
-    const std::function<void(wire::Callback<void>)> request = [this, grain,
-                                                               record](Store::Callback<void> done) {
+    const std::function<void(Callback<void>)> request = [this, grain, record](Callback<void> done) {
       remoting::request_activation(*cluster.client, grain, record, kRemoteActivationTimeout,
                                    std::move(done));
     };

@@ -6,7 +6,7 @@
 
 namespace goakt::cluster {
 
-void SharedLeases::get(Duration ttl, Callback done) {
+void SharedLeases::get(Duration ttl, Callback<etcd::LeaseId> done) {
   using std::chrono::seconds;
   const auto exact = static_cast<std::uint64_t>(std::chrono::ceil<seconds>(ttl).count());
   const seconds rounded(static_cast<seconds::rep>(std::bit_ceil(exact)));
@@ -34,7 +34,7 @@ void SharedLeases::on_granted(std::chrono::seconds ttl, TimePoint usable_until,
   const Lease next = granted ? Lease{*granted, usable_until} : Lease();
   const Lease previous = std::exchange(leases_[ttl], next);
   lock.unlock();
-  for (const Callback& done : previous.waiting) {
+  for (const Callback<etcd::LeaseId>& done : previous.waiting) {
     if (granted)
       done(*granted);
     else

@@ -16,13 +16,11 @@ namespace goakt::cluster {
 // one lease. Thread-safe.
 class SharedLeases {
  public:
-  using Callback = etcd::Api::Callback<etcd::LeaseId>;
-
   // The client must complete its calls before this object is destroyed.
   SharedLeases(etcd::Api& client, const Clock& clock) : client_(client), clock_(clock) {}
 
   // Provides a lease that lasts for at least `ttl` from now, and for less than three times as long.
-  void get(Duration ttl, Callback done);
+  void get(Duration ttl, Callback<etcd::LeaseId> done);
   // Stops using a lease that etcd does not have, as after the loss of its data.
   void forget(etcd::LeaseId id);
 
@@ -31,7 +29,7 @@ class SharedLeases {
     etcd::LeaseId id = 0;
     TimePoint usable_until = TimePoint::min();
     // Is not empty while a grant is in flight.
-    std::vector<Callback> waiting = {};
+    std::vector<Callback<etcd::LeaseId>> waiting = {};
   };
 
   void on_granted(std::chrono::seconds ttl, TimePoint usable_until,
