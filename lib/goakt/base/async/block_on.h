@@ -30,7 +30,7 @@ auto block_on(const Begin& begin, std::optional<Duration> timeout = {},
     GOAKT_ASSERT(!is_virtual || delay <= Duration::zero());
     tasks->add(delay, std::move(task));
   };
-  const auto strand = std::make_shared<Strand>(clock, post);
+  const std::shared_ptr<Strand> strand = std::make_shared<Strand>(clock, post);
   std::optional<Result<T>> result;
   const auto finish = [&](Result<T> value) {
     if (!result) result.emplace(std::move(value));
