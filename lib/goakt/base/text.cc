@@ -128,12 +128,6 @@ constexpr char to_upper(char c) {
   return c >= 'a' && c <= 'z' ? static_cast<char>(c - 'a' + 'A') : c;
 }
 
-std::string format_real(double value, std::chars_format format, int precision) {
-  std::array<char, 512> text;  // The largest number has 309 digits.
-  const auto end = std::to_chars(text.data(), text.data() + text.size(), value, format, precision);
-  return {text.data(), end.ptr};
-}
-
 }  // namespace
 
 std::string lower_case(std::string_view text) {
@@ -154,11 +148,10 @@ bool equal_ignoring_case(std::string_view a, std::string_view b) noexcept {
 }
 
 std::string format_fixed(double value, int decimals) {
-  return format_real(value, std::chars_format::fixed, decimals);
-}
-
-std::string format_general(double value) {
-  return format_real(value, std::chars_format::general, 6);
+  std::array<char, 512> text;  // The largest number has 309 digits.
+  const auto end = std::to_chars(text.data(), text.data() + text.size(), value,
+                                 std::chars_format::fixed, decimals);
+  return {text.data(), end.ptr};
 }
 
 std::optional<double> parse_real(std::string_view text) {

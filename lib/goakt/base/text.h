@@ -43,9 +43,8 @@ constexpr bool is_letter_or_digit(char c) noexcept {
   return is_digit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
 }
 
-// Formats a number as printf does with "%.*f" and "%g".
+// Formats a number as printf does with "%.*f".
 GOAKT_API std::string format_fixed(double value, int decimals);
-GOAKT_API std::string format_general(double value);
 
 // Parses a number with an optional exponent. Returns nothing if `text` contains anything else.
 GOAKT_API std::optional<double> parse_real(std::string_view text);

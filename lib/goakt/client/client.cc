@@ -48,7 +48,7 @@ class ClientDialer final : public remoting::Dialer {
   remoting::SocketDialer sockets_;
 };
 
-// A handle gets the empty name, which check_call() refuses.
+// A handle leaves the call without a receiver, which check_call() refuses.
 ClientCall call_to(RefView to, ClientCall::Type type, Message message) {
   ClientCall call{.type = type, .message = std::move(message)};
   if (to.is_name()) call.actor = to.name();
@@ -57,6 +57,9 @@ ClientCall call_to(RefView to, ClientCall::Type type, Message message) {
 }
 
 Status check_call(const ClientCall& call, Duration timeout) {
+  if (!call.grain && call.actor.empty())
+    return fail(ErrorCode::invalid_argument,
+                "a client needs a name or a grain; it cannot use a handle");
   GOAKT_CHECK(call.grain ? call.grain->validate() : names::check_user_actor(call.actor));
   if (call.type != ClientCall::Type::spawn && !call.message)
     return fail(ErrorCode::invalid_message);

@@ -80,7 +80,7 @@ void TestProbe::expect_terminated(const Ref& actor, Duration within, TestLine at
   const HeldMessage next = take_next(expected, within, deadline_of(within), at);
   const Terminated* const notice = next.message().as<Terminated>();
   if (notice == nullptr) fail_with(expected, next, at);
-  if (notice->actor != actor)
+  if (notice->actor != actor && Ref(next.sender()) != actor)
     fail_with(expected, "Terminated of " + internal::quoted_ref(notice->actor), at);
 }
 

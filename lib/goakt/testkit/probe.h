@@ -174,7 +174,8 @@ class GOAKT_API TestProbe {
 
   // After watch(), the probe receives Terminated when the actor stops, at once if it has stopped.
   void watch(const Ref& actor);
-  // Expects Terminated for the address that was passed to watch() as the next message.
+  // Expects Terminated for that watched address, or for the actor of that handle, as the next
+  // message.
   void expect_terminated(const Ref& actor, Duration within = kTestTimeout,
                          TestLine at = TestLine::current());
 

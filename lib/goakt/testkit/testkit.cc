@@ -1,7 +1,6 @@
 #include "goakt/testkit/testkit.h"
 
 #include "goakt/actor/ask_future.h"
-#include "goakt/actor/cluster/directory.h"
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/virtual_time.h"
@@ -22,7 +21,6 @@
 
 namespace goakt {
 
-using internal::quoted;
 using internal::quoted_ref;
 using internal::TestRun;
 using internal::text_of;
@@ -132,8 +130,8 @@ void TestKit::fail(const std::string& text, TestLine at) const {
   const std::size_t first = dead_letters_.size() - std::min(dead_letters_.size(), kShown);
   for (std::size_t i = first; i < dead_letters_.size(); ++i) {
     const Deadletter& letter = dead_letters_[i];
-    all += "\n  dead letter: " + letter.type + " to " + quoted(text_form(letter.receiver)) + ": " +
-           letter.reason;
+    all += "\n  dead letter: " + letter.type + " to " +
+           internal::quoted(text_form(letter.receiver)) + ": " + letter.reason;
   }
   throw TestFailure(all);
 }
@@ -149,7 +147,8 @@ void TestKit::check_failures(const Ref& may_fail, TestLine at) {
   if (unexpected == run_->failures.end()) return;
   const TestRun::Failure failure = std::move(*unexpected);
   run_->failures.erase(unexpected);
-  fail("actor " + quoted(text_form(failure.address)) + " has failed: " + failure.error.message(),
+  fail("actor " + internal::quoted(text_form(failure.address)) +
+           " has failed: " + failure.error.message(),
        at);
 }
 
@@ -185,11 +184,6 @@ Pid TestKit::spawn_on(std::string_view name, std::string_view kind, const SpawnO
   return *pid;
 }
 
-Result<Pid> TestKit::handle_of(std::string_view name) const {
-  const auto directory = RemoteAccess(*system_).ports().directory;
-  return directory ? directory->handle_of(name) : system_->actor_of(name);
-}
-
 void TestKit::crash(const GrainId& grain, TestLine at) {
   if (!discard_activation(GrainAccess(*system_).find(grain)))
     fail(quoted_ref(grain) + " is not an active durable grain", at);
@@ -220,16 +214,11 @@ void TestKit::run_until(const std::function<bool()>& condition, Duration within,
 }
 
 void TestKit::send(RefView to, Message message, const Pid& from, TestLine at) {
-  const auto tell = [&]() -> Status {
-    if (to.grain() == nullptr) {
-      GOAKT_TRY(const Pid handle, to.is_name() ? handle_of(to.name()) : Result<Pid>(*to.handle()));
-      return handle.tell_from(from, std::move(message));
-    }
-    if (!from) return system_->tell(to, std::move(message));
-    RemoteAccess(*system_).tell(*to.grain(), std::move(message), from);
-    return {};
-  };
-  if (const Status sent = tell(); !sent)
+  if (!message) fail("cannot send an empty message", at);
+  const Status sent = to.handle() != nullptr
+                          ? to.handle()->tell_from(from, std::move(message))
+                          : RemoteAccess(*system_).tell(to, std::move(message), from);
+  if (!sent)
     fail("cannot send a message to " + quoted_ref(Ref(to)) + ": " + sent.error().message(), at);
 }
 

@@ -228,8 +228,6 @@ class GOAKT_API TestKit {
   bool run_system(const std::function<bool()>& done, Duration limit, TestLine at,
                   const Ref& may_fail = {});
   void check_failures(const Ref& may_fail, TestLine at);
-  // Returns a handle that resolves the name for each message, if the kit is a node of a cluster.
-  Result<Pid> handle_of(std::string_view name) const;
   void send(RefView to, Message message, const Pid& from, TestLine at);
   internal::OpenAsk open_ask(RefView to, Message message, Duration timeout);
   // Waits for the reply.

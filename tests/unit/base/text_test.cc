@@ -33,9 +33,6 @@ TEST_CASE("numbers are read and written with a point, whatever the locale") {
   CHECK(format_fixed(1234.5678, 2) == "1234.57");
   CHECK(format_fixed(-0.5, 0) == "-0");
   CHECK(format_fixed(1e300, 1).size() == 303);
-  CHECK(format_general(0.001) == "0.001");
-  CHECK(format_general(100'000) == "100000");
-  CHECK(format_general(1e-7) == "1e-07");
   CHECK(parse_real("0.5") == 0.5);
   CHECK(parse_real("+1e3") == 1000);
   CHECK(std::isinf(parse_real("+Inf").value()));

@@ -99,10 +99,16 @@ bool is_too_large(const Message& message) {
 
 void record(System& system, Deadletter letter) {
   letter.reason = errors::in_one_line(letter.reason);
-  system.options.logger.info("dead letter", {{"receiver", text_form(letter.receiver)},
-                                             {"sender", letter.sender},
-                                             {"type", letter.type},
-                                             {"reason", letter.reason}});
+  if (const Logger& log = system.options.logger; log.enabled(LogLevel::info)) {
+    // The address of an actor on another node says which node that is.
+    const auto text_of = [own = system.address_prefix()](const std::string& address) {
+      return address.starts_with(own) ? text_form(address) : address;
+    };
+    log.info("dead letter", {{"receiver", text_of(letter.receiver)},
+                             {"sender", text_of(letter.sender)},
+                             {"type", letter.type},
+                             {"reason", letter.reason}});
+  }
   system.publish([&] { return letter; });
   system.dead_letters.add(std::move(letter));
 }

@@ -115,10 +115,10 @@ void RemoteAccess::reject_tell(std::string to, Message message, const Pid& from,
   reject(std::move(to), std::move(message), error);
 }
 
-void RemoteAccess::tell(const GrainId& to, Message message, const Pid& from) const {
+Status RemoteAccess::tell(RefView to, Message message, const Pid& from) const {
   const internal::NonBlockingScope non_blocking;
   message.get()->origin = internal::origin_of_actor(from);
-  static_cast<void>(system_.hooks.grains->send(to, std::move(message)));
+  return internal::deliver(system_, to, message.release());
 }
 
 namespace {

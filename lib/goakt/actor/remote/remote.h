@@ -203,8 +203,9 @@ class GOAKT_API RemoteAccess {
   void ask_async(RefView to, Message message, const Pid& from, Duration timeout,
                  std::function<void(Result<Message>)> on_reply) const;
 
-  // As ReceiveContext::tell of the actor `from`, for a grain on any node. Never blocks, as ask().
-  void tell(const GrainId& to, Message message, const Pid& from) const;
+  // As ReceiveContext::try_tell of the actor `from`. Never blocks, as ask(). A message that a grain
+  // refuses also becomes a dead letter.
+  Status tell(RefView to, Message message, const Pid& from) const;
 
   // Sends on a message that a RemoteRoute got, with its sender; an ask is answered by `to`. If it
   // cannot be delivered, it becomes a dead letter, and the ask fails. `was_held`: see

@@ -16,7 +16,7 @@ inline std::string quoted(std::string_view text) {
 }
 
 inline std::string quoted_ref(const Ref& actor) {
-  return quoted(actor.to_string());
+  return internal::quoted(actor.to_string());
 }
 
 inline std::string text_of(Duration time) {

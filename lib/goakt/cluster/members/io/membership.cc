@@ -346,7 +346,7 @@ Status Membership::Impl::open() {
       },
       [this] {
         MutexLock lock(mutex_);
-        end_first_search();
+        if (!stopping_) end_first_search();
       });
   return {};
 }

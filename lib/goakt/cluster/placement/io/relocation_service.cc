@@ -62,7 +62,7 @@ RelocatorOptions RelocationService::relocator_options() {
   options.partitioning = partitioning_;
   options.singletons = cluster_.singletons;
   options.activate_grain = [this](const GrainId& id) {
-    RemoteAccess(system_).tell(id, Message::make<ActivateGrain>(), {});
+    static_cast<void>(RemoteAccess(system_).tell(id, Message::make<ActivateGrain>(), {}));
   };
   options.log = cluster_.log;
   options.on_begun = [this](const std::string& departed, std::size_t actors) {

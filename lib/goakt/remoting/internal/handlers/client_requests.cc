@@ -80,7 +80,7 @@ void call_grain(LocalNode& node, const GrainId& id, Message message, Duration as
     return ask_for_client(node, id, std::move(message), ask_timeout, std::move(responder));
   if (!node.runtime.ports().grains && !GrainAccess(node.system).options_of(id.kind()))
     return acknowledge_call(node, responder, fail(ErrorCode::grain_not_registered));
-  node.runtime.tell(id, std::move(message), {});
+  static_cast<void>(node.runtime.tell(id, std::move(message), {}));
   acknowledge_call(node, responder, {});
 }
 

@@ -137,7 +137,7 @@ void tell_grain(LocalNode& node, const internalpb::RemoteTellGrainRequest& query
       return responder.fail(
           {RemoteCode::invalid_argument, "asynchronous requests must come from actors"});
   } else if (query.one_way()) {
-    node.runtime.tell(call.id, std::move(call.message), {});
+    static_cast<void>(node.runtime.tell(call.id, std::move(call.message), {}));
   } else {
     return node.runtime.ask(call.id, std::move(call.message), {},
                             limit_of(node, request, kGrainTellTimeout),

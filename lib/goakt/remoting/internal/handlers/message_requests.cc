@@ -1,4 +1,3 @@
-#include "goakt/actor/lookup.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/address.h"
 #include "goakt/base/limits.h"
@@ -125,7 +124,7 @@ class TellBatchDelivery {
       sender_name_ = remote.sender;
     }
     if (grain_) {
-      node_.runtime.tell(*grain_, *std::move(message), sender_);
+      static_cast<void>(node_.runtime.tell(*grain_, *std::move(message), sender_));
       return true;
     }
     if (!receiver_.pid)
@@ -153,16 +152,15 @@ class TellBatchDelivery {
     else
       node_.runtime.options().logger.warn(
           "a message from another node has an invalid receiver address",
-          {{"receiver", text_form(remote.receiver)}, {"type", message.type_name()}});
+          {{"receiver", remote.receiver}, {"type", message.type_name()}});
     return true;
   }
 
   // Returns true, as dead_letter() does.
   bool drop_undecodable(const wire::RemoteMessage& remote, const Error& why) {
-    node_.runtime.options().logger.warn("cannot decode a message from another node",
-                                        {{"receiver", text_form(remote.receiver)},
-                                         {"sender", remote.sender},
-                                         {"reason", why.message()}});
+    node_.runtime.options().logger.warn(
+        "cannot decode a message from another node",
+        {{"receiver", remote.receiver}, {"sender", remote.sender}, {"reason", why.message()}});
     record_dead_letter(remote, "invalid message: this node cannot decode it");
     return true;
   }
