@@ -9,11 +9,6 @@ namespace goakt::cluster {
 
 namespace {
 
-using MemberInfo;
-using MemberList;
-using MemberStates;
-using MemberStatus;
-
 // Returns a member whose database takes precedence over `own`, or an empty text.
 std::string find_dissenter(const MemberList& membership, const MemberStates& states,
                            const std::string& own, bool only_older) {
