@@ -90,4 +90,16 @@ TEST_CASE("a node has no adapters but those that its program passes") {
         "datacenter.control-plane: \"nats\" is not part of this program");
 }
 
+TEST_CASE("a member has its id before it joins, but no part of a cluster") {
+  const auto created = node::Node::create(
+      member_with(
+          {{"remoting.bind", "127.0.0.1"}, {"remoting.port", "0"}, {"cluster.peers-port", "4711"}}),
+      Kinds());
+  REQUIRE(created);
+  const manage::LocalNode& local = (*created)->local();
+  CHECK(local.id() == "127.0.0.1:4711");
+  CHECK(local.cluster() == nullptr);
+  CHECK(local.registry() == nullptr);
+}
+
 }  // namespace adapters_test
