@@ -91,6 +91,12 @@ class TestLayers:
                 ("lib/goakt/remoting/server.cc", "discovery/etcd/etcd.h")):
             assert self.problems(path, header), f"{path} -> {header}"
 
+    def test_limits_the_modules_of_a_folder(self):
+        paths = [f"lib/a/{number}{suffix}" for number in range(layers.MAX_MODULES) for suffix in (".h", ".cc")]
+        assert layers.check_sizes([*paths, "lib/a/b/more.h"], self.TABLE) == []
+        assert layers.check_sizes([*paths, "lib/a/more.h"], self.TABLE)
+        assert layers.check_sizes([*paths, "lib/a/more.h"], layers.Table("list lib/a")) == []
+
     def test_refuses_a_table_with_a_cycle(self):
         with pytest.raises(SystemExit, match="a cycle"):
             layers.Table("a: b\nb: c\nc: a\n")

@@ -4,8 +4,10 @@
 A folder includes only what the table allows, and the table has no cycle. The headers of internal/ belong
 to the folder above, whose other headers do not include them. After the line `shared FOLDER`, the folders
 below FOLDER may use its internal headers too; a header that does so is internal itself.
+A folder has at most MAX_MODULES modules, unless the table says `list PATH`.
 """
 
+import collections
 import fnmatch
 import graphlib
 import os
@@ -14,6 +16,7 @@ import re
 from files import PRODUCT, finish, project_files, read
 
 TABLE = "docs/layers.txt"
+MAX_MODULES = 30
 INCLUDE = re.compile(r'^\s*#\s*include\s*[<"]((?:goakt|discovery|controlplane)/[^">]+)[">]', re.M)
 
 
@@ -21,12 +24,16 @@ class Table:
     def __init__(self, text):
         self.allowed = {}  # folder -> folders named in its line
         self.shared = set()  # folders whose internal headers the folders below them may use
+        self.lists = set()  # paths of folders that may have any number of modules
         for number, line in enumerate(text.splitlines(), 1):
             line = line.split("#")[0].strip()
             if not line:
                 continue
             if line.startswith("shared "):
                 self.shared.add(line.split()[1])
+                continue
+            if line.startswith("list "):
+                self.lists.add(line.split()[1])
                 continue
             if ":" not in line:
                 raise SystemExit(f"{TABLE}:{number}: no colon")
@@ -122,12 +129,19 @@ def check(files, table):
     return problems
 
 
+def check_sizes(paths, table):
+    """A module is a header with its source."""
+    modules = collections.Counter(os.path.dirname(stem) for stem in {os.path.splitext(path)[0] for path in paths})
+    return [f"{folder} has {count} modules; divide it, or join the smallest with their concepts"
+            for folder, count in sorted(modules.items()) if count > MAX_MODULES and folder not in table.lists]
+
+
 def main():
     table = Table(read(TABLE))
     files = {name: read(name) for name in project_files(".h", ".cc") if name.startswith(PRODUCT)}
     if not files:
         raise SystemExit("found no sources")
-    problems = check(files, table)
+    problems = check(files, table) + check_sizes(files, table)
     if not problems:
         print(f"    {len(files)} files keep to {TABLE}")
     finish(problems)
