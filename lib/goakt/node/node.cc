@@ -217,6 +217,7 @@ Node::Node(const config::Settings& settings, NodeOptions options, Foundation fou
           [this](std::string_view type, std::string actor, std::string reason) {
             events_.add(type, std::move(actor), std::move(reason));
           })),
+      // From here on, other nodes reach the system and services_, but no later member.
       local_(*system_, *kinds_, id_of_node(settings, services_->self()), birthdate_,
              serve_peers(remoting_.get(), *system_, *services_, *audit_log_)),
       health_(local_, *lifecycle_, *application_),

@@ -146,12 +146,12 @@ class GOAKT_API Node {
   const std::shared_ptr<observe::TraceExporter> trace_exporter_;
   const NodeOptions options_;
   const std::shared_ptr<manage::Lifecycle> lifecycle_;
-  const std::unique_ptr<observe::AuditLog> audit_log_;
+  const std::unique_ptr<observe::AuditLog> audit_log_;  // outlives remoting, which writes to it
   const std::unique_ptr<ActorSystem> system_;
   const std::unique_ptr<Remoting> remoting_;
   std::shared_ptr<datacenter::Datacenters> datacenters_;
   const std::shared_ptr<cluster::DatabaseAgreement> database_agreement_;
-  // These five are set by start() in a cluster; the last one only with an actor registry.
+  // start() sets these in a cluster, but bulk_ and maintenance_ only with an actor registry.
   std::unique_ptr<SharedStore> store_;
   std::shared_ptr<cluster::Membership> membership_;
   std::unique_ptr<discovery::PeerFinder> peer_finder_;  // reports to membership_
@@ -166,7 +166,7 @@ class GOAKT_API Node {
   manage::LocalNode local_;
   const manage::Health health_;
   const manage::Spawner spawner_;
-  std::unique_ptr<maintenance::Maintenance> maintenance_;  // as bulk_
+  std::unique_ptr<maintenance::Maintenance> maintenance_;
   maintenance::Operations operations_;  // last: running operations use everything above
 };
 

@@ -5,7 +5,6 @@
 #include "goakt/base/errors.h"
 #include "goakt/manage/local_node.h"
 #include "goakt/net/endpoint.h"
-#include "goakt/node/remoting.h"
 #include "goakt/remoting/client.h"
 
 #include <algorithm>

@@ -12,7 +12,6 @@
 #include "goakt/base/type_names.h"
 #include "goakt/manage/local_node.h"
 #include "goakt/manage/spawner.h"
-#include "goakt/node/remoting.h"
 #include "goakt/remoting/actor_calls.h"
 #include "goakt/remoting/client.h"
 #include "goakt/wire/member_requests.h"

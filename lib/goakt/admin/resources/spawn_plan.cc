@@ -8,7 +8,6 @@
 #include "goakt/datacenter/selection.h"
 #include "goakt/maintenance/maintenance.h"
 #include "goakt/manage/spawner.h"
-#include "goakt/node/remoting.h"
 #include "goakt/remoting/client.h"
 
 #include <chrono>
