@@ -90,9 +90,7 @@ Error ask_timeout_error(const Pid& to, std::string_view type, std::chrono::nanos
 tl::unexpected<Error> give_up(System& system, ReplySlot& slot, RefView to, std::string_view type,
                               std::chrono::nanoseconds timeout) {
   release_slot(slot);
-  dead_letter(system, path_of(*system.no_sender), path_of(system, to), type, kNoReplyInTime);
-  if (to.handle() == nullptr) return fail(ErrorCode::request_timeout);
-  return unexpected(ask_timeout_error(*to.handle(), type, timeout));
+  return unexpected(report_ask_timeout(system, to, type, timeout));
 }
 
 Result<Message> ask_and_wait(const Pid& to, Envelope* message, std::chrono::nanoseconds timeout,
@@ -182,6 +180,13 @@ Result<Message> ask_inactive_grain(System& system, const GrainId& id, Message me
     blocked.emplace(*this_thread.running, Awaited{nullptr, std::make_shared<GrainId>(id)}, origin);
   static_cast<void>(system.hooks.grains->route(id, std::move(message)));  // An error is the reply.
   return await_reply(system, *slot, id, type, timeout, timeout);
+}
+
+Error report_ask_timeout(System& system, RefView to, std::string_view type,
+                         std::chrono::nanoseconds timeout) {
+  dead_letter(system, path_of(*system.no_sender), path_of(system, to), type, kNoReplyInTime);
+  if (to.handle() == nullptr) return Error(ErrorCode::request_timeout);
+  return ask_timeout_error(*to.handle(), type, timeout);
 }
 
 Result<ReplySlot*> open_blocking_ask(System& system, Envelope& message,

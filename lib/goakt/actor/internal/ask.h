@@ -36,6 +36,10 @@ Result<ReplySlot*> open_blocking_ask(System& system, Envelope& message,
 Result<Message> await_reply(System& system, ReplySlot& slot, RefView to, std::string_view type,
                             std::chrono::nanoseconds timeout, std::chrono::nanoseconds left);
 
+// Records the dead letter of an ask that had no reply in time, and returns its error.
+Error report_ask_timeout(System& system, RefView to, std::string_view type,
+                         std::chrono::nanoseconds timeout);
+
 // What an actor waits for while it handles no other messages. Both are null for anything but an
 // ask.
 struct Awaited {

@@ -241,10 +241,7 @@ void RemoteAccess::publish(Event event) const {
 }
 
 Error RemoteAccess::report_timeout(RefView to, std::string_view type, Duration timeout) const {
-  const Pid* const actor = to.handle();
-  record_dead_letter({}, internal::path_of(system_, to), type, internal::kNoReplyInTime);
-  return actor != nullptr ? internal::ask_timeout_error(*actor, type, timeout)
-                          : Error(ErrorCode::request_timeout);
+  return internal::report_ask_timeout(system_, to, type, timeout);
 }
 
 void RemoteAccess::record_dead_letter(std::string_view sender, std::string_view receiver,
