@@ -86,8 +86,8 @@ class ActorStarter {
   }
 
  private:
-  // Only a grain that cannot start keeps the node from starting. Its role may be that of a member
-  // that joins later, and its record that of a node whose failure has not been noticed yet.
+  // In a cluster, a failure may be that of another member, or its record that of a node whose end
+  // has not been noticed yet. Neither must keep this node from starting.
   Status activate(const SpawnRequest& grain, const GrainOptions& options) {
     const GrainId id(grain.kind, grain.name);
     const Duration timeout =
@@ -96,8 +96,7 @@ class ActorStarter {
     const auto active = node_.system().ask(id, ActivateGrain(), timeout);
     if (active) return {};
     const Error& error = active.error();
-    if (error.is(ErrorCode::grain_activation_failure) || error.is(ErrorCode::state_unreadable) ||
-        error.is(ErrorCode::state_unavailable) || !node_.system().is_running())
+    if (!is_clustered_ || !node_.system().is_running())
       return unexpected(actor_error(grain, "cannot be started: " + error.message())
                             .with_hint(std::string(error.hint())));
     log_.warn("grain not activated", {{"actor", id.text()}, {"reason", error.message()}});

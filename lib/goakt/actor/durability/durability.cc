@@ -116,7 +116,6 @@ Duration Durability::delay_of_load() {
 Task<Status> Durability::load(ReceiveContext& ctx) {
   if (activation_) end_activation(Error(ErrorCode::state_unavailable));
   gate_.drop_staged();
-  client_->start_polling();
   if (const Duration delay = delay_of_load(); delay.count() > 0) {
     Status woken = co_await ctx.sleep(delay);
     if (!woken) co_return woken;
