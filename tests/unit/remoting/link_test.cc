@@ -158,7 +158,7 @@ TEST_CASE("the watches of a node that was never a member end if it refuses conne
 
 TEST_CASE("one node cannot take all the room for remote watchers") {
   using goakt::internal::RemoteWatches;
-  RemoteWatches watches;
+  RemoteWatches watches([](std::string_view) { return false; });
   const Pid actor;
   while (watches.add_remote_watcher(actor, "a:1")) continue;
   CHECK(watches.remote_watchers() == RemoteWatches::kMaxWatchersPerNode);
