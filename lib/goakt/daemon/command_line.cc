@@ -5,6 +5,7 @@
 #include "goakt/config/keys.h"
 #include "goakt/daemon/exit_codes.h"
 #include "goakt/node/settings_check.h"
+#include "goakt/plugin/application.h"
 #include "goakt/rest/listen_address.h"
 
 #include <CLI/CLI.hpp>

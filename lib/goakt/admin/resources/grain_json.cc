@@ -1,6 +1,7 @@
 #include "goakt/admin/resources/grain_json.h"
 
 #include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/lookup.h"
 #include "goakt/admin/resources/actor_json.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/manage/local_node.h"

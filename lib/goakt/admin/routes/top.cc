@@ -1,5 +1,6 @@
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/inspect.h"
+#include "goakt/actor/lookup.h"
 #include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/resources/actor_filter.h"
 #include "goakt/admin/resources/actor_json.h"

@@ -5,6 +5,7 @@
 #include "goakt/admin/routes/routes.h"
 #include "goakt/manage/local_node.h"
 #include "goakt/rest/gateway/message_body.h"
+#include "goakt/schema/message_json.h"
 
 #include <memory>
 #include <string>
