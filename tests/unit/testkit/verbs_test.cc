@@ -102,7 +102,10 @@ class Stage {
       return {};
     };
     const goakt::Reentrancy requests{.mode = goakt::ReentrancyMode::allow_all};
-    return kit().system().spawn_function("caller", receive, {.reentrancy = requests}).value();
+    const Result<Pid> pid =
+        kit().system().spawn_function("caller", receive, {.reentrancy = requests});
+    REQUIRE(pid);
+    return *pid;
   }
 
   // Lets an actor take one step, and then a second pass.
