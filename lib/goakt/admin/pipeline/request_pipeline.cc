@@ -143,9 +143,9 @@ Response RequestPipeline::respond_while_starting(Request& request) const {
 Response RequestPipeline::process(Request& request) {
   if (is_console_path(request.path)) return run_route(request);
   if (!is_open_) return respond_while_starting(request);
+  if (const auto details = read_common_parameters(request)) return details->to_response(request);
   if (const auto located = forwarder_.locate(request); !located)
     return located.error().to_response(request);
-  if (const auto details = read_common_parameters(request)) return details->to_response(request);
   const std::string_view fields = request.query_value("fields");
   if (std::ranges::count(fields, ',') >= kMaxSelectedFields)
     return ProblemDetails(
