@@ -180,7 +180,7 @@ void count_crash(const manage::LocalNode& node, const Logger& log) {
   const auto report = [&](const Status& counted) {
     if (!counted) log.log(LogLevel::error, "the crash was not counted", counted.error());
   };
-  if (node.registry() != nullptr)
+  if (node.registry() != nullptr && !actor.top_level.empty())
     report(node.registry()->relocator.count_crash(std::string(actor.top_level), cause));
   if (actor.durable_id.empty()) return;
   const auto database =
@@ -215,7 +215,7 @@ CrashCounter::CrashCounter(const manage::LocalNode& node, Logger log)
         while (::sem_wait(&the_crash.wakes_counter) != 0) {
         }
         if (!the_crash.is_described) return;
-        if (!the_crash.actor.top_level.empty()) count_crash(node, log);
+        count_crash(node, log);
         log.flush();
         the_crash.is_counted = true;
       }) {}
