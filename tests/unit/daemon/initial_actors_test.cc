@@ -130,7 +130,7 @@ TEST_CASE("a start hook that fails or throws is reported with the name of its pl
   CHECK(result_of([](ActorSystem&) -> Status { throw std::runtime_error("no key"); }) ==
         "plugin bank: its start hook failed: exception: no key");
   CHECK(result_of([](ActorSystem&) -> Status { throw 1; }) ==
-        "plugin bank: its start hook failed: exception");
+        "plugin bank: its start hook failed: exception: unknown exception");
 }
 
 TEST_CASE("the first actor that does not start is reported, and later ones are not started") {
