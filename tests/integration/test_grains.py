@@ -93,8 +93,8 @@ def test_a_grain_has_one_activation_where_its_kind_says(folder, store):
         assert callers[0].ask("backend/ann@example.com / ü")["value"] == 2
 
         assert callers[0].call("backend/broken")["detail"] == "grain activation failed\nit is broken"
-        assert callers[0].call("unknown/1")["code"] == "kind-not-registered"
-        assert callers[0].call("counter/" + "x" * 250)["code"] == "invalid-argument"
+        assert callers[0].call("unknown/1")["detail"].startswith("grain type is not registered")
+        assert callers[0].call("counter/" + "x" * 250)["detail"].startswith("invalid id of a grain")
         callers[1].ask("brief/1")
         eventually("the idle grain is deactivated", lambda: activations(nodes[1], "brief/1", "deactivated"))
         eventually("the records are removed", lambda: not has_record("brief/1") and not has_record("backend/broken"))
@@ -162,7 +162,7 @@ def test_a_node_without_the_kind_passes_calls_on_and_activations_wait_for_the_qu
         assert "backend" in here.call("backend/1")["detail"]
         owner.ctl("cordon", "self")
         assert "is cordoned" in there.call("counter/3")["detail"]
-        assert there.call("unknown/1")["code"] == "kind-not-registered"
+        assert there.call("unknown/1")["detail"].startswith("grain type is not registered")
         owner.ctl("uncordon", "self")
         gateway.stop()
         wait_for_members(owner, [cluster.id(0)])

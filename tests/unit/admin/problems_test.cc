@@ -32,10 +32,12 @@ class HeldLog final : public LogSink {
   const std::shared_future<void> opened_;
 };
 
-// Answers when it may.
+// Answers when it may, and then stops.
 class Held final : public Actor {
-  google::protobuf::StringValue say(const google::protobuf::StringValue& text) {
+  google::protobuf::StringValue say(const google::protobuf::StringValue& text,
+                                    ReceiveContext& ctx) {
     opened_.wait();
+    ctx.shutdown();
     return text;
   }
 
@@ -167,7 +169,7 @@ TEST_CASE("a call that still waits in the mailbox when the node stops can be ret
   });
   CHECK(eventually([&] { return pid->mailbox_depth() == 1; }));
   auto stopped = std::async(std::launch::async, [&] { return running.node().stop(); });
-  CHECK(eventually([&] { return pid->is_stopping(); }));
+  CHECK(eventually([&] { return !system.is_running(); }));
   gate.set_value();
   const auto response = waiting.get();
   CHECK(response.status == 503);
