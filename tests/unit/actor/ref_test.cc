@@ -50,6 +50,8 @@ class Member final : public Actor {
   explicit Member(Journal* journal) : journal_(journal) {}
 
   Task<Status> pre_start_async(ReceiveContext& ctx) override {
+    if (ctx.self().name() == "slow") co_return co_await ctx.sleep(20s);
+    if (ctx.self().name() == "broken") co_return fail(ErrorCode::invalid_argument);
     if (ctx.self().name() != "curious") co_return Status();
     const Chain nothing;
     auto reply = co_await ctx.ask<Ack>("a", nothing, 1s);
@@ -186,9 +188,9 @@ TEST_CASE("a watch of an unknown name or of a grain that cannot be reached ends 
     ctx.watch("nobody");
     ctx.watch(GrainId("unknown/g"));
     ctx.watch(MemberId("g"));
-  }) == "nobody");
+  }) == "nobody grain/unknown/g");
   CHECK(club.system->dead_letters_count() == 1);
-  CHECK(club.pass(1min) == "grain/unknown/g");
+  CHECK(club.pass(1min) == "");
 
   // A lookup that fails for another reason leaves a dead letter.
   const auto add_twin = [&](ReceiveContext& ctx) {
@@ -198,6 +200,16 @@ TEST_CASE("a watch of an unknown name or of a grain that cannot be reached ends 
   club.in_a(add_twin);
   CHECK(club.in_a([](ReceiveContext& ctx) { ctx.watch("twin"); }) == "twin");
   CHECK(club.system->dead_letters_count() == 2);
+}
+
+TEST_CASE("a watch outlasts a slow activation, and ends if the activation has failed") {
+  Club club;
+  CHECK(club.in_a([](ReceiveContext& ctx) {
+    ctx.watch(MemberId("slow"));
+    ctx.watch(MemberId("broken"));
+  }) == "");
+  CHECK(club.pass(1min) == "grain/member/broken");
+  CHECK(club.stop(MemberId("slow")) == "grain/member/slow");
 }
 
 TEST_CASE("a schedule for a name or a grain outlives their actors") {

@@ -139,6 +139,11 @@ Status Grains::send(const GrainId& id, Message message) {
   return emit(now, [&] { return Delivery{id, std::move(message)}; });
 }
 
+Duration Grains::activation_timeout(const GrainId& id) const {
+  const GrainKind* const kind = find_kind(id.kind());
+  return kind != nullptr ? kind->options.activation_timeout : GrainOptions().activation_timeout;
+}
+
 Status Grains::route(const GrainId& id, Message message) {
   GrainDirectory* const directory = system_.ports.grains.get();
   if (Status valid = id.validate(); !valid)

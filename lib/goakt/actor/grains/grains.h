@@ -49,6 +49,7 @@ class Grains final : public GrainHooks {
   Pid find_active(const GrainId& id) const override;
   Status send(const GrainId& id, Message message) override;
   Status route(const GrainId& id, Message message) override;
+  Duration activation_timeout(const GrainId& id) const override;
 
   bool has_waiting_messages() const { return waiting_ != 0; }
 

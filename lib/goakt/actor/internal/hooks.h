@@ -128,6 +128,8 @@ class GrainHooks : public Feature {
   virtual Status send(const GrainId& id, Message message) = 0;
   // As send(), for a grain that was not found to be active. Never blocks.
   virtual Status route(const GrainId& id, Message message) = 0;
+  // Returns how long an activation may take. For a kind that this node lacks, that is the default.
+  virtual Duration activation_timeout(const GrainId& id) const = 0;
 
   // The grain has got a PoisonPill.
   virtual void deactivate(Cell& cell) = 0;

@@ -9,6 +9,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/internal/watch.h"
 #include "goakt/actor/messages.h"
+#include "goakt/base/checked_time.h"
 
 #include <algorithm>
 #include <memory>
@@ -64,9 +65,12 @@ void NamedWatches::look_up(Cell& cell, const Ref& target, std::uint64_t lookup) 
   }
   Message question = Message::make<WatchGrain>();
   question.get()->origin = origin_of_actor(pid_of(cell));
-  deliver_or_dead_letter(system, target, question.release());
-  // The message may be lost with an activation or a node that ends.
-  system.timers.after(system.options.ask_timeout, [report] { report(Pid()); });
+  if (!deliver(system, target, question.release())) return report(Pid());
+  // The message may be lost with an activation or a node that ends. Giving up earlier would report
+  // the end of a grain that is still starting.
+  const Duration start = system.hooks.grains->activation_timeout(*target.grain());
+  system.timers.at(time_after(time_after(system.clock.now(), start), system.options.ask_timeout),
+                   [report] { report(Pid()); });
 }
 
 void NamedWatches::on_found(Cell& cell, const Ref& target, const Pid& actor) {
