@@ -187,6 +187,7 @@ def test_a_durable_message_that_crashes_two_members_is_quarantined(folder, etcd)
         for name, reply in (("a", {"value": -1}), ("b", {})):
             eventually(f"{name} replies", lambda name=name, reply=reply: call(survivor, name, "Get")[1].get("message") == reply,
                        CRASH_DETECTION)
+        assert not [node for node in nodes if "WakeUp" in node.log()], "a lost wake-up is no dead letter"
 
 
 def test_a_member_without_the_kind_wakes_its_grains_and_cannot_have_one_spawned(folder):
@@ -202,7 +203,7 @@ def test_a_member_without_the_kind_wakes_its_grains_and_cannot_have_one_spawned(
         sql(folder, "CREATE TRIGGER no_poll AFTER UPDATE OF due ON messages BEGIN UPDATE messages SET wake = 9e18; END")
         second.ctl("state", "retry", f"{KIND}/a/1")
         eventually("the reminder activates its grain", lambda: sql(folder, "SELECT id FROM messages") == [])
-        assert ask(second, "a") == 7
+        assert ask(first, "a") == 7
 
 
 def test_a_cluster_refuses_a_database_for_each_member(folder):

@@ -16,7 +16,7 @@ namespace {
 // GoAkt has no Ack. It is sent as a google.protobuf.Empty in which field 100 is set, so that Go
 // callers get a reply as well.
 constexpr std::string_view kAckPayload("\0\0\0\x20\0\0\0\x15google.protobuf.Empty\xa0\x06\x01", 32);
-// An empty message with the name of the C++ type, which is how dead letters recognize it.
+// An empty message with a name by which dead_letters.cc recognizes it.
 constexpr std::string_view kWakeUpPayload("\0\0\0\x15\0\0\0\x0dgoakt::WakeUp", 21);
 constexpr std::string_view kActivatePayload("\0\0\0\x1c\0\0\0\x14goakt::ActivateGrain", 28);
 constexpr std::string_view kWatchPayload("\0\0\0\x23\0\0\0\x1bgoakt::internal::WatchGrain", 35);
