@@ -141,7 +141,8 @@ Status Grains::send(const GrainId& id, Message message) {
 
 Duration Grains::activation_timeout(const GrainId& id) const {
   const GrainKind* const kind = find_kind(id.kind());
-  return kind != nullptr ? kind->options.activation_timeout : GrainOptions().activation_timeout;
+  return kind != nullptr ? kind->recipe.options.activation_timeout
+                         : GrainOptions().activation_timeout;
 }
 
 Status Grains::route(const GrainId& id, Message message) {
