@@ -28,6 +28,12 @@ namespace goakt::manage {
 [[nodiscard]] GOAKT_API Result<std::optional<std::string>> find_other_node(const LocalNode& node,
                                                                            std::string_view actor);
 
+// Returns true if the error of a lookup says that no node runs the actor now. It does not block.
+inline bool runs_nowhere(const Error& lookup) {
+  return lookup.is(ErrorCode::actor_not_found) || lookup.is(ErrorCode::relocation_in_progress) ||
+         lookup.is(ErrorCode::quarantined);
+}
+
 // Finds an actor to which messages can be sent, on any node if the cluster has an actor registry:
 // NAME, or PARENT/NAME. Errors: those of find_here().
 [[nodiscard]] GOAKT_API Result<Pid> find_on_any_node(const LocalNode& node, std::string_view name);

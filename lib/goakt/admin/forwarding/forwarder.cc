@@ -106,11 +106,6 @@ std::optional<std::string> find_failed(std::string_view remoting_address,
   return std::nullopt;
 }
 
-// Any member can stop such an actor.
-bool runs_nowhere(const Error& lookup) {
-  return lookup.is(ErrorCode::relocation_in_progress) || lookup.is(ErrorCode::quarantined);
-}
-
 bool reports_missing_actor(const Response& response) {
   if (response.status != http_status(Problem::actor_not_found)) return false;
   const auto details = Json::parse(response.body);
@@ -133,7 +128,8 @@ OrProblem<OtherNode> find_node_of_named_actor(Request& request, const manage::Lo
   if (is_leaving(node) && !find_here(node, actor))
     return problem(Problem::stopping, "the node is leaving the cluster");
   const auto other = find_other_node(node, actor);
-  if (!other && (request.method != "DELETE" || !runs_nowhere(other.error())))
+  // Any member can stop an actor that runs nowhere.
+  if (!other && (request.method != "DELETE" || !manage::runs_nowhere(other.error())))
     return problem(other.error());
   if (node.cluster() != nullptr) request.actor = actor;
   return other.value_or(std::nullopt);

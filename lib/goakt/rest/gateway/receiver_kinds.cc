@@ -6,6 +6,7 @@
 #include "goakt/base/async/pending_call.h"
 #include "goakt/base/limits.h"
 #include "goakt/manage/local_node.h"
+#include "goakt/manage/lookup.h"
 #include "goakt/remoting/actor_calls.h"
 #include "goakt/remoting/client.h"
 #include "goakt/schema/message_json.h"
@@ -27,11 +28,6 @@ void ask_for_kind(const Pid& actor, const manage::LocalNode& node, Duration time
       .then([&node, done = std::move(done)](Result<std::string> kind) {
         done(std::move(kind).map([&](const std::string& name) { return node.kinds().find(name); }));
       });
-}
-
-bool runs_nowhere(const Error& lookup) {
-  return lookup.is(ErrorCode::actor_not_found) || lookup.is(ErrorCode::relocation_in_progress) ||
-         lookup.is(ErrorCode::quarantined);
 }
 
 }  // namespace
@@ -71,7 +67,8 @@ void KindCache::read(const std::string& name, std::function<void(Result<const Ki
       .ports()
       .directory->resolve(name, [&node = node_, finish, done](Result<Pid> actor) {
         if (actor) return ask_for_kind(*actor, node, kKindTimeout, finish);
-        if (runs_nowhere(actor.error())) return finish(unexpected(std::move(actor).error()));
+        if (manage::runs_nowhere(actor.error()))
+          return finish(unexpected(std::move(actor).error()));
         done(unexpected(std::move(actor).error()));
       });
 }
