@@ -36,7 +36,9 @@ const MessageType& TypeRegistry::intern(const MessageType& candidate, bool uniqu
   std::unique_lock lock(t.mutex);
   if (!unique) {
     if (const auto it = t.by_name.find(candidate.name); it != t.by_name.end()) {
-      if (it->second->size == candidate.size && it->second->is_inline == candidate.is_inline)
+      // g++ names the types of goakt::internal without their namespace, like an application's.
+      if (it->second->size == candidate.size && it->second->is_inline == candidate.is_inline &&
+          it->second->is_control == candidate.is_control)
         return *it->second;
     }
   }

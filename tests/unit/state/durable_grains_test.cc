@@ -11,6 +11,8 @@
 #include <memory>
 #include <string>
 
+struct WakeUp {};
+
 namespace durable_grains_test {
 
 using namespace std::chrono_literals;
@@ -87,6 +89,11 @@ TEST_CASE("a durable message to an id that no grain can have is not stored") {
   REQUIRE(kit.system().register_grain<Purse>());
   const auto given = kit.system().ask(GrainOf<Purse>("ann"), Give{std::string(245, 'x')}, 1s);
   CHECK(given.error().is(ErrorCode::invalid_grain_identity));
+}
+
+TEST_CASE("a message of an application may have the name of the runtime's wake-up") {
+  CHECK(message_type<internal::WakeUp>().is_control);
+  CHECK_FALSE(message_type<::WakeUp>().is_control);
 }
 
 TEST_CASE("a durable class cannot be registered under another kind") {
