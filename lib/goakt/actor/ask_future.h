@@ -21,9 +21,9 @@ class System;
 }  // namespace internal
 
 // An ask whose reply is fetched later, so that one thread can have many asks open. For the admin
-// API and the test kit, not for applications. All messages of the thread, tells and asks, arrive in
-// the order in which it sent them. Use a future on one thread at a time. Destroying it ends the
-// ask: its message is dropped unless a handler has begun.
+// API, the cluster and the test kit; this header is not installed. All messages of the thread,
+// tells and asks, arrive in the order in which it sent them. Use a future on one thread at a time.
+// Destroying it ends the ask: its message is dropped unless a handler has begun.
 class GOAKT_API AskFuture {
  public:
   // Sends the message. Errors: those of ActorSystem::ask that occur before the reply. For a grain,

@@ -2,7 +2,6 @@
 
 #include "goakt/actor/internal/admission.h"
 #include "goakt/actor/internal/async.h"
-#include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/extension.h"
@@ -15,7 +14,6 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/internal/watch.h"
 #include "goakt/actor/lookup.h"
-#include "goakt/base/checked_time.h"
 #include "goakt/base/handler_error.h"
 
 #include <algorithm>

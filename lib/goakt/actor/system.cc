@@ -4,7 +4,6 @@
 #include "goakt/actor/internal/ask.h"
 #include "goakt/actor/internal/completion.h"
 #include "goakt/actor/internal/delivery.h"
-#include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/shutdown.h"
 #include "goakt/actor/internal/spawn.h"
 #include "goakt/actor/internal/system.h"

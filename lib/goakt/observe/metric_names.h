@@ -12,12 +12,6 @@ namespace goakt::observe {
 // The name of the meter in GoAkt.
 inline constexpr std::string_view kMeterScope = "github.com/Tochemey/goakt/v3/telemetry";
 
-// Names of attributes. Instruments of the actor system have only the first one.
-inline constexpr std::string_view kActorSystem = "actor.system";
-inline constexpr std::string_view kActorName = "actor.name";
-inline constexpr std::string_view kActorKind = "actor.kind";
-inline constexpr std::string_view kActorAddress = "actor.address";
-
 struct Instrument {
   std::string_view name;
   std::string_view unit;  // Empty for counts.

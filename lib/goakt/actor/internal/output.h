@@ -13,7 +13,8 @@
 // Everything that the code of an actor sends, starts or stops passes emit(). The output of most
 // actors leaves at once. That of a durable actor waits behind a gate until the state that it may
 // reveal is committed, and is discarded if the commit fails. An actor's own timers, subscriptions
-// and watches are no output: they only make it receive messages.
+// and watches of handles are no output: they only make it receive messages. A watch of a name or a
+// grain is, because its lookup may activate the grain.
 namespace goakt::internal {
 
 // The result of an ask. That of a tell with an idempotency key is only stored, not sent.

@@ -5,7 +5,6 @@
 #include "goakt/actor/remote/remote.h"
 #include "goakt/admin/forwarding/member_request.h"
 #include "goakt/admin/resources/grain_json.h"
-#include "goakt/admin/resources/query_values.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/errors.h"
 #include "goakt/cluster/go/go_requests.h"
@@ -15,6 +14,7 @@
 #include "goakt/manage/metered_store.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remoting/client.h"
+#include "goakt/rest/query.h"
 
 #include <cstdint>
 #include <functional>

@@ -4,7 +4,6 @@
 #include "goakt/admin/forwarding/datacenter_routing.h"
 #include "goakt/admin/forwarding/member_request.h"
 #include "goakt/admin/forwarding/remoting_adapter.h"
-#include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/routes/grains.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/base/errors.h"
@@ -14,6 +13,7 @@
 #include "goakt/manage/local_node.h"
 #include "goakt/manage/lookup.h"
 #include "goakt/net/endpoint.h"
+#include "goakt/rest/query.h"
 
 #include <optional>
 #include <string>

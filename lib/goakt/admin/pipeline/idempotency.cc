@@ -2,7 +2,7 @@
 
 #include "goakt/admin/rest.h"
 #include "goakt/base/limits.h"
-#include "goakt/rest/auth/access.h"
+#include "goakt/rest/auth/tokens.h"
 
 #include <algorithm>
 #include <charconv>

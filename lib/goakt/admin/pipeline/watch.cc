@@ -1,8 +1,8 @@
 #include "goakt/admin/pipeline/watch.h"
 
 #include "goakt/admin/resources/object_stream.h"
-#include "goakt/admin/resources/query_values.h"
 #include "goakt/base/formats/volatile_members.h"
+#include "goakt/rest/query.h"
 
 #include <map>
 #include <thread>

@@ -2,7 +2,6 @@
 
 #include "goakt/admin/forwarding/forwarder.h"
 #include "goakt/admin/forwarding/member_request.h"
-#include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/needs.h"
 #include "goakt/base/text.h"

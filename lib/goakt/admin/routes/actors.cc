@@ -4,7 +4,6 @@
 #include "goakt/admin/resources/actor_filter.h"
 #include "goakt/admin/resources/actor_json.h"
 #include "goakt/admin/resources/cursor.h"
-#include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/resources/rates.h"
 #include "goakt/admin/resources/spawn_body.h"
 #include "goakt/admin/resources/spawn_plan.h"
@@ -14,6 +13,7 @@
 #include "goakt/manage/local_node.h"
 #include "goakt/manage/lookup.h"
 #include "goakt/manage/spawner.h"
+#include "goakt/rest/query.h"
 
 #include <algorithm>
 #include <optional>

@@ -1,6 +1,5 @@
 #include "goakt/admin/forwarding/member_request.h"
 #include "goakt/admin/resources/actor_json.h"
-#include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/rest.h"
 #include "goakt/admin/routes/datacenters.h"
 #include "goakt/admin/routes/members.h"

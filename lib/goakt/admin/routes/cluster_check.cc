@@ -2,12 +2,12 @@
 #include "goakt/admin/findings/monitor.h"
 #include "goakt/admin/forwarding/member_request.h"
 #include "goakt/admin/resources/actor_json.h"
-#include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/needs.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/text.h"
 #include "goakt/manage/local_node.h"
+#include "goakt/rest/query.h"
 
 #include <algorithm>
 #include <chrono>

@@ -17,7 +17,7 @@
 #include "goakt/base/uuid.h"
 #include "goakt/maintenance/operations.h"
 #include "goakt/manage/local_node.h"
-#include "goakt/rest/auth/access.h"
+#include "goakt/rest/auth/tokens.h"
 #include "goakt/rest/gateway/ask_problem.h"
 #include "goakt/schema/message_json.h"
 

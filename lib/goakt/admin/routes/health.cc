@@ -1,10 +1,10 @@
 #include "goakt/manage/health.h"
 
 #include "goakt/actor/inspection/inspect.h"
-#include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/rest.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/mutex.h"
+#include "goakt/rest/query.h"
 
 #include <chrono>
 #include <map>

@@ -1,8 +1,8 @@
 #include "goakt/admin/forwarding/member_request.h"
-#include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/type_names.h"
 #include "goakt/manage/local_node.h"
+#include "goakt/rest/query.h"
 #include "goakt/schema/message_types.h"
 
 #include <chrono>

@@ -1,6 +1,5 @@
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/inspect.h"
-#include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/forwarding/member_request.h"
 #include "goakt/admin/forwarding/remoting_adapter.h"
 #include "goakt/admin/resources/actor_json.h"

@@ -2,11 +2,11 @@
 #include "goakt/admin/resources/cursor.h"
 #include "goakt/admin/resources/object_stream.h"
 #include "goakt/admin/resources/operation_json.h"
-#include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/maintenance/maintenance.h"
 #include "goakt/maintenance/move_operation.h"
 #include "goakt/manage/local_node.h"
+#include "goakt/rest/query.h"
 
 #include <thread>
 

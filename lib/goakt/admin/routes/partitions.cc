@@ -1,10 +1,10 @@
-#include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/routes/needs.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/store/io/map_store.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/manage/local_node.h"
+#include "goakt/rest/query.h"
 
 #include <algorithm>
 #include <charconv>

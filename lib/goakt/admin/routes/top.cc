@@ -6,10 +6,10 @@
 #include "goakt/admin/resources/actor_json.h"
 #include "goakt/admin/resources/each_actor.h"
 #include "goakt/admin/resources/grain_json.h"
-#include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/mutex.h"
 #include "goakt/manage/local_node.h"
+#include "goakt/rest/query.h"
 
 #include <algorithm>
 #include <thread>

@@ -3,12 +3,12 @@
 #include "goakt/admin/forwarding/remoting_adapter.h"
 #include "goakt/admin/resources/actor_json.h"
 #include "goakt/admin/resources/grain_json.h"
-#include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/resources/rates.h"
 #include "goakt/admin/routes/datacenters.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/manage/local_node.h"
 #include "goakt/manage/lookup.h"
+#include "goakt/rest/query.h"
 
 #include <algorithm>
 
