@@ -48,4 +48,9 @@ class AdminMetrics {
   Quota waits_;
 };
 
+// The response to a request for which begin_wait() has no permit.
+inline ProblemDetails too_many_waits() {
+  return {Problem::rate_limited, "too many requests are waiting"};
+}
+
 }  // namespace goakt::admin

@@ -1,4 +1,4 @@
-#include "goakt/admin/routes/openapi.h"
+#include "goakt/admin/resources/openapi.h"
 
 #include "tests/unit/admin/running_node.h"
 

@@ -4,8 +4,7 @@
 #include "goakt/admin/forwarding/datacenter_routing.h"
 #include "goakt/admin/forwarding/member_request.h"
 #include "goakt/admin/forwarding/remoting_adapter.h"
-#include "goakt/admin/routes/grains.h"
-#include "goakt/admin/routes/members.h"
+#include "goakt/admin/resources/members.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/base/host_port.h"
@@ -172,10 +171,6 @@ OrProblem<std::string> find_current_node(const Request& request, const manage::L
   if (!found) return problem(found.error());
   const bool is_here = found->host_port() == node.remoting_address();
   return std::string(is_here ? "" : found->host_port());
-}
-
-ProblemDetails too_many_waits() {
-  return {Problem::rate_limited, "too many requests are waiting for other nodes"};
 }
 
 ProblemDetails cannot_forward(const Request& request, const manage::LocalNode& node) {

@@ -1,7 +1,7 @@
 #include "goakt/admin/forwarding/member_request.h"
 
+#include "goakt/admin/resources/members.h"
 #include "goakt/admin/resources/query_values.h"
-#include "goakt/admin/routes/members.h"
 #include "goakt/base/errors.h"
 #include "goakt/manage/local_node.h"
 #include "goakt/net/endpoint.h"

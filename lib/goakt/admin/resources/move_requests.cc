@@ -1,8 +1,8 @@
 #include "goakt/admin/resources/move_requests.h"
 
+#include "goakt/admin/resources/members.h"
+#include "goakt/admin/resources/needs.h"
 #include "goakt/admin/resources/operation_json.h"
-#include "goakt/admin/routes/members.h"
-#include "goakt/admin/routes/needs.h"
 #include "goakt/manage/local_node.h"
 
 #include <utility>

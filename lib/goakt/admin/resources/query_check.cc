@@ -1,6 +1,6 @@
 #include "goakt/admin/resources/query_check.h"
 
-#include "goakt/admin/routes/openapi.h"
+#include "goakt/admin/resources/openapi.h"
 #include "goakt/base/text.h"
 
 #include <algorithm>

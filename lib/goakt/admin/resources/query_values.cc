@@ -3,6 +3,7 @@
 #include "goakt/base/formats/timestamp.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/text.h"
+#include "goakt/rest/query.h"
 
 #include <algorithm>
 
@@ -22,11 +23,11 @@ tl::expected<std::optional<WallTime>, ProblemDetails> query_time(const Request& 
 }
 
 Duration time_for_peer(const Request& request, Duration usual) {
-  const double limit = parse_real(request.header("request-timeout")).value_or(0);
-  if (!(limit >= 1 && limit < 1e9)) return usual;
+  // The header only shortens a wait here, so an invalid one is no reason to refuse the request.
+  const auto limit = rest::header_milliseconds(request, "request-timeout", 0, 1, 999'999'999);
+  if (limit.value_or(0) == 0) return usual;
   // The rest is for the response to arrive.
-  return std::min<Duration>(usual,
-                            std::chrono::milliseconds(static_cast<std::int64_t>(limit)) * 4 / 5);
+  return std::min<Duration>(usual, std::chrono::milliseconds(*limit) * 4 / 5);
 }
 
 tl::expected<std::int64_t, ProblemDetails> ping_count(const Request& request) {

@@ -2,8 +2,8 @@
 
 #include "goakt/admin/forwarding/forwarder.h"
 #include "goakt/admin/forwarding/member_request.h"
-#include "goakt/admin/routes/members.h"
-#include "goakt/admin/routes/needs.h"
+#include "goakt/admin/resources/members.h"
+#include "goakt/admin/resources/needs.h"
 #include "goakt/base/text.h"
 #include "goakt/datacenter/selection.h"
 #include "goakt/maintenance/maintenance.h"

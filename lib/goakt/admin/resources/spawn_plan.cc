@@ -2,8 +2,8 @@
 
 #include "goakt/admin/forwarding/peer_actor.h"
 #include "goakt/admin/resources/actor_json.h"
+#include "goakt/admin/resources/members.h"
 #include "goakt/admin/resources/spawn_body.h"
-#include "goakt/admin/routes/members.h"
 #include "goakt/base/address.h"
 #include "goakt/datacenter/selection.h"
 #include "goakt/maintenance/maintenance.h"

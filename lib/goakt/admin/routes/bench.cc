@@ -1,8 +1,8 @@
 #include "goakt/manage/bench.h"
 
+#include "goakt/admin/resources/members.h"
 #include "goakt/admin/resources/operation_json.h"
 #include "goakt/admin/rest.h"
-#include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/maintenance/operations.h"
 #include "goakt/manage/local_node.h"

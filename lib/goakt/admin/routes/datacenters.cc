@@ -1,7 +1,7 @@
 #include "goakt/admin/routes/datacenters.h"
 
 #include "goakt/admin/resources/actor_json.h"
-#include "goakt/admin/routes/needs.h"
+#include "goakt/admin/resources/needs.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/datacenter/datacenters.h"
 #include "goakt/datacenter/selection.h"

@@ -1,5 +1,5 @@
 #include "goakt/admin/resources/actor_json.h"
-#include "goakt/admin/routes/needs.h"
+#include "goakt/admin/resources/needs.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/discovery/peer_finder.h"
 #include "goakt/manage/local_node.h"

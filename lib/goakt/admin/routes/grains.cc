@@ -6,9 +6,9 @@
 #include "goakt/admin/forwarding/member_request.h"
 #include "goakt/admin/resources/cursor.h"
 #include "goakt/admin/resources/grain_json.h"
+#include "goakt/admin/resources/members.h"
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/rest.h"
-#include "goakt/admin/routes/members.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/store/keys.h"
@@ -35,10 +35,6 @@ constexpr std::chrono::milliseconds kDeactivationPollInterval{2};
 
 GrainId requested_grain(const Request& request) {
   return {request.param("kind"), request.param("name")};
-}
-
-tl::unexpected<ProblemDetails> records_unavailable(const Error& error) {
-  return problem(Problem::cluster_unavailable, "reading the records of grains: " + error.message());
 }
 
 // Applies the query parameters `kind` and `prefix`.
@@ -98,7 +94,7 @@ tl::expected<void, ProblemDetails> await_activation(const GrainId& id, const Req
                                                     AdminMetrics& admin_metrics,
                                                     ProblemDetails (*describe)(const Error&)) {
   const auto slot = admin_metrics.begin_wait();
-  if (!slot) return problem(Problem::rate_limited, "too many requests are waiting");
+  if (!slot) return problem(too_many_waits());
   auto pending = AskFuture::ask(node.system(), id, Message::make<ActivateGrain>(),
                                 time_for_peer(request, kGrainChangeTimeout));
   if (!pending) return problem(describe(pending.error()));
@@ -133,7 +129,7 @@ Prepared deactivate_grain(const Request& request, const manage::LocalNode& node,
   if (!actor) return problem(actor.error());
   const auto run = [id, actor = *actor, &request, &node, &admin_metrics]() -> HandlerResult {
     const auto slot = admin_metrics.begin_wait();
-    if (!slot) return problem(Problem::rate_limited, "too many requests are waiting");
+    if (!slot) return problem(too_many_waits());
     const GrainAccess grains(node.system());
     grains.deactivate(id, node.ask_timeout());
     SystemClock& clock = SystemClock::instance();
@@ -199,21 +195,6 @@ HandlerResult get_registered_grain(const Request& request, const manage::LocalNo
 
 }  // namespace
 
-tl::expected<std::optional<cluster::ActorRecord>, ProblemDetails> find_grain_elsewhere(
-    const GrainId& id, const manage::LocalNode& node) {
-  if (node.registry() == nullptr || !id.validate() || GrainAccess(node.system()).find(id))
-    return std::nullopt;
-  const auto entry =
-      coro::block_on([&] { return node.registry()->store.get(cluster::actor_key(id.path())); });
-  if (!entry) return records_unavailable(entry.error());
-  auto record = *entry ? cluster::ActorRecord::decode((*entry)->value) : std::nullopt;
-  const auto is_owner = [&](const cluster::MemberInfo& member) {
-    return !member.self && member.node && member.node->remoting_address() == record->owner.node;
-  };
-  if (!record || std::ranges::none_of(present_members(node), is_owner)) return std::nullopt;
-  return record;
-}
-
 // In a cluster, only the activation shows whether any member has the kind.
 Status check_can_activate(const GrainId& id, const manage::LocalNode& node) {
   GOAKT_CHECK(id.validate());
@@ -239,11 +220,6 @@ bool may_be_durable(const GrainId& id, const manage::LocalNode& node) {
   if (node.registry() == nullptr) return false;
   const auto record = find_grain_elsewhere(id, node).value_or(std::nullopt);
   return !record || find_goaktd(node, record->owner.node.text());
-}
-
-ProblemDetails grain_not_active(const GrainId& id) {
-  return ProblemDetails(Problem::not_found, "the grain " + id.to_string() + " is not active")
-      .with_hint("its next message activates it; goaktctl grain list shows the active ones");
 }
 
 void add_grain_routes(Router& router, const manage::LocalNode& node, AdminMetrics& admin_metrics,

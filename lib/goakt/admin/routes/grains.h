@@ -2,10 +2,8 @@
 
 #include "goakt/admin/rest.h"
 #include "goakt/base/grain_id.h"
-#include "goakt/cluster/store/actor_record.h"
 
 #include <memory>
-#include <optional>
 
 namespace goakt::manage {
 class LocalNode;
@@ -19,10 +17,6 @@ class Rates;
 void add_grain_routes(Router& router, const manage::LocalNode& node, AdminMetrics& admin_metrics,
                       const std::shared_ptr<Rates>& rates);
 
-// Returns the record of a grain that is active on another present member. Blocks. Error:
-// cluster_unavailable.
-tl::expected<std::optional<cluster::ActorRecord>, ProblemDetails> find_grain_elsewhere(
-    const GrainId& id, const manage::LocalNode& node);
 // Errors: grain_not_registered, and those of GrainId::validate().
 [[nodiscard]] Status check_can_activate(const GrainId& id, const manage::LocalNode& node);
 // Waits until a grain is active on some member. Without that, the sender of a tell would not learn
@@ -31,6 +25,5 @@ OrProblem<void> activate_for_tell(const GrainId& id, const Request& request,
                                   const manage::LocalNode& node, AdminMetrics& admin_metrics);
 // Returns true unless the grain is known not to be durable. Blocks.
 bool may_be_durable(const GrainId& id, const manage::LocalNode& node);
-ProblemDetails grain_not_active(const GrainId& id);
 
 }  // namespace goakt::admin

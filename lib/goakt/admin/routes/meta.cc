@@ -1,4 +1,4 @@
-#include "goakt/admin/routes/openapi.h"
+#include "goakt/admin/resources/openapi.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/manage/local_node.h"
 #include "goakt/plugin/plugin.h"

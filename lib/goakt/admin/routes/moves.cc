@@ -1,5 +1,5 @@
+#include "goakt/admin/resources/members.h"
 #include "goakt/admin/resources/move_requests.h"
-#include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/text.h"

@@ -1,4 +1,4 @@
-#include "goakt/admin/routes/needs.h"
+#include "goakt/admin/resources/needs.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/store/io/map_store.h"

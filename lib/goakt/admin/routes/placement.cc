@@ -1,5 +1,5 @@
 #include "goakt/admin/resources/move_requests.h"
-#include "goakt/admin/routes/needs.h"
+#include "goakt/admin/resources/needs.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"

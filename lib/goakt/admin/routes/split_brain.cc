@@ -1,5 +1,5 @@
-#include "goakt/admin/routes/members.h"
-#include "goakt/admin/routes/needs.h"
+#include "goakt/admin/resources/members.h"
+#include "goakt/admin/resources/needs.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/members/split_brain_resolver.h"

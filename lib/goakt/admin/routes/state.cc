@@ -346,7 +346,7 @@ void add_state_routes(Router& router, const manage::LocalNode& node,
              [feed = std::make_shared<Feed>(node, types, admin_metrics.streams),
               &admin_metrics](const Request& request) -> HandlerResult {
                const auto slot = admin_metrics.begin_wait();
-               if (!slot) return problem(Problem::rate_limited, "too many requests are waiting");
+               if (!slot) return problem(too_many_waits());
                std::promise<HandlerResult> promise;
                auto result = promise.get_future();
                feed->serve(request, [promise = std::move(promise)](HandlerResult read) mutable {

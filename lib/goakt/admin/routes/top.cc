@@ -178,7 +178,7 @@ HandlerResult top(const Request& request, const manage::LocalNode& node,
                                   "goakt_message_processing_seconds by kind"));
   }
   const auto slot = admin_metrics.begin_wait();
-  if (!slot) return problem(Problem::rate_limited, "too many requests are waiting");
+  if (!slot) return problem(too_many_waits());
   const auto base = sampler.base(options.window);
   const auto age = Clock::now() - base->at;
   // An interval of nearly the requested length is sufficient, so that a client that repeats the

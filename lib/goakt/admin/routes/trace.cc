@@ -1,7 +1,7 @@
 #include "goakt/actor/inspection/tap.h"
 #include "goakt/admin/resources/actor_json.h"
+#include "goakt/admin/resources/members.h"
 #include "goakt/admin/resources/object_stream.h"
-#include "goakt/admin/routes/members.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/manage/local_node.h"
 #include "goakt/schema/message_json.h"

@@ -1,4 +1,4 @@
-#include "goakt/admin/routes/needs.h"
+#include "goakt/admin/resources/needs.h"
 
 namespace goakt::admin {
 

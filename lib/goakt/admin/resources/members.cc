@@ -1,14 +1,18 @@
-#include "goakt/admin/routes/members.h"
+#include "goakt/admin/resources/members.h"
 
+#include "goakt/actor/grains/grain_access.h"
 #include "goakt/admin/resources/actor_json.h"
 #include "goakt/admin/resources/query_values.h"
 #include "goakt/admin/rest.h"
-#include "goakt/admin/routes/grains.h"
+#include "goakt/base/async/block_on.h"
 #include "goakt/base/host_port.h"
+#include "goakt/cluster/store/keys.h"
 #include "goakt/maintenance/maintenance.h"
 #include "goakt/manage/local_node.h"
 #include "goakt/manage/lookup.h"
+#include "goakt/manage/metered_store.h"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 #include <vector>
@@ -172,6 +176,32 @@ std::optional<ProblemDetails> check_scope(const Request& request, const manage::
                           "this version cannot list the actors of the registry")
         .with_hint("nodes=all lists the actors of all members");
   return ProblemDetails(Problem::invalid_argument, "consistency must be live or registry");
+}
+
+tl::expected<std::optional<cluster::ActorRecord>, ProblemDetails> find_grain_elsewhere(
+    const GrainId& id, const manage::LocalNode& node) {
+  if (node.registry() == nullptr || !id.validate() || GrainAccess(node.system()).find(id))
+    return std::nullopt;
+  const auto entry =
+      coro::block_on([&] { return node.registry()->store.get(cluster::actor_key(id.path())); });
+  if (!entry) return records_unavailable(entry.error());
+  auto record = *entry ? cluster::ActorRecord::decode((*entry)->value) : std::nullopt;
+  const auto is_owner = [&](const cluster::MemberInfo& member) {
+    return !member.self && member.is_present() && member.node &&
+           member.node->remoting_address() == record->owner.node;
+  };
+  if (!record || std::ranges::none_of(node.cluster()->members.members(), is_owner))
+    return std::nullopt;
+  return record;
+}
+
+ProblemDetails grain_not_active(const GrainId& id) {
+  return ProblemDetails(Problem::not_found, "the grain " + id.to_string() + " is not active")
+      .with_hint("its next message activates it; goaktctl grain list shows the active ones");
+}
+
+tl::unexpected<ProblemDetails> records_unavailable(const Error& error) {
+  return problem(Problem::cluster_unavailable, "reading the records of grains: " + error.message());
 }
 
 }  // namespace goakt::admin

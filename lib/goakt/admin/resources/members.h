@@ -3,7 +3,9 @@
 #include "goakt/actor/pid.h"
 #include "goakt/admin/rest.h"
 #include "goakt/base/formats/json.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/store/actor_record.h"
 
 #include <optional>
 #include <string>
@@ -47,6 +49,13 @@ Result<Pid> find_named_actor(const Request& request, const manage::LocalNode& no
 tl::expected<Pid, ProblemDetails> find_local_actor(std::string_view name,
                                                    const manage::LocalNode& node,
                                                    std::string remedy);
+
+// Returns the record of a grain that is active on another present member. Blocks. Error:
+// cluster_unavailable.
+tl::expected<std::optional<cluster::ActorRecord>, ProblemDetails> find_grain_elsewhere(
+    const GrainId& id, const manage::LocalNode& node);
+ProblemDetails grain_not_active(const GrainId& id);
+tl::unexpected<ProblemDetails> records_unavailable(const Error& error);
 
 // Checks the query parameters `node` and `consistency`. Returns a problem if this node cannot
 // provide what they ask for.
