@@ -116,14 +116,18 @@ void add(Status& all, Status one) {
 namespace goakt {
 
 Thrown Thrown::current() {
-  Thrown thrown{"unknown exception", "unknown"};
+  Thrown thrown{.what = "unknown exception", .type = "unknown"};
   if (const std::type_info* const type = abi::__cxa_current_exception_type()) {
     char* const name = abi::__cxa_demangle(type->name(), nullptr, nullptr, nullptr);
     thrown.type = name != nullptr ? name : type->name();
     std::free(name);
   }
+  // Each throw unwinds the stack, which is most of the cost of a failure. So there is only one.
   try {
     throw;
+  } catch (const Error& error) {
+    thrown.error = &error;
+    thrown.what = error.message();
   } catch (const std::exception& exception) {
     thrown.what = exception.what();
   } catch (...) {

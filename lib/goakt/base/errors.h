@@ -56,6 +56,7 @@ struct Thrown {
   // Describes the exception that is being handled. Call it within a catch block only.
   GOAKT_API static Thrown current();
 
+  const Error* error = nullptr;  // if an Error was thrown; valid until the catch block ends
   std::string what;
   std::string type;  // such as "std::runtime_error"
 };
@@ -66,10 +67,9 @@ template <class Function, class Describe>
 auto guarded(const Function& function, const Describe& describe) -> decltype(function()) {
   try {
     return function();
-  } catch (const Error& error) {
-    return unexpected(error.clone());
   } catch (...) {
-    return unexpected(describe(Thrown::current()));
+    const Thrown thrown = Thrown::current();
+    return unexpected(thrown.error != nullptr ? thrown.error->clone() : describe(thrown));
   }
 }
 

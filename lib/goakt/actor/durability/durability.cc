@@ -405,7 +405,7 @@ bool Durability::has_stray_change() const {
 
 void Durability::log_stray_change() const {
   cell_.system->options.logger.log(LogLevel::error, "a durable actor has bypassed change()",
-                                   stray_change(), {{"actor", id_}});
+                                   stray_change(), {{"actor", GrainId(id_).text()}});
 }
 
 // Makes a stray write a change of this handler, which has not called change(). Fails if the handler

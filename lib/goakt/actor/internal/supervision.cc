@@ -178,12 +178,11 @@ std::string failure_place(const Cell& cell, const Envelope& message) {
 }
 
 Error current_exception_error(std::string_view place) {
-  const auto as_panic = [place](const Thrown& thrown) {
-    std::string cause = thrown.what + " (" + thrown.type + ")";
-    if (!place.empty()) cause.append(" at ").append(place);
-    return errors::panic(cause);
-  };
-  return guarded([]() -> Status { throw; }, as_panic).error();
+  const Thrown thrown = Thrown::current();
+  if (thrown.error != nullptr) return thrown.error->clone();
+  std::string cause = thrown.what + " (" + thrown.type + ")";
+  if (!place.empty()) cause.append(" at ").append(place);
+  return errors::panic(cause);
 }
 
 void fail_ask(const Envelope& message, Error error) {
