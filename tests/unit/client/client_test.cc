@@ -136,6 +136,21 @@ TEST_CASE("a client tells and asks actors and grains, blocking and asynchronousl
   CHECK(sums.size() == 100);
 }
 
+TEST_CASE("a client takes a Ref to a name or a grain, but no handle") {
+  TestNode node("one");
+  const auto client = client_of({node.address});
+  for (const Ref& to : {Ref::parse("named"), Ref::parse("grain/sum/a")}) {
+    const RefOf<Sum> typed(to);
+    REQUIRE(client->tell(to, wrap<Int32Value>(1)));
+    REQUIRE(client->tell(typed, wrap<Int32Value>(2)));
+    CHECK(must(client->ask<Int32Value>(to, wrap<Int32Value>(4), kTimeout)).value() == 7);
+    CHECK(must(client->ask(typed, wrap<Int32Value>(8), kTimeout)).value() == 15);
+  }
+  const Pid handle = must(node.system->actor_of("named"));
+  CHECK(code_of(client->tell(handle, wrap<Int32Value>(1))) ==
+        error_name(ErrorCode::invalid_argument));
+}
+
 TEST_CASE("a client gets the errors of a node") {
   TestNode node("one");
   const auto client = client_of({node.address});

@@ -103,6 +103,22 @@ TEST_CASE_FIXTURE(Fixture, "no verb activates a grain before the commit") {
   CHECK(grains.count() == 5);
 }
 
+TEST_CASE_FIXTURE(Fixture, "the watch of a grain is discarded with the changes of its handler") {
+  const auto actor = start();
+  const GrainOf<Journal> watched("watched");
+  const auto watch = [&](bool rejects) {
+    kit.tell(actor, script([&, rejects](Journal& self, ReceiveContext& ctx) {
+               self.append("x");
+               ctx.watch(watched);
+               if (rejects) ctx.reject(Error(ErrorCode::invalid_argument));
+             }));
+    kit.run();
+    return kit.is_active(watched);
+  };
+  CHECK_FALSE(watch(true));
+  CHECK(watch(false));
+}
+
 TEST_CASE_FIXTURE(Fixture,
                   "a reply to a message that another actor has held waits for the commit") {
   const auto actor = start();
