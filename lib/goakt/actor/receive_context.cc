@@ -53,6 +53,7 @@ void answer(ReceiveContext& ctx, Envelope* reply) {
     const auto drop = [&] { delete_envelope(reply); };  // a tell has no reply
     return GOAKT_UNLIKELY(message != nullptr && has_key(*message)) ? emit(drop, describe) : drop();
   }
+  Access::outcome(ctx) |= Access::kReplied;
   Access::answered(ctx) = sender_of(message->origin);  // the slot does not know it afterwards
   const auto send = [&] {
     const bool first = (before & Access::kAnswered) == 0;
@@ -76,6 +77,7 @@ void reject(ReceiveContext& ctx, Error error) {
   };
   if (origin_kind(message->origin) != OriginKind::slot)
     return has_key(*message) ? emit(keep, describe) : keep();
+  Access::outcome(ctx) |= Access::kReplied;
   Access::answered(ctx) = sender_of(message->origin);
   emit([&] { complete_with_error(message->origin, std::move(error)); }, describe);
 }
@@ -344,7 +346,7 @@ void ReceiveContext::stash() {
     if (!copy) return err(std::move(copy).error());
     Envelope* stashed = copy->release();
     stashed->origin = std::exchange(envelope_->origin, 0);
-    internal::keep_from_expiring(*stashed);
+    if ((outcome_ & Access::kReplied) != 0) internal::keep_from_expiring(*stashed);
     x->stash.push_back(stashed);
     x->stash_size.store(static_cast<std::uint32_t>(x->stash.size()), std::memory_order_relaxed);
     outcome_ |= Access::kAnswered;

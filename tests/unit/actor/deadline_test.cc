@@ -198,4 +198,28 @@ TEST_CASE("a message that is forwarded after its reply is still handled") {
   CHECK(s.left == Left{std::nullopt});
 }
 
+class SlowFront final : public Actor {
+  Task<void> look(const Look&, ReceiveContext& ctx) {
+    static_cast<void>(co_await ctx.sleep(2s));
+    ctx.forward(next_);
+  }
+
+  const Pid next_;
+
+ public:
+  explicit SlowFront(Pid next) : next_(next) {}
+
+  static constexpr auto handles = handlers(&SlowFront::look);
+};
+
+TEST_CASE("an ask that times out during the handler that forwards it is dropped") {
+  Scene s;
+  const auto front = s.system->spawn<SlowFront>("front", {}, s.target);
+  REQUIRE(front);
+  CHECK_FALSE(front->ask(Look{}, 1s));
+  s.system.advance(2s);
+  CHECK(s.left.empty());
+  CHECK(expired_asks(*s.system) == 1);
+}
+
 }  // namespace deadline_test

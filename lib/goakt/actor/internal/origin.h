@@ -53,8 +53,8 @@ inline bool is_expired_ask(const Envelope& message) {
          !is_waiting(message.origin);
 }
 
-// For a message that a handler forwards or stashes. If its ask is over, usually because that
-// handler has replied, the work has begun and continues as a tell.
+// For a message that a handler forwards or stashes after it has replied: the work continues as a
+// tell. An ask that has merely timed out during the handler stays one, and is dropped later.
 inline void keep_from_expiring(Envelope& message) {
   if (is_expired_ask(message)) message.origin = 0;
 }

@@ -12,6 +12,7 @@ struct ReceiveAccess {
     kAnswered = 2,  // there is a reply, or there will not be one from this handler
     kForward = 4,
     kReplaced = 8,  // the context has another envelope than the runner
+    kReplied = 16,  // this handler has replied to its ask, or has rejected it
   };
 
   static ReceiveContext make(const Pid& self) { return ReceiveContext(self); }

@@ -560,7 +560,8 @@ void conclude(Cell& cell, ReceiveContext& ctx) {
   end_span(Access::span(ctx), Access::error(ctx).get());
   Transactions* const transactions = transactions_of(cell);
   if (transactions != nullptr && message != nullptr && transactions->end_message(ctx)) return;
-  if (message != nullptr && (Access::outcome(ctx) & (Access::kForward | Access::kTaken)) != 0)
+  if (message != nullptr && (Access::outcome(ctx) & (Access::kForward | Access::kTaken)) != 0 &&
+      (Access::outcome(ctx) & Access::kReplied) != 0)
     keep_from_expiring(*message);
   if (GOAKT_UNLIKELY(Access::error(ctx) != nullptr)) {
     const auto error = std::move(Access::error(ctx));
