@@ -161,6 +161,8 @@ def test_an_actor_is_changed_through_another_member(folder, trusts):
         first.ctl("spawn", "shop", "--kind", "demo.counter", "--node", ids[1])
         first.ctl("spawn", "till", "--kind", "demo.counter", "--parent", "shop")
         plans = [UnixConnection(node).ask("DELETE", "/v1/actors/shop?dryRun=true") for node in (first, second)]
+        not_utf8 = [UnixConnection(node).ask("GET", "/v1/actors/shop?x=%ff")[0] for node in (first, second)]
+        assert not_utf8 == [200, 200]
         first.ctl("actor", "restart", "shop/till")
         first.ctl("kill", "shop", "-y")
         second.ctl("get", "shop", code=3)
