@@ -164,6 +164,14 @@ TEST_CASE("a crash of the node of a durable grain loses no acknowledged change")
   });
 }
 
+TEST_CASE("the watch of a grain whose kind no member has ends without a timeout") {
+  TestCluster cluster(1, {}, box_office);
+  goakt::TestProbe probe = cluster.node(0).probe();
+  const goakt::GrainId unknown("unknown/a");
+  probe.watch(unknown);
+  probe.expect_terminated(unknown, 1s);
+}
+
 TEST_CASE("the watcher of a grain on another node learns of a deactivation and of a crash") {
   goakt::with_seeds(4, {}, box_office, [](TestCluster& cluster) {
     INFO("seed ", cluster.seed());

@@ -1,6 +1,7 @@
 #include "goakt/actor/internal/dead_letters.h"
 
 #include "goakt/actor/internal/hooks.h"
+#include "goakt/actor/internal/named_watches.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/system.h"
@@ -172,6 +173,7 @@ void dead_letter(System& system, std::string receiver, Envelope* message, std::s
                                  : ErrorCode::system_shutting_down));
   if (is_exempt(*message->type)) return delete_envelope(message);
   const Pid sender = sender_of(message->origin);
+  if (message->type == &message_type<WatchGrain>()) fail_grain_lookup(sender, receiver);
   Deadletter letter;
   letter.sender = sender ? sender.path() : path_of(*system.no_sender);
   letter.receiver = std::move(receiver);

@@ -169,4 +169,13 @@ bool handle_grain_lookup(Cell& cell, const Envelope& message) {
   return true;
 }
 
+void fail_grain_lookup(const Pid& watcher, std::string_view grain) {
+  const auto id = GrainId::from_text(grain);
+  if (!id || !watcher.is_local()) return;
+  post(watcher, [target = Ref(*id)](Cell& cell) {
+    if (NamedWatches* const watches = named_watches_or_null(cell))
+      watches->on_found(cell, target, Pid());
+  });
+}
+
 }  // namespace goakt::internal

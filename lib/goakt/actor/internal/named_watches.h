@@ -6,11 +6,12 @@
 #include "goakt/message/envelope.h"
 
 #include <cstdint>
+#include <string_view>
 #include <unordered_map>
 #include <vector>
 
 // The death watch of a name or a grain is a lookup, followed by the ordinary watch of the handle
-// that it finds. Everything here runs in the watcher's turn.
+// that it finds. Unless noted, everything runs in the watcher's turn.
 //
 // A grain is looked up by a message, so that the lookup activates it and precedes the watcher's
 // later tells: the grain replies to WatchGrain, and the sender of that reply is the handle.
@@ -59,5 +60,9 @@ bool accept_terminated(Cell& cell, Envelope& notice);
 
 // Returns true if the message is a WatchGrain or its reply, which has then been acted on.
 bool handle_grain_lookup(Cell& cell, const Envelope& message);
+
+// Ends the lookup at once whose WatchGrain has become a dead letter for the address `grain`. Has no
+// effect for a watcher on another node, whose lookup times out instead. Thread-safe.
+void fail_grain_lookup(const Pid& watcher, std::string_view grain);
 
 }  // namespace goakt::internal
