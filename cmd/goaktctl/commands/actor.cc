@@ -122,6 +122,8 @@ Command actor_get_command() {
                 {"-w,--watch", &o->watch, "refresh until interrupted"},
                 {"--interval", &o->interval, "refresh interval of --watch"}},
       .run = [o](Session& session) -> int {
+        if (is_grain_text(o->name) && !o->watch)
+          return get_object(session, schema_of("grain"), grain_target(o->name));
         return o->watch ? watch_actor(session, o->name, o->interval)
                         : print_actor(session, o->name);
       },

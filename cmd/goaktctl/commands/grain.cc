@@ -18,11 +18,6 @@ namespace goaktctl {
 
 namespace {
 
-// Removes the prefix that `-o name` prints, unless that word is the kind.
-std::string_view plain_grain_id(std::string_view id) {
-  return std::ranges::count(id, '/') > 1 ? plain_id("grain", id) : id;
-}
-
 // The node checks the kind and the name. Without both of them, the path would be another one.
 std::optional<int> check_grain_ids(Session& session, const std::vector<std::string>& ids) {
   for (const std::string& given : ids) {
@@ -33,12 +28,6 @@ std::optional<int> check_grain_ids(Session& session, const std::vector<std::stri
                            "goaktctl kind list shows the kinds of grains");
   }
   return std::nullopt;
-}
-
-std::string grain_target(std::string_view given, std::string_view rest = {}) {
-  const std::string_view id = plain_grain_id(given);
-  const auto slash = id.find('/');
-  return item_target(item_target("/v1/grains", id.substr(0, slash)), id.substr(slash + 1), rest);
 }
 
 Flag grain_id_argument(std::string& id) {

@@ -63,7 +63,7 @@ Command send_command() {
         }
         if (o->name.empty())
           return session.usage("NAME is required", "to send messages from a file, use -f FILE");
-        return o->message.send(session, actor_target(o->name, "/messages"));
+        return o->message.send(session, receiver_target(o->name, "/messages"));
       },
       .exits = {Exit::not_found, Exit::conflict, Exit::partial, Exit::actor_error},
   };
@@ -81,9 +81,10 @@ Command ask_command() {
       .examples = {"goaktctl ask hello --string hi",
                    "goaktctl ask hello --type google.protobuf.StringValue --json '\"hi\"'"},
       .flags =
-          o->flags_after({{"NAME", name.get(), "name of the receiving actor", true, "@actor"}}),
+          o->flags_after({{"NAME", name.get(), "name of the receiving actor, or grain/KIND/NAME",
+                           true, "@actor"}}),
       .run = [name, o](Session& session) -> int {
-        return o->ask(session, actor_target(*name, "/ask"));
+        return o->ask(session, receiver_target(*name, "/ask"));
       },
       .exits = {Exit::not_found, Exit::conflict, Exit::actor_error, Exit::unsupported},
   };

@@ -25,7 +25,7 @@ std::string plain_stored_id(std::string_view noun, const std::string& id, int sl
 }
 
 std::string state_id(const std::string& id) {
-  return plain_stored_id("state", id, 1);
+  return is_grain_text(id) ? std::string(plain_grain_id(id)) : plain_stored_id("state", id, 1);
 }
 
 std::string message_id(const std::string& id) {

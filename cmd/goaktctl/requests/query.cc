@@ -3,6 +3,8 @@
 #include "goakt/backend/http/client.h"
 #include "goakt/base/grain_id.h"
 
+#include <algorithm>
+
 namespace goaktctl {
 
 namespace {
@@ -62,6 +64,24 @@ std::string_view plain_id(std::string_view noun, std::string_view id) {
   if (id.starts_with(noun) && id.substr(noun.size()).starts_with('/'))
     id.remove_prefix(noun.size() + 1);
   return id;
+}
+
+std::string_view plain_grain_id(std::string_view id) {
+  return std::ranges::count(id, '/') > 1 ? plain_id("grain", id) : id;
+}
+
+bool is_grain_text(std::string_view name) {
+  return plain_grain_id(name) != name;
+}
+
+std::string grain_target(std::string_view given, std::string_view rest) {
+  const std::string_view id = plain_grain_id(given);
+  const auto slash = id.find('/');
+  return item_target(item_target("/v1/grains", id.substr(0, slash)), id.substr(slash + 1), rest);
+}
+
+std::string receiver_target(std::string_view name, std::string_view rest) {
+  return is_grain_text(name) ? grain_target(name, rest) : actor_target(name, rest);
 }
 
 std::string actor_or_grain(std::string_view name) {

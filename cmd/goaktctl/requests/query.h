@@ -33,6 +33,12 @@ bool is_actor_address(std::string_view name);
 // As actor_target, but the name must be exact. For requests that are repeated: when the actor has
 // stopped, its name must not find the child of another one.
 std::string exact_actor_target(std::string_view name);
+// Returns "/v1/grains/KIND/NAME" followed by `rest`. Requires a slash in the id.
+std::string grain_target(std::string_view id, std::string_view rest = {});
+// Returns true for "grain/KIND/NAME".
+bool is_grain_text(std::string_view name);
+// As grain_target for such a text, and as actor_target for any other.
+std::string receiver_target(std::string_view name, std::string_view rest = {});
 // Returns "FOLDER/ID" followed by `rest`, with the id encoded: "/v1/operations/op-1/cancel".
 std::string item_target(std::string_view folder, std::string_view id, std::string_view rest = {});
 
@@ -40,6 +46,8 @@ std::string item_target(std::string_view folder, std::string_view id, std::strin
 // "actor/order-7" becomes "order-7".
 std::string_view plain_name(std::string_view name);
 std::string_view plain_id(std::string_view noun, std::string_view id);
+// The same for a grain, unless "grain" is its kind.
+std::string_view plain_grain_id(std::string_view id);
 // As plain_name, but "grain/KIND/NAME" becomes the name of the grain's actor, and "grain/KIND" that
 // of the parent of these.
 std::string actor_or_grain(std::string_view name);
