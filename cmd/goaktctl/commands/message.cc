@@ -35,7 +35,8 @@ Command send_command() {
 
   auto o = std::make_shared<Options>();
   std::vector<Flag> flags = {
-      {"NAME", &o->name, "name of the receiving actor; not allowed with -f", false, "@actor"},
+      {"NAME", &o->name, "name of the receiving actor, or grain/KIND/NAME; not allowed with -f",
+       false, "@actor"},
       {"-f,--file", &o->file,
        "file with one JSON object per line, or - for stdin: {\"to\": NAME, \"type\": TYPE, "
        "\"message\": JSON}; an ask also has \"ask\": its timeout in milliseconds; NAME may be "
