@@ -1,6 +1,5 @@
-#include "goakt/actor/durable.h"
-
 #include "goakt/actor/durability/durability.h"
+#include "goakt/actor/durable.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/names.h"
 

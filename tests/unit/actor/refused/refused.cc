@@ -118,24 +118,24 @@ class Alarm final : public Durable<google::protobuf::BoolValue> {
   auto typed = co_await ctx.ask(ref, text, 1s);
   static_assert(std::same_as<decltype(typed), Result<Number>>);
   ctx.request(Ref(ref), Number());
-#elif CASE == 1  // expect: name this argument first
+#elif CASE == 1   // expect: name this argument first
   auto reply = co_await ctx.ask<Number>(pid, Text{"temporary"}, 1s);  // await-ok: refused
-#elif CASE == 2  // expect: name this argument first
+#elif CASE == 2   // expect: name this argument first
   auto reply = co_await ctx.ask<Number>(
       pid, [text](Text& t) { t = text; }, 1s);  // await-ok: refused
-#elif CASE == 3  // expect: this actor does not list that message in its `handles`
+#elif CASE == 3   // expect: this actor does not list that message in its `handles`
   auto reply = co_await ctx.ask(account, Number{1}, 1s);  // await-ok: refused
-#elif CASE == 4  // expect: this actor does not list that message in its `handles`
+#elif CASE == 4   // expect: this actor does not list that message in its `handles`
   account.tell(Number{1});
-#elif CASE == 5  // expect: this actor does not list that message in its `handles`
+#elif CASE == 5   // expect: this actor does not list that message in its `handles`
   ctx.tell(account, [](Number& n) { n.value = 1; });
-#elif CASE == 6  // expect: name this function first
+#elif CASE == 6   // expect: name this function first
   auto done = co_await ctx.offload([text] { return Number{1}; });  // await-ok: refused
-#elif CASE == 7  // expect: an actor derives from goakt::Actor
+#elif CASE == 7   // expect: an actor derives from goakt::Actor
   auto child = ctx.spawn<NoActor>("child");
-#elif CASE == 8  // expect: name these options first
+#elif CASE == 8   // expect: name these options first
   auto placed = co_await ctx.spawn_on("name", "kind", SpawnOnOptions());  // await-ok: refused
-#elif CASE == 9  // expect quoted: in a coroutine, use GOAKT_CO_TRY
+#elif CASE == 9   // expect quoted: in a coroutine, use GOAKT_CO_TRY
   GOAKT_TRY(auto child, ctx.child("name"));
 #elif CASE == 20  // expect: this actor does not list that message in its `handles`
   ctx.request(RefOf<Account>(account), Number());
