@@ -1,5 +1,6 @@
 #include "output/schema.h"
 
+#include "goakt/base/address.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/text.h"
 #include "output/text.h"
@@ -31,8 +32,9 @@ std::string distance(const Json& value, Now now, bool is_age) {
 }
 
 std::string actor_text(const std::string& address) {
-  const auto grain = goakt::GrainId::from_text(address);
-  return grain ? grain->text() : address;
+  if (const auto grain = goakt::GrainId::from_text(address)) return grain->text();
+  const auto parsed = goakt::Address::parse(address);
+  return parsed ? std::string(parsed->qualified_name()) : address;
 }
 
 const char* json_type(FieldType type) {

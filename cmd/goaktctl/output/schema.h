@@ -25,7 +25,7 @@ enum class FieldType : std::uint8_t {
   list,
   // A log line's message, followed by the fields of the line that have no column.
   message,
-  // The name or address of an actor. That of a grain is shown as grain/KIND/NAME.
+  // The name or address of an actor. It is shown as NAME, PARENT/NAME or grain/KIND/NAME.
   actor,
 };
 
