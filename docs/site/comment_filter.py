@@ -20,7 +20,8 @@ NOT_COVERED = re.compile(r" *(\}|(virtual )?~|\w+& operator=|(\w+)\((const )?\3&
 # Internal namespaces (one with a single line has no closing comment), specialisations in std, and the local
 # definitions of GOAKT_X. The Doxyfile defines that macro for enumerators, so a value that it computes is removed, too.
 DETAILS = re.compile(r"^namespace (?:goakt::)?(?:internal|detail) \{\n(?:[^\n]*\n\}$|.*?^\}  // namespace [\w:]+$)"
-                     r"|^template <>\nstruct std::.*?^\};|= 0\n#define.*?#undef \w+|^#define GOAKT_X\(.*?$", re.S | re.M)
+                     r"|^template <[\w ]*>\nstruct std::(?:[^\n]*\};$|.*?^\};)"
+                     r"|= 0\n#define.*?#undef \w+|^#define GOAKT_X\(.*?$", re.S | re.M)
 
 
 def escape(text):

@@ -54,6 +54,7 @@ class Uuid {
 // by time. Used for requests, idempotency keys and operations. Not for secrets.
 GOAKT_API std::string make_ulid(std::chrono::system_clock::time_point now, Rng& rng);
 
+// The same with the current time and the generator of this thread.
 inline std::string make_ulid() {
   return make_ulid(std::chrono::system_clock::now(), Rng::local());
 }

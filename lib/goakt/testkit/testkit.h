@@ -114,11 +114,11 @@ class GOAKT_API TestKit {
   TestProbe probe(std::string_view name = {});
 
   // -- Messages
-  //
-  // A receiver has any form of address (ref.h). With a typed one, its class must list the message.
-  // A name is resolved for each message, so in a TestCluster it follows an actor that is relocated.
 
-  // Sends a message without running the system. Throws TestFailure if it is refused.
+  // Sends a message without running the system. Throws TestFailure if it is refused. Here and
+  // below, the receiver has any form of address (ref.h), and the class of a typed one must list the
+  // message. A name is resolved for each message, so in a TestCluster it follows an actor that is
+  // relocated.
   template <class M, Addressable To>
   void tell(const To& to, M&& message, TestLine at = TestLine::current()) {
     internal::check_receiver<To, M>();
