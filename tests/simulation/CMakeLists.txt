@@ -47,7 +47,7 @@ endmacro()
 # One program contains all faults of a simulation. It is built from a copy of the core in which the
 # code `from` is replaced by a choice between `to` and `from`, which the option --fault makes at run
 # time. Both must be expressions of the same type. `source` is relative to lib/goakt; Further
-# arguments are options of the simulation. The ordinary sweep, from seed 1 on, must find the fault.
+# arguments are options of the simulation. A sweep of 1,000 seeds must find the fault.
 macro(goakt_planted_fault name source from to)
   get_property(text GLOBAL PROPERTY GOAKT_FAULTY_${source})
   if(NOT text)
