@@ -97,8 +97,7 @@ TestKit::TestKit(std::shared_ptr<TestRun> run, SystemOptions options, const Make
     if (run_->allows_failures) return;
     // Now, because the handle of a grain that has ended may no longer have its address.
     const std::string address = actor.path();
-    run_->failures.push_back(
-        {actor, address, GrainId::from_path(exact_name(address)), error.clone()});
+    run_->failures.push_back({actor, address, GrainId::from_text(address), error.clone()});
   };
   auto system = make(std::move(options));
   if (!system) fail("cannot create the actor system: " + system.error().message(), {});

@@ -1,7 +1,6 @@
 #include "goakt/admin/resources/grain_json.h"
 
 #include "goakt/actor/grains/grain_access.h"
-#include "goakt/actor/lookup.h"
 #include "goakt/admin/resources/actor_json.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/manage/local_node.h"
@@ -30,8 +29,7 @@ Json live_grain(const GrainId& id, const Pid& actor, Json of_actor, const manage
 }  // namespace
 
 std::optional<GrainId> grain_of(const Pid& actor) {
-  const std::string address = actor.path();
-  return GrainId::from_path(exact_name(address));
+  return GrainId::from_text(actor.path());
 }
 
 Json grain_in_state(const GrainId& id, const char* state) {
