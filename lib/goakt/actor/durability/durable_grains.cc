@@ -80,8 +80,8 @@ Status DurableGrains::admit(std::string_view name, const DurableKind& kind,
   // A rollback needs one message at a time, in the order of the mailbox.
   if (options.stashing || (options.reentrancy && options.reentrancy->mode != ReentrancyMode::off))
     return invalid("is durable, and cannot have a stash or reentrancy");
-  // Stored reminders fire even if nobody calls a grain. The first poll leaves time to register the
-  // other kinds, and a member of a cluster begins to poll when it has joined.
+  // Polling delivers stored reminders to grains that are not active. It starts after a delay, so
+  // that the program can register its other kinds first. A cluster member starts it after its join.
   if (!system_.ports.grains)
     system_.timers.after(state::Client::kPollInterval, [this] { client_->start_polling(); });
   return {};

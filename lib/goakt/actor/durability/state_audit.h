@@ -19,7 +19,7 @@ class StateAudit {
 
   // For a handler that has not called change(). `size` is that of the encoded state.
   bool is_due(const MessageType* message, std::size_t size) const {
-    return is_lent_ && (size <= (skipped_ + 1) * kBytesPerMessage || !was_compared(message));
+    return has_changed_ && (size <= (skipped_ + 1) * kBytesPerMessage || !was_compared(message));
   }
 
   // Returns true if a handler has ended without a comparison since the last one.
@@ -27,14 +27,14 @@ class StateAudit {
 
   // A handler has got the state for writing.
   void on_change() {
-    is_lent_ = true;
+    has_changed_ = true;
     skipped_ = 0;
     compared_.clear();
   }
 
   // A handler has ended without a call of change().
   void on_read(const MessageType* message, bool is_compared) {
-    if (!is_lent_) return;
+    if (!has_changed_) return;
     skipped_ = is_compared ? 0 : skipped_ + 1;
     if (!was_compared(message)) compared_.push_back(message);
   }
@@ -44,7 +44,8 @@ class StateAudit {
     return std::ranges::find(compared_, message) != compared_.end();
   }
 
-  bool is_lent_ = false;  // before the first change(), nobody can have a reference
+  // No reference to the state can exist before the first call of change().
+  bool has_changed_ = false;
   std::size_t skipped_ = 0;
   std::vector<const MessageType*> compared_;  // the types of messages since the last change
 };

@@ -22,7 +22,7 @@ class RequestPipeline;
 
 // Handles the requests that other members forward to this node: see forwarder.h.
 //
-// If this node trusts the others, a request has the role that its caller has on the other node.
+// If this node trusts its peers, a request keeps the role that the forwarding node has assigned.
 // Otherwise, any local user could claim any role, so it has at most that of a viewer.
 class ForwardedRequests {
  public:

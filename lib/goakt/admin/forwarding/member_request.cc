@@ -210,7 +210,8 @@ MemberResponses::MemberResponses(Request request, std::vector<cluster::MemberInf
     pending_.push_back(
         member.self ? Pending()
                     : send_to(member, copy, timeout_of(request_, member, read_timeout), node));
-  // While the others are on their way. After the wait for a silent member, it would be too late.
+  // This node handles its own part while the requests to the other members are in flight. Waiting
+  // for an unresponsive member first could use up the timeout.
   if (std::ranges::any_of(members_, &cluster::MemberInfo::self)) own_ = here.dispatch(request_);
 }
 
