@@ -387,7 +387,8 @@ def test_a_promoted_standby_that_lacks_commits_is_reported_as_data_loss(folder, 
         with member_with("ac", folder / "first", url, LONG_TIMEOUT) as node:
             for account in "ac":
                 assert bank.ask(node, account, bank.new_transfer("nobody")).outcome == Outcome.DONE
-            eventually("the standby has both", lambda: standby.sql("SELECT sum(version) FROM goakt.actors") == "2")
+            standby.catch_up_with(database)
+            assert standby.sql("SELECT sum(version) FROM goakt.actors") == "2"
             standby.stop()
             assert activate(node, "b") == 200
             for account in "ab":

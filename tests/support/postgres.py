@@ -143,6 +143,11 @@ class Postgres(Server):
         self.configure("synchronous_standby_names", f'"{standby.name}"')
         eventually("the standby is synchronous", lambda: "sync" in self.sql("SELECT sync_state FROM pg_stat_replication").split())
 
+    def catch_up_with(self, primary):
+        """Waits until this standby has replayed all that the primary has committed. Until then, even tables can be missing."""
+        position = primary.sql("SELECT pg_current_wal_flush_lsn()")
+        eventually("the standby has caught up", lambda: self.sql(f"SELECT pg_last_wal_replay_lsn() >= '{position}'") == "t")
+
     def promote(self):
         """Makes this standby a primary."""
         assert self.sql(f"SELECT pg_promote(true, {DEADLINE})") == "t"
