@@ -1,0 +1,102 @@
+// An application in two versions, for tests of rolling updates. Version 2 has a new type of state
+// (LabeledCart), a new message (SetLabel), a new field of an event (Added.currency) and a new kind
+// (shop.wishlist).
+#include "goakt/goakt.h"
+
+#if SHOP_VERSION == 1
+#include "v1/shop.pb.h"
+#else
+#include "v2/shop.pb.h"
+#endif
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace {
+
+using namespace std::chrono_literals;
+
+#if SHOP_VERSION == 1
+using CartState = shop::Cart;
+#else
+using CartState = shop::LabeledCart;
+#endif
+
+std::int64_t now_ms() {
+  return std::chrono::system_clock::now().time_since_epoch() / 1ms;
+}
+
+template <bool kIsWishlist>
+class Basket final : public goakt::Durable<CartState> {
+  shop::Total add(const shop::Add& order) {
+    change().set_total(state().total() + order.amount());
+    shop::Added event;
+    event.set_amount(order.amount());
+#if SHOP_VERSION == 2
+    event.set_currency("EUR");
+#endif
+    record(event);
+    return get({});
+  }
+
+  shop::Total get(const shop::Get&) const {
+    shop::Total total;
+    total.set_value(state().total());
+    total.set_version(SHOP_VERSION);
+#if SHOP_VERSION == 2
+    total.set_label(state().label());
+#endif
+    return total;
+  }
+
+  shop::Total remind_again(const shop::Remind& order) {
+    shop::Remind next = order;
+    if (order.due_ms() != 0) {
+      shop::Reminded event;
+      event.set_due_ms(order.due_ms());
+      event.set_late_ms(now_ms() - order.due_ms());
+      record(event);
+      next.set_repeats(order.repeats() - 1);
+    }
+    next.set_due_ms(now_ms() + order.delay_ms());
+    if (next.repeats() >= 0) remind(this, next, order.delay_ms() * 1ms, "reminder");
+    return get({});
+  }
+
+#if SHOP_VERSION == 2
+  shop::Total set_label(const shop::SetLabel& order) {
+    change().set_label(order.label());
+    return get({});
+  }
+
+  goakt::Result<CartState> upgrade(std::string_view type, std::string_view bytes) override {
+    shop::Cart old;
+    if (type != "shop.Cart" || !old.ParseFromString(std::string(bytes)))
+      return goakt::fail("shop.UnknownState", "the state is not a shop.Cart");
+    CartState upgraded;
+    upgraded.set_total(old.total());
+    return upgraded;
+  }
+#endif
+
+ public:
+  static constexpr std::string_view kind = kIsWishlist ? "shop.wishlist" : "shop.cart";
+#if SHOP_VERSION == 1
+  static constexpr auto handles =
+      goakt::handlers(&Basket::add, &Basket::get, &Basket::remind_again);
+#else
+  static constexpr auto handles =
+      goakt::handlers(&Basket::add, &Basket::get, &Basket::remind_again, &Basket::set_label);
+#endif
+};
+
+}  // namespace
+
+GOAKT_PLUGIN("shop", plugin) {
+  plugin.grain<Basket<false>>({.deactivate_after = 1h});
+#if SHOP_VERSION == 2
+  plugin.grain<Basket<true>>({.deactivate_after = 1h});
+#endif
+}
