@@ -44,21 +44,9 @@ Error stray_change() {
                "call change() in each handler that writes");
 }
 
-Effect failure_of(std::int64_t message, const Error& error) {
-  constexpr std::size_t kMaxText = 1'024;
-  return {Effect::Op::fail, error.message().substr(0, kMaxText), message};
-}
-
 // Returns true for the stored errors that are no rejections. A tell has no use for them.
 bool is_result_of_applied(const Error& error) {
   return error.code() == ErrorCode::no_reply || error.code() == ErrorCode::invalid_response;
-}
-
-Result<Message> decode(const state::DueMessage& due) {
-  GOAKT_TRY(state::MessageBody body, state::decode_message_body(due.body));
-  GOAKT_TRY(Message message, Message::parse(body.message.type, body.message.bytes));
-  if (body.context.empty()) return message;
-  return std::move(message).with_context(make_context(std::move(body.context)));
 }
 
 // The row of an actor, for a coroutine that loads it.
@@ -219,13 +207,6 @@ void Durability::abort(const Error& cause) {
 
 // -- Requests
 
-void Durability::wake() {
-  is_woken_early_ = !activation_;
-  if (!activation_) return;
-  activation_->wake();
-  advance();
-}
-
 // Sends what is confirmed, and the next request.
 void Durability::advance() {
   gate_.release(activation_->confirmed());
@@ -270,17 +251,6 @@ void Durability::on_response(Result<state::Response> response) {
 bool Durability::is_busy() const {
   return has_due_message() || (activation_ && activation_->unconfirmed() != 0) ||
          !extension_of(cell_).stash.empty();
-}
-
-Envelope* Durability::begin_due_message() {
-  const state::DueMessage due = activation_->take_message();
-  Result<Message> message = decode(due);
-  if (!message) {
-    end_step({.effects = {failure_of(due.number, message.error())}});
-    return nullptr;
-  }
-  handling_ = Handling{.due_message = due.number};
-  return message->release();
 }
 
 Envelope* Durability::begin_message(Envelope* envelope) {
@@ -461,10 +431,7 @@ bool Durability::end_message(ReceiveContext& ctx) {
       store_key(handling, unexpected(rejection ? rejection->clone() : Error(ErrorCode::no_reply)),
                 changes);
   }
-  if (handling.due_message)
-    changes.effects.push_back(refusal != nullptr
-                                  ? failure_of(*handling.due_message, *refusal)
-                                  : Effect{Effect::Op::done, {}, *handling.due_message});
+  if (handling.due_message) settle(*handling.due_message, refusal, changes);
   // The next receiver may refuse the message, which does not undo this step.
   if (forwards && !is_rolled_back && (has_changes || gate_.has_staged()))
     note_effect_on_release(handling.origin);

@@ -113,6 +113,7 @@ class Durability final : public Transactions, public Gate {
   bool is_looking_up() const { return activation_ && activation_->is_looking_up(); }
 
   Status restore(state::Value stored);
+  void settle(std::int64_t number, const Error* refusal, state::Transaction& changes);
   Envelope* begin_keyed(Message message);
   void set_aside(Message message);
   void replay(Message message, Result<Message> result);
