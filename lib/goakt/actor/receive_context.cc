@@ -14,6 +14,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/internal/watch.h"
 #include "goakt/actor/lookup.h"
+#include "goakt/base/errors.h"
 #include "goakt/base/handler_error.h"
 
 #include <algorithm>
@@ -148,10 +149,7 @@ void ReceiveContext::unhandled() {
   const MessageType* type = message->type;
   if (type == &goakt::message_type<PostStart>() || type == &goakt::message_type<Terminated>())
     return;
-  // Two lines, as in GoAkt: peers recognize the error by the first one.
-  Error error(ErrorCode::unhandled, std::string(error_text(ErrorCode::unhandled)) + "\nthe kind " +
-                                        self_.kind() + " has no handler for " +
-                                        internal::type_name_of(*message));
+  Error error = errors::unhandled(self_.kind(), internal::type_name_of(*message));
   reject(error.clone());
   rejection_ = std::make_unique<Error>(std::move(error));
 }

@@ -156,6 +156,7 @@ namespace goakt {
   X(permission_denied, "permission denied", internal)                                              \
   X(ambiguous_name, "actor name is ambiguous", ambiguous_name)                                     \
   X(no_eligible_node, "no node accepts new actors", no_eligible_node)                              \
+  X(overloaded, "the node activates no grains now", overloaded)                                    \
   X(quarantined, "actor is quarantined, because it has crashed two processes", wrong_state)        \
   X(state_conflict, "durable state conflict", state_conflict)                                      \
   X(state_unavailable, "durable state is unavailable", state_unavailable)                          \

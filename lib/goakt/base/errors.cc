@@ -37,6 +37,13 @@ Error actor_not_found(std::string_view name) {
   return lookup_error(ErrorCode::actor_not_found, "actor", name);
 }
 
+Error unhandled(std::string_view kind, std::string_view type) {
+  // Two lines, as in GoAkt: peers recognize the error by the first one.
+  std::string text(error_text(ErrorCode::unhandled));
+  text.append("\nthe kind ").append(kind).append(" has no handler for ").append(type);
+  return Error(ErrorCode::unhandled, std::move(text));
+}
+
 Error address_not_found(std::string_view address) {
   return lookup_error(ErrorCode::address_not_found, "actor address", address);
 }

@@ -24,6 +24,8 @@ GOAKT_API Error ambiguous_name(std::string_view name, std::vector<std::string> n
 GOAKT_API Error actor_already_exists(std::string_view name);
 // "name=(X) actor name is reserved"
 GOAKT_API Error reserved_name(std::string_view name);
+// "unhandled message" and, in a second line, "the kind X has no handler for TYPE"
+GOAKT_API Error unhandled(std::string_view kind, std::string_view type);
 // "address=(X) invalid TCP address"
 GOAKT_API Error invalid_tcp_address(std::string_view address);
 // "passivation strategy=(X) invalid passivation strategy, must be one of: ..."

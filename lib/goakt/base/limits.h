@@ -21,6 +21,7 @@
   X(unused_handles, evicted) \
   X(handles, refused) \
   X(active_grains, evicted) \
+  X(busy_grains, refused) \
   X(grain_messages, refused) \
   X(grain_lookups, delayed) \
   X(publication_ids, evicted) \

@@ -28,6 +28,7 @@ AskOutcome outcome_of(const Error& error) {
     case remote_send_backpressure:
     case relocation_in_progress:
     case no_eligible_node:
+    case overloaded:
     case peer_not_found:
     case cluster_quorum:
     case read_quorum:

@@ -58,6 +58,7 @@ namespace goakt {
   X(starting, "starting", 503, 6)                             \
   X(stopping, "stopping", 503, 6)                             \
   X(application_not_ready, "application-not-ready", 503, 6)   \
+  X(overloaded, "overloaded", 503, 6)                         \
   X(cluster_unavailable, "cluster-unavailable", 503, 6)       \
   X(ask_timeout, "ask-timeout", 504, 7)                       \
   X(node_timeout, "node-timeout", 504, 7)                     \

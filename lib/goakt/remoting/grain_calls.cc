@@ -140,10 +140,13 @@ class GoGrainRoute final : public RemoteRoute, public std::enable_shared_from_th
 }  // namespace
 
 void request_activation(Client& client, const Address& grain, const std::string& record,
-                        Duration timeout, std::function<void(Status)> done) {
+                        const ActivationCause& cause, Duration timeout,
+                        std::function<void(Status)> done) {
   internalpb::RemoteActivateGrainRequest request;
   request.mutable_grain()->ParseFromString(record);
   request.set_only_here(!wire::is_go_grain(grain));
+  if (request.only_here())
+    request.set_message_type(client.serializers().payload_name(cause.message_type));
   client.send(std::string(grain.host()), port_of(grain), request, timeout,
               [done = std::move(done)](const Result<std::string>& frame) {
                 internalpb::RemoteActivateGrainResponse response;

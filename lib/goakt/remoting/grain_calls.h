@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/grains/grain_directory.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/base/address.h"
 #include "goakt/base/clock.h"
@@ -20,7 +21,8 @@ class Client;
 // node takes its messages. `record` is its encoded internalpb.Grain. Errors of a goaktd: those of
 // GrainDirectory::activate_here.
 GOAKT_API void request_activation(Client& client, const Address& grain, const std::string& record,
-                                  Duration timeout, std::function<void(Status)> done);
+                                  const ActivationCause& cause, Duration timeout,
+                                  std::function<void(Status)> done);
 
 // Returns the route to the grains of GoAkt (Go) nodes. These handle requests concurrently, so the
 // route keeps the order by sending a grain nothing while it has not acknowledged a tell.

@@ -67,6 +67,21 @@ Result<OutgoingPayload> Serializers::encode(const Message& message) const {
   return OutgoingPayload::named(type.name, std::move(body));
 }
 
+std::string Serializers::payload_name(std::string_view type_name) const {
+  for (const auto& [name, registered] : by_name_)
+    if (registered.type->name == type_name) return name;
+  return std::string(type_name);
+}
+
+std::string Serializers::type_name(std::string_view payload_name) const {
+  // As in decode(), a protobuf message has precedence.
+  const MessageType* const known = TypeRegistry::instance().find(payload_name);
+  const bool is_protobuf = known != nullptr && known->codec != nullptr;
+  const auto found = by_name_.find(names::normalize_type(payload_name));
+  return is_protobuf || found == by_name_.end() ? std::string(payload_name)
+                                                : found->second.type->name;
+}
+
 std::optional<Message> Serializers::decode_protobuf(std::string_view payload) {
   const auto named = read_named(payload);
   if (!named) return std::nullopt;

@@ -56,6 +56,11 @@ class GOAKT_API Serializers {
   [[nodiscard]] Result<Incoming> decode_other(std::string_view payload,
                                               UnknownTypes unknown = UnknownTypes::refuse) const;
 
+  // Convert between the MessageType::name of a registered type and its name in payloads. Other
+  // names are returned as they are.
+  std::string payload_name(std::string_view type_name) const;
+  std::string type_name(std::string_view payload_name) const;
+
  private:
   std::map<std::string, PayloadType, std::less<>> by_name_;
   std::unordered_map<const MessageType*, const PayloadType*> by_type_;

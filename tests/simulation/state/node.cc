@@ -43,7 +43,8 @@ class Node::Directory final : public goakt::GrainDirectory {
  public:
   explicit Directory(Node& node) : node_(node) {}
 
-  void locate(const goakt::GrainId& id, std::function<void(Result<Owner>)> done) override {
+  void locate(const goakt::GrainId& id, const goakt::ActivationCause&,
+              std::function<void(Result<Owner>)> done) override {
     done(node_.activate(index_of(id.escaped())).map([] { return Owner(); }));
   }
 
@@ -51,7 +52,8 @@ class Node::Directory final : public goakt::GrainDirectory {
 
   void forget(const goakt::GrainId&) override {}
 
-  void activate_here(const goakt::GrainId&, std::function<void(Result<goakt::Pid>)> done) override {
+  void activate_here(const goakt::GrainId&, const goakt::ActivationCause&,
+                     std::function<void(Result<goakt::Pid>)> done) override {
     done(goakt::fail(ErrorCode::dead));
   }
 

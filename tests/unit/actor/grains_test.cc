@@ -250,6 +250,24 @@ TEST_CASE("an activation that fails, hangs or ends at once fails its messages an
   CHECK(stage.grains().metrics().at(0).failed_activations == 1);
 }
 
+TEST_CASE("a message that the kind does not handle activates nothing") {
+  Stage stage;
+  const GrainId id("speaker/a");
+  const auto reply = stage.system->ask(id, std::string("hello"), 1s);
+  CHECK(reply.error().code() == ErrorCode::unhandled);
+  CHECK(reply.error().message().starts_with("unhandled message\nthe kind speaker has no handler"));
+  REQUIRE(stage.system->tell(id, UnknownMessage{"other.Type", ""}));
+  stage.system.run();
+  CHECK(stage.system.dead_letters().size() == 2);
+  CHECK(stage.grains().metrics().at(0).activations == 0);
+
+  // The messages behind it are not affected.
+  REQUIRE(stage.system->tell(id, std::string("hello")));
+  stage.tell("a", "1");
+  stage.system.run();
+  CHECK(stage.journal.read() == "+a 1");
+}
+
 TEST_CASE("above the limit, the grains that have been idle for the longest are deactivated") {
   Stage stage({.max_active = 3});
   for (const char* name : {"a", "b", "c", "a", "d"}) {
@@ -338,11 +356,13 @@ struct FakeCluster final : GrainDirectory, RemoteRoute, std::enable_shared_from_
 
   void forget(const GrainId&) override {}
 
-  void locate(const GrainId&, std::function<void(Result<Owner>)> done) override {
+  void locate(const GrainId&, const ActivationCause&,
+              std::function<void(Result<Owner>)> done) override {
     lookups.push_back(std::move(done));
   }
 
-  void activate_here(const GrainId&, std::function<void(Result<Pid>)> done) override {
+  void activate_here(const GrainId&, const ActivationCause&,
+                     std::function<void(Result<Pid>)> done) override {
     done(fail(ErrorCode::internal));
   }
 
@@ -401,6 +421,16 @@ TEST_CASE("messages do not overtake those that wait for the lookup of their grai
     CHECK(stage.system.dead_letters().size() == 1);
   }
   CHECK(cluster->lookups.empty());
+}
+
+TEST_CASE("a message that the kind does not handle reaches a grain that is active elsewhere") {
+  const auto cluster = std::make_shared<FakeCluster>();
+  Stage stage({}, {}, {.grains = cluster});
+  REQUIRE(stage.system->tell(GrainId("speaker/a"), UnknownMessage{"other.Type", ""}));
+  stage.system.run();
+  cluster->answer(cluster->elsewhere());
+  stage.system.run();
+  CHECK(cluster->seen.read() == "other.Type");
 }
 
 TEST_CASE("a drain releases the name of a grain, and passes on its mailbox and its eagerness") {

@@ -1,6 +1,7 @@
 #include "goakt/actor/grains/grain_access.h"
 
 #include "goakt/actor/cluster/forwarders.h"
+#include "goakt/actor/grains/grain_admission.h"
 #include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/grains/grains.h"
 #include "goakt/actor/internal/control.h"
@@ -58,12 +59,20 @@ std::size_t GrainAccess::count() const {
   return count;
 }
 
+Status GrainAccess::admit(const GrainId& id, const ActivationCause& cause) const {
+  return internal::admit_activation(*grains_.find_kind(id.kind()), id, cause);
+}
+
+bool GrainAccess::is_overloaded() const {
+  return !internal::check_node_capacity(grains_.system());
+}
+
 void GrainAccess::post(const GrainId& id, std::function<void()> task) const {
   internal::post(grains_.worker_of(id), [task = std::move(task)](Cell&) { task(); });
 }
 
-Result<Pid> GrainAccess::activate(const GrainId& id) const {
-  return grains_.activate(id);
+Result<Pid> GrainAccess::activate(const GrainId& id, const ActivationCause& cause) const {
+  return grains_.activate(id, cause);
 }
 
 Status GrainAccess::tell_in_order(const GrainId& id, Message message) const {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/grain.h"
+#include "goakt/actor/grains/grain_directory.h"
 #include "goakt/actor/pid.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
@@ -55,12 +56,17 @@ class GOAKT_API GrainAccess {
   std::vector<GrainKindMetric> metrics() const;
   std::size_t count() const;
 
+  // Tells whether this node would activate the grain now. Requires its kind. Errors: those of
+  // grain_admission.h.
+  [[nodiscard]] Status admit(const GrainId& id, const ActivationCause& cause) const;
+  // Returns true while this node activates no grain of any kind.
+  bool is_overloaded() const;
+
   // Runs a task on a worker, unless the system stops first. Those of one kind run one at a time.
   void post(const GrainId& id, std::function<void()> task) const;
   // Begins the activation of a grain whose name this node has just claimed. It runs the grain's
-  // constructor, so call it through post(). Errors: system_shutting_down, mailbox_full (the kind is
-  // far above GrainOptions::max_active).
-  [[nodiscard]] Result<Pid> activate(const GrainId& id) const;
+  // constructor, so call it through post(). Errors: system_shutting_down, and those of admit().
+  [[nodiscard]] Result<Pid> activate(const GrainId& id, const ActivationCause& cause = {}) const;
   // As tell_in_order() of inspect.h, for a grain on any node. Errors: those of ActorSystem::tell.
   [[nodiscard]] Status tell_in_order(const GrainId& id, Message message) const;
   // Begins to deactivate a grain if it is active here. Its running handlers have `grace` to end.

@@ -7,8 +7,17 @@
 
 #include <functional>
 #include <optional>
+#include <string>
 
 namespace goakt {
+
+// Why a grain is to be activated. A node may refuse it for that (grain_admission.h). Plain value.
+struct ActivationCause {
+  // The Message::type_name() of the first message that waits. Empty if that needs no handler.
+  std::string message_type = {};
+
+  bool operator==(const ActivationCause&) const = default;
+};
 
 // Knows which node of a cluster has a grain, and chooses one for a grain that is not active.
 // Implemented by cluster/.
@@ -30,14 +39,16 @@ class GrainDirectory {
   virtual void forget(const GrainId& id) = 0;
 
   // Finds the grain, and has it activated if no node has it. Errors: grain_not_registered,
-  // no_eligible_node, grain_activation_barrier_timeout, cluster_quorum, and those of the
-  // activation.
-  virtual void locate(const GrainId& id, std::function<void(Result<Owner>)> done) = 0;
+  // no_eligible_node, grain_activation_barrier_timeout, cluster_quorum, and those of
+  // GrainAccess::activate.
+  virtual void locate(const GrainId& id, const ActivationCause& cause,
+                      std::function<void(Result<Owner>)> done) = 0;
   // Claims the name of the grain and begins its activation, unless it is active here already.
   // Errors: actor_already_exists (another node has it), type_not_registered and no_eligible_node
   // (this node cannot run it), relocation_in_progress (it is being deactivated here), and those of
-  // the store.
-  virtual void activate_here(const GrainId& id, std::function<void(Result<Pid>)> done) = 0;
+  // GrainAccess::admit and of the store.
+  virtual void activate_here(const GrainId& id, const ActivationCause& cause,
+                             std::function<void(Result<Pid>)> done) = 0;
   // Releases the name of a grain that has been deactivated.
   virtual void release(const GrainId& id) = 0;
 };

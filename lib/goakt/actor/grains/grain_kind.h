@@ -21,7 +21,8 @@ struct GrainKind {
   // The system actor whose children the grains are.
   Pid parent = {};
   std::unique_ptr<GrainKind> next = {};
-  const KindInfo* info = nullptr;  // what the core counts
+  const KindInfo* info = nullptr;        // what the core counts
+  const Behaviour* behaviour = nullptr;  // that of each new activation
 
   mutable std::atomic<std::uint64_t> active{0};
   mutable std::atomic<std::uint64_t> activations{0};

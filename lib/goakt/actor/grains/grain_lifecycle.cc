@@ -23,11 +23,6 @@ namespace {
 constexpr auto kHandlerPollInterval = std::chrono::milliseconds(5);
 constexpr auto kTrimInterval = std::chrono::milliseconds(20);
 
-// Deactivations take a moment, so a kind may exceed its limit by this much.
-std::size_t tolerated_excess(std::size_t limit) {
-  return limit / 8 + 4'096;
-}
-
 bool has_running_handlers(const Cell& cell) {
   const CellExtension* const x = extension_or_null(cell);
   return x != nullptr && (x->async != nullptr || x->requests != nullptr);
@@ -100,12 +95,7 @@ const GrainKind& grain_kind_of(const Cell& cell) {
 
 Result<Pid> create_grain(const GrainKind& kind, const GrainId& id) {
   Cell& parent = *PidAccess::cell(kind.parent);
-  const std::size_t limit = kind.recipe.options.max_active;
   if (!parent.system->running()) return fail(ErrorCode::system_shutting_down);
-  if (kind.active > limit && kind.active - limit >= tolerated_excess(limit))
-    return unexpected(
-        Error(ErrorCode::mailbox_full)
-            .with_hint("too many grains of the kind " + kind.recipe.kind + " are busy"));
   // Lanes keep the order for each cell only, and the next activation has another one.
   SpawnRequest request{&parent, id.escaped_name(), kind.recipe.make(), kind.spawn_options,
                        kGrain | kDirectTell};

@@ -17,8 +17,8 @@ namespace goakt::internal {
 // Requires a cell with the flag kGrain.
 const GrainKind& grain_kind_of(const Cell& cell);
 
-// Creates the actor of a grain, which is kStarting. The caller owns its turn. Errors: those of
-// GrainAccess::activate.
+// Creates the actor of a grain, which is kStarting. The caller owns its turn. Error:
+// system_shutting_down.
 Result<Pid> create_grain(const GrainKind& kind, const GrainId& id);
 
 // Lets a grain take no more messages, and stops it when its running handlers have ended, or after

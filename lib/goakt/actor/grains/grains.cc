@@ -1,6 +1,7 @@
 #include "goakt/actor/grains/grains.h"
 
 #include "goakt/actor/cluster/forwarders.h"
+#include "goakt/actor/grains/grain_admission.h"
 #include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
@@ -18,6 +19,7 @@
 #include <algorithm>
 #include <chrono>
 #include <iterator>
+#include <optional>
 #include <utility>
 
 namespace goakt::internal {
@@ -97,6 +99,7 @@ Status Grains::add_kind(GrainRecipe recipe) {
   info.grain = owned_kinds_.get();
   info.grain_options = &owned_kinds_->recipe.options;
   owned_kinds_->info = &info;
+  owned_kinds_->behaviour = example.behaviour;
   first_kind_.store(owned_kinds_.get(), std::memory_order_release);
   return {};
 }
@@ -199,6 +202,19 @@ std::vector<Message> Grains::take_waiting(Shard& shard, const GrainId& id) {
   return messages;
 }
 
+std::vector<Message> Grains::take_leading(Shard& shard, const GrainId& id,
+                                          const ActivationCause& cause) {
+  std::vector<Message> leading = take_waiting(shard, id);
+  const auto rest = std::ranges::find_if(
+      leading, [&](const Message& message) { return cause_of_activation(message) != cause; });
+  if (rest == leading.end()) return leading;
+  std::vector<Message>& queue = shard.queues.at(id).messages;
+  std::move(rest, leading.end(), std::back_inserter(queue));
+  leading.erase(rest, leading.end());
+  waiting_ += queue.size();
+  return leading;
+}
+
 void Grains::take_back(const GrainId& id, std::vector<Message> mailbox) {
   if (mailbox.empty()) return;
   waiting_ += mailbox.size();
@@ -259,17 +275,22 @@ void Grains::locate_more() {
 void Grains::locate(const GrainId& id) {
   Shard& shard = shard_of(id);
   MutexLock lock(shard.mutex);
-  const auto queue = shard.queues.find(id);
-  const bool is_needed =
-      queue != shard.queues.end() && !std::ranges::all_of(queue->second.messages, has_expired);
-  if (!is_needed) take_waiting(shard, id);
+  std::optional<ActivationCause> cause;
+  if (const auto queue = shard.queues.find(id); queue != shard.queues.end()) {
+    const std::vector<Message>& messages = queue->second.messages;
+    if (const auto first = std::ranges::find_if_not(messages, has_expired); first != messages.end())
+      cause = cause_of_activation(*first);
+  }
+  if (!cause) take_waiting(shard, id);
   lock.unlock();
-  if (!is_needed) return on_located(id, GrainDirectory::Owner());
+  if (!cause) return on_located(id, {}, GrainDirectory::Owner());
   const auto& directory = system_.ports.grains;
   if (!directory)
-    return on_located(id, activate(id).map([](const Pid&) { return GrainDirectory::Owner(); }));
-  directory->locate(id, [this, id](Result<GrainDirectory::Owner> owner) {
-    post(worker_of(id), [this, id, owner = std::move(owner)](Cell&) { on_located(id, owner); });
+    return on_located(id, *cause,
+                      activate(id, *cause).map([](const Pid&) { return GrainDirectory::Owner(); }));
+  directory->locate(id, *cause, [this, id, cause = *cause](Result<GrainDirectory::Owner> owner) {
+    post(worker_of(id),
+         [this, id, cause, owner = std::move(owner)](Cell&) { on_located(id, cause, owner); });
   });
 }
 
@@ -283,14 +304,17 @@ void Grains::pass_on(const RemoteActor& owner, Message message) {
       route_or_dead_letter(system_, *owner.route, owner.address, message.release(), true));
 }
 
-void Grains::on_located(const GrainId& id, const Result<GrainDirectory::Owner>& owner) {
+void Grains::on_located(const GrainId& id, const ActivationCause& cause,
+                        const Result<GrainDirectory::Owner>& owner) {
   // Messages that arrive meanwhile join the queue, because they must not overtake these. A sender
   // that is faster than this loop must not keep it for ever, so the rest is located again.
   constexpr int kRounds = 8;
   Shard& shard = shard_of(id);
   MutexLock lock(shard.mutex);
   for (int rounds = !owner ? 1 : *owner ? kRounds : 0; rounds > 0; --rounds) {
-    std::vector<Message> messages = take_waiting(shard, id);
+    std::vector<Message> messages = !owner && is_refusal_of_message(owner.error())
+                                        ? take_leading(shard, id, cause)
+                                        : take_waiting(shard, id);
     if (messages.empty()) break;
     lock.unlock();
     for (Message& message : messages) {
@@ -314,8 +338,9 @@ void Grains::on_located(const GrainId& id, const Result<GrainDirectory::Owner>& 
 
 // -- Activations
 
-Result<Pid> Grains::activate(const GrainId& id) {
+Result<Pid> Grains::activate(const GrainId& id, const ActivationCause& cause) {
   const GrainKind& kind = *find_kind(id.kind());
+  GOAKT_CHECK(admit_activation(kind, id, cause));
   GOAKT_TRY(const Pid actor, create_grain(kind, id));
   Cell& cell = *PidAccess::cell(actor);
   Shard& shard = shard_of(id);

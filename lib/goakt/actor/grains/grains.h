@@ -56,7 +56,7 @@ class Grains final : public GrainHooks {
   // -- Activations
 
   // See GrainAccess::activate.
-  Result<Pid> activate(const GrainId& id);
+  Result<Pid> activate(const GrainId& id, const ActivationCause& cause);
   void deactivate(Cell& cell) override;
   void take_mailbox(Cell& cell, Envelope* closed_inbox) override;
   void release(Cell& cell) override;
@@ -88,13 +88,17 @@ class Grains final : public GrainHooks {
 
   // Returns the waiting messages of the grain, without the asks that are over.
   std::vector<Message> take_waiting(Shard& shard, const GrainId& id) GOAKT_REQUIRES(shard.mutex);
+  // As above, but leaves the first message with another cause in the queue, and all after it.
+  std::vector<Message> take_leading(Shard& shard, const GrainId& id, const ActivationCause& cause)
+      GOAKT_REQUIRES(shard.mutex);
   // The end of an activation calls these before and after its cell leaves the table of names.
   void take_back(const GrainId& id, std::vector<Message> mailbox);
   void resume(const GrainId& id);
   // Begins to locate as many of the backlog as may be.
   void locate_more();
   void locate(const GrainId& id);
-  void on_located(const GrainId& id, const Result<GrainDirectory::Owner>& owner);
+  void on_located(const GrainId& id, const ActivationCause& cause,
+                  const Result<GrainDirectory::Owner>& owner);
   void pass_on(const RemoteActor& owner, Message message);
   Status reject(const GrainId& id, Message message, Error error);
 

@@ -104,26 +104,26 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     return cluster.client->remote_actor(grain);
   }
 
-  coro::Task<Result<Owner>> locate(GrainId id) {
+  coro::Task<Result<Owner>> locate(GrainId id, ActivationCause cause) {
     const TimePoint deadline = strand->now() + kGrainWait;
     std::string go_record;
     for (Duration delay = kMinLookupInterval;; delay = std::min(2 * delay, kMaxLookupInterval)) {
-      Result<Owner> owner = co_await find_or_activate(id, go_record);
+      Result<Owner> owner = co_await find_or_activate(id, cause, go_record);
       if (owner || !is_transient(owner.error())) co_return std::move(owner);
       if (strand->now() >= deadline) co_return unexpected(explain(std::move(owner).error()));
       co_await strand->sleep(delay);
     }
   }
 
-  coro::Task<Result<Pid>> activate_here(GrainId id) {
+  coro::Task<Result<Pid>> activate_here(GrainId id, ActivationCause cause) {
     if (const Pid existing = grains_.find(id)) co_return unless_ending(existing);
-    GOAKT_CO_CHECK(check_can_run(id));
+    GOAKT_CO_CHECK(check_can_run(id, cause));
     if (!cluster.membership->has_quorum())
       co_return fail(ErrorCode::cluster_quorum,
                      "fewer members are present than cluster.minimum-peers-quorum");
     auto claim = cluster.registry->call(&Claims::claim, record_of(id));
     GOAKT_CO_CHECK(co_await claim);
-    auto start = strand->call<Pid>(std::bind_front(&Protocol::post_activation, this, id));
+    auto start = strand->call<Pid>(std::bind_front(&Protocol::post_activation, this, id, cause));
     co_return co_await start;
   }
 
@@ -135,22 +135,23 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     std::optional<Error> refusal = {};
   };
 
-  void post_activation(const GrainId& id, const Callback<Pid>& done) {
-    grains_.post(id, [weak = weak_from_this(), id, done] {
-      if (const auto self = weak.lock()) done(self->activate_claimed(id));
+  void post_activation(const GrainId& id, const ActivationCause& cause, const Callback<Pid>& done) {
+    grains_.post(id, [weak = weak_from_this(), id, cause, done] {
+      if (const auto self = weak.lock()) done(self->activate_claimed(id, cause));
     });
   }
 
   // Runs on a worker, outside the strand.
-  Result<Pid> activate_claimed(const GrainId& id) const {
+  Result<Pid> activate_claimed(const GrainId& id, const ActivationCause& cause) const {
     // The loss of a name stops only a grain that exists. It can happen during the wait for the
     // worker, and during the constructor.
     const auto is_held = [&] { return cluster.registry->use_of(id.path(), 0) == NameUse::held; };
     if (!is_held()) return fail(ErrorCode::relocation_in_progress);
     // During the claim, a drain may have begun, or an earlier claim may have been used and lost.
     const Pid existing = grains_.find(id);
-    Result<Pid> grain = existing ? unless_ending(existing)
-                                 : check_can_run(id).and_then([&] { return grains_.activate(id); });
+    Result<Pid> grain =
+        existing ? unless_ending(existing)
+                 : check_can_run(id, cause).and_then([&] { return grains_.activate(id, cause); });
     if (!grain)
       cluster.registry->serve(nullptr, &Claims::release, id.path(), Claims::Reason::stopped);
     else if (!is_held())
@@ -160,7 +161,8 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
 
   // `go_record` keeps the record with which a Go node has chosen this one in vain. It has the
   // options for the member that activates the grain instead.
-  coro::Task<Result<Owner>> find_or_activate(const GrainId& id, std::string& go_record) {
+  coro::Task<Result<Owner>> find_or_activate(const GrainId& id, const ActivationCause& cause,
+                                             std::string& go_record) {
     auto lookup =
         strand->call<Address>(std::bind_front(&Registry::resolve, cluster.registry, id.path()));
     const Result<Address> known = co_await lookup;
@@ -170,10 +172,14 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
       co_return remote_grain(*known).map([](RemoteActor grain) { return Owner(std::move(grain)); });
 
     // A record that names this node is being released, or a Go node has chosen this one with it.
-    if (grains_.find(id) || (check_can_run(id) && (known || is_first_choice(id)))) {
-      GOAKT_CO_CHECK(co_await activate_here(id));
+    Status admitted = check_can_run(id, cause);
+    if (grains_.find(id) || (admitted && (known || is_first_choice(id)))) {
+      GOAKT_CO_CHECK(co_await activate_here(id, cause));
       co_return Owner();
     }
+    // The other members have the same handlers.
+    if (!admitted && admitted.error().code() == ErrorCode::unhandled)
+      co_return unexpected(std::move(admitted).error());
     if (known) {
       GOAKT_CO_TRY(std::string removed, co_await remove_go_grain(store_, *known));
       if (!removed.empty()) go_record = std::move(removed);
@@ -189,18 +195,18 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
         members.begin(), members.end(), [](const KnownMember& one) { return one.host.is_goaktd; });
     std::vector<KnownMember> go_nodes(of_go, members.end());
     members.erase(of_go, members.end());
-    Result<Owner> owner = co_await place(id, go_record, std::move(members));
+    Result<Owner> owner = co_await place(id, cause, go_record, std::move(members));
     // A Go node is asked only for a kind that no goaktd has, because it gets the record first.
     if (!owner && lacks_kind(owner.error()) &&
         std::ranges::count(go_nodes, true, &KnownMember::is_present) != 0)
-      owner = co_await place(id, go_record, std::move(go_nodes));
+      owner = co_await place(id, cause, go_record, std::move(go_nodes));
     if (owner || !lacks_kind(owner.error())) co_return std::move(owner);
     co_return unexpected(Error(ErrorCode::grain_not_registered)
                              .with_hint("no member has the kind " + std::string(id.kind())));
   }
 
-  coro::Task<Result<Owner>> place(const GrainId& id, const std::string& go_record,
-                                  std::vector<KnownMember> members) {
+  coro::Task<Result<Owner>> place(const GrainId& id, const ActivationCause& cause,
+                                  const std::string& go_record, std::vector<KnownMember> members) {
     NewActor grain;
     grain.name = id.path();
     grain.kind = id.kind();
@@ -221,9 +227,10 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
         .rules = std::bind_front(&SharedRules::cached, cluster.rules),
         .count_here = [this](const std::string&) { return ++own_count_; },
         .start =
-            [this, id, go_record, attempts](const KnownMember& member, Callback<void> done) {
-              strand->serve<void>(std::move(done),
-                                  [&] { return try_member(id, go_record, member, attempts); });
+            [this, id, cause, go_record, attempts](const KnownMember& member, Callback<void> done) {
+              strand->serve<void>(std::move(done), [&] {
+                return try_member(id, cause, go_record, member, attempts);
+              });
             },
         .use_existing = nullptr,
         .wait = nullptr};
@@ -232,26 +239,27 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     // exists.
     for (const KnownMember& member : members)
       if (!placed && lacks_kind(placed.error()) && member.is_present() && !member.host.is_active())
-        placed = co_await try_member(id, go_record, member, attempts);
+        placed = co_await try_member(id, cause, go_record, member, attempts);
     if (placed) co_return attempts->owner;
     if (lacks_kind(placed.error()) && attempts->refusal)
       co_return unexpected(std::move(*attempts->refusal));
     co_return unexpected(std::move(placed).error());
   }
 
-  coro::Task<Status> try_member(GrainId id, std::string go_record, KnownMember member,
-                                std::shared_ptr<Attempts> attempts) {
+  coro::Task<Status> try_member(GrainId id, ActivationCause cause, std::string go_record,
+                                KnownMember member, std::shared_ptr<Attempts> attempts) {
     const HostPort node = parse_host_port(member.address().text()).value_or(HostPort());
     const std::string_view system = member.host.is_goaktd ? runtime_.system().name() : "";
     const Address grain = wire::grain_address(id, system, node.host, node.port);
     const std::string record = wire::encode_grain_like(grain, go_record);
-    const std::function<void(Callback<void>)> request = [this, grain, record](Callback<void> done) {
-      remoting::request_activation(*cluster.client, grain, record, kRemoteActivationTimeout,
+    const std::function<void(Callback<void>)> request = [this, grain, record,
+                                                         cause](Callback<void> done) {
+      remoting::request_activation(*cluster.client, grain, record, cause, kRemoteActivationTimeout,
                                    std::move(done));
     };
     Status started;
     if (member.is_self) {
-      Result<Pid> here = co_await activate_here(id);
+      Result<Pid> here = co_await activate_here(id, cause);
       if (!here) started = unexpected(std::move(here).error());
     } else if (member.host.is_goaktd) {
       auto response = strand->call<void>(request);
@@ -267,18 +275,19 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     }
     if (!lacks_kind(started.error())) attempts->refusal = started.error().clone();
     // With this error, spawn_actor() tries the next member.
-    if (lacks_kind(started.error()) || started.error().code() == ErrorCode::no_eligible_node)
+    if (lacks_kind(started.error()) || started.error().code() == ErrorCode::no_eligible_node ||
+        started.error().code() == ErrorCode::overloaded)
       co_return fail(ErrorCode::type_not_registered);
     co_return std::move(started);
   }
 
-  Status check_can_run(const GrainId& id) const {
+  Status check_can_run(const GrainId& id, const ActivationCause& cause) const {
     const GrainOptions* const options = grains_.options_of(id.kind());
     if (options == nullptr || !has_role(self_.roles, options->actor.role))
       return fail(ErrorCode::type_not_registered);
     if (const NodeState state = cluster.states->own().state; state != NodeState::active)
       return fail(ErrorCode::no_eligible_node, self_.id() + " is " + std::string(to_string(state)));
-    return {};
+    return grains_.admit(id, cause);
   }
 
   // Requires the kind.
@@ -354,16 +363,18 @@ void GrainPlacer::forget(const GrainId& id) {
   if (const auto open = protocol()) open->cluster.registry->run(&Lookup::forget_name, id.path());
 }
 
-void GrainPlacer::locate(const GrainId& id, std::function<void(Result<Owner>)> done) {
+void GrainPlacer::locate(const GrainId& id, const ActivationCause& cause,
+                         std::function<void(Result<Owner>)> done) {
   const auto open = protocol();
   if (!open) return done(unexpected(grains_not_joined()));
-  open->strand->serve<Owner>(std::move(done), [&] { return open->locate(id); });
+  open->strand->serve<Owner>(std::move(done), [&] { return open->locate(id, cause); });
 }
 
-void GrainPlacer::activate_here(const GrainId& id, std::function<void(Result<Pid>)> done) {
+void GrainPlacer::activate_here(const GrainId& id, const ActivationCause& cause,
+                                std::function<void(Result<Pid>)> done) {
   const auto open = protocol();
   if (!open) return done(unexpected(grains_not_joined()));
-  open->strand->serve<Pid>(std::move(done), [&] { return open->activate_here(id); });
+  open->strand->serve<Pid>(std::move(done), [&] { return open->activate_here(id, cause); });
 }
 
 void GrainPlacer::release(const GrainId& id) {

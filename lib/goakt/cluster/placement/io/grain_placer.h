@@ -33,8 +33,10 @@ class GOAKT_API GrainPlacer final : public GrainDirectory {
 
   std::optional<RemoteActor> cached(const GrainId& id) override;
   void forget(const GrainId& id) override;
-  void locate(const GrainId& id, std::function<void(Result<Owner>)> done) override;
-  void activate_here(const GrainId& id, std::function<void(Result<Pid>)> done) override;
+  void locate(const GrainId& id, const ActivationCause& cause,
+              std::function<void(Result<Owner>)> done) override;
+  void activate_here(const GrainId& id, const ActivationCause& cause,
+                     std::function<void(Result<Pid>)> done) override;
   void release(const GrainId& id) override;
 
  private:

@@ -159,8 +159,9 @@ void activate_grain(LocalNode& node, const internalpb::RemoteActivateGrainReques
   if (directory) directory->forget(call.id);
   if (!directory || !query.only_here())
     return node.runtime.ask(call.id, std::move(call.message), {}, limit, *handler);
+  const ActivationCause cause{node.serializers().type_name(query.message_type())};
   // Not through the grain's queue, which may be waiting for the node that has sent this request.
-  directory->activate_here(call.id, [handler](Result<Pid> grain) {
+  directory->activate_here(call.id, cause, [handler](Result<Pid> grain) {
     // The messages that follow wait in its mailbox, however long it takes to start.
     handler->on_reply(std::move(grain).map([](const Pid&) { return Message::make<Ack>(); }));
   });

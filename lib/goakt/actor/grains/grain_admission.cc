@@ -1,0 +1,71 @@
+#include "goakt/actor/grains/grain_admission.h"
+
+#include "goakt/actor/grain.h"
+#include "goakt/actor/handlers.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/base/errors.h"
+#include "goakt/base/limits.h"
+#include "goakt/message/type.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace goakt::internal {
+
+namespace {
+
+tl::unexpected<Error> overloaded(const std::string& why) {
+  return fail(ErrorCode::overloaded, std::string(error_text(ErrorCode::overloaded)) + ": " + why);
+}
+
+Status check_type_is_handled(const GrainKind& kind, std::string_view type) {
+  if (type.empty() || kind_handles(kind, type)) return {};
+  return unexpected(errors::unhandled(kind.recipe.kind, type));
+}
+
+Status check_kind_capacity(const GrainKind& kind) {
+  const std::uint64_t limit = kind.recipe.options.max_active;
+  const std::uint64_t active = kind.active;
+  // Deactivations take a moment, so a kind may exceed its limit by this much.
+  const std::uint64_t tolerated_excess = limit / 8 + 4'096;
+  if (!at_limit(Limit::busy_grains, active > limit && active - limit >= tolerated_excess))
+    return {};
+  return overloaded("too many grains of the kind " + kind.recipe.kind + " are busy");
+}
+
+}  // namespace
+
+ActivationCause cause_of_activation(const Message& message) {
+  if (message.type().is_control || message.is<ActivateGrain>()) return {};
+  return {std::string(message.type_name())};
+}
+
+bool kind_handles(const GrainKind& kind, std::string_view type) {
+  const Behaviour& behaviour = *kind.behaviour;
+  const auto is_named = [type](const Behaviour::Entry& entry) { return entry.type->name == type; };
+  if (behaviour.takes_anything || std::ranges::any_of(behaviour.entries, is_named)) return true;
+  if (behaviour.find(&message_type<UnknownMessage>()) == nullptr) return false;
+  // These are the types of which Message::parse makes an UnknownMessage.
+  const MessageType* const known = TypeRegistry::instance().find(type);
+  return known == nullptr || known->codec == nullptr;
+}
+
+Status admit_activation(const GrainKind& kind, const GrainId& /*id*/,
+                        const ActivationCause& cause) {
+  // Reasons that hold on all members come first, so that the others are not asked in vain.
+  GOAKT_CHECK(check_type_is_handled(kind, cause.message_type));
+  GOAKT_CHECK(check_node_capacity(*PidAccess::cell(kind.parent)->system));
+  return check_kind_capacity(kind);
+}
+
+bool is_refusal_of_message(const Error& error) {
+  return error.code() == ErrorCode::unhandled;
+}
+
+Status check_node_capacity(const System& /*system*/) {
+  return {};
+}
+
+}  // namespace goakt::internal
