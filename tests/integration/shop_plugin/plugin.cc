@@ -1,6 +1,6 @@
 // An application in two versions, for tests of rolling updates. Version 2 has a new type of state
-// (LabeledCart), a new message (SetLabel), a new field of an event (Added.currency) and a new kind
-// (shop.wishlist).
+// (LabeledCart), new messages (SetLabel, GetLabel, ShareLabel), new fields of a request, a reply
+// and an event (Add.coupon, Total.coupon, Added.currency), and a new kind (shop.wishlist).
 #include "goakt/goakt.h"
 
 #if SHOP_VERSION == 1
@@ -36,6 +36,7 @@ class Basket final : public goakt::Durable<CartState> {
     event.set_amount(order.amount());
 #if SHOP_VERSION == 2
     event.set_currency("EUR");
+    if (!order.coupon().empty()) change().set_coupon(order.coupon());
 #endif
     record(event);
     return get({});
@@ -47,6 +48,7 @@ class Basket final : public goakt::Durable<CartState> {
     total.set_version(SHOP_VERSION);
 #if SHOP_VERSION == 2
     total.set_label(state().label());
+    if (!state().coupon().empty()) total.set_coupon(state().coupon());
 #endif
     return total;
   }
@@ -71,6 +73,16 @@ class Basket final : public goakt::Durable<CartState> {
     return get({});
   }
 
+  shop::SetLabel get_label(const shop::GetLabel&) const {
+    shop::SetLabel reply;
+    reply.set_label(state().label());
+    return reply;
+  }
+
+  void share_label(const shop::ShareLabel& order) {
+    send<Basket>(order.cart(), get_label({}));
+  }
+
   goakt::Result<CartState> upgrade(std::string_view type, std::string_view bytes) override {
     shop::Cart old;
     if (type != "shop.Cart" || !old.ParseFromString(std::string(bytes)))
@@ -88,7 +100,8 @@ class Basket final : public goakt::Durable<CartState> {
       goakt::handlers(&Basket::add, &Basket::get, &Basket::remind_again);
 #else
   static constexpr auto handles =
-      goakt::handlers(&Basket::add, &Basket::get, &Basket::remind_again, &Basket::set_label);
+      goakt::handlers(&Basket::add, &Basket::get, &Basket::remind_again, &Basket::set_label,
+                      &Basket::get_label, &Basket::share_label);
 #endif
 };
 
