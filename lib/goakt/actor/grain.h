@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <string_view>
 
 // A grain is an actor that nobody spawns: its first message activates it, on one node of the
@@ -18,6 +19,18 @@ class GrainOf : public GrainId {
  public:
   // The grain of that name.
   explicit GrainOf(std::string_view name) : GrainId(A::kind, name) {}
+};
+
+// Which active grains may be deactivated and activated on another member, so that the members of a
+// cluster have even shares. A grain is never moved while one of its handlers runs.
+enum class Rebalancing : std::uint8_t {
+  // Durable grains, unless they have timers, children, subscriptions or watches, which would end.
+  // Others lose their state, so they move only in a rebalance for which an operator names the kind.
+  if_durable,
+  // All of them. For a kind whose pre_start restores whatever it needs.
+  always,
+  // None. A drain still deactivates them.
+  never,
 };
 
 // The options of all grains of one kind (GoAkt's GrainOption).
@@ -35,6 +48,8 @@ struct GrainOptions {
   bool timers_keep_alive = false;
   // An activation fails if pre_start_async or the load of the state has not ended by then.
   std::chrono::nanoseconds activation_timeout = std::chrono::seconds(30);
+  // Whether active grains move after members were added or replaced.
+  Rebalancing rebalancing = Rebalancing::if_durable;
   // The options of each activation. Without a supervisor, a grain restarts after each failure; one
   // that its supervisor stops or leaves suspended is deactivated. passivation, long_lived,
   // relocatable and keep_on_restart do not apply to grains.

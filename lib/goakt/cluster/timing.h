@@ -131,6 +131,14 @@ inline constexpr Duration kRemoteSpawnTimeout = std::chrono::seconds(30);
 inline constexpr Duration kGrainWait = kRelocationWait;
 // For another member to claim the name of a grain. A Go node also activates it meanwhile.
 inline constexpr Duration kRemoteActivationTimeout = std::chrono::seconds(5);
+// A grain that is handed over has this time to end. After that, it is placed as any other.
+inline constexpr Duration kHandOverTime = std::chrono::seconds(10);
+// For the response to a request that hands grains over.
+inline constexpr Duration kHandOverTimeout = std::chrono::seconds(20);
+static_assert(kHandOverTime + kGrainWait + kRemoteActivationTimeout < kHandOverTimeout);
+// Between two plans that spread grains, and between two steps of an evacuation.
+inline constexpr Duration kGrainPlanInterval = std::chrono::seconds(1);
+inline constexpr Duration kEvacuationInterval = std::chrono::milliseconds(50);
 
 // -- Relocation
 
@@ -187,6 +195,8 @@ inline constexpr int kQuietSingletonReports = 30;
 
 // -- Moves
 
+// How often a node checks its own status, and whether all members know it.
+inline constexpr Duration kStatusInterval = std::chrono::milliseconds(500);
 inline constexpr Duration kStatusExchangeTimeout = std::chrono::seconds(1);
 // For the questions to the members before a drain or a rebalance is planned.
 inline constexpr Duration kSurveyTimeout = std::chrono::seconds(2);

@@ -6,7 +6,6 @@
 #include "goakt/base/formats/json.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
-#include "goakt/cluster/placement/io/grain_placer.h"
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/timing.h"
@@ -25,20 +24,12 @@ using cluster::NodeState;
 
 namespace {
 
-// A drain that is faster than the store would fill its queues, so that the claims of the next
-// activations time out.
-bool is_store_behind(ActorSystem& system) {
-  constexpr std::size_t kMaxReleasing = 128;
-  const auto placer = RemoteAccess(system).ports().grains;
-  return placer && static_cast<const cluster::GrainPlacer&>(*placer).releasing() > kMaxReleasing;
-}
-
 // Grains need no plan: their next message activates them on another node. One that does not end
 // must not keep the actors from moving.
-void deactivate_grains(Operation& operation, ActorSystem& system, const MoveLimits& limits) {
+void deactivate_grains(Operation& operation, const Parts& parts, const MoveLimits& limits) {
   // For post_stop and the last commit.
   constexpr std::chrono::seconds kStopTimeout{10};
-  const GrainAccess grains(system);
+  const GrainAccess grains(parts.system);
   auto& clock = SystemClock::instance();
   const TimePoint deadline = clock.now() + limits.deadline;
   operation.set_phase("deactivating-grains");
@@ -52,7 +43,7 @@ void deactivate_grains(Operation& operation, ActorSystem& system, const MoveLimi
     }
     if (active == 0 || now >= std::min(deadline, last_progress + limits.grace + kStopTimeout))
       return;
-    if (!is_store_behind(system)) grains.evacuate_some(limits.grace);
+    parts.placement.evacuate_some_grains(limits.grace);
     clock.sleep_for(std::chrono::milliseconds(5));
   }
 }
@@ -240,7 +231,7 @@ Status Drainer::drain(Operation& operation, const DrainRequest& request) {
   const std::size_t active_grains = grains.count();
   MoveLimits limits = request.limits;
   if (active_grains != 0) {
-    deactivate_grains(operation, parts_.system, limits);
+    deactivate_grains(operation, parts_, limits);
     limits.deadline -= clock.now() - began;
   }
   const auto make_plan = [&](const cluster::MoveProgress& progress) {

@@ -37,7 +37,6 @@ void Maintenance::run() {
     lock.unlock();
     rules().repair();
     rules().refresh();
-    placement().announce();
     rebalancer_.tick();
     lock.lock();
   }

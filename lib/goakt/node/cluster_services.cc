@@ -1,6 +1,7 @@
 #include "goakt/node/cluster_services.h"
 
 #include "goakt/actor/cluster/move.h"
+#include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/remote/remote.h"
@@ -14,7 +15,10 @@
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/cluster/placement/io/actor_placer.h"
+#include "goakt/cluster/placement/io/grain_balancer.h"
+#include "goakt/cluster/placement/io/grain_hand_over.h"
 #include "goakt/cluster/placement/io/grain_placer.h"
+#include "goakt/cluster/placement/io/known_members.h"
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
@@ -25,6 +29,7 @@
 #include "goakt/node/internal/split_brain.h"
 #include "goakt/node/remoting.h"
 #include "goakt/plugin/hosting.h"
+#include "goakt/state/client.h"
 
 #include <algorithm>
 #include <chrono>
@@ -156,6 +161,7 @@ ClusterServices::ClusterServices(ActorSystem& system, const Kinds& kinds, config
       grains_(std::static_pointer_cast<cluster::GrainPlacer>(RemoteAccess(system).ports().grains)) {
   if (!directory_) return;
   departed_go_nodes_ = std::make_shared<cluster::DepartedGoNodes>();
+  grain_hand_over_ = std::make_shared<cluster::GrainHandOver>(system);
   placement_ = std::make_shared<cluster::PlacementService>();
   placement_->states()->change_own([this](cluster::MemberStatus& status) {
     status = {.id = self_.peers_address(),
@@ -200,6 +206,7 @@ remoting::ServiceOptions ClusterServices::service_options() const {
 Status ClusterServices::open(Environment environment) {
   environment_ = std::move(environment);
   if (!directory_) return {};
+  update_status();
   create_registry();
   if (environment_.resolver) GOAKT_CHECK(await_resolver());
   GOAKT_CHECK(await_lease());
@@ -208,7 +215,7 @@ Status ClusterServices::open(Environment environment) {
   rules_ = std::make_shared<cluster::SharedRules>(environment_.store);
   mover_ = std::make_unique<cluster::ActorMover>(system_, environment_.bulk, parts());
   placement_->open({*environment_.members, *environment_.client, *environment_.store, *rules_,
-                    *directory_, *mover_});
+                    *directory_, *mover_, *grain_hand_over_});
   return {};
 }
 
@@ -369,6 +376,7 @@ cluster::ClusterParts ClusterServices::parts() const {
           .directory = directory_,
           .states = placement_->states(),
           .rules = rules_,
+          .hand_over = grain_hand_over_,
           .singletons = placement_->singletons(),
           .departed_go_nodes = departed_go_nodes_,
           .resolver = environment_.resolver,
@@ -388,6 +396,39 @@ void ClusterServices::start_placement() {
                                                             std::move(partitioning));
   environment_.members->on_change([this] { relocator_->wake(); });
   placer_->open(parts());
+  balancer_ = std::make_unique<cluster::GrainBalancer>(
+      parts(), environment_.bulk,
+      cluster::GrainBalancer::Options{
+          .rate = static_cast<std::uint64_t>(settings_.number("cluster.grain-rebalance-rate")),
+          .delay = settings_.duration("cluster.grain-rebalance-delay"),
+          .database_grace = settings_.duration("state.timeout")});
+  report_status();
+  post_repeatedly(environment_.bulk, cluster::kStatusInterval, [this] { report_status(); });
+}
+
+// -- The status of this node
+
+void ClusterServices::update_status() {
+  const GrainAccess grains(system_);
+  std::vector<std::string> kinds;
+  for (GrainKindMetric& kind : grains.metrics())
+    if (cluster::has_role(self_.roles, grains.options_of(kind.kind)->actor.role))
+      kinds.push_back(std::move(kind.kind));
+  const state::Client* const database = state_client(system_);
+  const bool lacks_database = database != nullptr && !database->is_available();
+  placement_->states()->change_own([&](cluster::MemberStatus& status) {
+    status.grain_kinds = std::move(kinds);
+    status.lacks_database = lacks_database;
+    status.is_overloaded = grains.is_overloaded();
+  });
+}
+
+void ClusterServices::report_status() {
+  if (is_closed_ || !system_.is_running()) return;
+  update_status();
+  const std::vector<cluster::MemberInfo> members = environment_.members->members();
+  placement_->states()->begin_announcing(members, *environment_.client);
+  balancer_->observe(cluster::known_members(members, placement_->states().get()));
 }
 
 // -- Stop
@@ -399,6 +440,7 @@ void ClusterServices::halt() {
 
 void ClusterServices::hand_over() {
   if (!relocator_) return;
+  balancer_->close();
   placement_->close();
   relocator_->stop();
   relocator_->hand_over_singletons();
@@ -414,11 +456,12 @@ Status ClusterServices::stop() {
 }
 
 void ClusterServices::close() {
-  if (std::exchange(is_closed_, true)) return;
+  if (is_closed_.exchange(true)) return;
   placer_->close();
   if (!registry_) return;
   placement_->close();
   if (relocator_) relocator_->stop();
+  if (balancer_) balancer_->close();
   grains_->close();
   const auto released = begin_call<void>([this](auto done) { registry_->stop(std::move(done)); });
   const TimePoint begun = clock_.now();

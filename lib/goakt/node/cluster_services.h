@@ -25,6 +25,8 @@
 namespace goakt::cluster {
 class ActorMover;
 class ActorPlacer;
+class GrainBalancer;
+class GrainHandOver;
 class GrainPlacer;
 struct MembershipEvent;
 class PlacementService;
@@ -59,7 +61,7 @@ void report_peers(remoting::Client& client, const std::vector<cluster::NodeMeta>
                   const Logger& log);
 
 // Creates, connects and stops the parts that give the actors of a node their names and places in
-// the cluster: registry, directory, placers, mover and relocator.
+// the cluster: registry, directory, placers, mover, relocator and the balancer of grains.
 //
 // It has no threads or sockets, and waits only on the clock of the actor system, so goaktd and the
 // nodes of a TestCluster run it alike. One thread calls open(), start_placement() and stop(), in
@@ -146,6 +148,10 @@ class GOAKT_API ClusterServices {
   void open_directory();
   cluster::ClusterParts parts() const;
   void announce_store();
+  // Updates the parts of this node's MemberStatus that no operator sets.
+  void update_status();
+  // Updates and announces the status, and shows the members to the balancer.
+  void report_status();
   // Calls `check` until it returns true or fails, and reports `reason` meanwhile.
   Status await(const std::string& what,
                const std::function<Result<bool>(std::string& reason)>& check);
@@ -160,21 +166,23 @@ class GOAKT_API ClusterServices {
   const observe::AddEvent add_event_;
   const std::shared_ptr<ActorPause> pause_;
   const std::shared_ptr<cluster::ActorPlacer> placer_;
-  // These four are null without a registry.
+  // These five are null without a registry.
   const std::shared_ptr<cluster::ActorDirectory> directory_;
   const std::shared_ptr<cluster::GrainPlacer> grains_;
   std::shared_ptr<cluster::PlacementService> placement_;
+  std::shared_ptr<cluster::GrainHandOver> grain_hand_over_;
   std::shared_ptr<cluster::DepartedGoNodes> departed_go_nodes_;
 
   Environment environment_;
   std::atomic<bool> has_announced_store_{false};
   std::atomic<std::uint64_t> stopped_duplicates_{0};
   std::atomic<bool> is_halted_{false};
-  bool is_closed_ = false;
+  std::atomic<bool> is_closed_{false};
   std::shared_ptr<cluster::Registry> registry_;
   std::shared_ptr<cluster::SharedRules> rules_;
   std::unique_ptr<cluster::ActorMover> mover_;
   std::unique_ptr<cluster::RelocationService> relocator_;
+  std::unique_ptr<cluster::GrainBalancer> balancer_;
 };
 
 }  // namespace goakt::node

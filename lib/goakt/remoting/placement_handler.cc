@@ -1,12 +1,18 @@
 #include "goakt/remoting/placement_handler.h"
 
+#include "goakt/actor/grains/grain_access.h"
 #include "goakt/remoting/internal/typed_handlers.h"
 
 #include <internal/placement.pb.h>
+#include <memory>
 #include <utility>
 
 namespace goakt::remoting {
 
+using goaktd::v1::GrainLoadsRequest;
+using goaktd::v1::GrainLoadsResponse;
+using goaktd::v1::HandOverGrainsRequest;
+using goaktd::v1::HandOverGrainsResponse;
 using goaktd::v1::MoveActorsRequest;
 using goaktd::v1::MoveActorsResponse;
 using goaktd::v1::SingletonReport;
@@ -30,6 +36,36 @@ RequestResult<SparedActorsResponse> select_spared(const LocalNode& node,
       response.add_names(name);
   }
   return response;
+}
+
+RequestResult<GrainLoadsResponse> report_grain_loads(const LocalNode& node) {
+  if (auto enabled = node.check_enabled(); !enabled) return tl::unexpected(enabled.error());
+  const GrainAccess grains(node.system);
+  GrainLoadsResponse response;
+  for (const GrainKindMetric& kind : grains.metrics()) {
+    const Rebalancing rebalancing = grains.options_of(kind.kind)->rebalancing;
+    GrainLoadsResponse::Load& load = *response.add_loads();
+    load.set_kind(kind.kind);
+    load.set_active(static_cast<std::uint32_t>(kind.active));
+    load.set_is_durable(grains.is_durable(kind.kind));
+    load.set_is_movable(rebalancing != Rebalancing::never);
+    load.set_needs_consent(rebalancing == Rebalancing::if_durable && !load.is_durable());
+  }
+  return response;
+}
+
+void serve_hand_over(const LocalNode& node, const Request& request, Responder responder) {
+  HandOverGrainsRequest query;
+  if (!query.ParseFromArray(request.body.data(), static_cast<int>(request.body.size())))
+    return responder.abort();
+  if (auto enabled = node.check_enabled(); !enabled) return responder.fail(enabled.error());
+  node.options.placement->hand_over_grains(
+      {query.kind(), query.target(), query.count(), query.keep()},
+      [shared = std::make_shared<Responder>(std::move(responder))](std::uint64_t moved) {
+        HandOverGrainsResponse response;
+        response.set_moved(moved);
+        shared->send(response);
+      });
 }
 
 MoveActorsResponse write_outcomes(const std::vector<Status>& results) {
@@ -95,6 +131,13 @@ void add_placement_requests(Handlers& handlers, LocalNode& node) {
   handle<SparedActorsRequest>(handlers, [&node](const SparedActorsRequest& query, const Request&) {
     return select_spared(node, query);
   });
+  handle<GrainLoadsRequest>(handlers, [&node](const GrainLoadsRequest&, const Request&) {
+    return report_grain_loads(node);
+  });
+  handlers.set(HandOverGrainsRequest::descriptor()->full_name(),
+               [&node](const Request& request, Responder responder) {
+                 serve_hand_over(node, request, std::move(responder));
+               });
 
   using Work = BlockingWork<MoveActorsResponse>;
   handle_change<MoveActorsRequest, MoveActorsResponse, ThreadPool::placement>(

@@ -6,9 +6,11 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/result.h"
 #include "goakt/wire/call.h"
+#include "goakt/wire/member_requests.h"
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -98,6 +100,12 @@ class PlacementHandler {
 
   // Moves actors of this node, and returns a result for each. Blocks.
   virtual std::vector<Status> move_away(const MoveRequest& request) = 0;
+
+  // Calls `done` once, on any thread, with the number of grains that have moved. Does not block.
+  virtual void hand_over_grains(const wire::HandOverGrains&,
+                                std::function<void(std::uint64_t)> done) {
+    done(0);
+  }
 };
 
 }  // namespace goakt::remoting

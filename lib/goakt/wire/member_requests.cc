@@ -88,6 +88,27 @@ Encoded<std::vector<std::string>> GetKinds::encode(const HostPort& node) const {
   });
 }
 
+Encoded<std::vector<GrainLoad>> GetGrainLoads::encode(const HostPort&) const {
+  return expect<Response, goaktd::v1::GrainLoadsResponse>(
+      goaktd::v1::GrainLoadsRequest(), [](const auto& answer) {
+        Response loads;
+        for (const auto& one : answer.loads())
+          loads.push_back(
+              {one.kind(), one.active(), one.is_durable(), one.is_movable(), one.needs_consent()});
+        return loads;
+      });
+}
+
+Encoded<std::uint64_t> HandOverGrains::encode(const HostPort&) const {
+  goaktd::v1::HandOverGrainsRequest query;
+  query.set_kind(kind);
+  query.set_target(target);
+  query.set_count(count);
+  query.set_keep(keep);
+  return expect<Response, goaktd::v1::HandOverGrainsResponse>(
+      std::move(query), [](const auto& answer) -> Response { return answer.moved(); });
+}
+
 Encoded<std::vector<NotRelocated>> Relocate::encode(const HostPort&) const {
   internalpb::RelocateBatchRequest query;
   query.set_departed_node(departed);

@@ -58,6 +58,38 @@ struct GOAKT_API GetKinds {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
+// The active grains of one kind on one member.
+struct GrainLoad {
+  std::string kind;  // in lower case
+  std::uint64_t active = 0;
+  bool is_durable = false;
+  // The options of the kind let a rebalance move them.
+  bool is_movable = true;
+  // They would lose their state, so an operator must name the kind.
+  bool needs_consent = false;
+};
+
+// Gets the load of each kind of grain that a goaktd has.
+struct GOAKT_API GetGrainLoads {
+  using Response = std::vector<GrainLoad>;
+  Encoded<Response> encode(const HostPort& node) const;
+};
+
+// Lets a goaktd hand idle grains over to another member. Gets the number of those that have moved.
+struct GOAKT_API HandOverGrains {
+  using Response = std::uint64_t;
+
+  // One request moves no more than these.
+  static constexpr std::uint64_t kMaxCount = 256;
+
+  std::string kind;
+  std::string target;  // the id of a member
+  std::uint64_t count = 0;
+  // At least so many grains of the kind stay.
+  std::uint64_t keep = 0;
+  Encoded<Response> encode(const HostPort& node) const;
+};
+
 // An actor or a grain that a member could not start.
 struct NotRelocated {
   std::string name;  // the id of a grain

@@ -130,6 +130,7 @@ void Node::spawn(const std::string& name) {
       .store = &store_,
       .peers = runtime_,
       .random = random,
+      .recent_starts = recent_starts_,
       .members = [this] { return view().members; },
       .rules = [] { return std::make_shared<const cluster::PlacementRules>(); },
       .count_here = [this](const std::string& counter) { return ++own_counters_[counter]; },

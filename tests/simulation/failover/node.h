@@ -3,6 +3,7 @@
 #include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/placement/ended_sessions.h"
+#include "goakt/cluster/placement/recent_starts.h"
 #include "goakt/cluster/placement/relocator.h"
 #include "goakt/cluster/store/io/map_store.h"
 #include "tests/simulation/map/node.h"
@@ -130,6 +131,7 @@ class Node final : public Machine {
   cluster::Store& store_;
   moves::Runtime runtime_;
   std::optional<cluster::Relocator> relocator_;
+  cluster::RecentStarts recent_starts_;
   const std::shared_ptr<goakt::coro::Strand> spawns_;
 
   std::map<MachineId, cluster::KnownNode> known_;

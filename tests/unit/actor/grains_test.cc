@@ -440,7 +440,7 @@ TEST_CASE("a drain releases the name of a grain, and passes on its mailbox and i
   REQUIRE(stage.system->tell(SpeakerId("a"), Doze()));
   stage.tell("a", "1");
   stage.system.run();
-  stage.grains().evacuate_some(300ms);
+  stage.grains().evacuate_some({}, 300ms);
   stage.system.run();
   stage.tell("a", "2");
   stage.pass(500ms);

@@ -95,12 +95,19 @@ void GrainAccess::give_up_all() const {
       internal::request_deactivation(grain, Duration::zero());
 }
 
-void GrainAccess::evacuate_some(Duration grace) const {
+void GrainAccess::evacuate_some(std::string_view name, Duration grace) const {
   // Each deactivation is a write to the store of names, so they are spread over the calls.
   constexpr std::size_t kAtOnce = 256;
   for (const GrainKind* kind = grains_.kinds(); kind != nullptr; kind = kind->next.get())
-    for (const Pid& grain : internal::some_grains(*kind, kAtOnce))
-      internal::request_deactivation(grain, grace, kind->recipe.options.eager);
+    if (name.empty() || name == kind->recipe.kind)
+      for (const Pid& grain : internal::some_grains(*kind, kAtOnce))
+        internal::request_deactivation(grain, grace, kind->recipe.options.eager);
+}
+
+void GrainAccess::offer(std::string_view kind, std::size_t count,
+                        std::function<void(const GrainId&)> on_leaving) const {
+  if (const GrainKind* const found = grains_.find_kind(kind))
+    internal::offer_grains(*found, count, std::move(on_leaving));
 }
 
 bool is_forwarding(ActorSystem& system, Duration period) {

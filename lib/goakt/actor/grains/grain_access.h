@@ -75,9 +75,13 @@ class GOAKT_API GrainAccess {
   void give_up(const GrainId& id) const;
   // The same for all grains, because this node has lost a split.
   void give_up_all() const;
-  // Begins to deactivate some grains, for a drain; eager ones are then activated again. Their
-  // running handlers have `grace` to end. Call it until count() is zero.
-  void evacuate_some(Duration grace) const;
+  // Begins to deactivate some grains of the kind, or of each kind if it is empty; eager ones are
+  // then activated again. Their running handlers have `grace` to end. Call it until none is left.
+  void evacuate_some(std::string_view kind, Duration grace) const;
+  // Deactivates at most `count` idle grains that GrainOptions::rebalancing lets move, and has them
+  // activated again. Each of them first calls `on_leaving`, which is destroyed after the last call.
+  void offer(std::string_view kind, std::size_t count,
+             std::function<void(const GrainId&)> on_leaving) const;
 
  private:
   internal::Grains& grains_;

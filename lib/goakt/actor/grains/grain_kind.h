@@ -26,7 +26,8 @@ struct GrainKind {
 
   mutable std::atomic<std::uint64_t> active{0};
   mutable std::atomic<std::uint64_t> activations{0};
-  mutable std::atomic<bool> is_trimming{false};  // see keep_within_limit()
+  mutable std::atomic<std::uint64_t> offer_cursor{0};  // see offer_grains()
+  mutable std::atomic<bool> is_trimming{false};        // see keep_within_limit()
 };
 
 }  // namespace goakt::internal

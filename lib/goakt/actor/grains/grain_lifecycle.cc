@@ -12,7 +12,9 @@
 #include "goakt/base/limits.h"
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
+#include <memory>
 #include <tuple>
 #include <utility>
 
@@ -87,6 +89,53 @@ void deactivate_least_recent(const GrainKind& kind) {
     });
 }
 
+void begin_deactivation(Cell& cell, Duration grace, bool activates_again) {
+  if (cell.has(kStopping)) return;
+  cell.masked |= kMaskDeparting;
+  const bool is_first = (cell.flags.fetch_or(kPassivating) & kPassivating) == 0;
+  if (is_first && activates_again) add_to_mailbox(cell, Message::make<ActivateGrain>().release());
+  stop_after_handlers(cell, time_after(cell.system->clock.now(), grace));
+}
+
+// Returns true if the grain has something that ends with its activation. Call it in its turn.
+bool has_attachments(Cell& cell) {
+  const CellExtension* const x = extension_or_null(cell);
+  if (x != nullptr && ((x->timers && !x->timers->empty()) || x->subscriptions ||
+                       !x->watched.empty() || x->named_watches))
+    return true;
+  SpinLockGuard lock(cell.system->children_lock(cell));
+  return cell.first_child != nullptr;
+}
+
+// Returns about `limit` grains with empty mailboxes. Each call continues where the last has ended,
+// so that grains which cannot move do not hide the others. Call it in the turn of the kind's
+// parent.
+std::vector<Pid> next_idle_grains(const GrainKind& kind, std::size_t limit) {
+  const Cell* const parent = PidAccess::cell(kind.parent);
+  std::vector<Pid> grains;
+  const auto take = [&](Cell& cell) {
+    if (cell.parent != parent || cell.depth() != 0) return false;
+    grains.push_back(pid_of(cell));
+    return true;
+  };
+  const std::uint64_t begin = kind.offer_cursor;
+  kind.offer_cursor = parent->system->names.scan(begin, limit, take);
+  if (begin != 0 && grains.size() < limit)
+    kind.offer_cursor = parent->system->names.scan(0, limit - grains.size(), take);
+  return grains;
+}
+
+// Call it in the grain's turn.
+bool may_be_rebalanced(Cell& cell) {
+  // A deactivation would make dead letters of a stash.
+  const CellExtension* const x = extension_or_null(cell);
+  if (cell.masked != 0 || cell.has(kStopping | kPassivating) || has_running_handlers(cell) ||
+      (x != nullptr && !x->stash.empty()))
+    return false;
+  return grain_kind_of(cell).recipe.options.rebalancing == Rebalancing::always ||
+         !has_attachments(cell);
+}
+
 }  // namespace
 
 const GrainKind& grain_kind_of(const Cell& cell) {
@@ -107,13 +156,8 @@ Result<Pid> create_grain(const GrainKind& kind, const GrainId& id) {
 }
 
 void request_deactivation(const Pid& grain, Duration grace, bool activates_again) {
-  post(grain, [grace, activates_again](Cell& cell) {
-    if (cell.has(kStopping)) return;
-    cell.masked |= kMaskDeparting;
-    const bool is_first = (cell.flags.fetch_or(kPassivating) & kPassivating) == 0;
-    if (is_first && activates_again) add_to_mailbox(cell, Message::make<ActivateGrain>().release());
-    stop_after_handlers(cell, time_after(cell.system->clock.now(), grace));
-  });
+  post(grain,
+       [grace, activates_again](Cell& cell) { begin_deactivation(cell, grace, activates_again); });
 }
 
 void keep_within_limit(const GrainKind& kind) {
@@ -134,6 +178,27 @@ std::vector<Pid> some_grains(const GrainKind& kind, std::size_t limit) {
     return grains.size() < limit;
   });
   return grains;
+}
+
+void offer_grains(const GrainKind& kind, std::size_t count,
+                  std::function<void(const GrainId&)> on_leaving) {
+  struct Offer {
+    std::function<void(const GrainId&)> on_leaving;
+    std::atomic<std::size_t> taken{0};
+  };
+
+  if (kind.recipe.options.rebalancing == Rebalancing::never) return;
+  const auto offer = std::make_shared<Offer>();
+  offer->on_leaving = std::move(on_leaving);
+  post(kind.parent, [&kind, count, offer](Cell&) {
+    // Only a grain's own turn can tell whether it may leave, so more are asked than are needed.
+    for (const Pid& grain : next_idle_grains(kind, 2 * count + 32))
+      post(grain, [count, offer](Cell& cell) {
+        if (!may_be_rebalanced(cell) || offer->taken++ >= count) return;
+        offer->on_leaving(grain_id_of(cell));
+        begin_deactivation(cell, Duration::zero(), /*activates_again=*/true);
+      });
+  });
 }
 
 void Grains::deactivate(Cell& cell) {

@@ -7,6 +7,7 @@
 #include "goakt/base/result.h"
 
 #include <cstddef>
+#include <functional>
 #include <vector>
 
 // How the life of a grain differs from that of other actors. It starts as after a restart
@@ -28,5 +29,8 @@ void request_deactivation(const Pid& grain, Duration grace, bool activates_again
 void keep_within_limit(const GrainKind& kind);
 // Returns at most `limit` of the latest grains that are not being deactivated. Thread-safe.
 std::vector<Pid> some_grains(const GrainKind& kind, std::size_t limit);
+// See GrainAccess::offer. Thread-safe.
+void offer_grains(const GrainKind& kind, std::size_t count,
+                  std::function<void(const GrainId&)> on_leaving);
 
 }  // namespace goakt::internal

@@ -29,6 +29,15 @@ std::string_view to_string(NodeState state) {
   return kWords[static_cast<std::size_t>(state)];
 }
 
+bool MemberStatus::has_grain_kind(std::string_view kind) const {
+  return std::ranges::find(grain_kinds, kind) != grain_kinds.end();
+}
+
+bool MemberStatus::is_outdated_by(const MemberStatus& other) const {
+  return !app_version.empty() && !other.app_version.empty() &&
+         compare_versions(app_version, other.app_version) < 0;
+}
+
 std::strong_ordering compare_versions(std::string_view a, std::string_view b) {
   while (!a.empty() && !b.empty()) {
     if (is_digit(a.front()) && is_digit(b.front())) {

@@ -8,6 +8,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace goakt::cluster {
 
@@ -42,6 +43,27 @@ struct GOAKT_API MemberStatus {
 
   // Identifies the database of its durable actors. Empty if it uses none.
   std::string database = {};
+
+  // The kinds of grains for which it has the class and the role, in lower case.
+  std::vector<std::string> grain_kinds = {};
+  // None of its requests to the database succeeds.
+  bool lacks_database = false;
+  // It is short of memory, or all its workers are stalled.
+  bool is_overloaded = false;
+
+  // Returns false if these are the defaults, so that its kinds of grains are unknown.
+  bool has_reported() const { return sequence != 0; }
+
+  // `kind` is in lower case.
+  bool has_grain_kind(std::string_view kind) const;
+
+  // Returns true if an actor, or a durable grain, would be better off on another member.
+  bool is_impaired(bool for_durable) const {
+    return is_overloaded || (for_durable && lacks_database);
+  }
+
+  // Returns true if both have a version, and that of `other` is newer.
+  bool is_outdated_by(const MemberStatus& other) const;
 
   std::string encode() const;
   // Returns nothing if the text is invalid.

@@ -58,6 +58,13 @@ NodeChoice choose_node(const PlacedActor& actor, const std::vector<Host>& hosts,
   if (eligible.size() == 1) return choose(preferred[0], "the only possible target");
   if (options.use_excluded == UseExcluded::if_others_fail) prefer(is_allowed);
   if (options.is_live_move) prefer([](const Host& host) { return host.is_goaktd; });
+  if (actor.is_grain)
+    prefer([&](const Host& host) {
+      return !host.status.has_reported() || host.status.has_grain_kind(actor.kind);
+    });
+  prefer([&](const Host& host) { return !host.status.is_impaired(actor.is_durable); });
+  if (!actor.destination.empty())
+    prefer([&](const Host& host) { return host.id() == actor.destination; });
 
   std::string_view newest;
   for (const std::size_t i : preferred)
@@ -66,7 +73,7 @@ NodeChoice choose_node(const PlacedActor& actor, const std::vector<Host>& hosts,
   const std::size_t of_all_versions = preferred.size();
   prefer([&](const Host& host) {
     const std::string& version = host.status.app_version;
-    return version.empty() || compare_versions(version, newest) >= 0;
+    return actor.is_grain || version.empty() || compare_versions(version, newest) >= 0;
   });
   const auto next_load = [&](std::size_t i) { return hosts[i].load_with(hosts[i].actors + 1); };
   const std::size_t best = std::ranges::min(preferred, {}, next_load);

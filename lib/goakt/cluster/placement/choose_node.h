@@ -12,7 +12,7 @@
 
 namespace goakt::cluster {
 
-// A top-level actor and its place.
+// A top-level actor or a grain, and its place.
 struct PlacedActor {
   std::string name = {};
   std::string kind = {};
@@ -24,6 +24,10 @@ struct PlacedActor {
   std::set<std::string> failed_targets = {};
   // It has options with which only GoAkt (Go) nodes can run it.
   bool needs_go = false;
+  bool is_grain = false;
+  bool is_durable = false;
+  // The id of the member to which a grain is being handed over.
+  std::string destination = {};
 };
 
 // Whether a host that has the weight 0, or that the policy excludes, can be chosen.
@@ -56,8 +60,10 @@ struct NodeChoice {
 // 1. The host has the kind and the role, supports the actor's options, and is not its node.
 // 2. Its weight and the policy allow it, or the actor is pinned to it; see UseExcluded.
 // 3. Hosts on which the actor has not failed are preferred.
-// 4. Then, in this order: the host of the pin, allowed hosts, goaktd in a live move, and hosts
-//    whose version is not outdated, because a rolling update would move the actor again.
+// 4. Then, in this order: the host of the pin, allowed hosts, goaktd in a live move, hosts that
+//    report the kind of a grain, hosts that are not impaired, and the destination of a grain. For
+//    other actors, hosts whose version is not outdated, because a rolling update would move the
+//    actor again. Grains ignore versions, so that a single canary does not get all of them.
 // 5. The lowest load for the weight wins, and among equals the oldest host.
 //
 // A singleton skips rules 2 and 4 and gets the oldest host; in a live move, the oldest goaktd.

@@ -13,7 +13,6 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <limits>
 #include <optional>
 #include <span>
 #include <string_view>
@@ -142,21 +141,26 @@ class Spawn {
     if (strategy == Strategy::random) co_return environment_.random() % members.size();
     for (std::size_t i = 0; i < members.size(); ++i)
       if (strategy == Strategy::local && members[i].is_self) co_return i;
-    std::vector<coro::Pending<Result<std::uint64_t>>> loads;
-    for (const KnownMember& member : members)
-      loads.push_back(
+    by_load_.emplace(environment_.recent_starts);
+    std::vector<std::string> ids;
+    std::vector<coro::Pending<Result<std::uint64_t>>> responses;
+    for (const KnownMember& member : members) {
+      ids.push_back(member.host.id());
+      responses.push_back(
           environment_.peers.call(member.address(), wire::GetLoad(), kLoadTimeout).on(strand_));
-    std::vector<double> ranks;
-    for (auto& load : loads) {
-      const auto actors = co_await load;
-      if (!actors)
-        ranks.push_back(std::numeric_limits<double>::infinity());
-      else if (strategy == Strategy::weighted)
-        ranks.push_back(members[ranks.size()].host.load_with(*actors + 1));
-      else
-        ranks.push_back(static_cast<double>(*actors));
     }
-    co_return static_cast<std::size_t>(std::ranges::min_element(ranks) - ranks.begin());
+    std::vector<Result<std::uint64_t>> loads;
+    for (auto& response : responses) {
+      Result<std::uint64_t> load = co_await response;
+      loads.push_back(std::move(load));
+    }
+    const auto rank = [&](std::size_t i, std::uint64_t unreported) {
+      const std::uint64_t actors = loads[i].value_or(0) + unreported;
+      return std::pair(!loads[i], strategy == Strategy::weighted
+                                      ? members[i].host.load_with(actors + 1)
+                                      : static_cast<double>(actors));
+    };
+    co_return by_load_->choose(ids, rank);
   }
 
   // Each kind and role has its own round-robin counter. With a single one, as in GoAkt, spawns that
@@ -189,6 +193,7 @@ class Spawn {
   const SpawnEnvironment& environment_;
   const NewActor& actor_;
   bool can_count_in_store_ = environment_.store != nullptr;
+  std::optional<RecentStarts::Spawn> by_load_;
 };
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include "goakt/base/backoff.h"
 #include "goakt/base/random.h"
 #include "goakt/cluster/placement/choose_node.h"
+#include "goakt/cluster/placement/recent_starts.h"
 #include "goakt/cluster/placement/survey.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/wire/member_requests.h"
@@ -34,6 +35,7 @@ struct SpawnEnvironment {
   Store* store;
   wire::Caller& peers;
   Rng& random;
+  RecentStarts& recent_starts;
   // The oldest first.
   std::function<std::vector<KnownMember>()> members;
   std::function<std::shared_ptr<const PlacementRules>()> rules;

@@ -16,11 +16,17 @@ namespace goakt::cluster {
 namespace {
 
 // These limit the memory that peers can occupy.
-constexpr std::size_t kMaxStatusBytes = 8'192;
+constexpr std::size_t kMaxStatusBytes = 65'536;
 constexpr std::size_t kMaxStatuses = 4'096;
 
 std::optional<MemberStatus> read_status(const std::string& encoded) {
   return encoded.size() > kMaxStatusBytes ? std::nullopt : MemberStatus::decode(encoded);
+}
+
+wire::Call<wire::ExchangeStatus> exchange_with(const MemberInfo& member, const MemberStatus& ours,
+                                               remoting::Client& client) {
+  return client.call(HostPort{member.node->host, member.node->remoting_port},
+                     wire::ExchangeStatus{ours.encode()}, kStatusExchangeTimeout);
 }
 
 }  // namespace
@@ -32,8 +38,9 @@ MemberStatus MemberStates::own() const {
 
 void MemberStates::change_own(const std::function<void(MemberStatus&)>& change) {
   MutexLock lock(mutex_);
+  const MemberStatus before = own_;
   change(own_);
-  ++own_.sequence;
+  if (own_ != before) own_.sequence = before.sequence + 1;
 }
 
 const MemberStates::Other* MemberStates::find(const MemberInfo& member) const {
@@ -71,38 +78,49 @@ void MemberStates::receive(const std::string& encoded) {
   if (const auto status = read_status(encoded)) remember(*status, 0);
 }
 
+std::vector<const MemberInfo*> MemberStates::find_uninformed(const std::vector<MemberInfo>& members,
+                                                             std::uint64_t sequence) {
+  std::vector<const MemberInfo*> uninformed;
+  std::set<std::string_view> present;
+  MutexLock lock(mutex_);
+  for (const MemberInfo& member : members) {
+    if (!member.is_other_goaktd()) continue;
+    present.insert(member.id);
+    if (const Other* const other = find(member); !other || other->acknowledged < sequence)
+      uninformed.push_back(&member);
+  }
+  std::erase_if(others_, [&](const auto& other) { return !present.contains(other.first); });
+  return uninformed;
+}
+
+void MemberStates::begin_announcing(const std::vector<MemberInfo>& members,
+                                    remoting::Client& client) {
+  const MemberStatus ours = own();
+  for (const MemberInfo* member : find_uninformed(members, ours.sequence))
+    exchange_with(*member, ours, client)
+        .then([self = shared_from_this(), sequence = ours.sequence](Result<std::string> response) {
+          if (const auto theirs = read_status(response.value_or("")))
+            self->remember(*theirs, sequence);
+        });
+}
+
 std::vector<std::string> MemberStates::announce(const std::vector<MemberInfo>& members,
                                                 remoting::Client& client) {
   const MemberStatus ours = own();
-  std::vector<std::string> ids;
-  std::vector<HostPort> uninformed;
-  {
-    MutexLock lock(mutex_);
-    std::set<std::string_view> present;
-    for (const MemberInfo& member : members) {
-      if (!member.is_other_goaktd()) continue;
-      present.insert(member.id);
-      if (const Other* const other = find(member); !other || other->acknowledged < ours.sequence) {
-        ids.push_back(member.id);
-        uninformed.push_back({member.node->host, member.node->remoting_port});
-      }
-    }
-    std::erase_if(others_, [&](const auto& other) { return !present.contains(other.first); });
-  }
+  const std::vector<const MemberInfo*> uninformed = find_uninformed(members, ours.sequence);
   // The timeouts of the client are timers of the actor system, which never fire after it has
   // stopped.
   const auto deadline = std::chrono::steady_clock::now() + kStatusExchangeTimeout;
   std::vector<std::future<Result<std::string>>> responses;
-  for (const HostPort& node : uninformed)
-    responses.push_back(
-        client.call(node, wire::ExchangeStatus{ours.encode()}, kStatusExchangeTimeout).start());
+  for (const MemberInfo* member : uninformed)
+    responses.push_back(exchange_with(*member, ours, client).start());
   std::vector<std::string> silent;
-  for (std::size_t i = 0; i < ids.size(); ++i) {
+  for (std::size_t i = 0; i < uninformed.size(); ++i) {
     const bool is_ready = responses[i].wait_until(deadline) == std::future_status::ready;
     if (const auto theirs = read_status(is_ready ? responses[i].get().value_or("") : ""))
       remember(*theirs, ours.sequence);
     else
-      silent.push_back(ids[i]);
+      silent.push_back(uninformed[i]->id);
   }
   return silent;
 }

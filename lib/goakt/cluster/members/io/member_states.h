@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
@@ -21,10 +22,11 @@ struct MemberInfo;
 // The status of this node, and what the other goaktd have reported about theirs. Two members
 // exchange their statuses when they meet and after each change, so a cluster at rest sends nothing.
 // Thread-safe.
-class GOAKT_API MemberStates {
+class GOAKT_API MemberStates : public std::enable_shared_from_this<MemberStates> {
  public:
   MemberStatus own() const;
-  // `change` must not call this object. Other members learn the result by announce().
+  // `change` must not call this object. Other members learn the result by announce(), if it
+  // differs.
   void change_own(const std::function<void(MemberStatus&)>& change);
   // Returns the defaults for a member whose current process has not reported.
   MemberStatus of(const MemberInfo& member) const;
@@ -35,10 +37,12 @@ class GOAKT_API MemberStates {
   // Takes the encoded status of another member. Ignores an invalid one.
   void receive(const std::string& encoded);
   // Exchanges statuses with the members that have not acknowledged the current one of this node,
-  // and forgets those that are absent. Blocks for a second at most. Call it again periodically.
+  // and forgets those that are absent. Blocks for a second at most.
   // Returns the ids of the members that have not responded.
   std::vector<std::string> announce(const std::vector<MemberInfo>& members,
                                     remoting::Client& client);
+  // The same without waiting. Call it periodically. Requires that a shared_ptr owns this object.
+  void begin_announcing(const std::vector<MemberInfo>& members, remoting::Client& client);
 
  private:
   struct Other {
@@ -48,6 +52,9 @@ class GOAKT_API MemberStates {
   };
 
   const Other* find(const MemberInfo& member) const GOAKT_REQUIRES(mutex_);
+  // Forgets the absent members, and returns those that have not acknowledged that sequence number.
+  std::vector<const MemberInfo*> find_uninformed(const std::vector<MemberInfo>& members,
+                                                 std::uint64_t sequence);
   void remember(const MemberStatus& status, std::uint64_t acknowledged);
 
   mutable Mutex mutex_;

@@ -6,6 +6,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/placement/io/cluster_parts.h"
+#include "goakt/cluster/placement/recent_starts.h"
 
 #include <cstdint>
 #include <functional>
@@ -48,6 +49,7 @@ class GOAKT_API ActorPlacer final : public Placer {
   Status wait(Duration duration);
 
   const SpawnHere spawn_here_;
+  RecentStarts recent_starts_;
   Mutex mutex_;
   CondVar closed_;
   std::shared_ptr<const ClusterParts> cluster_ GOAKT_GUARDED_BY(mutex_);

@@ -15,6 +15,7 @@ namespace goakt::cluster {
 
 class ActorDirectory;
 class DepartedGoNodes;
+class GrainHandOver;
 class KnownSingletons;
 class MemberList;
 class MemberStates;
@@ -33,6 +34,7 @@ struct ClusterParts {
   std::shared_ptr<ActorDirectory> directory = {};
   std::shared_ptr<const MemberStates> states = {};
   std::shared_ptr<const SharedRules> rules = {};
+  std::shared_ptr<GrainHandOver> hand_over = {};
   std::shared_ptr<KnownSingletons> singletons = {};
   std::shared_ptr<DepartedGoNodes> departed_go_nodes = {};
   // Set if the store is the distributed map.

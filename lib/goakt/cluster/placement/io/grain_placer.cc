@@ -9,6 +9,7 @@
 #include "goakt/cluster/members/io/member_states.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/registry.h"
+#include "goakt/cluster/placement/io/grain_hand_over.h"
 #include "goakt/cluster/placement/io/known_members.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/spawn.h"
@@ -19,7 +20,6 @@
 
 #include <algorithm>
 #include <array>
-#include <atomic>
 #include <functional>
 #include <memory>
 #include <utility>
@@ -104,11 +104,12 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     return cluster.client->remote_actor(grain);
   }
 
-  coro::Task<Result<Owner>> locate(GrainId id, ActivationCause cause) {
+  // `destination` is empty unless the grain is being handed over to the member with that id.
+  coro::Task<Result<Owner>> locate(GrainId id, ActivationCause cause, std::string destination) {
     const TimePoint deadline = strand->now() + kGrainWait;
     std::string go_record;
     for (Duration delay = kMinLookupInterval;; delay = std::min(2 * delay, kMaxLookupInterval)) {
-      Result<Owner> owner = co_await find_or_activate(id, cause, go_record);
+      Result<Owner> owner = co_await find_or_activate(id, cause, destination, go_record);
       if (owner || !is_transient(owner.error())) co_return std::move(owner);
       if (strand->now() >= deadline) co_return unexpected(explain(std::move(owner).error()));
       co_await strand->sleep(delay);
@@ -162,6 +163,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
   // `go_record` keeps the record with which a Go node has chosen this one in vain. It has the
   // options for the member that activates the grain instead.
   coro::Task<Result<Owner>> find_or_activate(const GrainId& id, const ActivationCause& cause,
+                                             const std::string& destination,
                                              std::string& go_record) {
     auto lookup =
         strand->call<Address>(std::bind_front(&Registry::resolve, cluster.registry, id.path()));
@@ -173,7 +175,8 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
 
     // A record that names this node is being released, or a Go node has chosen this one with it.
     Status admitted = check_can_run(id, cause);
-    if (grains_.find(id) || (admitted && (known || is_first_choice(id)))) {
+    if (grains_.find(id) ||
+        (admitted && destination.empty() && is_first_choice(id, known.has_value()))) {
       GOAKT_CO_CHECK(co_await activate_here(id, cause));
       co_return Owner();
     }
@@ -195,23 +198,28 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
         members.begin(), members.end(), [](const KnownMember& one) { return one.host.is_goaktd; });
     std::vector<KnownMember> go_nodes(of_go, members.end());
     members.erase(of_go, members.end());
-    Result<Owner> owner = co_await place(id, cause, go_record, std::move(members));
+    Result<Owner> owner = co_await place(id, cause, destination, go_record, std::move(members));
     // A Go node is asked only for a kind that no goaktd has, because it gets the record first.
     if (!owner && lacks_kind(owner.error()) &&
         std::ranges::count(go_nodes, true, &KnownMember::is_present) != 0)
-      owner = co_await place(id, cause, go_record, std::move(go_nodes));
+      owner = co_await place(id, cause, destination, go_record, std::move(go_nodes));
     if (owner || !lacks_kind(owner.error())) co_return std::move(owner);
     co_return unexpected(Error(ErrorCode::grain_not_registered)
                              .with_hint("no member has the kind " + std::string(id.kind())));
   }
 
   coro::Task<Result<Owner>> place(const GrainId& id, const ActivationCause& cause,
-                                  const std::string& go_record, std::vector<KnownMember> members) {
+                                  const std::string& destination, const std::string& go_record,
+                                  std::vector<KnownMember> members) {
     NewActor grain;
     grain.name = id.path();
     grain.kind = id.kind();
+    grain.is_grain = true;
+    grain.is_durable = true;  // A kind that this node lacks may be.
+    grain.destination = destination;
     grain.placement = Strategy::random;
     if (const GrainOptions* const options = grains_.options_of(id.kind())) {
+      grain.is_durable = grains_.is_durable(id.kind());
       grain.role = options->actor.role;
       if (options->placement == Placement::round_robin) grain.placement = Strategy::round_robin;
       if (options->placement == Placement::least_load) grain.placement = Strategy::least_load;
@@ -223,6 +231,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
         .store = cluster.store.get(),
         .peers = *cluster.client,
         .random = random_,
+        .recent_starts = recent_starts_,
         .members = [&members] { return members; },
         .rules = std::bind_front(&SharedRules::cached, cluster.rules),
         .count_here = [this](const std::string&) { return ++own_count_; },
@@ -290,12 +299,20 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     return grains_.admit(id, cause);
   }
 
-  // Requires the kind.
-  bool is_first_choice(const GrainId& id) const {
+  // Returns true if choose_node() would prefer no other member to this one, which is the obvious
+  // place of the grain. That spares most activations the list of members. Requires the kind.
+  bool is_first_choice(const GrainId& id, bool has_record) const {
     Host self = self_;
     self.status = cluster.states->own();
-    return grains_.options_of(id.kind())->placement == Placement::local &&
-           self.is_allowed_by(cluster.rules->cached()->policy_of(std::string(id.kind())));
+    const bool is_durable = self.status.lacks_database && grains_.is_durable(id.kind());
+    const auto is_better = [&](const MemberStatus& other) {
+      return other.state == NodeState::active && other.has_grain_kind(id.kind()) &&
+             !other.is_impaired(is_durable);
+    };
+    if (self.status.is_impaired(is_durable) && cluster.states->any_other(is_better)) return false;
+    return has_record ||
+           (grains_.options_of(id.kind())->placement == Placement::local &&
+            self.is_allowed_by(cluster.rules->cached()->policy_of(std::string(id.kind()))));
   }
 
   ActorRecord record_of(const GrainId& id) {
@@ -327,6 +344,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
   const std::shared_ptr<RemoteRoute> go_route_;
   Host self_;  // constant after the constructor; its state and weight are outdated
   Rng random_{Rng::local()()};
+  RecentStarts recent_starts_;
   std::uint64_t own_count_ = 0;
 };
 
@@ -367,7 +385,15 @@ void GrainPlacer::locate(const GrainId& id, const ActivationCause& cause,
                          std::function<void(Result<Owner>)> done) {
   const auto open = protocol();
   if (!open) return done(unexpected(grains_not_joined()));
-  open->strand->serve<Owner>(std::move(done), [&] { return open->locate(id, cause); });
+  std::string destination;
+  if (const auto batch = open->cluster.hand_over->take_batch(id)) {
+    destination = batch->target();
+    done = [batch, located = std::move(done)](Result<Owner> owner) {
+      if (owner && *owner) batch->count_moved();
+      located(std::move(owner));
+    };
+  }
+  open->strand->serve<Owner>(std::move(done), [&] { return open->locate(id, cause, destination); });
 }
 
 void GrainPlacer::activate_here(const GrainId& id, const ActivationCause& cause,
@@ -380,9 +406,8 @@ void GrainPlacer::activate_here(const GrainId& id, const ActivationCause& cause,
 void GrainPlacer::release(const GrainId& id) {
   const auto open = protocol();
   if (!open) return;
-  ++*releasing_;
-  open->cluster.registry->serve([count = releasing_](const Status&) { --*count; }, &Claims::release,
-                                id.path(), Claims::Reason::stopped);
+  const auto on_released = [token = open->cluster.hand_over->track_release()](const Status&) {};
+  open->cluster.registry->serve(on_released, &Claims::release, id.path(), Claims::Reason::stopped);
 }
 
 }  // namespace goakt::cluster

@@ -5,8 +5,6 @@
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/placement/io/cluster_parts.h"
 
-#include <atomic>
-#include <cstddef>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -28,9 +26,6 @@ class GOAKT_API GrainPlacer final : public GrainDirectory {
   // Lets open calls fail with system_shutting_down.
   void close();
 
-  // Returns the number of calls of release() to which the store has not responded yet.
-  std::size_t releasing() const { return *releasing_; }
-
   std::optional<RemoteActor> cached(const GrainId& id) override;
   void forget(const GrainId& id) override;
   void locate(const GrainId& id, const ActivationCause& cause,
@@ -44,8 +39,6 @@ class GOAKT_API GrainPlacer final : public GrainDirectory {
 
   std::shared_ptr<Protocol> protocol();
 
-  const std::shared_ptr<std::atomic<std::size_t>> releasing_ =
-      std::make_shared<std::atomic<std::size_t>>(0);
   Mutex mutex_;
   std::shared_ptr<Protocol> protocol_ GOAKT_GUARDED_BY(mutex_);
 };

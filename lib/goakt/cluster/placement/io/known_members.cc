@@ -9,8 +9,13 @@
 namespace goakt::cluster {
 
 std::vector<KnownMember> known_members(const MemberList& membership, const MemberStates* states) {
+  return known_members(membership.members(), states);
+}
+
+std::vector<KnownMember> known_members(const std::vector<MemberInfo>& members,
+                                       const MemberStates* states) {
   std::vector<KnownMember> known;
-  for (const MemberInfo& member : membership.members()) {
+  for (const MemberInfo& member : members) {
     if (!member.node) continue;
     const MemberStatus unreported{.id = member.id, .remoting = member.node->remoting_address()};
     known.push_back({.host = {.status = states != nullptr ? states->of(member) : unreported,

@@ -6,12 +6,16 @@
 
 namespace goakt::cluster {
 
+struct MemberInfo;
 class MemberList;
 class MemberStates;
 
 // Returns the members with valid metadata, the oldest first. Blocks until the gossip thread
 // responds. If `states` is null, all members are active.
 std::vector<KnownMember> known_members(const MemberList& membership, const MemberStates* states);
+// The same for a result of MemberList::members(). Does not block.
+std::vector<KnownMember> known_members(const std::vector<MemberInfo>& members,
+                                       const MemberStates* states);
 
 // As survey_hosts(), but blocks.
 std::vector<Host> await_survey(wire::Caller& peers, std::vector<KnownMember> members,

@@ -11,6 +11,7 @@
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/placement/choose_node.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
+#include "goakt/cluster/placement/io/grain_hand_over.h"
 #include "goakt/cluster/placement/io/known_members.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/timing.h"
@@ -146,6 +147,24 @@ std::vector<Host> PlacementService::survey() const {
   if (!cluster) return {};
   return await_survey(cluster->client, known_members(cluster->membership, states_.get()),
                       kSurveyTimeout);
+}
+
+std::vector<GrainHost> PlacementService::survey_grains() const {
+  const auto open = cluster();
+  if (!open) return {};
+  const std::vector<KnownMember> members = known_members(open->membership, states_.get());
+  return *coro::block_on([&] { return goakt::cluster::survey_grains(open->client, members); });
+}
+
+void PlacementService::evacuate_some_grains(Duration grace) const {
+  if (const auto open = cluster()) open->hand_over.evacuate_some({}, grace);
+}
+
+void PlacementService::hand_over_grains(const wire::HandOverGrains& request,
+                                        std::function<void(std::uint64_t)> done) {
+  const auto open = cluster();
+  if (!open) return done(0);
+  open->hand_over.transfer(request, std::move(done));
 }
 
 Result<std::vector<PlacedActor>> PlacementService::find_actors(const std::string& name) const {

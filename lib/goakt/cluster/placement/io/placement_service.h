@@ -3,6 +3,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/members/io/member_states.h"
+#include "goakt/cluster/placement/grain_plan.h"
 #include "goakt/cluster/placement/known_singletons.h"
 #include "goakt/cluster/placement/move_progress.h"
 #include "goakt/remoting/placement_handler.h"
@@ -28,6 +29,7 @@ class Client;
 namespace goakt::cluster {
 
 class ActorMover;
+class GrainHandOver;
 class MemberList;
 class SharedRules;
 class Store;
@@ -47,6 +49,7 @@ class GOAKT_API PlacementService final : public remoting::PlacementHandler {
     SharedRules& rules;
     Directory& directory;
     ActorMover& mover;
+    GrainHandOver& hand_over;
   };
 
   void open(const Cluster& cluster);
@@ -85,6 +88,11 @@ class GOAKT_API PlacementService final : public remoting::PlacementHandler {
   std::vector<Status> move(const MoveBatch& batch, Duration grace,
                            const std::function<bool()>& is_cancelled);
 
+  // As cluster::survey_grains(). Blocks for two seconds at most.
+  std::vector<GrainHost> survey_grains() const;
+  // See GrainHandOver::evacuate_some.
+  void evacuate_some_grains(Duration grace) const;
+
   // From now on, move() does not wait for other members, whose moves continue. For a node that
   // stops.
   void abandon_delegated_moves() { abandons_delegated_ = true; }
@@ -106,6 +114,8 @@ class GOAKT_API PlacementService final : public remoting::PlacementHandler {
   std::string exchange_status(const std::string& status) override;
   void take_singletons(const std::string& report) override;
   std::vector<Status> move_away(const remoting::MoveRequest& request) override;
+  void hand_over_grains(const wire::HandOverGrains& request,
+                        std::function<void(std::uint64_t)> done) override;
 
  private:
   std::shared_ptr<const Cluster> cluster() const;

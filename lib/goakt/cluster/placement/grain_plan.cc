@@ -1,0 +1,168 @@
+#include "goakt/cluster/placement/grain_plan.h"
+
+#include "goakt/base/text.h"
+#include "goakt/cluster/placement/choose_node.h"
+#include "goakt/cluster/timing.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <utility>
+
+namespace goakt::cluster {
+
+namespace {
+
+// The grains of one kind on one member.
+struct GrainShare {
+  const Host* host = nullptr;
+  const wire::GrainLoad* load = nullptr;
+  std::uint64_t count = 0;  // after the moves that are planned so far
+  bool is_allowed = false;
+  // The even share, rounded down and up.
+  std::uint64_t low = 0;
+  std::uint64_t high = 0;
+};
+
+std::vector<GrainShare> find_shares(const std::string& kind, const std::vector<GrainHost>& hosts,
+                                    const PlacementRules& rules) {
+  std::vector<GrainShare> shares;
+  std::vector<Host> candidates;
+  for (const auto& [host, loads] : hosts) {
+    const auto load = std::ranges::find(loads, kind, &wire::GrainLoad::kind);
+    if (load == loads.end() || !host.is_active() || !host.status.has_grain_kind(kind) ||
+        host.status.is_impaired(load->is_durable))
+      continue;
+    shares.push_back({&host, &*load, load->active});
+    candidates.emplace_back(host).kinds.assign(1, kind);
+  }
+  const NodeChoice choice = choose_node({.kind = kind, .is_grain = true}, candidates, rules);
+  std::uint64_t total = 0;
+  std::uint64_t weights = 0;
+  for (const GrainShare& share : shares) total += share.count;
+  for (const std::size_t i : choice.eligible)
+    weights += static_cast<std::uint64_t>(candidates[i].status.weight);
+  if (weights == 0) return {};
+  for (const std::size_t i : choice.eligible) {
+    const std::uint64_t weighted = total * static_cast<std::uint64_t>(candidates[i].status.weight);
+    shares[i].is_allowed = true;
+    shares[i].low = weighted / weights;
+    shares[i].high = (weighted + weights - 1) / weights;
+  }
+  return shares;
+}
+
+bool is_even(const std::vector<GrainShare>& shares, std::uint32_t tolerance) {
+  std::vector<double> loads;
+  double grains = 0;
+  double weights = 0;
+  for (const GrainShare& share : shares) {
+    if (!share.is_allowed && share.count != 0) return false;
+    if (!share.is_allowed) continue;
+    loads.push_back(share.host->load_with(share.count));
+    grains += static_cast<double>(share.count);
+    weights += share.host->status.weight;
+  }
+  if (loads.empty()) return true;
+  const auto [lowest, highest] = std::ranges::minmax(loads);
+  return highest - lowest <= grains / weights * tolerance / 100;
+}
+
+// Returns the numbers of grains by the indexes of their source and their target.
+std::map<std::pair<std::size_t, std::size_t>, std::uint64_t> level_shares(
+    std::vector<GrainShare>& shares) {
+  std::map<std::pair<std::size_t, std::size_t>, std::uint64_t> moves;
+  using Bound = std::uint64_t GrainShare::*;
+  const auto pour = [&](Bound down_to, Bound up_to) {
+    for (std::size_t i = 0; i < shares.size(); ++i)
+      for (std::size_t k = 0; k < shares.size() && shares[i].count > shares[i].*down_to; ++k) {
+        GrainShare& from = shares[i];
+        GrainShare& to = shares[k];
+        // A newer version may have stored a state that the older one cannot read.
+        if (to.count >= to.*up_to || to.host->status.is_outdated_by(from.host->status)) continue;
+        const std::uint64_t count = std::min(from.count - from.*down_to, to.*up_to - to.count);
+        from.count -= count;
+        to.count += count;
+        moves[{i, k}] += count;
+      }
+  };
+  pour(&GrainShare::high, &GrainShare::low);
+  pour(&GrainShare::low, &GrainShare::low);
+  pour(&GrainShare::high, &GrainShare::high);
+  return moves;
+}
+
+// Returns why the grains stay, or null.
+const char* find_obstacle(const wire::GrainLoad& load, const RebalanceOptions& options) {
+  if (!load.is_movable) return "the options of the kind forbid it";
+  if (load.needs_consent && options.kind.empty())
+    return "they are not durable and would lose their state; --kind moves them";
+  return nullptr;
+}
+
+}  // namespace
+
+std::uint64_t GrainPlan::total() const {
+  std::uint64_t count = 0;
+  for (const GrainTransfer& transfer : moves) count += transfer.request.count;
+  return count;
+}
+
+GrainPlan plan_grains(const std::vector<GrainHost>& hosts, const PlacementRules& rules,
+                      const RebalanceOptions& options, std::uint64_t min_moves) {
+  std::set<std::string> kinds;
+  for (const GrainHost& host : hosts)
+    for (const wire::GrainLoad& load : host.loads)
+      if (options.kind.empty() || equal_ignoring_case(load.kind, options.kind))
+        kinds.insert(load.kind);
+  GrainPlan plan;
+  std::uint64_t allowed = options.max_moves;
+  for (const std::string& kind : kinds) {
+    std::vector<GrainShare> shares = find_shares(kind, hosts, rules);
+    if (is_even(shares, options.tolerance)) continue;
+    const auto moves = level_shares(shares);
+    std::uint64_t total = 0;
+    for (const auto& move : moves) total += move.second;
+    if (total < min_moves) continue;
+    for (const auto& [ends, count] : moves) {
+      const GrainShare& from = shares[ends.first];
+      const GrainShare& to = shares[ends.second];
+      GrainTransfer transfer{from.host->status, {kind, to.host->id(), count, from.low}};
+      if (const char* const obstacle = find_obstacle(*from.load, options)) {
+        transfer.reason = obstacle;
+        plan.staying.push_back(std::move(transfer));
+      } else if (allowed != 0) {
+        transfer.request.count = std::min(count, allowed);
+        allowed -= transfer.request.count;
+        transfer.reason = !from.is_allowed ? "its weight or the policy excludes their node"
+                                           : "their node has " + std::to_string(from.load->active) +
+                                                 ", the target " + std::to_string(to.load->active);
+        plan.moves.push_back(std::move(transfer));
+      }
+    }
+  }
+  return plan;
+}
+
+bool shares_grains(const KnownMember& member) {
+  return member.is_working() && member.host.is_goaktd && member.host.is_active() &&
+         member.host.status.has_reported();
+}
+
+coro::Task<Result<std::vector<GrainHost>>> survey_grains(wire::Caller& peers,
+                                                         std::vector<KnownMember> members) {
+  std::erase_if(members, [](const KnownMember& member) { return !shares_grains(member); });
+  std::vector<coro::Pending<Result<std::vector<wire::GrainLoad>>>> responses;
+  for (const KnownMember& member : members)
+    responses.push_back(peers.call(member.address(), wire::GetGrainLoads(), kSurveyTimeout)
+                            .on(coro::Strand::current()));
+  std::vector<GrainHost> hosts;
+  for (std::size_t i = 0; i < members.size(); ++i) {
+    auto& response = responses[i];
+    auto loads = co_await response;
+    if (loads) hosts.push_back({std::move(members[i].host), *std::move(loads)});
+  }
+  co_return std::move(hosts);
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,58 @@
+#pragma once
+
+#include "goakt/base/async/strand.h"
+#include "goakt/base/export.h"
+#include "goakt/cluster/placement/host.h"
+#include "goakt/cluster/placement/placement_rules.h"
+#include "goakt/cluster/placement/survey.h"
+#include "goakt/wire/member_requests.h"
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+// Decides how many active grains change their member (docs/design/040-spreading-grains.md). A plan
+// has numbers and no names: the member that has the grains chooses which of them leave.
+
+namespace goakt::cluster {
+
+// A member with its active grains. Plain value.
+struct GrainHost {
+  Host host;
+  std::vector<wire::GrainLoad> loads = {};
+};
+
+// Grains of one kind that go from one member to another. Plain value.
+struct GrainTransfer {
+  MemberStatus from;
+  // Its `keep` is the source's share, so a request that is outdated or sent twice does no harm.
+  wire::HandOverGrains request;
+  // Why they move, or why not; for people.
+  std::string reason = {};
+};
+
+struct GOAKT_API GrainPlan {
+  std::vector<GrainTransfer> moves = {};
+  // What an even spread would need, but the options of the kind forbid.
+  std::vector<GrainTransfer> staying = {};
+
+  // Returns the number of grains in `moves`.
+  std::uint64_t total() const;
+};
+
+// Plans the moves after which each member has its share of each kind, according to its weight. A
+// kind is left as it is if its loads are within the tolerance, or if fewer than `min_moves` of its
+// grains would move. Members that are out of service or impaired take no part, and no grain moves
+// to an older version. Of `options`, it reads the kind, the tolerance and max_moves. Pure.
+GOAKT_API GrainPlan plan_grains(const std::vector<GrainHost>& hosts, const PlacementRules& rules,
+                                const RebalanceOptions& options, std::uint64_t min_moves = 1);
+
+// Returns true for a goaktd that is working and active, and has reported its status.
+GOAKT_API bool shares_grains(const KnownMember& member);
+
+// Asks the members that share grains for their loads, and returns those that respond in time. Does
+// not fail.
+GOAKT_API coro::Task<Result<std::vector<GrainHost>>> survey_grains(
+    wire::Caller& peers, std::vector<KnownMember> members);
+
+}  // namespace goakt::cluster

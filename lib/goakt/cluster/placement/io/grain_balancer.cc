@@ -1,0 +1,157 @@
+#include "goakt/cluster/placement/io/grain_balancer.h"
+
+#include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/system.h"
+#include "goakt/base/checked_time.h"
+#include "goakt/cluster/placement/choose_node.h"
+#include "goakt/cluster/placement/io/grain_hand_over.h"
+#include "goakt/cluster/placement/io/shared_rules.h"
+#include "goakt/cluster/timing.h"
+#include "goakt/remoting/client.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+namespace goakt::cluster {
+
+namespace {
+
+// A smaller imbalance of a kind is not worth a deactivation that no operator has asked for.
+constexpr std::uint64_t kMinUnaskedMoves = 8;
+// Later plans make up for grains that were busy. Their number is limited, because `local` placement
+// can cause a new imbalance as fast as the old one is removed.
+constexpr int kPlansPerChange = 3;
+constexpr std::uint64_t kBatchesPerSecond = 5;
+
+}  // namespace
+
+GrainBalancer::GrainBalancer(ClusterParts cluster, Executor executor, Options options)
+    : cluster_(std::move(cluster)),
+      options_(options),
+      strand_(std::make_shared<coro::Strand>(cluster_.client->runtime().clock(),
+                                             std::move(executor))) {}
+
+GrainBalancer::~GrainBalancer() {
+  close();
+}
+
+void GrainBalancer::observe(std::vector<KnownMember> members) {
+  strand_->run([&] {
+    members_ = std::move(members);
+    consider_evacuating();
+    consider_spreading();
+  });
+}
+
+// -- Spreading
+
+void GrainBalancer::consider_spreading() {
+  std::vector<Participant> current;
+  for (const KnownMember& member : members_)
+    if (shares_grains(member))
+      current.emplace_back(member.host.id(), member.birthdate,
+                           member.host.status.is_impaired(/*for_durable=*/true));
+  const bool has_changed = std::exchange(participants_, current) != current;
+  if (has_changed || ((spread_at_ || is_spreading_) && is_operator_at_work()))
+    spread_at_ = time_after(strand_->now(), options_.delay);
+  if (!spread_at_ || strand_->now() < *spread_at_ || is_spreading_ || is_operator_at_work()) return;
+  spread_at_.reset();
+  if (options_.rate != 0 && participants_.size() > 1 && duty_delay(members_) == Duration::zero())
+    strand_->start(spread());
+}
+
+bool GrainBalancer::is_operator_at_work() const {
+  return !cluster_.rules->cached()->rebalance.owner.empty() ||
+         std::ranges::any_of(members_, [](const KnownMember& member) {
+           return member.is_present() && member.host.status.state == NodeState::draining;
+         });
+}
+
+bool GrainBalancer::may_continue() const {
+  return !spread_at_;
+}
+
+coro::Task<> GrainBalancer::spread() {
+  is_spreading_ = true;
+  for (int plans = 0; plans < kPlansPerChange && may_continue(); ++plans) {
+    const Result<std::vector<GrainHost>> hosts = co_await survey_grains(*cluster_.client, members_);
+    if (!may_continue()) break;
+    if (!hosts || hosts->size() != participants_.size()) {
+      spread_at_ = time_after(strand_->now(), options_.delay);
+      break;
+    }
+    const GrainPlan plan = plan_grains(*hosts, *cluster_.rules->cached(), {}, kMinUnaskedMoves);
+    if (plan.moves.empty()) break;
+    cluster_.log.info("spreading grains over the members", {{"grains", plan.total()}});
+    std::uint64_t moved = 0;
+    for (const GrainTransfer& transfer : plan.moves) {
+      const std::uint64_t count = co_await carry_out(transfer);
+      moved += count;
+    }
+    cluster_.log.info("grains were spread", {{"moved", moved}, {"planned", plan.total()}});
+    co_await strand_->sleep(kGrainPlanInterval);
+  }
+  is_spreading_ = false;
+}
+
+coro::Task<std::uint64_t> GrainBalancer::carry_out(GrainTransfer transfer) {
+  const std::uint64_t batch_size = std::clamp<std::uint64_t>(options_.rate / kBatchesPerSecond, 1,
+                                                             wire::HandOverGrains::kMaxCount);
+  const Duration time_per_grain =
+      Duration(std::chrono::seconds(1)) / static_cast<Duration::rep>(options_.rate);
+  std::uint64_t moved = 0;
+  while (moved < transfer.request.count && may_continue()) {
+    wire::HandOverGrains batch = transfer.request;
+    batch.count = std::min(batch.count - moved, batch_size);
+    const TimePoint next =
+        strand_->now() + time_per_grain * static_cast<Duration::rep>(batch.count);
+    auto response =
+        cluster_.client->call(transfer.from.remoting, batch, kHandOverTimeout).on(*strand_);
+    const Result<std::uint64_t> count = co_await response;
+    co_await strand_->sleep(std::max<Duration>(next - strand_->now(), Duration::zero()));
+    if (!count || *count == 0) break;
+    moved += std::min(*count, batch.count);
+  }
+  co_return moved;
+}
+
+// -- Evacuating
+
+void GrainBalancer::consider_evacuating() {
+  if (stranded_kinds().empty()) return stranded_since_.reset();
+  if (!stranded_since_) stranded_since_ = strand_->now();
+  if (!is_evacuating_ && strand_->now() - *stranded_since_ >= options_.database_grace)
+    strand_->start(evacuate());
+}
+
+std::vector<std::string> GrainBalancer::stranded_kinds() const {
+  std::vector<std::string> kinds;
+  const auto self = std::ranges::find_if(members_, &KnownMember::is_self);
+  if (self == members_.end() || !self->host.status.lacks_database) return kinds;
+  const GrainAccess grains(cluster_.client->runtime().system());
+  for (const GrainKindMetric& kind : grains.metrics()) {
+    if (kind.active == 0 || !grains.is_durable(kind.kind)) continue;
+    std::vector<Host> hosts;
+    for (const KnownMember& member : members_)
+      if (shares_grains(member) && !member.host.status.is_impaired(/*for_durable=*/true))
+        hosts.emplace_back(member.host).kinds = member.host.status.grain_kinds;
+    const PlacedActor grain{.kind = kind.kind, .is_grain = true, .is_durable = true};
+    if (!choose_node(grain, hosts, *cluster_.rules->cached()).eligible.empty())
+      kinds.push_back(kind.kind);
+  }
+  return kinds;
+}
+
+coro::Task<> GrainBalancer::evacuate() {
+  is_evacuating_ = true;
+  cluster_.log.warn("this node hands its durable grains over, because it has lost the database");
+  const Duration grace = cluster_.client->runtime().options().ask_timeout;
+  for (auto kinds = stranded_kinds(); !kinds.empty(); kinds = stranded_kinds()) {
+    for (const std::string& kind : kinds) cluster_.hand_over->evacuate_some(kind, grace);
+    co_await strand_->sleep(kEvacuationInterval);
+  }
+  is_evacuating_ = false;
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,46 @@
+#include "goakt/cluster/placement/io/grain_hand_over.h"
+
+#include "goakt/cluster/timing.h"
+
+#include <algorithm>
+#include <cstddef>
+
+namespace goakt::cluster {
+
+void GrainHandOver::evacuate_some(std::string_view kind, Duration grace) const {
+  // Deactivations that are faster than the store would fill its queues, so that the claims of the
+  // next activations time out.
+  constexpr long kMaxReleasing = 128;
+  if (release_token_.use_count() <= kMaxReleasing) grains_.evacuate_some(kind, grace);
+}
+
+void GrainHandOver::transfer(const wire::HandOverGrains& request, Done done) {
+  const auto batch = std::make_shared<Batch>(request.target, std::move(done));
+  std::uint64_t count = 0;
+  for (const GrainKindMetric& kind : grains_.metrics())
+    if (kind.kind == request.kind && kind.active > request.keep)
+      count = std::min({request.count, kind.active - request.keep, request.kMaxCount});
+  if (count == 0) return;
+  grains_.offer(request.kind, count, [self = shared_from_this(), batch](const GrainId& id) {
+    std::shared_ptr<Batch> earlier;  // A batch must not end under the mutex.
+    MutexLock lock(self->mutex_);
+    earlier = std::exchange(self->leaving_[id], batch);
+  });
+  // A grain may never be located: its post_stop hangs, or another member has it activated here.
+  runtime_.after(kHandOverTime, [weak = weak_from_this(), late = std::weak_ptr(batch)] {
+    const auto self = weak.lock();
+    const auto open = late.lock();
+    if (!self || !open) return;
+    MutexLock lock(self->mutex_);
+    std::erase_if(self->leaving_, [&](const auto& grain) { return grain.second == open; });
+  });
+}
+
+std::shared_ptr<GrainHandOver::Batch> GrainHandOver::take_batch(const GrainId& id) {
+  MutexLock lock(mutex_);
+  const auto found = leaving_.find(id);
+  if (found == leaving_.end()) return nullptr;
+  return std::move(leaving_.extract(found).mapped());
+}
+
+}  // namespace goakt::cluster

@@ -1,0 +1,75 @@
+#pragma once
+
+#include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/remote/remote.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/grain_id.h"
+#include "goakt/base/mutex.h"
+#include "goakt/wire/member_requests.h"
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <utility>
+
+namespace goakt::cluster {
+
+// Hands active grains of this node over to other members, for drains, rebalances and a node that
+// has lost its database (docs/design/040-spreading-grains.md).
+//
+// A grain is handed over by an ordinary deactivation. Its messages return to its queue, and
+// GrainPlacer finds their next node. Thread-safe, and no function blocks.
+class GOAKT_API GrainHandOver : public std::enable_shared_from_this<GrainHandOver> {
+ public:
+  // Gets the number of grains that were activated on another member.
+  using Done = std::function<void(std::uint64_t moved)>;
+
+  // Grains that go to the same member. It has ended when its last owner lets go of it.
+  class Batch {
+   public:
+    Batch(std::string target, Done done) : target_(std::move(target)), done_(std::move(done)) {}
+
+    ~Batch() { done_(moved_); }
+
+    // The id of the member.
+    const std::string& target() const { return target_; }
+
+    void count_moved() { ++moved_; }
+
+   private:
+    const std::string target_;
+    const Done done_;
+    std::atomic<std::uint64_t> moved_{0};
+  };
+
+  explicit GrainHandOver(ActorSystem& system) : runtime_(system), grains_(system) {}
+
+  // Begins to deactivate some grains of the kind, or of each kind if it is empty, unless the store
+  // of names is behind. Their running handlers have `grace` to end. Call it until none is left.
+  // Requires that placement avoids this node.
+  void evacuate_some(std::string_view kind, Duration grace) const;
+  // Moves idle grains to a member; see GrainAccess::offer. Calls `done` once, on any thread.
+  void transfer(const wire::HandOverGrains& request, Done done);
+
+  // -- For GrainPlacer
+
+  // Returns the batch of a grain that has just been deactivated for it, and otherwise null.
+  std::shared_ptr<Batch> take_batch(const GrainId& id);
+
+  // The release of a name holds the result until the store has responded.
+  std::shared_ptr<void> track_release() const { return release_token_; }
+
+ private:
+  const RemoteAccess runtime_;
+  const GrainAccess grains_;
+  const std::shared_ptr<void> release_token_ = std::make_shared<char>();
+  Mutex mutex_;
+  std::unordered_map<GrainId, std::shared_ptr<Batch>> leaving_ GOAKT_GUARDED_BY(mutex_);
+};
+
+}  // namespace goakt::cluster
