@@ -1,5 +1,6 @@
 #include "goakt/maintenance/rebalancer.h"
 
+#include "goakt/base/formats/json.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/placement/io/known_members.h"
 #include "goakt/cluster/placement/io/placement_service.h"
@@ -9,8 +10,11 @@
 #include "goakt/config/reload.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/maintenance/move_operation.h"
+#include "goakt/remoting/client.h"
 
 #include <algorithm>
+#include <future>
+#include <string>
 #include <utility>
 
 namespace goakt::maintenance {
@@ -36,6 +40,24 @@ Status check_map_settled(const dmap::MapService* map) {
   return {};
 }
 
+// Returns the number of grains that have moved. Errors: those of remoting, and request_canceled.
+Result<std::uint64_t> await_hand_over(const Operation& operation, remoting::Client& client,
+                                      const cluster::MemberStatus& from,
+                                      const wire::HandOverGrains& batch) {
+  auto moved = client.call(from.remoting, batch, cluster::kHandOverTimeout).start();
+  while (moved.wait_for(cluster::kMoveCancelInterval) != std::future_status::ready)
+    if (operation.is_cancelled()) return fail(ErrorCode::request_canceled);
+  return moved.get().map([&](std::uint64_t count) { return std::min(count, batch.count); });
+}
+
+Json transfer_json(const cluster::GrainTransfer& transfer, std::uint64_t moved) {
+  Json json;
+  json.set("kind", transfer.request.kind).set("from", transfer.from.id);
+  json.set("to", transfer.request.target).set("planned", transfer.request.count);
+  json.set("moved", moved).set("reason", transfer.reason);
+  return json;
+}
+
 }  // namespace
 
 Rebalancer::Rebalancer(const Parts& parts)
@@ -59,6 +81,11 @@ Result<cluster::MovePlan> Rebalancer::plan(const RebalanceOptions& options) cons
     if (spared.contains(move.name) && plan.moves.size() + plan.staying.size() < ideal.moves.size())
       plan.staying.push_back({move.name, move.from, {}, "it is younger than --min-age, or busy"});
   return plan;
+}
+
+cluster::GrainPlan Rebalancer::plan_grains(RebalanceOptions options, std::uint64_t actors) const {
+  options.max_moves -= std::min(actors, options.max_moves);
+  return cluster::plan_grains(parts_.placement.survey_grains(), *parts_.rules.cached(), options);
 }
 
 bool Rebalancer::is_own(const RebalanceClaim& claim) const {
@@ -163,8 +190,57 @@ Status Rebalancer::run(Operation& operation, const RebalanceOptions& options) {
     return renew_claim(options.max_moves - progress.moved() - batch.names.size());
   };
   Status ended = run_moves(operation, parts_.placement, work);
+  if (ended && !operation.is_cancelled()) ended = move_grains(operation, options);
   release_claim();
   is_joining_ = false;
+  return ended;
+}
+
+Status Rebalancer::move_grains(Operation& operation, const RebalanceOptions& options) {
+  const OperationStatus of_actors = operation.status();
+  const cluster::GrainPlan plan = plan_grains(options, of_actors.done);
+  if (plan.moves.empty() && plan.staying.empty()) return {};
+  operation.set_phase("moving-grains");
+  std::uint64_t total = of_actors.total + plan.total();
+  Json transfers = Json::array();
+  for (const cluster::GrainTransfer& transfer : plan.staying) {
+    operation.set_total(total += transfer.request.count);
+    operation.item_skipped(transfer.request.count);
+    transfers.push_back(transfer_json(transfer, 0));
+  }
+  operation.set_total(total);
+
+  Status ended;
+  std::uint64_t all_moved = 0;
+  for (cluster::GrainTransfer transfer : plan.moves) {
+    std::uint64_t open = transfer.request.count;
+    std::uint64_t failed = 0;
+    while (open != 0 && ended && !operation.is_cancelled()) {
+      wire::HandOverGrains batch = transfer.request;
+      batch.count = std::min<std::uint64_t>(open, options.concurrency);
+      ended = renew_claim(options.max_moves - of_actors.done - all_moved - batch.count);
+      if (!ended) break;
+      const auto moved = await_hand_over(operation, parts_.client, transfer.from, batch);
+      if (!moved && !operation.is_cancelled()) {
+        transfer.reason = "moving from " + transfer.from.id + ": " + moved.error().message();
+        operation.item_failed(
+            {batch.kind, "grain", problem_of(moved.error().code()), transfer.reason});
+        failed = 1;
+      }
+      if (moved && *moved == 0)
+        transfer.reason = "the rest are busy, have timers or the like, or are no longer active";
+      if (!moved || *moved == 0) break;
+      operation.item_done(*moved);
+      open -= *moved;
+      all_moved += *moved;
+    }
+    operation.item_skipped(open - failed);
+    transfers.push_back(transfer_json(transfer, transfer.request.count - open));
+  }
+  Json result = Json::parse(of_actors.result).value_or(Json::object());
+  result.set("grains", all_moved).set("grainMoves", std::move(transfers));
+  operation.set_result(result.dump());
+  operation.set_phase("");
   return ended;
 }
 

@@ -3,6 +3,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/members/member_health.h"
+#include "goakt/cluster/placement/grain_plan.h"
 #include "goakt/cluster/placement/move_plan.h"
 #include "goakt/maintenance/operations.h"
 #include "goakt/maintenance/parts.h"
@@ -27,6 +28,8 @@ class GOAKT_API Rebalancer {
   // Returns what a rebalance would move now. Young and busy actors are spared, and are listed as
   // staying if no others move in their place. Errors: those of the store and of remoting.
   [[nodiscard]] Result<cluster::MovePlan> plan(const cluster::RebalanceOptions& options) const;
+  // The same for grains, which follow the moves of `actors` actors. Blocks.
+  cluster::GrainPlan plan_grains(cluster::RebalanceOptions options, std::uint64_t actors) const;
   // Starts the operation "placement.rebalance". Refusals: wrong_state if another one is running,
   // drain_in_progress, errors of the store.
   [[nodiscard]] OrRefusal<OperationPtr> start(const cluster::RebalanceOptions& options,
@@ -53,6 +56,8 @@ class GOAKT_API Rebalancer {
   OrRefusal<OperationPtr> claim_and_start(const cluster::RebalanceClaim& wanted, bool resumes,
                                           const std::string& request_id) GOAKT_REQUIRES(mutex_);
   Status run(Operation& operation, const cluster::RebalanceOptions& options);
+  // The second half of run(). It adds to the progress and the result of the actors' moves.
+  Status move_grains(Operation& operation, const cluster::RebalanceOptions& options);
   // Checks that the rebalance may continue, and records how many moves a successor may make.
   Status renew_claim(std::uint64_t remaining_moves);
   void release_claim();

@@ -3,8 +3,11 @@
 #include "goakt/admin/resources/members.h"
 #include "goakt/admin/resources/needs.h"
 #include "goakt/admin/resources/operation_json.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/manage/local_node.h"
 
+#include <cstdint>
+#include <string>
 #include <utility>
 
 namespace goakt::admin {
@@ -13,6 +16,10 @@ namespace {
 
 // The plan must fit into a response that another member forwards.
 constexpr std::size_t kMaxPlannedActors = 10'000;
+
+std::string grains_text(std::uint64_t count) {
+  return std::to_string(count) + (count == 1 ? " grain" : " grains");
+}
 
 }  // namespace
 
@@ -44,13 +51,18 @@ tl::expected<std::string, ProblemDetails> present_member_id(std::string_view tex
                      .with_hint("goaktctl members"));
 }
 
-void describe_plan(const cluster::MovePlan& plan, PlannedChange& change) {
+void describe_plan(const cluster::MovePlan& plan, PlannedChange& change,
+                   const cluster::GrainPlan& grains) {
   change.summary = "would move " + std::to_string(plan.moves.size()) +
                    (plan.moves.size() == 1 ? " actor" : " actors");
+  if (!grains.moves.empty()) change.summary += " and " + grains_text(grains.total());
   if (!plan.blocked.empty())
     change.summary += "; " + std::to_string(plan.blocked.size()) + " cannot move";
   if (!plan.staying.empty())
     change.summary += "; " + std::to_string(plan.staying.size()) + " would stay";
+  std::uint64_t staying = 0;
+  for (const cluster::GrainTransfer& transfer : grains.staying) staying += transfer.request.count;
+  if (staying != 0) change.summary += "; " + grains_text(staying) + " would stay";
 
   Json actors = Json::array();
   std::size_t total = 0;
@@ -63,8 +75,19 @@ void describe_plan(const cluster::MovePlan& plan, PlannedChange& change) {
       actors.push_back(std::move(actor.set("reason", move.reason)));
     }
   }
+  for (const auto* list : {&grains.staying, &grains.moves}) {
+    for (const auto& [from, request, reason] : *list) {
+      if (++total > kMaxPlannedActors) continue;
+      Json some;
+      some.set("name", std::string(GrainId::kTextPrefix) + request.kind).set("from", from.id);
+      if (list == &grains.moves) some.set("to", request.target);
+      some.set("reason", grains_text(request.count) + ": " + reason);
+      actors.push_back(std::move(some.set("count", request.count)));
+    }
+  }
   const std::size_t truncated = total - actors.items().size();
   change.detail.emplace().set("moves", std::move(actors)).set("movesTruncated", truncated);
+  if (!grains.moves.empty()) change.detail->set("grains", grains.total());
 }
 
 HandlerResult operation_response(const maintenance::OrRefusal<maintenance::OperationPtr>& started) {

@@ -156,7 +156,7 @@ Prepared rebalance(const Request& request, Fields& fields, maintenance::Maintena
   if (request.dry_run) {
     const auto plan = rebalancer.plan(options);
     if (!plan) return problem(plan.error());
-    describe_plan(*plan, change);
+    describe_plan(*plan, change, rebalancer.plan_grains(options, plan->moves.size()));
   }
   return change;
 }
