@@ -1,12 +1,15 @@
 #include "goakt/testkit/cluster/process.h"
 
 #include "goakt/actor/durability/state_access.h"
+#include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/base/async/executor.h"
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/cluster/placement/io/actor_placer.h"
+#include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
+#include "goakt/cluster/timing.h"
 #include "goakt/node/cluster_services.h"
 #include "goakt/node/remoting.h"
 #include "goakt/node/system_options.h"
@@ -95,18 +98,23 @@ Status Process::start() {
 
 Status Process::load_plugin() {
   Plugin plugin(kinds_, site_.options.plugin);
-  if (site_.plugin) site_.plugin(plugin);
+  const auto version = site_.versions.find(machine_);
+  const bool has_version = version != site_.versions.end();
+  plugin_ = has_version ? version->second.plugin : site_.plugin;
+  if (plugin_) plugin_(plugin);
   if (!plugin.status()) return unexpected(plugin.status().error().clone());
   config::Sources sources;
   sources.keys = kinds_.keys();
   sources.presets = {{"system.name", "test"}};
   sources.flags = site_.options.settings;
+  const auto replace_flag = [&](const std::string& key, const std::string& value) {
+    std::erase_if(sources.flags, [&](const auto& flag) { return flag.first == key; });
+    sources.flags.emplace_back(key, value);
+  };
   if (const auto own = site_.options.node_settings.find(machine_);
       own != site_.options.node_settings.end())
-    for (const auto& setting : own->second) {
-      std::erase_if(sources.flags, [&](const auto& flag) { return flag.first == setting.first; });
-      sources.flags.push_back(setting);
-    }
+    for (const auto& [key, value] : own->second) replace_flag(key, value);
+  if (has_version) replace_flag("cluster.app-version", version->second.version);
   GOAKT_TRY(settings_, config::Settings::load(sources));
   GOAKT_TRY(application_,
             plugin::Application::create(kinds_, settings_, {.log = log_, .runs_inline = true}));
@@ -178,6 +186,15 @@ Status Process::join() {
   return {};
 }
 
+void Process::await_statuses() {
+  const cluster::MemberStates& states = *services_->placement().states();
+  const auto has_reported = [&](const cluster::MemberInfo& member) {
+    return !member.is_present() || states.of(member).has_reported();
+  };
+  site_.world.run_until([&] { return std::ranges::all_of(members_->members(), has_reported); },
+                        cluster::kStatusExchangeTimeout);
+}
+
 Status Process::run_start_hooks() {
   return application_->start(kit_->system());
 }
@@ -215,6 +232,31 @@ void Process::halt() {
 Status Process::prepare_stop() {
   services_->relocator()->stop();
   return application_->stop(HookTime::before_drain, kit_->system());
+}
+
+void Process::drain() {
+  cluster::PlacementService& placement = services_->placement();
+  const auto wait = [this](Duration time) { site_.world.run_until([] { return false; }, time); };
+  const auto enter = [&](cluster::NodeState state) {
+    placement.states()->change_own([&](cluster::MemberStatus& status) { status.state = state; });
+    placement.states()->begin_announcing(members_->members(), *client_);
+  };
+  const GrainAccess grains(kit_->system());
+  const auto& clock = site_.world.clock();
+  const TimePoint deadline = clock.now() + settings_.duration("shutdown.drain-timeout");
+  if (std::ranges::count(placement.others(), cluster::NodeState::active,
+                         &cluster::MemberStatus::state) == 0)
+    return;
+  enter(cluster::NodeState::draining);
+  while (grains.count() != 0 && clock.now() < deadline) {
+    placement.evacuate_some_grains(settings_.duration("shutdown.actor-grace"));
+    wait(cluster::kEvacuationInterval);
+  }
+  enter(cluster::NodeState::leaving);
+  wait(cluster::kForwardingQuietPeriod);
+  site_.world.run_until(
+      [this] { return !is_forwarding(kit_->system(), cluster::kForwardingQuietPeriod); },
+      cluster::kForwardingTimeout);
 }
 
 Status Process::stop() {

@@ -13,6 +13,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -39,12 +40,14 @@ struct Site {
   Site(std::uint64_t seed, TestClusterOptions chosen, TestPlugin body)
       : options(std::move(chosen)),
         plugin(std::move(body)),
+        versions(options.node_versions),
         run(std::make_shared<internal::TestRun>(seed)),
         world(Rng::local()(), *run->clock),
         servers(world, run->clock) {}
 
   const TestClusterOptions options;
   const TestPlugin plugin;
+  std::map<Machine, TestVersion> versions;  // for the next start of each node
   const std::shared_ptr<internal::TestRun> run;
   World world;
   Servers servers;
@@ -68,7 +71,11 @@ class GOAKT_API Process {
 
   // Loads the plugin and joins the cluster. After an error, call crash().
   [[nodiscard]] Status start();
+  // Waits a moment until the members that it can reach have exchanged their statuses with it.
+  void await_statuses();
   [[nodiscard]] Status run_start_hooks();
+  // Hands the grains over, as far as other members are active, and passes their messages on.
+  void drain();
   // The two steps of the end of a test. All processes take the first before any takes the second.
   [[nodiscard]] Status prepare_stop();
   [[nodiscard]] Status stop();
@@ -112,6 +119,7 @@ class GOAKT_API Process {
   const std::shared_ptr<Channel> to_servers_;
   // The system of a crashed process stops in a time of its own, without the world.
   std::optional<Duration> time_since_crash_;
+  TestPlugin plugin_;  // The kinds may refer to what it has captured.
   Kinds kinds_;
   config::Settings settings_;
   std::unique_ptr<plugin::Application> application_;

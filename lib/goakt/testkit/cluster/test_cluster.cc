@@ -1,6 +1,7 @@
 #include "goakt/testkit/cluster/test_cluster.h"
 
 #include "goakt/actor/remote/remote.h"
+#include "goakt/base/errors.h"
 #include "goakt/testkit/cluster/process.h"
 #include "goakt/testkit/test_run.h"
 
@@ -49,6 +50,7 @@ class TestCluster::Impl {
     nodes[number] = &process;
     for (Process* other : nodes)
       if (other != nullptr && other->is_up()) other->update_members();
+    process.await_statuses();
   }
 
   template <class Has>
@@ -119,6 +121,23 @@ std::optional<std::size_t> TestCluster::node_of(std::string_view name) const {
 
 std::optional<std::size_t> TestCluster::node_of(const GrainId& grain) const {
   return impl_->find_node([&](const TestKit& kit) { return kit.is_active(grain); });
+}
+
+void TestCluster::stop(std::size_t number, TestLine at) {
+  node(number, at);
+  Process& process = impl_->process(number);
+  Status stopped = process.prepare_stop();
+  process.drain();
+  errors::add(stopped, process.stop());
+  for (Process* other : impl_->nodes)
+    if (other->is_up()) other->update_members();
+  impl_->check(stopped, number, "stopped", at);
+}
+
+void TestCluster::replace(std::size_t number, TestVersion version, TestLine at) {
+  if (impl_->process(number, at).is_up()) stop(number, at);
+  impl_->site.versions[number] = std::move(version);
+  restart(number, at);
 }
 
 void TestCluster::crash(std::size_t number, TestLine at) {

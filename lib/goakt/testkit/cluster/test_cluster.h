@@ -26,6 +26,12 @@ namespace goakt {
 // The body of a plugin, as after GOAKT_PLUGIN(). It runs again for each start of each node.
 using TestPlugin = std::function<void(Plugin&)>;
 
+// One version of an application.
+struct TestVersion {
+  std::string version;  // cluster.app-version of the nodes that run it
+  TestPlugin plugin;    // its kinds and classes
+};
+
 // The nodes of a TestCluster.
 struct TestClusterOptions {
   // Pairs of a configuration key and its value as text: {{"shop.limit", "5"}}.
@@ -36,6 +42,8 @@ struct TestClusterOptions {
   Settings settings = {};       // of all nodes
   // Further settings by the number of the node, such as cluster.roles. They take precedence.
   std::map<std::size_t, Settings> node_settings = {};
+  // By the number of the node: what it runs instead of the cluster's plugin.
+  std::map<std::size_t, TestVersion> node_versions = {};
   Logger log = {};  // of all nodes; discards everything by default
 };
 
@@ -73,7 +81,7 @@ class GOAKT_API TestCluster {
   TestKit& node(std::size_t number, TestLine at = TestLine::current());
   // Returns HOST:PORT of the node, for SpawnOnOptions::node.
   std::string address(std::size_t number) const;
-  // Returns false between the crash of the node and its restart.
+  // Returns false between the crash or stop of the node and its restart.
   bool is_up(std::size_t number) const;
 
   // Returns the node that runs the top-level actor of that name, if any does. Nodes that have
@@ -82,14 +90,23 @@ class GOAKT_API TestCluster {
   // The same for an active grain.
   std::optional<std::size_t> node_of(const GrainId& grain) const;
 
+  // -- Updates
+
+  // Stops a node as SIGTERM does, with its stop hooks. It first hands its grains over to the other
+  // nodes, and passes their messages on. Its actors are relocated without their state.
+  void stop(std::size_t number, TestLine at = TestLine::current());
+  // One step of a rolling update: stops the node if it is up, and starts it with that version,
+  // which it keeps in later restarts.
+  void replace(std::size_t number, TestVersion version, TestLine at = TestLine::current());
+
   // -- Faults
 
   // Kills the process of a node. Whatever it has sent but has not arrived yet is lost, and its
   // connections are reset. The other nodes declare it dead after 5 seconds, and its names are free
   // when its lease has expired. No time passes during the call.
   void crash(std::size_t number, TestLine at = TestLine::current());
-  // Starts a crashed node again, with its start hooks. As goaktd does, it first waits for the lease
-  // of the previous process to expire; the other nodes run meanwhile.
+  // Starts a node that is down again, with its start hooks. As goaktd does, it first waits for the
+  // lease of the previous process to expire; the other nodes run meanwhile.
   void restart(std::size_t number, TestLine at = TestLine::current());
   // Cuts the links between two groups of nodes. Both still reach etcd and the database, so they
   // keep their actors.
