@@ -46,6 +46,7 @@ class GOAKT_API DurableActor : public Actor {
 
   virtual void* state_value() = 0;
   virtual Status convert_state(std::string_view type, std::string_view bytes) = 0;
+  virtual Result<Message> convert_message(std::string_view type, std::string_view bytes) = 0;
 
   void mark_changed();
   void mark_erased();
@@ -83,7 +84,7 @@ std::optional<DurableKind> durable_kind_of() {
 // message or fails after a change, its changes and what it has sent are discarded. Other members of
 // the class are neither stored nor rolled back.
 //
-// All protected functions but state() and upgrade() are changes. They throw an Error outside a
+// All protected functions but state() and the upgrades are changes. They throw an Error outside a
 // handler, and so does a co_await after a change. A durable actor has neither reentrancy nor a
 // stash. docs/actors/durable-state.md has the guarantees.
 template <class State>
@@ -151,12 +152,23 @@ class Durable : public internal::DurableActor {
     return fail(ErrorCode::state_unreadable, "the class has no upgrade() for it");
   }
 
+  // Converts a durable message or a reminder of a type that the class no longer handles, or cannot
+  // parse, to one that it handles: `return Message::of(converted)`. It may be called again for the
+  // same message. An error counts as a failed attempt.
+  virtual Result<Message> upgrade_message(std::string_view /*type*/, std::string_view /*bytes*/) {
+    return fail(ErrorCode::unhandled);
+  }
+
  private:
   void* state_value() final { return &state_; }
 
   Status convert_state(std::string_view type, std::string_view bytes) final {
     GOAKT_TRY(state_, upgrade(type, bytes));
     return {};
+  }
+
+  Result<Message> convert_message(std::string_view type, std::string_view bytes) final {
+    return upgrade_message(type, bytes);
   }
 
   State state_;

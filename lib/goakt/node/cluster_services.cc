@@ -100,6 +100,21 @@ std::shared_ptr<cluster::ActorPlacer> make_placer(ActorSystem& system, const Kin
   });
 }
 
+// Returns a value for MemberStatus::grain_handlers.
+std::vector<std::uint32_t> digests_of_handlers(const GrainAccess& grains,
+                                               const std::vector<std::string>& kinds) {
+  std::vector<std::uint32_t> digests;
+  for (const std::string& kind : kinds) {
+    auto types = grains.handled_types(kind);
+    if (!types || digests.size() + types->size() > cluster::MemberStatus::kMaxHandlers)
+      types.emplace(1, cluster::kAnyType);
+    for (const std::string_view type : *types)
+      digests.push_back(cluster::digest_of_handler(kind, type));
+  }
+  std::ranges::sort(digests);
+  return digests;
+}
+
 }  // namespace
 
 ClusterMode cluster_mode(const config::Settings& settings) {
@@ -414,10 +429,12 @@ void ClusterServices::update_status() {
   for (GrainKindMetric& kind : grains.metrics())
     if (cluster::has_role(self_.roles, grains.options_of(kind.kind)->actor.role))
       kinds.push_back(std::move(kind.kind));
+  std::vector<std::uint32_t> handlers = digests_of_handlers(grains, kinds);
   const state::Client* const database = state_client(system_);
   const bool lacks_database = database != nullptr && !database->is_available();
   placement_->states()->change_own([&](cluster::MemberStatus& status) {
     status.grain_kinds = std::move(kinds);
+    status.grain_handlers = std::move(handlers);
     status.lacks_database = lacks_database;
     status.is_overloaded = grains.is_overloaded();
   });

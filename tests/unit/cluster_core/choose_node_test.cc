@@ -106,4 +106,25 @@ TEST_CASE_FIXTURE(Fleet, "a substitute has the roles of the chosen node if possi
   CHECK_FALSE(choose_substitute(actor, hosts[0], hosts, rules));
 }
 
+TEST_CASE_FIXTURE(Fleet, "a grain avoids the versions that are too old for it, and no others") {
+  actor.is_grain = true;
+  for (Host& host : hosts) {
+    host.status.sequence = 1;
+    host.status.app_version = host.id() == "c" ? "2" : "1";
+    host.status.grain_kinds = {"cart"};
+  }
+  hosts[2].status.grain_handlers = {digest_of_handler("cart", "shop.New")};
+  hosts[2].status.weight = 0;
+  CHECK(choose() == "a");
+  actor.message_type = "shop.Unknown";
+  CHECK(choose() == "a");
+  actor.message_type = "shop.New";
+  CHECK(choose() == "c");
+  actor.message_type = "";
+  actor.too_old = "1";
+  CHECK(choose() == "c");
+  actor.too_old = "2";
+  CHECK(choose() == "no member with a newer version of the application can take the grain");
+}
+
 }  // namespace choose_node_test

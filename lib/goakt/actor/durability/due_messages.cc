@@ -9,17 +9,6 @@
 
 namespace goakt::internal {
 
-namespace {
-
-Result<Message> decode_due(const state::DueMessage& due) {
-  GOAKT_TRY(state::MessageBody body, state::decode_message_body(due.body));
-  GOAKT_TRY(Message message, Message::parse(body.message.type, body.message.bytes));
-  if (body.context.empty()) return message;
-  return std::move(message).with_context(make_context(std::move(body.context)));
-}
-
-}  // namespace
-
 void Durability::wake() {
   is_woken_early_ = !activation_;
   if (!activation_) return;
@@ -29,7 +18,9 @@ void Durability::wake() {
 
 Envelope* Durability::begin_due_message() {
   const state::DueMessage due = activation_->take_message();
-  Result<Message> message = decode_due(due);
+  Result<Message> message = state::decode_message_body(due.body).and_then(
+      [this](state::MessageBody body) { return read_stored(std::move(body)); });
+  if (message && !*message) return nullptr;
   if (!message) {
     state::Transaction changes;
     settle(due.number, &message.error(), changes);

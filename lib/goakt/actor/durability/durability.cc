@@ -1,6 +1,7 @@
 #include "goakt/actor/durability/durability.h"
 
 #include "goakt/actor/durability/stored_reply.h"
+#include "goakt/actor/grains/newer_member.h"
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/lifecycle.h"
@@ -117,10 +118,12 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
   Result<state::Loaded> row = co_await pending;
   if (!row) co_return unexpected(std::move(row).error());
 
-  if (Status restored = restore(row->state); !restored)
+  if (Status restored = restore(row->state); !restored) {
+    if (has_newer_member(cell_, {})) leave_for_newer_member(cell_, {});
     co_return unexpected(
         state_error(ErrorCode::state_unreadable,
                     id_ + " is stored as " + row->state.type + ": " + restored.error().message()));
+  }
   object().durability_ = this;
   activation_.emplace(id_, *row, kind_.reads == Reads::verified);
   keys_ = state::KnownKeys(*row, key_retention(), cell_.system->clock.now());
@@ -255,6 +258,7 @@ bool Durability::is_busy() const {
 
 Envelope* Durability::begin_message(Envelope* envelope) {
   GOAKT_ASSERT(activation_);
+  if (cell_.system->hooks.grains->pass_to_newer_member(cell_, envelope)) return nullptr;
   Message message(envelope);
   if (origin_kind(envelope->origin) == OriginKind::slot) {
     if (Status health = client_->health(); !health) {

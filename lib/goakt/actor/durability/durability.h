@@ -12,6 +12,7 @@
 #include "goakt/state/activation.h"
 #include "goakt/state/client.h"
 #include "goakt/state/known_keys.h"
+#include "goakt/state/message_body.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -113,6 +114,9 @@ class Durability final : public Transactions, public Gate {
   bool is_looking_up() const { return activation_ && activation_->is_looking_up(); }
 
   Status restore(state::Value stored);
+  // Returns an empty message if the grain leaves for a newer member, which is no failed attempt.
+  Result<Message> read_stored(state::MessageBody body);
+  Result<Message> upgrade_stored(const state::Value& stored);
   void settle(std::int64_t number, const Error* refusal, state::Transaction& changes);
   Envelope* begin_keyed(Message message);
   void set_aside(Message message);

@@ -4,6 +4,7 @@
 #include "goakt/actor/grains/grain_admission.h"
 #include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/grains/grains.h"
+#include "goakt/actor/handlers.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/system.h"
 
@@ -28,6 +29,16 @@ bool GrainAccess::is_durable(std::string_view kind) const {
   return found != nullptr && found->recipe.make().durable;
 }
 
+std::optional<std::vector<std::string_view>> GrainAccess::handled_types(
+    std::string_view kind) const {
+  const Behaviour& behaviour = *grains_.find_kind(kind)->behaviour;
+  if (behaviour.takes_anything || behaviour.find(&message_type<UnknownMessage>()) != nullptr)
+    return std::nullopt;
+  std::vector<std::string_view> types;
+  for (const Behaviour::Entry& entry : behaviour.entries) types.emplace_back(entry.type->name);
+  return types;
+}
+
 Pid GrainAccess::find(const GrainId& id) const {
   return grains_.find(id);
 }
@@ -46,8 +57,8 @@ GrainAccess::Page GrainAccess::scan(std::uint64_t cursor, std::size_t limit) con
 std::vector<GrainKindMetric> GrainAccess::metrics() const {
   std::vector<GrainKindMetric> metrics;
   for (const GrainKind* kind = grains_.kinds(); kind != nullptr; kind = kind->next.get())
-    metrics.push_back(
-        {kind->recipe.kind, kind->active, kind->activations, kind->info->failed_activations});
+    metrics.push_back({kind->recipe.kind, kind->active, kind->activations,
+                       kind->info->failed_activations, kind->moves_to_newer});
   std::ranges::sort(metrics, {}, &GrainKindMetric::kind);
   return metrics;
 }

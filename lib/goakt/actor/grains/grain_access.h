@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -30,6 +31,8 @@ struct GrainKindMetric {
   // Since the start of the system. Those that have failed count as activations, too.
   std::uint64_t activations = 0;
   std::uint64_t failed_activations = 0;
+  // Grains that have left for a member with a newer version of the application.
+  std::uint64_t moves_to_newer = 0;
 };
 
 // What the cluster, remoting and the admin API need of the grains of this node. RemoteAccess sends
@@ -48,6 +51,8 @@ class GOAKT_API GrainAccess {
   const GrainOptions* options_of(std::string_view kind) const;
   // Returns true if this node has the kind, and its class is durable.
   bool is_durable(std::string_view kind) const;
+  // Returns the names of the types that a kind of this node handles, or nothing if it may take any.
+  std::optional<std::vector<std::string_view>> handled_types(std::string_view kind) const;
   // Returns the grain's actor in any state, or an empty handle.
   Pid find(const GrainId& id) const;
   // As ActorSystem::scan_actors.

@@ -8,6 +8,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 
 namespace goakt {
 
@@ -15,6 +16,9 @@ namespace goakt {
 struct ActivationCause {
   // The Message::type_name() of the first message that waits. Empty if that needs no handler.
   std::string message_type = {};
+  // The grain has just left this node, which cannot read that message or, if the type is empty, the
+  // state (newer_member.h). Other members are not told this.
+  bool needs_newer = false;
 
   bool operator==(const ActivationCause&) const = default;
 };
@@ -37,6 +41,12 @@ class GrainDirectory {
   // Returns the grain if it is known to be on another node without asking the store.
   virtual std::optional<RemoteActor> cached(const GrainId& id) = 0;
   virtual void forget(const GrainId& id) = 0;
+
+  // Returns true if an active member with a newer version of the application has the kind and,
+  // unless `type` is empty, a handler for that type.
+  virtual bool has_newer_member(std::string_view /*kind*/, std::string_view /*type*/) {
+    return false;
+  }
 
   // Finds the grain, and has it activated if no node has it. Errors: grain_not_registered,
   // no_eligible_node, grain_activation_barrier_timeout, cluster_quorum, and those of

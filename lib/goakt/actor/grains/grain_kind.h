@@ -26,8 +26,9 @@ struct GrainKind {
 
   mutable std::atomic<std::uint64_t> active{0};
   mutable std::atomic<std::uint64_t> activations{0};
-  mutable std::atomic<std::uint64_t> offer_cursor{0};  // see offer_grains()
-  mutable std::atomic<bool> is_trimming{false};        // see keep_within_limit()
+  mutable std::atomic<std::uint64_t> offer_cursor{0};    // see offer_grains()
+  mutable std::atomic<bool> is_trimming{false};          // see keep_within_limit()
+  mutable std::atomic<std::uint64_t> moves_to_newer{0};  // see newer_member.h
 };
 
 }  // namespace goakt::internal

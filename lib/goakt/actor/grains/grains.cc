@@ -225,6 +225,12 @@ void Grains::take_back(const GrainId& id, std::vector<Message> mailbox) {
   queue = std::move(mailbox);
 }
 
+void Grains::set_next_cause(const GrainId& id, ActivationCause cause) {
+  Shard& shard = shard_of(id);
+  MutexLock lock(shard.mutex);
+  shard.queues[id].next_cause = std::move(cause);
+}
+
 void Grains::on_actors_stopped(TimePoint) {
   for (Shard& shard : shards_) {
     MutexLock lock(shard.mutex);
@@ -243,7 +249,9 @@ void Grains::resume(const GrainId& id) {
   MutexLock lock(shard.mutex);
   const auto queue = shard.queues.find(id);
   if (queue == shard.queues.end() || queue->second.is_locating) return;
-  if (queue->second.messages.empty()) return static_cast<void>(shard.queues.erase(queue));
+  // The mailbox of a grain that has set a cause is yet to come.
+  if (queue->second.messages.empty() && !(queue->second.next_cause && find(id)))
+    return static_cast<void>(shard.queues.erase(queue));
   // An actor that is starting takes the messages, and one that is stopping calls this again.
   if (find(id)) return;
   queue->second.is_locating = true;
@@ -279,7 +287,7 @@ void Grains::locate(const GrainId& id) {
   if (const auto queue = shard.queues.find(id); queue != shard.queues.end()) {
     const std::vector<Message>& messages = queue->second.messages;
     if (const auto first = std::ranges::find_if_not(messages, has_expired); first != messages.end())
-      cause = cause_of_activation(*first);
+      cause = std::exchange(queue->second.next_cause, {}).value_or(cause_of_activation(*first));
   }
   if (!cause) take_waiting(shard, id);
   lock.unlock();

@@ -14,6 +14,7 @@
 #include <cstddef>
 #include <deque>
 #include <memory>
+#include <optional>
 #include <string_view>
 #include <unordered_map>
 #include <vector>
@@ -58,6 +59,10 @@ class Grains final : public GrainHooks {
   // See GrainAccess::activate.
   Result<Pid> activate(const GrainId& id, const ActivationCause& cause);
   void deactivate(Cell& cell) override;
+  bool pass_to_newer_member(Cell& cell, Envelope* message) override;
+  // Sets the cause with which a grain that is ending here is located next, in place of that of its
+  // first message.
+  void set_next_cause(const GrainId& id, ActivationCause cause);
   void take_mailbox(Cell& cell, Envelope* closed_inbox) override;
   void release(Cell& cell) override;
 
@@ -77,6 +82,7 @@ class Grains final : public GrainHooks {
   struct Queue {
     std::vector<Message> messages;
     bool is_locating = false;  // or waits for its turn to be
+    std::optional<ActivationCause> next_cause = {};
   };
 
   struct alignas(64) Shard {

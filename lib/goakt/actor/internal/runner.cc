@@ -194,12 +194,24 @@ void handle_timer(Cell& cell, ReceiveContext& ctx, Envelope& fired) {
   call_behaviour(cell, ctx, *Access::envelope(ctx));
 }
 
+// A durable grain has checked this before its transaction. The message of a timer is its own.
+bool passes_to_newer_member(Cell& cell, ReceiveContext& ctx, Envelope& message) {
+  if (!cell.has(kGrain) || cell.has(kDurable) || (Access::outcome(ctx) & Access::kReplaced) != 0)
+    return false;
+  // A class without a list of handlers takes every message that this node can read.
+  if (cell.behaviour->takes_anything && message.type != &message_type<UnknownMessage>())
+    return false;
+  return cell.system->hooks.grains->pass_to_newer_member(cell, &message);
+}
+
 // Handles a message that the behaviour does not list.
 [[gnu::noinline]] void call_without_entry(Cell& cell, ReceiveContext& ctx, Envelope& message) {
   if (message.type == kTimerFired)
     handle_timer(cell, ctx, message);
   else if (message.type == &message_type<ActivateGrain>())
     ctx.response(Ack());
+  else if (passes_to_newer_member(cell, ctx, message))
+    Access::outcome(ctx) |= Access::kTaken;
   else if (cell.behaviour->takes_anything)
     cell.actor->receive(ctx);
   else

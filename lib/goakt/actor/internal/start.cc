@@ -145,9 +145,11 @@ void finish_activation(Cell& cell) {
 
 // The messages that wait for the grain fail with the error.
 void abandon_activation(Cell& cell, Error error) {
-  ++cell.kind->failed_activations;
+  // Such a grain takes its messages to a member that may be able to read its state.
+  const bool moves_on = cell.has(kPassivating) && error.is(ErrorCode::state_unreadable);
+  if (!moves_on) ++cell.kind->failed_activations;
   // The node reports an outage of the database once, not for each grain.
-  if (!error.is(ErrorCode::state_unavailable)) {
+  if (!moves_on && !error.is(ErrorCode::state_unavailable)) {
     cell.system->observe_failure(cell, error);
     cell.system->log_failure(cell, "activation", error);
   }

@@ -139,6 +139,10 @@ void grains(Exposition& out, const manage::LocalNode& node) {
            &GrainKindMetric::activations);
   per_kind(out, kinds, "goakt_grain_activation_failures_total", Type::counter,
            "Activations of grains that have failed.", &GrainKindMetric::failed_activations);
+  per_kind(out, kinds, "goakt_grain_version_moves_total", Type::counter,
+           "Grains that have left for a newer member, because this one cannot read their state or "
+           "a message.",
+           &GrainKindMetric::moves_to_newer);
 }
 
 // The current mailbox depths of all user actors and grains. They are read one by one, because the

@@ -1,5 +1,6 @@
 #include "goakt/cluster/members/member_status.h"
 
+#include "goakt/base/hash.h"
 #include "goakt/base/text.h"
 
 #include <algorithm>
@@ -31,6 +32,18 @@ std::string_view to_string(NodeState state) {
 
 bool MemberStatus::has_grain_kind(std::string_view kind) const {
   return std::ranges::find(grain_kinds, kind) != grain_kinds.end();
+}
+
+bool MemberStatus::handles(std::string_view kind, std::string_view type) const {
+  const auto has = [&](std::string_view handled) {
+    return std::ranges::binary_search(grain_handlers, digest_of_handler(kind, handled));
+  };
+  return has_grain_kind(kind) && (type.empty() || has(type) || has(kAnyType));
+}
+
+std::uint32_t digest_of_handler(std::string_view kind, std::string_view type) {
+  const std::uint64_t hash = 31 * stable_hash(kind) + stable_hash(type);
+  return static_cast<std::uint32_t>(hash ^ (hash >> 32));
 }
 
 bool MemberStatus::is_outdated_by(const MemberStatus& other) const {

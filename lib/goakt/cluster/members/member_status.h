@@ -4,6 +4,7 @@
 #include "goakt/cluster/store/node_address.h"
 
 #include <compare>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -22,6 +23,8 @@ GOAKT_API std::string_view to_string(NodeState state);
 // reported nothing, such as a GoAkt (Go) node. Plain value.
 struct GOAKT_API MemberStatus {
   static constexpr int kMaxWeight = 1'000;
+  // Beyond this many, a kind claims to take all messages, so that the status stays small.
+  static constexpr std::size_t kMaxHandlers = 4'000;
 
   std::string id = {};
   NodeAddress remoting = {};
@@ -46,6 +49,8 @@ struct GOAKT_API MemberStatus {
 
   // The kinds of grains for which it has the class and the role, in lower case.
   std::vector<std::string> grain_kinds = {};
+  // Which types those kinds handle: sorted results of digest_of_handler().
+  std::vector<std::uint32_t> grain_handlers = {};
   // None of its requests to the database succeeds.
   bool lacks_database = false;
   // It is short of memory, or all its workers are stalled.
@@ -56,6 +61,8 @@ struct GOAKT_API MemberStatus {
 
   // `kind` is in lower case.
   bool has_grain_kind(std::string_view kind) const;
+  // Returns true if it has the kind and, unless `type` is empty, a handler for that type.
+  bool handles(std::string_view kind, std::string_view type) const;
 
   // Returns true if an actor, or a durable grain, would be better off on another member.
   bool is_impaired(bool for_durable) const {
@@ -70,6 +77,12 @@ struct GOAKT_API MemberStatus {
   static std::optional<MemberStatus> decode(std::string_view text);
   bool operator==(const MemberStatus&) const = default;
 };
+
+// Stands for the types of a kind that takes all messages.
+inline constexpr std::string_view kAnyType = "*";
+
+// A collision only lets a member be asked in vain.
+GOAKT_API std::uint32_t digest_of_handler(std::string_view kind, std::string_view type);
 
 // Orders versions. Digits are compared as numbers, and a suffix after "-" marks a pre-release:
 // 1.9 < 1.10-rc1 < 1.10 < 1.10.1.

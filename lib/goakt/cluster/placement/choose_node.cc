@@ -10,6 +10,28 @@
 
 namespace goakt::cluster {
 
+namespace {
+
+// Returns the newest of the hosts that report a handler for the message of a grain, or null.
+const MemberStatus* newest_with_handler(const PlacedActor& grain, const std::vector<Host>& hosts) {
+  const MemberStatus* newest = nullptr;
+  for (const Host& host : hosts)
+    if (!host.status.app_version.empty() && host.status.handles(grain.kind, grain.message_type) &&
+        (newest == nullptr || newest->is_outdated_by(host.status)))
+      newest = &host.status;
+  return newest;
+}
+
+bool is_too_old(const MemberStatus& host, const PlacedActor& grain, const MemberStatus* newest) {
+  const bool has_handler = host.handles(grain.kind, grain.message_type);
+  if (grain.too_old.empty())
+    return !has_handler && newest != nullptr && host.is_outdated_by(*newest);
+  return !has_handler || host.app_version.empty() ||
+         compare_versions(host.app_version, grain.too_old) <= 0;
+}
+
+}  // namespace
+
 NodeChoice choose_node(const PlacedActor& actor, const std::vector<Host>& hosts,
                        const PlacementRules& rules, const ChoiceOptions& options) {
   std::vector<std::size_t> eligible(hosts.size());
@@ -46,7 +68,14 @@ NodeChoice choose_node(const PlacedActor& actor, const std::vector<Host>& hosts,
     return {"no target has the kind " + actor.kind + " and the role " + actor.role};
   if (!pin.empty() && pin == actor.node && !options.moves_pinned)
     return {"it is pinned to its node", Problem::wrong_state};
-  if (options.use_excluded == UseExcluded::never && !prefer(is_allowed))
+  const std::size_t of_any_age = preferred.size();
+  if (actor.is_grain) {
+    const MemberStatus* const able = newest_with_handler(actor, hosts);
+    if (!prefer([&](const Host& host) { return !is_too_old(host.status, actor, able); }))
+      return {"no member with a newer version of the application can take the grain"};
+  }
+  const bool needs_newer = preferred.size() != of_any_age || !actor.too_old.empty();
+  if (options.use_excluded == UseExcluded::never && !prefer(is_allowed) && !needs_newer)
     return {"all targets have the weight 0, or the policy excludes them"};
   if (options.use_excluded == UseExcluded::if_no_other) prefer(is_allowed);
   eligible.resize(preferred.size());

@@ -39,8 +39,8 @@ static void from_json(const nlohmann::json& json, NodeAddress& node) {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(MemberStatus, id, remoting, birthdate, sequence,
                                                 state, weight, app_version, reason, by, since,
-                                                database, grain_kinds, lacks_database,
-                                                is_overloaded)
+                                                database, grain_kinds, grain_handlers,
+                                                lacks_database, is_overloaded)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(PlacementPolicy, strategy, role, exclude, version)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(RebalanceOptions, kind, max_moves, tolerance,
                                                 concurrency, min_age_ms)

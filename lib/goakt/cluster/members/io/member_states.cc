@@ -41,6 +41,7 @@ void MemberStates::change_own(const std::function<void(MemberStatus&)>& change) 
   const MemberStatus before = own_;
   change(own_);
   if (own_ != before) own_.sequence = before.sequence + 1;
+  compare_with_others();
 }
 
 const MemberStates::Other* MemberStates::find(const MemberInfo& member) const {
@@ -63,6 +64,31 @@ bool MemberStates::any_other(const std::function<bool(const MemberStatus&)>& mat
   return std::ranges::any_of(others_, [&](const auto& one) { return matches(one.second.status); });
 }
 
+std::vector<MemberStatus> MemberStates::newer() const {
+  std::vector<MemberStatus> found;
+  if (!is_outdated_) return found;
+  MutexLock lock(mutex_);
+  for (const auto& [id, other] : others_)
+    if (own_.is_outdated_by(other.status)) found.push_back(other.status);
+  return found;
+}
+
+bool MemberStates::newer_handles(std::string_view kind, std::string_view type) const {
+  if (!is_outdated_) return false;
+  MutexLock lock(mutex_);
+  for (const auto& [id, other] : others_)
+    if (other.status.state == NodeState::active && own_.is_outdated_by(other.status) &&
+        other.status.handles(kind, type))
+      return true;
+  return false;
+}
+
+void MemberStates::compare_with_others() {
+  bool is_outdated = false;
+  for (const auto& [id, other] : others_) is_outdated |= own_.is_outdated_by(other.status);
+  is_outdated_ = is_outdated;
+}
+
 void MemberStates::remember(const MemberStatus& status, std::uint64_t acknowledged) {
   MutexLock lock(mutex_);
   if (at_limit(Limit::member_states,
@@ -72,6 +98,7 @@ void MemberStates::remember(const MemberStatus& status, std::uint64_t acknowledg
   if (other.status.birthdate != status.birthdate) other = {};
   other.acknowledged = std::max(other.acknowledged, acknowledged);
   if (status.sequence > other.status.sequence) other.status = status;
+  compare_with_others();
 }
 
 void MemberStates::receive(const std::string& encoded) {
@@ -90,6 +117,7 @@ std::vector<const MemberInfo*> MemberStates::find_uninformed(const std::vector<M
       uninformed.push_back(&member);
   }
   std::erase_if(others_, [&](const auto& other) { return !present.contains(other.first); });
+  compare_with_others();
   return uninformed;
 }
 

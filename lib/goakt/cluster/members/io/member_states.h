@@ -4,11 +4,13 @@
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/members/member_status.h"
 
+#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace goakt::remoting {
@@ -33,6 +35,11 @@ class GOAKT_API MemberStates : public std::enable_shared_from_this<MemberStates>
   // Returns true if the last report of another node matches. That node may have left meanwhile.
   // `matches` must not call this object.
   bool any_other(const std::function<bool(const MemberStatus&)>& matches) const;
+  // Returns the last reports of the nodes with a newer version of the application than this one's.
+  std::vector<MemberStatus> newer() const;
+  // Returns true if one of those is active and handles the type; see MemberStatus::handles. Outside
+  // an update, it takes no lock.
+  bool newer_handles(std::string_view kind, std::string_view type) const;
 
   // Takes the encoded status of another member. Ignores an invalid one.
   void receive(const std::string& encoded);
@@ -56,10 +63,12 @@ class GOAKT_API MemberStates : public std::enable_shared_from_this<MemberStates>
   std::vector<const MemberInfo*> find_uninformed(const std::vector<MemberInfo>& members,
                                                  std::uint64_t sequence);
   void remember(const MemberStatus& status, std::uint64_t acknowledged);
+  void compare_with_others() GOAKT_REQUIRES(mutex_);
 
   mutable Mutex mutex_;
   MemberStatus own_ GOAKT_GUARDED_BY(mutex_);
   std::map<std::string, Other> others_ GOAKT_GUARDED_BY(mutex_);  // by id
+  std::atomic<bool> is_outdated_{false};                          // by one of them
 };
 
 }  // namespace goakt::cluster

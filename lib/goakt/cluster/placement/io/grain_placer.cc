@@ -162,7 +162,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
 
   // `go_record` keeps the record with which a Go node has chosen this one in vain. It has the
   // options for the member that activates the grain instead.
-  coro::Task<Result<Owner>> find_or_activate(const GrainId& id, const ActivationCause& cause,
+  coro::Task<Result<Owner>> find_or_activate(const GrainId& id, ActivationCause cause,
                                              const std::string& destination,
                                              std::string& go_record) {
     auto lookup =
@@ -173,16 +173,18 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     if (known && !is_here(*known))
       co_return remote_grain(*known).map([](RemoteActor grain) { return Owner(std::move(grain)); });
 
-    // A record that names this node is being released, or a Go node has chosen this one with it.
     Status admitted = check_can_run(id, cause);
-    if (grains_.find(id) ||
-        (admitted && destination.empty() && is_first_choice(id, known.has_value()))) {
+    const bool is_unhandled = !admitted && admitted.error().code() == ErrorCode::unhandled;
+    // Each attempt asks again. If the newer members have gone, this node gives the honest error.
+    cause.needs_newer = (cause.needs_newer || is_unhandled) &&
+                        cluster.states->newer_handles(id.kind(), cause.message_type);
+    // A record that names this node is being released, or a Go node has chosen this one with it.
+    if (grains_.find(id) || (admitted && !cause.needs_newer && destination.empty() &&
+                             is_first_choice(id, known.has_value()))) {
       GOAKT_CO_CHECK(co_await activate_here(id, cause));
       co_return Owner();
     }
-    // The other members have the same handlers.
-    if (!admitted && admitted.error().code() == ErrorCode::unhandled)
-      co_return unexpected(std::move(admitted).error());
+    if (is_unhandled && !cause.needs_newer) co_return unexpected(std::move(admitted).error());
     if (known) {
       GOAKT_CO_TRY(std::string removed, co_await remove_go_grain(store_, *known));
       if (!removed.empty()) go_record = std::move(removed);
@@ -217,6 +219,8 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     grain.is_grain = true;
     grain.is_durable = true;  // A kind that this node lacks may be.
     grain.destination = destination;
+    grain.message_type = cause.message_type;
+    if (cause.needs_newer) grain.too_old = self_.status.app_version;
     grain.placement = Strategy::random;
     if (const GrainOptions* const options = grains_.options_of(id.kind())) {
       grain.is_durable = grains_.is_durable(id.kind());
@@ -379,6 +383,11 @@ std::optional<RemoteActor> GrainPlacer::cached(const GrainId& id) {
 
 void GrainPlacer::forget(const GrainId& id) {
   if (const auto open = protocol()) open->cluster.registry->run(&Lookup::forget_name, id.path());
+}
+
+bool GrainPlacer::has_newer_member(std::string_view kind, std::string_view type) {
+  MutexLock lock(mutex_);
+  return protocol_ && protocol_->cluster.states->newer_handles(kind, type);
 }
 
 void GrainPlacer::locate(const GrainId& id, const ActivationCause& cause,

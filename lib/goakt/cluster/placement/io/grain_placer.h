@@ -8,6 +8,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <string_view>
 
 namespace goakt::cluster {
 
@@ -28,6 +29,7 @@ class GOAKT_API GrainPlacer final : public GrainDirectory {
 
   std::optional<RemoteActor> cached(const GrainId& id) override;
   void forget(const GrainId& id) override;
+  bool has_newer_member(std::string_view kind, std::string_view type) override;
   void locate(const GrainId& id, const ActivationCause& cause,
               std::function<void(Result<Owner>)> done) override;
   void activate_here(const GrainId& id, const ActivationCause& cause,

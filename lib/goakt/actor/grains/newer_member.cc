@@ -1,0 +1,96 @@
+#include "goakt/actor/grains/newer_member.h"
+
+#include "goakt/actor/grain.h"
+#include "goakt/actor/grains/grain_admission.h"
+#include "goakt/actor/grains/grain_lifecycle.h"
+#include "goakt/actor/grains/grains.h"
+#include "goakt/actor/handlers.h"
+#include "goakt/actor/internal/admission.h"
+#include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/runner.h"
+#include "goakt/actor/internal/system.h"
+
+#include <google/protobuf/descriptor.h>
+#include <google/protobuf/message.h>
+#include <google/protobuf/unknown_field_set.h>
+
+#include <string>
+#include <vector>
+
+namespace goakt::internal {
+
+namespace {
+
+// The number of a field that has been removed is reserved, so that field does not count.
+bool has_new_fields(const google::protobuf::Message& message) {
+  const google::protobuf::Reflection& reflection = *message.GetReflection();
+  const google::protobuf::UnknownFieldSet& unknown = reflection.GetUnknownFields(message);
+  for (int i = 0; i < unknown.field_count(); ++i)
+    if (!message.GetDescriptor()->IsReservedNumber(unknown.field(i).number())) return true;
+  std::vector<const google::protobuf::FieldDescriptor*> fields;
+  reflection.ListFields(message, &fields);
+  for (const google::protobuf::FieldDescriptor* const field : fields) {
+    if (field->message_type() == nullptr) continue;
+    if (!field->is_repeated()) {
+      if (has_new_fields(reflection.GetMessage(message, field))) return true;
+      continue;
+    }
+    for (int i = 0; i < reflection.FieldSize(message, field); ++i)
+      if (has_new_fields(reflection.GetRepeatedMessage(message, field, i))) return true;
+  }
+  return false;
+}
+
+}  // namespace
+
+bool has_newer_member(const Cell& grain, std::string_view type) {
+  GrainDirectory* const directory = grain.system->ports.grains.get();
+  return directory != nullptr &&
+         directory->has_newer_member(grain_kind_of(grain).recipe.kind, type);
+}
+
+bool is_for_newer_member(const Cell& grain, const Message& message) {
+  if (!grain.system->ports.grains) return false;
+  const WireCodec* const codec = message.type().codec;
+  const bool is_unknown = message.is<UnknownMessage>();
+  if (!is_unknown && (codec == nullptr || codec->as_protobuf == nullptr)) return false;
+  if (!has_newer_member(grain, message.type_name())) return false;
+  if (is_unknown) return grain.behaviour->find(&message.type()) == nullptr;
+  if (grain.behaviour->find(&message.type()) == nullptr &&
+      !kind_handles(grain_kind_of(grain), message.type_name()))
+    return true;
+  return has_new_fields(
+      *static_cast<const google::protobuf::Message*>(codec->as_protobuf(message.value())));
+}
+
+void leave_for_newer_member(Cell& grain, std::string_view type) {
+  System& system = *grain.system;
+  const GrainId id = grain_id_of(grain);
+  system.options.logger.info(
+      "a grain moves to a member with a newer version",
+      {{"actor", id.text()}, {"cannotRead", type.empty() ? "its state" : type}});
+  ++grain_kind_of(grain).moves_to_newer;
+  grains_of(system).set_next_cause(id, {.message_type = std::string(type), .needs_newer = true});
+  // The request takes effect only after this turn's code, which may end the activation itself.
+  grain.masked |= kMaskDeparting;
+  grain.flags.fetch_or(kPassivating);
+  // Stored messages are not in the mailbox, and must not have to wait for the next poll.
+  if (grain.depth() == 0) add_to_mailbox(grain, Message::make<ActivateGrain>().release());
+  request_deactivation(pid_of(grain), system.options.ask_timeout);
+}
+
+bool Grains::pass_to_newer_member(Cell& cell, Envelope* envelope) {
+  Message message(envelope);
+  const bool leaves = is_for_newer_member(cell, message);
+  const std::string_view type = message.type_name();
+  static_cast<void>(message.release());
+  if (!leaves) return false;
+  // In a bounded mailbox, it has freed its place.
+  if (CellExtension* const x = extension_or_null(cell); x != nullptr && x->admission != nullptr)
+    x->admission->room.fetch_sub(1, std::memory_order_acq_rel);
+  prepend_local(cell, envelope, envelope, 1);
+  leave_for_newer_member(cell, type);
+  return true;
+}
+
+}  // namespace goakt::internal

@@ -1,0 +1,25 @@
+#pragma once
+
+#include "goakt/actor/internal/cell/cell.h"
+#include "goakt/message/envelope.h"
+
+#include <string_view>
+
+// During an update of the application, a grain moves to a member with a newer version if this one
+// cannot read its state or its next message (docs/design/039-updates-of-an-application.md). It
+// moves only if such a member has said that it can, and never the other way, so it cannot bounce.
+// For the thread that runs the grain's turn.
+namespace goakt::internal {
+
+// Returns true if a newer member has the kind of the grain, and handles the type. Here and below,
+// an empty type stands for the state.
+bool has_newer_member(const Cell& grain, std::string_view type);
+// Returns true if a newer member handles the message, and this node does not or would ignore some
+// of its fields.
+bool is_for_newer_member(const Cell& grain, const Message& message);
+
+// Deactivates the grain, and has it activated on a newer member that handles the type. The grain
+// takes no further message, and its mailbox follows it.
+void leave_for_newer_member(Cell& grain, std::string_view type);
+
+}  // namespace goakt::internal
