@@ -152,8 +152,7 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
   });
   service->started_ = true;
   if (remoting != nullptr)
-    service->forwarded_requests_ =
-        std::make_unique<ForwardedRequests>(*remoting, node.local().id(), *service->pipeline_);
+    service->forwarded_requests_ = std::make_unique<ForwardedRequests>(node, *service->pipeline_);
   return service;
 }
 

@@ -5,6 +5,7 @@
 #include "goakt/base/names.h"
 #include "goakt/manage/local_node.h"
 #include "goakt/rest/gateway/call.h"
+#include "goakt/rest/gateway/converter.h"
 #include "goakt/rest/query.h"
 #include "goakt/schema/message_json.h"
 
@@ -72,46 +73,66 @@ rest::OrProblem<Ref> receiver_of(const rest::Request& request) {
   return to;
 }
 
+rest::Response json_reply(std::string json, std::string_view type, MessageBody::Format format) {
+  if (format == MessageBody::Format::wrapped_json)
+    json = std::string(R"({"type":")").append(type).append(R"(","message":)").append(json) + "}";
+  rest::Response response;
+  response.body = std::move(json += '\n');
+  return response;
+}
+
 // A response has the format of its request.
-rest::HandlerResult reply_response(const Message& reply, const MessageBody& asked) {
+void respond_with(const Message& reply, const MessageBody& asked, Exchange& exchange,
+                  const manage::LocalNode& node) {
   const std::string_view type = reply.type_name();
-  const auto unsendable = [type] {
-    return problem(Problem::actor_error, "the message was handled, but its reply " +
-                                             std::string(type) + " is no valid protobuf message");
+  const auto refuse = [&] {
+    exchange.respond(problem(Problem::actor_error, "the message was handled, but its reply " +
+                                                       std::string(type) +
+                                                       " is no valid protobuf message"));
   };
   if (!rest::is_protobuf_name(type) ||
       (reply.type().codec == nullptr && !reply.is<UnknownMessage>()))
-    return unsendable();
-  rest::Response response;
+    return refuse();
   if (asked.format == MessageBody::Format::protobuf) {
     auto bytes = reply.serialize();
-    if (!bytes) return unsendable();
+    if (!bytes) return refuse();
+    rest::Response response;
     response.content_type.assign(rest::kProtobufType).append("; type=").append(type);
     response.body = *std::move(bytes);
-    return response;
+    return exchange.respond(std::move(response));
   }
-  std::string json = schema::json_from_message(*asked.types, reply, schema::Defaults::printed);
-  if (asked.format == MessageBody::Format::wrapped_json)
-    json = std::string(R"({"type":")").append(type).append(R"(","message":)").append(json) + "}";
-  response.body = std::move(json += '\n');
-  return response;
+  const rest::Converter converter(node, asked.types);
+  const rest::JsonStyle style{schema::Defaults::printed};
+  if (auto json = converter.print_here(reply, style))
+    return exchange.respond(json_reply(*std::move(json), type, asked.format));
+  converter.print_elsewhere(
+      reply, style,
+      [waiting = std::make_shared<Exchange>(std::move(exchange)), name = std::string(type),
+       format = asked.format](rest::OrProblem<std::string> json) {
+        if (json) return waiting->respond(json_reply(*std::move(json), name, format));
+        // Any other status would promise that the message has not been applied.
+        waiting->respond(problem(Problem::node_timeout,
+                                 "the message was handled, but " + json.error().detail()));
+      });
 }
 
 }  // namespace
 
 // A request until its response.
 struct Calls::Call final : rest::MessageCall {
-  explicit Call(Exchange&& of_call)
-      : exchange(std::move(of_call)),
+  Call(Exchange&& of_call, const manage::LocalNode& here)
+      : node(here),
+        exchange(std::move(of_call)),
         in_flight(std::in_place, exchange.counters(), exchange.request.body.size()) {}
 
   void finish(rest::OrProblem<Message> reply) override {
     in_flight.reset();  // First, because the client's next call may need the place.
     if (!reply) return exchange.respond(problem(std::move(reply).error()));
     if (!wants_reply || reply->is<Ack>()) return exchange.respond(rest::no_content());
-    exchange.respond(reply_response(*reply, body));
+    respond_with(*reply, body, exchange, node);
   }
 
+  const manage::LocalNode& node;
   Exchange exchange;
   std::optional<InFlight> in_flight;
   const bool wants_reply = !exchange.request.route->path.ends_with("/messages");
@@ -138,7 +159,7 @@ void Calls::continue_parsing(std::unique_ptr<Call> call, Step step) {
 
 void Calls::start(Exchange&& exchange) {
   begin_span(exchange, node_.system());
-  auto call = std::make_unique<Call>(std::move(exchange));
+  auto call = std::make_unique<Call>(std::move(exchange), node_);
   if (at_limit(Limit::api_calls, !call->in_flight->fits(max_calls_)))
     return call->finish(
         problem(ProblemDetails(Problem::rate_limited, "too many calls are in flight on this node")
@@ -199,12 +220,33 @@ void Calls::send_with_kind(std::unique_ptr<Call> call, const Result<const Kind*>
   });
 }
 
-void Calls::send(std::unique_ptr<Call> call, const Kind* kind) const {
+void Calls::send(std::unique_ptr<Call> call, const Kind* kind) {
   auto prepared = call->prepare(kind, node_.system());
+  if (!prepared &&
+      rest::Converter(node_, call->body.types).may_parse_elsewhere(call->body, prepared.error()))
+    return send_after_conversion(std::move(call), kind);
   if (!prepared) return call->finish(problem(std::move(prepared).error()));
   std::string().swap(call->exchange.request.body);
   // A call without a reply also lasts until its message is handled, so callers cannot outrun it.
   Call::send(std::move(call), node_.system());
+}
+
+// It continues on the connection's loop, because the threads of remoting must not parse messages.
+void Calls::send_after_conversion(std::unique_ptr<Call> call, const Kind* kind) {
+  const Call& unparsed = *call;
+  const auto waiting = std::make_shared<std::unique_ptr<Call>>(std::move(call));
+  const auto resume = [this, waiting, kind](rest::OrProblem<UnknownMessage> converted) {
+    if (!converted) return (*waiting)->finish(problem(std::move(converted).error()));
+    (*waiting)->body.converted = *std::move(converted);
+    send_with_kind(std::move(*waiting), kind);
+  };
+  rest::Converter(node_, unparsed.body.types)
+      .parse_elsewhere(
+          unparsed.body, unparsed.kind_name(kind), unparsed.deadline - runtime_.clock().now(),
+          [resume, post = unparsed.exchange.responder().executor()](
+              rest::OrProblem<UnknownMessage> converted) {
+            post([resume, result = std::move(converted)]() mutable { resume(std::move(result)); });
+          });
 }
 
 }  // namespace goakt::api

@@ -40,7 +40,8 @@ class Calls {
   void read_body(std::unique_ptr<Call> call);
   void send_after_lookup(std::unique_ptr<Call> call);
   void send_with_kind(std::unique_ptr<Call> call, const Result<const Kind*>& kind);
-  void send(std::unique_ptr<Call> call, const Kind* kind) const;
+  void send(std::unique_ptr<Call> call, const Kind* kind);
+  void send_after_conversion(std::unique_ptr<Call> call, const Kind* kind);
 
   const manage::LocalNode& node_;
   const schema::CurrentTypes& types_;

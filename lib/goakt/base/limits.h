@@ -77,6 +77,7 @@
   X(api_large_bodies, refused) \
   X(feed_requests, refused) \
   X(remote_kinds, evicted) \
+  X(conversions, refused) \
   X(admin_requests, refused) \
   X(admin_streams, refused) \
   X(admin_waits, refused) \

@@ -10,8 +10,9 @@
 #include <map>
 #include <string>
 
-// Requests of the admin API between goaktd nodes. They use the connections of remoting, so the
-// admin API of the other node may be closed to this one.
+// Requests of the admin API between goaktd nodes, and their conversions of messages
+// (rest/gateway/converter.h). They use the connections of remoting, so the admin API of the other
+// node may be closed to this one.
 namespace goakt::remoting {
 
 class Handlers;
@@ -29,6 +30,9 @@ struct AdminResponse {
 struct GOAKT_API AdminRequest {
   using Response = AdminResponse;
   using Map = std::map<std::string, std::string, std::less<>>;
+
+  // The maximum size of the body of a request or its response, so that it fits into a frame.
+  static constexpr std::size_t kMaxBody = std::size_t{8} << 20;
 
   std::string method;
   std::string path;  // "/v1/tree"

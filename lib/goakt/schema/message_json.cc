@@ -143,16 +143,18 @@ Result<const google::protobuf::Descriptor*> type_to_parse(const MessageTypes& ty
 
 // Returns nothing if the message has no JSON form, for example an Any of an unknown type.
 std::optional<std::string> try_print(const MessageTypes& types, const Message& message,
-                                     Defaults defaults) {
+                                     Defaults defaults, UnknownParts& parts) {
   if (const auto* unknown = message.as<UnknownMessage>()) {
     const auto* const known = types.find(unknown->type_name);
-    return known != nullptr ? wire_to_json(types, *known, unknown->bytes, defaults) : std::nullopt;
+    if (known == nullptr) return std::nullopt;
+    return wire_to_json(types, *known, unknown->bytes, defaults, &parts);
   }
   const MessageType& type = message.type();
   if (type.codec == nullptr || type.codec->as_protobuf == nullptr) return std::nullopt;
   const auto& value =
       *static_cast<const google::protobuf::Message*>(type.codec->as_protobuf(message.value()));
-  return wire_to_json(types, *value.GetDescriptor(), value.SerializePartialAsString(), defaults);
+  return wire_to_json(types, *value.GetDescriptor(), value.SerializePartialAsString(), defaults,
+                      &parts);
 }
 
 }  // namespace
@@ -203,9 +205,19 @@ Result<Message> message_from_bytes(std::string_view type, std::string_view bytes
 
 std::string json_from_message(const MessageTypes& types, const Message& message,
                               Defaults defaults) {
-  if (!message) return "null";
-  if (message.is<Ack>()) return "{}";
-  if (const auto json = try_print(types, message, defaults)) return *json;
+  return print_message(types, message, defaults).json;
+}
+
+Printed print_message(const MessageTypes& types, const Message& message, Defaults defaults) {
+  if (!message) return {"null"};
+  if (message.is<Ack>()) return {"{}"};
+  UnknownParts parts;
+  if (auto json = try_print(types, message, defaults, parts)) return {*std::move(json), parts};
+  const bool has_bytes = message.is<UnknownMessage>() || message.type().codec != nullptr;
+  return {raw_json(message), {.has_names = has_bytes}};
+}
+
+std::string raw_json(const Message& message) {
   const auto* unknown = message.as<UnknownMessage>();
   const auto bytes = unknown ? Result<std::string>(unknown->bytes) : message.serialize();
   const std::string name = Json(unknown ? unknown->type_name : message.type().name).dump();

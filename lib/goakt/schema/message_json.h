@@ -48,4 +48,23 @@ enum class Defaults : std::uint8_t { omitted, printed };
                                                       const Message& message,
                                                       Defaults defaults = Defaults::omitted);
 
+// What a message has that this node does not know. A newer version of its type may know it.
+struct UnknownParts {
+  bool has_fields = false;  // whose numbers are not reserved; the JSON lacks them
+  bool has_names = false;   // of types or enumerators; the JSON has their bytes or numbers instead
+
+  bool any() const { return has_fields || has_names; }
+};
+
+struct Printed {
+  std::string json;
+  UnknownParts unknown = {};
+};
+
+// As json_from_message(), but also says whether the result is complete.
+[[nodiscard]] GOAKT_API Printed print_message(const MessageTypes& types, const Message& message,
+                                              Defaults defaults);
+// Returns {"@type": name, "@raw": base64}, which loses nothing.
+[[nodiscard]] GOAKT_API std::string raw_json(const Message& message);
+
 }  // namespace goakt::schema

@@ -42,7 +42,7 @@ file { name: "new.proto" package: "t" syntax: "proto3"
     field { name: "any" number: 20 type_name: ".google.protobuf.Any" label: LABEL_REPEATED }
     field { name: "left" number: 21 type: TYPE_INT32 oneof_index: 0 }
     field { name: "right" number: 22 type: TYPE_INT32 oneof_index: 0 }
-    oneof_decl { name: "side" }
+    oneof_decl { name: "side" } reserved_range { start: 30 end: 31 }
     nested_type { name: "MasksEntry" options { map_entry: true }
       field { name: "key" number: 1 type: TYPE_INT32 }
       field { name: "value" number: 2 type_name: ".google.protobuf.FieldMask" } } } }
@@ -296,6 +296,15 @@ TEST_CASE("the example of a type has its required fields") {
   CHECK(round_trip("t.Old", example) == example);
   CHECK(message_from_json(types(), "t.New", types().describe("t.New")->skeleton));
   CHECK(types().describe("t.Endless")->skeleton == "{}");
+}
+
+TEST_CASE("a field whose number is reserved is not missing from the JSON") {
+  const auto lacks_fields = [](std::string bytes) {
+    const Message message = Message::make<UnknownMessage>("t.New"s, std::move(bytes));
+    return print_message(types(), message, Defaults::omitted).unknown.has_fields;
+  };
+  CHECK_FALSE(lacks_fields("\xf0\x01\x01"));  // number 30
+  CHECK(lacks_fields("\xf8\x01\x01"));        // number 31
 }
 
 }  // namespace json_mapping_test

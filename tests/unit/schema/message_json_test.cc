@@ -30,6 +30,21 @@ std::string round_trip(std::string_view type, std::string_view json) {
 
 }  // namespace
 
+TEST_CASE("printing reports the fields, types and enumerators that the node does not know") {
+  const auto unknown_in = [](const char* type, std::string bytes) {
+    const Message message = Message::make<UnknownMessage>(std::string(type), std::move(bytes));
+    return print_message(types(), message, Defaults::omitted).unknown;
+  };
+  CHECK_FALSE(unknown_in("google.protobuf.Duration", "\x08\x01").any());
+  CHECK(unknown_in("google.protobuf.Duration", "\x08\x01\x78\x01").has_fields);
+  // A Value in the list has the field 15.
+  CHECK(unknown_in("google.protobuf.ListValue", "\x0a\x04\x20\x01\x78\x01").has_fields);
+  const UnknownParts enumerator = unknown_in("google.protobuf.Field", "\x08\x63");
+  CHECK((enumerator.has_names && !enumerator.has_fields));
+  CHECK(unknown_in("shop.Missing", "").has_names);
+  CHECK_FALSE(print_message(types(), Message::make<Plain>(), Defaults::omitted).unknown.any());
+}
+
 TEST_CASE("JSON becomes a message of its registered type and back") {
   static_cast<void>(message_type<google::protobuf::StringValue>());
   const auto message = message_from_json(types(), "google.protobuf.StringValue", "\"hi\"");

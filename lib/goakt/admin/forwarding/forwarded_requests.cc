@@ -1,8 +1,10 @@
 #include "goakt/admin/forwarding/forwarded_requests.h"
 
 #include "goakt/admin/pipeline/request_pipeline.h"
+#include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remoting/admin_request.h"
+#include "goakt/rest/gateway/converter.h"
 
 #include <string>
 #include <utility>
@@ -40,15 +42,19 @@ remoting::AdminResponse refusal_of_forwarded(const remoting::AdminRequest& forwa
 
 }  // namespace
 
-ForwardedRequests::ForwardedRequests(node::Remoting& remoting, std::string node_id,
-                                     RequestPipeline& pipeline)
-    : remoting_(remoting), node_id_(std::move(node_id)), pipeline_(pipeline) {
-  remoting_.set_admin_handler([this](remoting::AdminRequest forwarded, auto respond) {
-    Quota::Share share = in_pool_.take_request(bytes_of_forwarded(forwarded));
+ForwardedRequests::ForwardedRequests(node::Node& node, RequestPipeline& pipeline)
+    : remoting_(*node.remoting()), node_id_(node.local().id()), pipeline_(pipeline) {
+  remoting_.set_admin_handler([this, &node](remoting::AdminRequest forwarded, auto respond) {
+    const bool converts = Converter::is_conversion(forwarded);
+    Quota::Share share =
+        (converts ? in_conversion_ : in_pool_).take_request(bytes_of_forwarded(forwarded));
     if (!share) return respond(refusal_of_forwarded(forwarded));
-    WorkerPool& workers = forwarded.method == "GET" ? readers_ : changers_;
-    workers.submit([this, forwarded = std::move(forwarded), respond = std::move(respond),
-                    share = std::move(share)] { respond(handle(forwarded)); });
+    WorkerPool& workers = converts ? converters_ : forwarded.method == "GET" ? readers_ : changers_;
+    workers.submit([this, &node, converts, forwarded = std::move(forwarded),
+                    respond = std::move(respond), share = std::move(share)] {
+      respond(converts ? Converter(node.local(), node.types().get()).serve(forwarded)
+                       : handle(forwarded));
+    });
   });
 }
 

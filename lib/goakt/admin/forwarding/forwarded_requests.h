@@ -8,8 +8,9 @@
 #include <string>
 
 namespace goakt::node {
+class Node;
 class Remoting;
-}
+}  // namespace goakt::node
 
 namespace goakt::remoting {
 struct AdminRequest;
@@ -20,14 +21,15 @@ namespace goakt::admin {
 
 class RequestPipeline;
 
-// Handles the requests that other members forward to this node: see forwarder.h.
+// Handles the requests that other members forward to this node: see forwarder.h, and
+// rest/gateway/converter.h for the messages that an older member cannot convert.
 //
 // If this node trusts its peers, a request keeps the role that the forwarding node has assigned.
 // Otherwise, any local user could claim any role, so it has at most that of a viewer.
 class ForwardedRequests {
  public:
-  // `remoting` and `pipeline` must outlive it.
-  ForwardedRequests(node::Remoting& remoting, std::string node_id, RequestPipeline& pipeline);
+  // The node must have remoting. It and `pipeline` must outlive this object.
+  ForwardedRequests(node::Node& node, RequestPipeline& pipeline);
   // Waits for the requests that are being handled.
   ~ForwardedRequests();
   ForwardedRequests(const ForwardedRequests&) = delete;
@@ -43,6 +45,9 @@ class ForwardedRequests {
   // A change may wait for an actor for a minute, which must not make this node look silent.
   WorkerPool readers_{8};
   WorkerPool changers_{64};
+  // Applications cause these, and must not keep operators out.
+  Quota in_conversion_{Limit::conversions, Quota::kRequestBytes};
+  WorkerPool converters_{4};
 };
 
 }  // namespace goakt::admin

@@ -40,9 +40,7 @@ std::optional<cluster::MemberInfo> find_goaktd(const manage::LocalNode& node,
 // the request measures. A member that gossip suspects to have failed has only a second.
 inline constexpr std::chrono::seconds kReadTimeout{5};
 
-// The maximum size of the body of a forwarded request or its response, so that it fits into a
-// frame.
-inline constexpr std::size_t kMaxForwardedBody = std::size_t{8} << 20;
+inline constexpr std::size_t kMaxForwardedBody = remoting::AdminRequest::kMaxBody;
 
 struct MemberResponse : Response {
   bool is_declined = false;  // as in remoting::AdminResponse

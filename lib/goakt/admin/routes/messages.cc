@@ -14,8 +14,8 @@
 #include "goakt/manage/lookup.h"
 #include "goakt/rest/gateway/ask_problem.h"
 #include "goakt/rest/gateway/call.h"
+#include "goakt/rest/gateway/converter.h"
 #include "goakt/rest/gateway/receiver_kinds.h"
-#include "goakt/schema/message_json.h"
 
 #include <algorithm>
 #include <chrono>
@@ -61,15 +61,21 @@ bool is_paused(const Ref& to, const manage::LocalNode& node) {
 // A call to a handle or grain, whose result this thread waits for.
 class OperatorCall {
  public:
-  // Problems: those of MessageCall::prepare().
+  // Problems: those of MessageCall::prepare() and Converter::await_parse().
   static OrProblem<OperatorCall> prepare(const Ref& to, const Kind* kind, MessageBody body,
                                          CallKey key, const manage::LocalNode& node) {
     OperatorCall self(to, node);
     self.call_->to = to;
     self.call_->body = std::move(body);
     self.call_->key = std::move(key);
-    if (auto prepared = self.call_->prepare(kind, node.system()); !prepared)
-      return problem(std::move(prepared).error());
+    MessageCall& call = *self.call_;
+    auto prepared = call.prepare(kind, node.system());
+    const Converter converter(node, call.body.types);
+    if (!prepared && converter.may_parse_elsewhere(call.body, prepared.error()))
+      prepared = converter.await_parse(call.body, call.kind_name(kind)).and_then([&] {
+        return call.prepare(kind, node.system());
+      });
+    if (!prepared) return problem(std::move(prepared).error());
     self.type_ = self.call_->body.type;
     self.types_ = self.call_->body.types;
     return self;
@@ -97,7 +103,7 @@ class OperatorCall {
     members.set("type", reply->type_name());
     if (wants_bytes)
       if (const auto bytes = reply->serialize()) return members.set("raw", base64_encode(*bytes));
-    return std::move(members.set_raw("message", schema::json_from_message(*types_, *reply)));
+    return std::move(members.set_raw("message", Converter(*node_, types_).await_print(*reply, {})));
   }
 
   // Drops the reply.

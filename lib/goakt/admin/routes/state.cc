@@ -6,6 +6,7 @@
 #include "goakt/admin/routes/routes.h"
 #include "goakt/maintenance/operations.h"
 #include "goakt/manage/local_node.h"
+#include "goakt/rest/gateway/converter.h"
 #include "goakt/rest/gateway/feed.h"
 #include "goakt/rest/gateway/state_store.h"
 #include "goakt/rest/query.h"
@@ -181,17 +182,28 @@ HandlerResult get_state(const Request& request, const StateStore& store) {
   return json_response(stored_state_json(**row).set_raw("state", store.json_of((*row)->state)));
 }
 
-Result<state::Value> encode_state(const StateStore& store, std::string type,
-                                  std::string_view json) {
-  GOAKT_TRY(const Message message, schema::message_from_json(*store.types.get(), type, json));
-  const auto* const unknown = message.as<UnknownMessage>();
-  GOAKT_TRY(std::string bytes, unknown ? Result<std::string>(unknown->bytes) : message.serialize());
+OrProblem<state::Value> encode_state(const StateStore& store, std::string type,
+                                     std::string_view json) {
+  MessageBody body;
+  body.type = type;
+  body.content = json;
+  body.types = store.types.get();
+  auto bytes = schema::message_from_json(*body.types, type, json).and_then(&Message::serialize);
+  if (!bytes) {
+    const Converter converter(store.node, body.types);
+    ProblemDetails refusal = ProblemDetails::from_error(bytes.error());
+    if (type.empty() || !converter.may_parse_elsewhere(body, refusal))
+      return problem(std::move(refusal));
+    if (auto parsed = converter.await_parse(body, {}); !parsed)
+      return problem(std::move(parsed).error());
+    bytes = std::move(body.converted->bytes);
+  }
   if (const auto limit = state_client(store.node.system())->options().max_size;
-      bytes.size() > limit)
-    return fail(ErrorCode::invalid_message, "the state has " + std::to_string(bytes.size()) +
-                                                " bytes, and the limit is " +
-                                                std::to_string(limit));
-  return state::Value{std::move(type), std::move(bytes)};
+      bytes->size() > limit)
+    return problem(Problem::invalid_message, "the state has " + std::to_string(bytes->size()) +
+                                                 " bytes, and the limit is " +
+                                                 std::to_string(limit));
+  return state::Value{std::move(type), *std::move(bytes)};
 }
 
 // {"ifVersion", "type", "state"}

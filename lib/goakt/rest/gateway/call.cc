@@ -57,6 +57,11 @@ OrProblem<void> MessageCall::prepare(const Kind* kind, ActorSystem& system) {
   return {};
 }
 
+std::string MessageCall::kind_name(const Kind* kind) const {
+  if (to.grain() != nullptr) return std::string(to.grain()->kind());
+  return kind != nullptr ? kind->name : std::string();
+}
+
 void MessageCall::send(std::unique_ptr<MessageCall> call, ActorSystem& system) {
   Message message = std::move(call->message_);
   if (call->until == Until::accepted)

@@ -35,8 +35,11 @@ class MessageCall : public RemoteAskHandler {
 
   // Checks the key and parses the message, after which the request's body is no longer used.
   // `kind` is that of the receiver, or null if it is unknown. Problems: idempotency_mismatch,
-  // invalid_message, unhandled_message.
+  // invalid_message, unhandled_message. After the last two, a port lets a newer member parse the
+  // body (converter.h), and calls this again.
   OrProblem<void> prepare(const Kind* kind, ActorSystem& system);
+  // Returns the name of the receiver's kind, which only a newer member may have, or an empty text.
+  std::string kind_name(const Kind* kind) const;
   // Sends the message of a prepared call. Never blocks.
   static void send(std::unique_ptr<MessageCall> call, ActorSystem& system);
 

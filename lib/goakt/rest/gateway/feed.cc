@@ -4,6 +4,7 @@
 #include "goakt/base/formats/timestamp.h"
 #include "goakt/manage/local_node.h"
 #include "goakt/net/loop.h"
+#include "goakt/rest/gateway/converter.h"
 #include "goakt/rest/gateway/state_store.h"
 #include "goakt/rest/object_writer.h"
 #include "goakt/rest/query.h"
@@ -17,6 +18,7 @@
 #include <cstdint>
 #include <list>
 #include <optional>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -159,10 +161,15 @@ class Feed::Reader {
       const std::size_t wanted = std::min(limit - events.size(), kEventsPerQuery);
       auto rows = read_rows(after, wanted, is_first && events.empty());
       if (!rows) return problem(std::move(rows).error());
-      for (const state::EventRow& row : *rows) {
-        events.push_back(describe(row));
-        bytes += events.back().json.size();
-        if (bytes > kMaxEventBytes) return events;
+      for (std::span<const state::EventRow> rest = *rows; !rest.empty();) {
+        const auto messages = print_first(rest);
+        if (!messages) return problem(messages.error());
+        for (const std::string& message : *messages) {
+          events.push_back(describe(rest.front(), message));
+          rest = rest.subspan(1);
+          bytes += events.back().json.size();
+          if (bytes > kMaxEventBytes) return events;
+        }
       }
       if (rows->size() < wanted) break;
     }
@@ -186,17 +193,27 @@ class Feed::Reader {
     return std::move(page->events);
   }
 
-  FeedEvent describe(const state::EventRow& row) const {
+  // Prints as many of the events as may fit into a page, and at least one.
+  OrProblem<std::vector<std::string>> print_first(std::span<const state::EventRow> rows) {
+    std::vector<Message> messages;
+    std::size_t bytes = 0;
+    for (auto row = rows.begin(); row != rows.end() && bytes <= kMaxEventBytes; ++row) {
+      messages.push_back(Message::make<UnknownMessage>(row->event.type, row->event.bytes));
+      bytes += row->event.bytes.size();
+    }
+    auto printed = Converter(node_, types_.get())
+                       .await_all(messages, {schema::Defaults::printed, /*is_lossless=*/true});
+    if (!printed) store_.reset();  // The other followers do not wait for that member one by one.
+    return printed;
+  }
+
+  static FeedEvent describe(const state::EventRow& row, const std::string& message) {
     Json head;
     head.set("kind", "StoredEvent").set("position", row.position);
     head.set("time", format_timestamp(row.at)).set("actor", row.id);
     std::string json = head.set("messageType", row.event.type).dump();
     json.back() = ',';
-    json.append(R"("message":)")
-        .append(schema::json_from_message(
-            *types_.get(), Message::make<UnknownMessage>(row.event.type, row.event.bytes),
-            schema::Defaults::printed))
-        .append("}");
+    json.append(R"("message":)").append(message).append("}");
     return {row.position, row.id.substr(0, row.id.find('/')), std::move(json)};
   }
 

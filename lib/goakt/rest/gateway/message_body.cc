@@ -190,21 +190,30 @@ OrProblem<MessageBody> MessageBody::of_operator(std::string_view json, Types typ
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
   if (!descriptors) return body;
-  const auto bytes = base64_decode(*descriptors);
+  auto bytes = base64_decode(*descriptors);
   if (!bytes) return problem(Problem::invalid_message, "descriptors is not valid base64");
   auto extended = schema::MessageTypes::with(body.types, *bytes);
   if (!extended) return problem(extended.error());
   body.types = *std::move(extended);
+  body.descriptors = *std::move(bytes);
   return body;
 }
 
 Result<Message> MessageBody::parse_for(const Kind* receiver) {
-  GOAKT_TRY(Message message, parse_content(receiver));
-  if (!context) return message;
-  return std::move(message).with_context(context);
+  const bool was_typed = !type.empty();
+  Result<Message> message = parse_content(receiver);
+  // A newer member may get the body next, and must get it as it was sent.
+  if (!message && !was_typed) type.clear();
+  if (!message || !context) return message;
+  return std::move(*message).with_context(context);
 }
 
 Result<Message> MessageBody::parse_content(const Kind* receiver) {
+  if (converted) {
+    type = converted->type_name;
+    if (auto known = Message::parse(type, converted->bytes)) return known;
+    return Message::make<UnknownMessage>(*converted);
+  }
   if (format == Format::protobuf) return schema::message_from_bytes(type, content, receiver);
   std::string_view json = content.empty() ? "{}" : content;
   std::string untyped;

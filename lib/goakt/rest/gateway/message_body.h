@@ -60,6 +60,9 @@ struct MessageBody {
   std::optional<std::string> text;  // instead of `content`, in protobuf's text format
   ContextRef context;               // the metadata
   Types types;                      // those of the node and of the body's descriptors
+  std::string descriptors;          // a serialized descriptor set, or empty
+  // What a newer member has made of the body (converter.h). It replaces the type and the content.
+  std::optional<UnknownMessage> converted;
 
  private:
   Result<Message> parse_content(const Kind* receiver);

@@ -3,8 +3,8 @@
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/base/text.h"
 #include "goakt/manage/local_node.h"
+#include "goakt/rest/gateway/converter.h"
 #include "goakt/rest/query.h"
-#include "goakt/schema/message_json.h"
 #include "goakt/state/client.h"
 
 #include <utility>
@@ -41,8 +41,8 @@ tl::expected<StateStore, ProblemDetails> StateStore::of_any_system(
 }
 
 std::string StateStore::json_of(const state::Value& value) const {
-  return schema::json_from_message(*types.get(),
-                                   Message::make<UnknownMessage>(value.type, value.bytes));
+  return Converter(node, types.get())
+      .await_print(Message::make<UnknownMessage>(value.type, value.bytes), {.is_lossless = true});
 }
 
 tl::unexpected<ProblemDetails> read_problem(const Error& error) {

@@ -32,7 +32,8 @@ struct StateStore {
   static tl::expected<StateStore, ProblemDetails> of_any_system(const manage::LocalNode& node,
                                                                 const schema::CurrentTypes& types);
 
-  // The JSON form of a value, or {"@type", "@raw"} if its type is unknown or its bytes are corrupt.
+  // The JSON form of a value. It is {"@type", "@raw"} if the bytes are corrupt, or if neither this
+  // node nor a newer member knows the type and all its fields.
   std::string json_of(const state::Value& value) const;
 };
 

@@ -28,9 +28,11 @@ inline constexpr int kMaxMessageDepth = 100;
                                                std::string_view json);
 
 // Returns the JSON form of a serialized message. Returns nothing if the bytes are invalid or the
-// message has no such form, for example because of an Any of an unknown type.
+// message has no such form, for example because of an Any of an unknown type. Otherwise it sets
+// `unknown`, unless that is null.
 std::optional<std::string> wire_to_json(const MessageTypes& types,
                                         const google::protobuf::Descriptor& type,
-                                        std::string_view bytes, Defaults defaults);
+                                        std::string_view bytes, Defaults defaults,
+                                        UnknownParts* unknown = nullptr);
 
 }  // namespace goakt::schema

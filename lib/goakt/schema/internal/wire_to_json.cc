@@ -70,8 +70,8 @@ bool read_bits(CodedInputStream& in, WireRecord& record) {
 
 // Appends the records of the known fields. Returns false if the bytes are invalid, or may have an
 // extension that is unknown to the pool of the type.
-bool scan_records(const Descriptor& type, std::string_view bytes,
-                  std::vector<WireRecord>& records) {
+bool scan_records(const Descriptor& type, std::string_view bytes, std::vector<WireRecord>& records,
+                  UnknownParts& unknown) {
   CodedInputStream in = stream_of(bytes);
   while (position_of(in) < bytes.size()) {
     const std::uint32_t tag = in.ReadTag();
@@ -87,6 +87,7 @@ bool scan_records(const Descriptor& type, std::string_view bytes,
     if (record.field == nullptr ||
         (wire_type != wire_type_of(*record.field) && !record.is_packed)) {
       if (!WireFormatLite::SkipField(&in, tag)) return false;
+      if (!type.IsReservedNumber(number)) unknown.has_fields = true;
       continue;
     }
     if (is_delimited) {
@@ -113,10 +114,11 @@ int number_of_record(const WireRecord& record) {
 
 // Returns the records of a message in the order of their numbers. As in protobuf's parser, several
 // occurrences of the message are merged, and a member of a oneof clears the other members.
-std::optional<std::vector<WireRecord>> records_of(const Descriptor& type, WireRecords occurrences) {
+std::optional<std::vector<WireRecord>> records_of(const Descriptor& type, WireRecords occurrences,
+                                                  UnknownParts& unknown) {
   std::vector<WireRecord> records;
   for (const WireRecord& occurrence : occurrences)
-    if (!scan_records(type, occurrence.bytes, records)) return std::nullopt;
+    if (!scan_records(type, occurrence.bytes, records, unknown)) return std::nullopt;
   // Seen from the end, a member is chosen until another one appears.
   std::map<const google::protobuf::OneofDescriptor*, const FieldDescriptor*> chosen;
   for (auto record = records.rbegin(); record != records.rend(); ++record) {
@@ -199,11 +201,13 @@ class JsonPrinter {
 
   std::string take_text() { return std::move(out_); }
 
+  UnknownParts unknown() const { return unknown_; }
+
  private:
   template <class Print>
   bool with_records(const Descriptor& type, WireRecords occurrences, const Print& print) {
     if (depth_ > kMaxMessageDepth) return false;
-    const auto records = records_of(type, occurrences);
+    const auto records = records_of(type, occurrences, unknown_);
     ++depth_;
     const bool is_printed = records && print(*records);
     --depth_;
@@ -260,7 +264,7 @@ class JsonPrinter {
     std::map<std::string, WireRecords> by_key;
     for (const WireRecord& entry : entries) {
       JsonPrinter key(types_, defaults_);
-      const auto records = records_of(type, {&entry, 1});
+      const auto records = records_of(type, {&entry, 1}, unknown_);
       if (!records || !key.scalar(last_record(*type.map_key(), *records))) return false;
       by_key[key.out_.starts_with('"') ? key.take_text() : '"' + key.out_ + '"'] = {&entry, 1};
     }
@@ -301,6 +305,8 @@ class JsonPrinter {
         if (is_null_value(field)) return put("null");
         const auto number = static_cast<std::int32_t>(low);
         const auto* const named = field.enum_type()->FindValueByNumber(number);
+        if (named == nullptr && !field.enum_type()->IsReservedNumber(number))
+          unknown_.has_names = true;
         return named != nullptr ? put_string(named->name()) : put(std::to_string(number));
       }
       default:
@@ -404,16 +410,19 @@ class JsonPrinter {
   const MessageTypes& types_;
   const Defaults defaults_;
   std::string out_;
+  UnknownParts unknown_;
   int depth_ = 0;
 };
 
 }  // namespace
 
 std::optional<std::string> wire_to_json(const MessageTypes& types, const Descriptor& type,
-                                        std::string_view bytes, Defaults defaults) {
+                                        std::string_view bytes, Defaults defaults,
+                                        UnknownParts* unknown) {
   JsonPrinter printer(types, defaults);
   const WireRecord whole{.bytes = bytes};
   if (bytes.size() > INT_MAX || !printer.message(type, {&whole, 1})) return std::nullopt;
+  if (unknown != nullptr) *unknown = printer.unknown();
   return printer.take_text();
 }
 

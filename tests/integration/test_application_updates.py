@@ -1,0 +1,109 @@
+"""Calls through an old node while another member has a newer version of the application (shop_plugin)."""
+import contextlib
+import json
+
+from support import build
+from support.admin import request
+from support.api import Api, grain_path
+from support.cluster import PATIENT_MAP, Cluster, members, wait_for_members, wait_for_partitions
+from support.ports import free_ports
+from support.waiting import eventually
+
+
+class Member:
+    def __init__(self, node, port):
+        self.node, self.api = node, Api(port)
+
+    def ask(self, grain, message_type, **message):
+        """Returns the reply on the port for applications."""
+        response = self.api.ask(grain, f"shop.{message_type}", **message)
+        assert response.status == 200, response.body
+        return response.json()["message"]
+
+    def operator_asks(self, grain, message_type, **message):
+        status, document = request(self.node, "POST", f"{grain_path(grain)}/ask",
+                                   {"type": f"shop.{message_type}", "message": message, "timeoutMs": 60_000})
+        assert status == 200, document
+        return document["message"]
+
+    def get(self, path):
+        status, document = request(self.node, "GET", path)
+        assert status == 200, document
+        return document
+
+
+@contextlib.contextmanager
+def old_and_new(folder):
+    cluster = Cluster(folder, 2, f"--state.sqlite.path={folder}/state.db", "--state.timeout=60s", *PATIENT_MAP)
+    cluster.seeds = cluster.gossip[:1]
+    ports = free_ports(2)
+
+    def start(number):
+        return cluster.start(number, f"--plugin={build.plugin(f'shop_v{number + 1}')}", f"--cluster.app-version={number + 1}.0",
+                             f"--api.listen=127.0.0.1:{ports[number]}")
+
+    with start(0) as first:
+        first.ready()
+        with start(1) as second:
+            for node in (second, first):
+                wait_for_members(node.ready(), [cluster.id(0), cluster.id(1)])
+                eventually("the versions", lambda node=node: all("appVersion" in one for one in members(node).values()))
+            wait_for_partitions(first, second)
+            yield Member(first, ports[0]), Member(second, ports[1])
+
+
+def test_a_grain_whose_state_was_upgraded_serves_calls_through_an_old_node(folder):
+    with old_and_new(folder) as (old, new):
+        for grain, ask in (("shop.cart/a", old.ask), ("shop.cart/b", old.operator_asks)):
+            assert new.ask(grain, "Add", amount=2)["version"] == 2
+            new.node.ctl("grain", "deactivate", grain)
+            total = ask(grain, "Add", amount=3)
+            assert (total["value"], total["version"]) == (5, 2)
+        # The new member gets no other grains.
+        assert old.ask("shop.cart/c", "Add", amount=1)["version"] == 1
+
+
+def test_an_old_node_accepts_new_messages_fields_and_kinds(folder):
+    with old_and_new(folder) as (old, new):
+        for port, ask in (("api", old.ask), ("admin", old.operator_asks)):
+            assert ask(f"shop.cart/{port}-inactive", "SetLabel", label="x")["label"] == "x"
+            assert ask(f"shop.cart/{port}-inactive", "GetLabel") == {"label": "x"}
+            assert ask(f"shop.wishlist/{port}", "SetLabel", label="y")["label"] == "y"
+            for name, message_type, message in (("type", "SetLabel", {"label": "z"}), ("field", "Add", {"coupon": "z"})):
+                grain = f"shop.cart/{port}-{name}"
+                assert ask(grain, "Add", amount=7)["version"] == 1
+                total = ask(grain, message_type, **message)
+                assert total["value"] == 7 and total["version"] == 2 and message.items() <= total.items(), total
+
+        # What no version accepts is refused for good, and moves nothing.
+        assert old.ask("shop.cart/stays", "Add", amount=1)["version"] == 1
+        assert old.api.ask("shop.cart/stays", "shop.Nothing").problem() == (400, "invalid-message")
+        assert old.api.ask("shop.cart/stays", "shop.Add", nothing=1).problem() == (400, "invalid-message")
+        assert old.api.ask("shop.cart/stays", "shop.LabeledCart").problem() == (424, "unhandled-message")
+        assert old.ask("shop.cart/stays", "Get")["version"] == 1
+
+        # A durable message of a new type moves its receiver.
+        new.ask("shop.cart/api-type", "ShareLabel", cart="stays")
+        eventually("the durable message", lambda: old.ask("shop.cart/stays", "Get")["label"] == "z")
+        assert old.get("/v1/state")["failedMessages"] == 0
+
+
+def test_an_old_node_serves_events_and_states_with_their_new_fields(folder):
+    with old_and_new(folder) as (old, new):
+        new.ask("shop.cart/a", "Add", amount=2, coupon="x")
+        events = eventually("the event", lambda: old.api.get("/v1/state/events").json().get("items"))
+        assert events[0]["message"] == {"amount": 2, "currency": "EUR"}
+        assert old.get("/v1/state/events")["items"] == events
+
+        path = "/v1/state/actors/shop.cart%2Fa"
+        stored = old.get(path)
+        assert stored["state"] == {"total": 2, "coupon": "x"}
+        status, replaced = request(old.node, "PUT", path, {"ifVersion": stored["version"], "state": {"total": 9, "label": "y"}})
+        assert (status, replaced["state"]) == (200, {"total": 9, "label": "y"})
+
+        # After a rollback, no member knows the new field. The event keeps it nevertheless.
+        new.node.stop()
+        [event] = eventually("the new member is forgotten", lambda: old.api.get("/v1/state/events").json().get("items"))
+        assert event["message"] == {"@type": "shop.Added", "@raw": "CAISA0VVUg=="}
+        refusal = old.api.ask("shop.cart/a", "shop.Get")
+        assert refusal.problem() == (503, "state-unavailable") and "shop.LabeledCart" in json.dumps(refusal.json())
