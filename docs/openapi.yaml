@@ -1067,7 +1067,7 @@ components:
         version: {type: integer, minimum: 1}
         type: {type: string}
         size: {type: integer, minimum: 0, description: in bytes}
-        state: {description: "absent in lists; {\"@type\", \"@raw\"} with base64 if the type is unknown or the bytes are corrupt"}
+        state: {description: "absent in lists; {\"@type\", \"@raw\"} with base64 if the type or one of its fields is unknown, or the bytes are corrupt"}
     StoredStateList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/StoredState"}}, next: {type: string}}}
     StateRequest:
       type: object
