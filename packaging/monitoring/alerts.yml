@@ -188,6 +188,15 @@ groups:
           description: Repair their states, then run goaktctl state acknowledge-loss.
           runbook_url: docs/operations/troubleshooting.md#data-loss
 
+      - alert: GoaktStateUnreadable
+        expr: count by (job) (goakt_findings{check="state-unreadable"} > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "No member of {{ $labels.job }} can read the state of some grains."
+          description: Run goaktctl cluster check for a grain and its stored type.
+          runbook_url: docs/operations/troubleshooting.md#state-unreadable
+
       - alert: GoaktApplicationNotReady
         expr: goakt_findings{check="application"} > 0
         for: 2m

@@ -1,11 +1,11 @@
 """Calls through an old node while another member has a newer version of the application (shop_plugin)."""
 import contextlib
-import json
 
 from support import build
 from support.admin import request
 from support.api import Api, grain_path
 from support.cluster import PATIENT_MAP, Cluster, members, wait_for_members, wait_for_partitions
+from support.findings import check_says
 from support.ports import free_ports
 from support.waiting import eventually
 
@@ -105,5 +105,6 @@ def test_an_old_node_serves_events_and_states_with_their_new_fields(folder):
         new.node.stop()
         [event] = eventually("the new member is forgotten", lambda: old.api.get("/v1/state/events").json().get("items"))
         assert event["message"] == {"@type": "shop.Added", "@raw": "CAISA0VVUg=="}
-        refusal = old.api.ask("shop.cart/a", "shop.Get")
-        assert refusal.problem() == (503, "state-unavailable") and "shop.LabeledCart" in json.dumps(refusal.json())
+        eventually("the grain is refused", lambda: (refusal := old.api.ask("shop.cart/a", "shop.Get")).status == 503 and (
+            "shop.LabeledCart" in refusal.json()["detail"]))
+        check_says(old.node, {"state-unreadable": "shop.cart/a is stored as shop.LabeledCart"})

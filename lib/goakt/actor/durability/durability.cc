@@ -1,7 +1,6 @@
 #include "goakt/actor/durability/durability.h"
 
 #include "goakt/actor/durability/stored_reply.h"
-#include "goakt/actor/grains/newer_member.h"
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/lifecycle.h"
@@ -119,10 +118,10 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
   if (!row) co_return unexpected(std::move(row).error());
 
   if (Status restored = restore(row->state); !restored) {
-    if (has_newer_member(cell_, {})) leave_for_newer_member(cell_, {});
-    co_return unexpected(
-        state_error(ErrorCode::state_unreadable,
-                    id_ + " is stored as " + row->state.type + ": " + restored.error().message()));
+    const std::string reason =
+        id_ + " is stored as " + row->state.type + ": " + restored.error().message();
+    on_unreadable_state(reason);
+    co_return unexpected(state_error(ErrorCode::state_unreadable, reason));
   }
   object().durability_ = this;
   activation_.emplace(id_, *row, kind_.reads == Reads::verified);

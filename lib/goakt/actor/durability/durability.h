@@ -114,6 +114,7 @@ class Durability final : public Transactions, public Gate {
   bool is_looking_up() const { return activation_ && activation_->is_looking_up(); }
 
   Status restore(state::Value stored);
+  void on_unreadable_state(std::string reason);
   // Returns an empty message if the grain leaves for a newer member, which is no failed attempt.
   Result<Message> read_stored(state::MessageBody body);
   Result<Message> upgrade_stored(const state::Value& stored);

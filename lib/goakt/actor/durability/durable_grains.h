@@ -1,9 +1,12 @@
 #pragma once
 
 #include "goakt/actor/internal/hooks.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 
 #include <memory>
+#include <string>
 #include <string_view>
 
 namespace goakt::state {
@@ -22,6 +25,14 @@ class DurableGrains final : public DurabilityHooks {
 
   // Null before the start, and if SystemOptions::state has no engine.
   state::Client* client() const { return client_.get(); }
+
+  // The last state that neither this node nor a newer member could read.
+  struct Unreadable {
+    TimePoint time = TimePoint::min();
+    std::string reason = {};
+  };
+
+  Guarded<Unreadable> last_unreadable{Unreadable()};
 
   void on_start() override;
   void on_stopped() override;

@@ -22,6 +22,13 @@ void wake_durable(ActorSystem& system, std::string_view id) {
       grains_of(internal::System::of(system)).send(GrainId(id), Message::make<internal::WakeUp>()));
 }
 
+std::string recent_unreadable_state(const ActorSystem& system, Duration period) {
+  const internal::System& runtime = internal::System::of(system);
+  const auto last =
+      static_cast<const internal::DurableGrains&>(*runtime.hooks.durability).last_unreadable.get();
+  return last.time > runtime.clock.now() - period ? last.reason : std::string();
+}
+
 bool discard_activation(const Pid& actor) {
   const internal::Cell* const cell = internal::PidAccess::cell(actor);
   if (cell == nullptr || !cell->has(internal::kDurable)) return false;

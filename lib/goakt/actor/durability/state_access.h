@@ -1,8 +1,10 @@
 #pragma once
 
 #include "goakt/actor/pid.h"
+#include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 
+#include <string>
 #include <string_view>
 
 // What the node, its tools and the test kit need of durable actors. All functions are thread-safe,
@@ -20,6 +22,10 @@ GOAKT_API state::Client* state_client(const ActorSystem& system);
 
 // Sends a WakeUp to the grain with the id KIND/NAME, and activates it if necessary.
 GOAKT_API void wake_durable(ActorSystem& system, std::string_view id);
+
+// Returns the id and the error of the last grain that has not started here within `period` because
+// no member can read its state, or an empty text.
+GOAKT_API std::string recent_unreadable_state(const ActorSystem& system, Duration period);
 
 // Restarts a durable actor without waiting for its open commits. Returns false if it is not a
 // running durable actor.

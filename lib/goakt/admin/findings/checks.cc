@@ -214,6 +214,13 @@ void inspect_durable_state(Inspection& in) {
            "a durable message or a reminder has been due for more than a minute");
 }
 
+void inspect_stored_types(Inspection& in) {
+  const std::string reason = recent_unreadable_state(in.node.system(), std::chrono::minutes(1));
+  if (!reason.empty())
+    in.add(FindingKind::state_unreadable, in.node.id(),
+           in.node.id() + " cannot read the state of a grain: " + reason);
+}
+
 void inspect_congestion(Inspection& in) {
   constexpr auto kToleratedWait = std::chrono::seconds(5);
   std::vector<std::string> actors = in.node.client()->congested_actors(kToleratedWait);
@@ -315,9 +322,9 @@ void inspect_datacenters(Inspection& in) {
 Findings run_checks(const manage::LocalNode& node, const manage::Health& health,
                     node::Remoting& remoting) {
   Inspection inspection(node, health, remoting);
-  for (const auto check :
-       {inspect_readiness, inspect_members, inspect_ports, inspect_resolver, inspect_store,
-        inspect_durable_state, inspect_congestion, inspect_discovery, inspect_datacenters})
+  for (const auto check : {inspect_readiness, inspect_members, inspect_ports, inspect_resolver,
+                           inspect_store, inspect_durable_state, inspect_stored_types,
+                           inspect_congestion, inspect_discovery, inspect_datacenters})
     check(inspection);
   if (const manage::Registry* const registry = node.registry())
     for (const auto check : {inspect_relocation, inspect_placement_rules, inspect_singletons})

@@ -34,6 +34,8 @@ namespace goakt::admin {
     "remove the cause in the database; calls of durable actors continue")                          \
   X(data_loss, "data-loss",                                                                        \
     "repair the actors that the logs name, then run goaktctl state acknowledge-loss")              \
+  X(state_unreadable, "state-unreadable",                                                          \
+    "run a version of the application that reads or upgrades that type, or repair the state")      \
   X(application, "application", "fix the cause that the readiness check reports")                  \
   X(messages_failed, "messages-failed", "goaktctl state messages --failed shows the errors")       \
   X(messages_delayed, "messages-delayed",                                                          \

@@ -1,15 +1,19 @@
 #include "goakt/actor/durability/durability.h"
+#include "goakt/actor/durability/durable_grains.h"
 #include "goakt/actor/grains/grain_admission.h"
 #include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/grains/newer_member.h"
 #include "goakt/actor/handlers.h"
 #include "goakt/actor/internal/supervision.h"
+#include "goakt/actor/internal/system.h"
 #include "goakt/message/context.h"
 #include "goakt/state/message_body.h"
 
+#include <string>
 #include <utility>
 
-// How a durable message or a reminder is read that another version of the application has stored.
+// What a durable grain does with the states and messages that another version of the application
+// has stored.
 
 namespace goakt::internal {
 
@@ -21,6 +25,13 @@ bool has_handler_for(const Cell& grain, const Message& message) {
 }
 
 }  // namespace
+
+void Durability::on_unreadable_state(std::string reason) {
+  if (has_newer_member(cell_, {})) return leave_for_newer_member(cell_, {});
+  System& system = *cell_.system;
+  static_cast<DurableGrains&>(*system.hooks.durability)
+      .last_unreadable.set({system.clock.now(), std::move(reason)});
+}
 
 Result<Message> Durability::read_stored(state::MessageBody body) {
   const auto& [type, bytes] = body.message;
