@@ -83,7 +83,7 @@ def test_an_old_node_accepts_new_messages_fields_and_kinds(folder):
         assert old.ask("shop.cart/stays", "Get")["version"] == 1
 
         # A durable message of a new type moves its receiver.
-        new.ask("shop.cart/api-type", "ShareLabel", cart="stays")
+        assert new.api.ask("shop.cart/api-type", "shop.ShareLabel", cart="stays").status == 204
         eventually("the durable message", lambda: old.ask("shop.cart/stays", "Get")["label"] == "z")
         assert old.get("/v1/state")["failedMessages"] == 0
 
