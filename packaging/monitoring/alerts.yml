@@ -206,6 +206,42 @@ groups:
           description: Run goaktctl health against that node.
           runbook_url: docs/operations/troubleshooting.md#application
 
+      - alert: GoaktWorkersStalled
+        expr: goakt_dispatcher_stalled_workers == goakt_dispatcher_workers
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "All workers of {{ $labels.instance }} are stalled, so it runs no actors."
+          description: Run goaktctl cluster check for the handlers, or read the log of that node.
+          runbook_url: docs/operations/troubleshooting.md#stalled
+
+      - alert: GoaktHandlerSlow
+        expr: goakt_slow_handlers > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Handlers on {{ $labels.instance }} run or wait very long."
+          description: Run goaktctl cluster check for the actors, or read the log of that node.
+          runbook_url: docs/operations/troubleshooting.md#slow-handler
+
+      - alert: GoaktPoolSaturated
+        expr: goakt_pool_saturated == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "All threads of the pool {{ $labels.pool }} of {{ $labels.instance }} are busy."
+          description: Its tasks wait. Look for blocking calls without a timeout.
+          runbook_url: docs/operations/troubleshooting.md#pool
+
+      - alert: GoaktMemoryExhausted
+        expr: goakt_memory_exhausted == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has no memory for further grains."
+          description: Give it more memory, or add nodes.
+          runbook_url: docs/operations/troubleshooting.md#memory
+
       - alert: GoaktDurableMessagesFailed
         expr: max by (job) (goakt_state_messages_failed) > 0
         for: 5m

@@ -1,13 +1,46 @@
-"""Tests what a node does when one of its tables is full (docs/operations/limits.md)."""
+"""Tests what a node does when one of its tables is full, its memory is short or its threads are stuck (docs/operations/limits.md)."""
 import contextlib
 import resource
 import socket
+import sqlite3
 
 from support import build
-from support.admin import create_actor, metric, post
+from support.admin import create_actor, get, metric, post, request, status_of
 from support.certificates import make_loopback_certificate, tls_flags
-from support.cluster import PATIENT_MAP, Cluster, wait_for_members
+from support.cluster import PATIENT_MAP, Cluster, wait_for_members, wait_for_partitions
 from support.findings import check_says, check_says_healthy
+from support.waiting import eventually
+
+NEIGHBOURS = f"--plugin={build.plugin('neighbour_plugin')}"
+GRAINS = f"--plugin={build.plugin('grain_plugin')}"
+
+
+@contextlib.contextmanager
+def two_nodes(folder, first_flags, second_flags):
+    cluster = Cluster(folder, 2, GRAINS, f"--state.sqlite.path={folder}/state.db", *PATIENT_MAP)
+    with cluster.start(0, *first_flags).ready() as first, cluster.start(1, *second_flags).ready() as second:
+        for node in (first, second):
+            wait_for_members(node, [cluster.id(0), cluster.id(1)])
+        wait_for_partitions(first, second)
+        yield cluster, first, second
+
+
+def call(node, receiver, message_type, message, verb="ask"):
+    """Returns the status, and the reply or the problem."""
+    timeout = {"timeoutMs": 30_000} if verb == "ask" else {}
+    status, document = post(node, f"/v1/{receiver}/{verb}", {"type": message_type, "message": message, **timeout})
+    return status, document.get("message", document)
+
+
+def spawn_here(node, name, kind):
+    create_actor(node, {"name": name, "kind": kind, "placement": "local", "ifAbsent": True})
+
+
+def port_of_new(node, grain):
+    """Returns the remoting port of the node that activates the grain."""
+    status, total = call(node, f"grains/{grain}", "grains.Add", {})
+    assert status == 200, total
+    return int(total["node"].split(":")[1])
 
 
 def test_a_full_map_refuses_new_names_until_actors_stop(folder):
@@ -53,3 +86,78 @@ def test_connections_without_a_certificate_do_not_keep_members_out(folder):
         # The flood ends by itself when the handshakes time out, which must not be what let the member in.
         assert "Too many open files" not in node.log()
         assert metric(node, 'goakt_limit_reached_total{limit="inbound_connections",effect="refused"}') >= files
+
+
+def test_a_message_that_the_kind_does_not_handle_creates_neither_a_grain_nor_a_row(folder):
+    with two_nodes(folder, [NEIGHBOURS], []) as (_, with_kind, without_kind):
+        for number, node in enumerate((with_kind, without_kind)):
+            spawn_here(node, f"caller-{number}", "grains.caller")
+            order = {"grain": f"neighbour.ledger/of-actor-{number}", "tells": 2}
+            status, problem = call(node, f"actors/caller-{number}", "grains.Call", order)
+            assert status == 424 and "the kind neighbour.ledger has no handler for grains.Add" in str(problem), problem
+            status, problem = call(node, f"grains/neighbour.ledger/of-client-{number}", "grains.Add", {})
+            assert (status, problem["code"]) == (424, "unhandled-message")
+        assert metric(with_kind, 'goakt_grain_activations_total{kind="neighbour.ledger"}') == 0
+        assert call(without_kind, "grains/neighbour.ledger/good", "google.protobuf.Int32Value", 0) == (200, "1")
+        with contextlib.closing(sqlite3.connect(folder / "state.db", timeout=30)) as database:
+            assert database.execute("SELECT id FROM actors").fetchall() == [("neighbour.ledger/good",)]
+
+
+def test_a_node_without_memory_deactivates_idle_grains_and_takes_no_new_ones_until_it_has_some(folder):
+    def keep(number, mebibytes):
+        assert call(nodes[number], f"actors/hog-{number}", "google.protobuf.Int32Value", mebibytes)[0] == 200
+        eventually("the node has noticed", lambda: metric(nodes[number], "goakt_memory_exhausted") == bool(mebibytes))
+
+    flags = NEIGHBOURS, "--system.memory.limit=768MiB"
+    with two_nodes(folder, flags, flags) as (cluster, *nodes):
+        first, second = nodes
+        for number, node in enumerate(nodes):
+            spawn_here(node, f"hog-{number}", "neighbour.hog")
+        assert call(first, "grains/neighbour.visitor/idle", "google.protobuf.Int32Value", 1)[0] == 200
+        assert port_of_new(first, "grains.counter/kept") == cluster.remoting[0]
+
+        keep(0, 720)
+        eventually("the idle grain is deactivated", lambda: metric(first, 'goakt_grains{kind="neighbour.visitor"}') == 0)
+        assert port_of_new(first, "grains.counter/elsewhere") == cluster.remoting[1]
+        assert check_says(second, {"memory": "activates no grains"})["memory"]["subject"] == cluster.id(0)
+
+        keep(1, 720)
+        status, problem = call(first, "grains/grains.counter/refused", "grains.Add", {})
+        assert (status, problem["code"], problem["retryable"]) == (503, "overloaded", True)
+        assert port_of_new(second, "grains.counter/kept") == cluster.remoting[0]
+        assert status_of(first, "/readyz") == 200
+
+        keep(0, 0)
+        eventually("an activation", lambda: call(second, "grains/grains.counter/refused", "grains.Add", {})[0] == 200)
+
+
+def test_a_node_whose_workers_are_all_blocked_is_not_ready_gets_no_grains_and_names_the_handlers(folder):
+    def slow_handlers():
+        report = request(other, "GET", "/v1/cluster/check")[1] or {}
+        return {one["subject"] for one in report.get("findings", []) if one["check"] == "slow-handler"}
+
+    gate = folder / "gate"
+    flags = NEIGHBOURS, "--system.dispatcher-workers=2", "--system.blocking-threads=1", "--system.stall-timeout=1s", "--system.wait-warning=1s"
+    with two_nodes(folder, flags, []) as (cluster, node, other):
+        for name in "waiter", "first", "second":
+            spawn_here(node, name, "neighbour.staller")
+        spawn_here(node, "blocker", "neighbour.blocker")
+        call(node, "actors/blocker", "google.protobuf.Struct", {"calls": 2})
+        call(node, "actors/waiter", "google.protobuf.Struct", {"path": str(gate)}, "messages")
+        check_says(other, {"pool": "blocking", "slow-handler": "waiter has waited in its handler of google.protobuf.Struct"})
+
+        call(node, "actors/first", "google.protobuf.StringValue", str(gate), "messages")
+        check_says(other, {"slow-handler": "first has been running its handler of google.protobuf.StringValue"})
+        assert status_of(node, "/readyz") == 200
+
+        call(node, "actors/second", "google.protobuf.StringValue", str(gate), "messages")
+        eventually("the node is not ready", lambda: status_of(node, "/readyz") == 503)
+        assert "all workers" in get(node, "/readyz")[1]
+        eventually("the node is alive", lambda: status_of(node, "/livez") == 200)
+        for asked in (node, other):
+            assert check_says(asked, {"stalled": "all workers"})["stalled"]["subject"] == cluster.id(0)
+        assert {port_of_new(other, f"grains.spread/{number}") for number in range(4)} == {cluster.remoting[1]}
+
+        gate.touch()
+        eventually("the node is ready", lambda: status_of(node, "/readyz") == 200)
+        eventually("no handler is slow", lambda: not slow_handlers())

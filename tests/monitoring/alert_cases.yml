@@ -148,6 +148,29 @@ tests:
         eval_time: 13m
         exp_samples: []
 
+  - name: Stalled threads and exhausted memory fire, but a node with one stalled worker is not reported as stalled
+    interval: 1m
+    input_series:
+      - {series: 'up{job="goakt", instance="a"}', values: 1x20}
+      - {series: 'goakt_dispatcher_workers{job="goakt", instance="a"}', values: 2x20}
+      - {series: 'goakt_dispatcher_stalled_workers{job="goakt", instance="a"}', values: 0 2x11 0}
+      - {series: 'goakt_dispatcher_workers{job="goakt", instance="b"}', values: 2x20}
+      - {series: 'goakt_dispatcher_stalled_workers{job="goakt", instance="b"}', values: 1x20}
+      - {series: 'goakt_slow_handlers{job="goakt", instance="a"}', values: 0 2x11 0}
+      - {series: 'goakt_pool_saturated{job="goakt", instance="a", pool="blocking"}', values: 0 1x11 0}
+      - {series: 'goakt_memory_exhausted{job="goakt", instance="a"}', values: 0 1x11 0}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 10m
+        exp_samples:
+          - {value: 1, labels: '{alertname="GoaktWorkersStalled", severity="critical", job="goakt", instance="a"}'}
+          - {value: 1, labels: '{alertname="GoaktHandlerSlow", severity="warning", job="goakt", instance="a"}'}
+          - {value: 1, labels: '{alertname="GoaktPoolSaturated", severity="warning", job="goakt", instance="a", pool="blocking"}'}
+          - {value: 1, labels: '{alertname="GoaktMemoryExhausted", severity="critical", job="goakt", instance="a"}'}
+      - expr: *firing
+        eval_time: 13m
+        exp_samples: []
+
   - name: Both sides of a split fire
     interval: 1m
     input_series:

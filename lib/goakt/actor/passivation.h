@@ -6,6 +6,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 
 namespace goakt {
@@ -93,16 +94,22 @@ class GOAKT_API EvictionStrategy {
   int percentage_;
 };
 
-// Stops actors when memory is short, whatever their number. Not in GoAkt. Disabled if `percent` is
-// 0.
-struct MemoryPressure {
-  // The resident memory at which actors are stopped, as a percentage of what the process may use:
-  // the limit of its cgroup or the RAM.
-  int percent = 0;
-  // How many actors are stopped at a time, as a percentage of all; at least one.
-  int evicted_percent = 10;
-  // The order in which actors are stopped.
-  EvictionPolicy policy = EvictionPolicy::lru;
+// What a system does when the memory of its process is short. Not in GoAkt. The memory in use is
+// the resident size without the pages of files, and without what the allocators keep for reuse.
+struct MemoryLimits {
+  // The bytes that the process may use. If zero, the limit of its cgroup, or else the RAM.
+  std::uint64_t limit = 0;
+  // From this percentage of the limit on, idle grains are deactivated, the least recently used
+  // first. If zero, they never are.
+  int evict_percent = 80;
+  // From this percentage on, activations go to other members, or fail with `overloaded`. If zero,
+  // they never do.
+  int refuse_percent = 90;
+  // If set, spawned actors are also stopped from the first of these percentages on, in this order.
+  std::optional<EvictionPolicy> actor_policy = {};
+  // The percentage of the spawned actors that is stopped in each SystemOptions::eviction_interval;
+  // at least one.
+  int actor_percent = 10;
 };
 
 }  // namespace goakt

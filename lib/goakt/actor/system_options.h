@@ -106,6 +106,13 @@ struct SystemOptions {
   bool inline_ask = true;
   // A turn that takes longer is reported as a warning. Zero disables the check.
   std::chrono::milliseconds stall_warning = std::chrono::seconds(1);
+  // A worker is stalled when one handler has occupied it for this time, and a pool is saturated
+  // when tasks have waited for its threads as long. While all workers are stalled, the system
+  // activates no grains. Zero disables the check.
+  std::chrono::milliseconds stall_timeout = std::chrono::seconds(10);
+  // A coroutine handler that holds back the messages of its actor for longer is reported as a
+  // warning. Zero disables the check.
+  std::chrono::milliseconds wait_warning = std::chrono::minutes(1);
   // An actor that watches a stopped actor gets Terminated at once. GoAkt sends nothing.
   bool notify_watch_of_dead = true;
   std::uint64_t mailbox_soft_limit =
@@ -114,12 +121,12 @@ struct SystemOptions {
   std::size_t dead_letters_kept = 1'000;
   // Limits the number of actors. There is no limit by default.
   std::optional<EvictionStrategy> eviction = {};
-  // Stops actors when memory is short. It is disabled by default.
-  MemoryPressure memory_pressure = {};
+  // Deactivates grains, and refuses new ones, when memory is short.
+  MemoryLimits memory = {};
   // The time between two checks of `eviction`.
   std::chrono::nanoseconds eviction_interval = std::chrono::minutes(1);
-  // Returns the memory in use as a percentage of what the process may use. By default, the kernel's
-  // values.
+  // Returns the memory in use as a percentage of what the process may use. It replaces the
+  // measurement, which a system with a `seed` never makes.
   std::function<int()> memory_usage_percent = {};
   // Measures how long handlers take (GoAkt's WithMetrics). Counters are always available.
   bool metrics = false;

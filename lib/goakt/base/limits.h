@@ -22,6 +22,8 @@
   X(handles, refused) \
   X(active_grains, evicted) \
   X(busy_grains, refused) \
+  X(grain_memory, evicted) \
+  X(grain_activations, refused) \
   X(grain_messages, refused) \
   X(grain_lookups, delayed) \
   X(publication_ids, evicted) \

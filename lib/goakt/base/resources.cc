@@ -1,8 +1,10 @@
 #include "goakt/base/resources.h"
 
+#include <algorithm>
 #include <charconv>
 #include <fstream>
 #include <malloc.h>
+#include <sstream>
 #include <string_view>
 #include <sys/resource.h>
 #include <sys/sysinfo.h>
@@ -61,6 +63,20 @@ bool has_memory_controller(std::string_view controllers) {
   return false;
 }
 
+struct ResidentSizes {
+  std::uint64_t all = 0;
+  std::uint64_t of_files = 0;
+};
+
+ResidentSizes resident_sizes() {
+  std::ifstream file("/proc/self/statm");
+  std::uint64_t mapped = 0;
+  ResidentSizes pages;
+  if (!(file >> mapped >> pages.all >> pages.of_files)) return {};
+  const auto page = static_cast<std::uint64_t>(sysconf(_SC_PAGESIZE));
+  return {pages.all * page, pages.of_files * page};
+}
+
 struct sysinfo machine() {
   struct sysinfo info {};
 
@@ -86,11 +102,26 @@ std::uint64_t used() {
 }
 
 std::uint64_t resident() {
-  std::ifstream file("/proc/self/statm");
-  std::uint64_t total = 0;
-  std::uint64_t pages = 0;
-  if (!(file >> total >> pages)) return 0;
-  return pages * static_cast<std::uint64_t>(sysconf(_SC_PAGESIZE));
+  return resident_sizes().all;
+}
+
+std::uint64_t anonymous() {
+  const ResidentSizes sizes = resident_sizes();
+  return sizes.all - std::min(sizes.of_files, sizes.all);
+}
+
+std::uint64_t allocated() {
+  const std::uint64_t all = anonymous();
+  const auto heap = mallinfo2();
+  // The first bound misses what is not in the heap, and the second also subtracts the free blocks
+  // that are not resident.
+  const std::uint64_t in_heap = heap.uordblks + heap.hblkhd;
+  const std::uint64_t not_free = all - std::min<std::uint64_t>(heap.fordblks, all);
+  return std::min(std::max(in_heap, not_free), all);
+}
+
+void trim() {
+  ::malloc_trim(0);
 }
 
 std::optional<Cgroup> cgroup(const std::string& membership, const std::string& mount) {
@@ -132,6 +163,24 @@ double cpu_seconds() {
     return static_cast<double>(time.tv_sec) + static_cast<double>(time.tv_usec) * 1e-6;
   };
   return seconds(usage.ru_utime) + seconds(usage.ru_stime);
+}
+
+std::optional<ThreadActivity> thread_activity(int thread_id) {
+  std::ifstream file("/proc/self/task/" + std::to_string(thread_id) + "/stat");
+  std::string line;
+  std::getline(file, line);
+  // The name of the thread may contain spaces. The state follows it, and after ten more fields the
+  // user and the system time.
+  std::istringstream fields(line.substr(line.rfind(')') + 1));
+  char state = 0;
+  fields >> state;
+  std::string skipped;
+  for (int i = 0; i < 10; ++i) fields >> skipped;
+  std::int64_t user = 0;
+  std::int64_t system = 0;
+  if (!(fields >> user >> system)) return std::nullopt;
+  return ThreadActivity{state == 'R',
+                        std::chrono::milliseconds((user + system) * 1'000 / sysconf(_SC_CLK_TCK))};
 }
 
 }  // namespace goakt

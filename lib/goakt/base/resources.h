@@ -2,6 +2,7 @@
 
 #include "goakt/base/export.h"
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -16,8 +17,14 @@ GOAKT_API std::uint64_t size();
 GOAKT_API std::uint64_t free();
 // The memory that this process has allocated and not freed.
 GOAKT_API std::uint64_t used();
-// The part of this process that is in RAM (RSS). Memory limits apply to this value.
+// The part of this process that is in RAM (RSS).
 GOAKT_API std::uint64_t resident();
+// The part of resident() that belongs to no file, so that the kernel cannot drop it.
+GOAKT_API std::uint64_t anonymous();
+// An estimate of the part of anonymous() that is not free in the heap. It reads all free blocks.
+GOAKT_API std::uint64_t allocated();
+// Returns the free pages of the heap to the kernel. Other threads may have to wait meanwhile.
+GOAKT_API void trim();
 
 // A control group with a memory limit, such as that of a container or a systemd unit.
 struct Cgroup {
@@ -39,5 +46,14 @@ namespace goakt {
 
 // Returns the user and system CPU time of this process, in seconds.
 GOAKT_API double cpu_seconds();
+
+// What the kernel knows about a thread.
+struct ThreadActivity {
+  bool is_runnable = false;  // It runs or waits for a processor.
+  std::chrono::milliseconds cpu_time{};
+};
+
+// Returns nothing if this process has no thread with that id, or if /proc is missing.
+GOAKT_API std::optional<ThreadActivity> thread_activity(int thread_id);
 
 }  // namespace goakt

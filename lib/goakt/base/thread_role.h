@@ -59,9 +59,11 @@ enum class ThreadPool : std::uint8_t {
   // One thread for short tasks that pass on messages. They may run serializers and callbacks of
   // applications.
   delivery,
+  // One thread for the measurement of the memory, and the choice of the actors to evict.
+  eviction,
 };
 
-inline constexpr std::array<std::string_view, 4> kThreadPoolNames = {"blocking", "requests",
-                                                                     "placement", "delivery"};
+inline constexpr std::array<std::string_view, 5> kThreadPoolNames = {
+    "blocking", "requests", "placement", "delivery", "eviction"};
 
 }  // namespace goakt

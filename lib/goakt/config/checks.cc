@@ -106,6 +106,11 @@ class Checks {
   std::vector<Diagnostic> diagnostics_;
 };
 
+void check_memory(const Settings& settings, Checks& checks) {
+  if (settings.number("system.memory.refuse-percent") != 0)
+    checks.at_most("system.memory.evict-percent", "system.memory.refuse-percent");
+}
+
 void check_remoting(const Settings& settings, Checks& checks) {
   if (settings.flag("cluster.enabled") && settings.text("remoting.enabled") == "false")
     checks.report("cluster.enabled", "requires remoting.enabled = true");
@@ -220,6 +225,7 @@ std::vector<Diagnostic> find_errors(const Settings& settings, bool check_files,
       schema.size() > 63 || schema.starts_with("pg_"))
     checks.report("state.postgres.schema",
                   "must have at most 63 characters, and not start with pg_");
+  check_memory(settings, checks);
   check_remoting(settings, checks);
   check_cluster(settings, checks);
   if (check_files) {

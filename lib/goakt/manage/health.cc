@@ -29,6 +29,9 @@ std::vector<Check> Health::readiness() const {
                                 running ? ""
                                 : stops ? "the node is stopping"
                                         : "the node is starting"}};
+  if (are_all_workers_stalled(node_.system()))
+    checks.push_back({"stalled", false, Problem::overloaded,
+                      "all workers are stalled in handlers that do not return"});
   const Cluster* const joined = node_.cluster();
   if (joined != nullptr) {
     const cluster::Membership& members = joined->members;

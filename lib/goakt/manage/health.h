@@ -61,8 +61,9 @@ class GOAKT_API Health {
   // two seconds. Blocks for that time at most. A node that stops on request is alive.
   bool is_alive() const;
 
-  // Checks what a node needs to run actors: a running actor system, a quorum of members, the store
-  // of names, the database of its durable actors, and what its application checks.
+  // Checks what a node needs to run actors: a running actor system, a worker that is not stalled, a
+  // quorum of members, the store of names, the database of its durable actors, and what its
+  // application checks.
   std::vector<Check> readiness() const;
   // Returns true if all of these checks succeed, like GET /readyz.
   bool is_ready() const;

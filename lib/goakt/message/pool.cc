@@ -67,6 +67,14 @@ class Depot {
     empty_.push_back(empty);
   }
 
+  std::size_t free_bytes() {
+    std::size_t bytes = 0;
+    MutexLock lock(mutex_);
+    for (std::size_t c = 0; c < kClasses; ++c)
+      bytes += full_[c].size() * kBatchSize * kClassSizes[c];
+    return bytes;
+  }
+
  private:
   // The unused rest of the newest slab of a size class.
   struct Slab {
@@ -307,6 +315,10 @@ std::optional<std::uint8_t> add_recycled_type(void (*destroy)(void* envelope)) {
   if (types.count == kMaxRecycledTypes) return std::nullopt;
   types.destroy[types.count] = destroy;
   return static_cast<std::uint8_t>(types.count++);
+}
+
+std::size_t free_bytes() {
+  return internal::depot().free_bytes();
 }
 
 std::int64_t live_envelopes() {

@@ -152,6 +152,10 @@ inline void free_block(void* block, std::size_t size) noexcept {
   internal::put(size_class, block);
 }
 
+// Returns the size of the free blocks that all threads share. They are never returned to the
+// system.
+GOAKT_API std::size_t free_bytes();
+
 // Returns the number of allocated envelopes of all threads. Exact only while no thread allocates or
 // frees one.
 GOAKT_API std::int64_t live_envelopes();

@@ -49,6 +49,11 @@ Result<SystemOptions> system_options(const config::Settings& settings) {
       static_cast<int>(settings.number("system.actor-init-max-retries"));
   options.inline_ask = settings.flag("system.inline-ask");
   options.stall_warning = settings.duration("system.stall-warning");
+  options.stall_timeout = settings.duration("system.stall-timeout");
+  options.wait_warning = settings.duration("system.wait-warning");
+  options.memory.limit = static_cast<std::uint64_t>(settings.number("system.memory.limit"));
+  options.memory.evict_percent = static_cast<int>(settings.number("system.memory.evict-percent"));
+  options.memory.refuse_percent = static_cast<int>(settings.number("system.memory.refuse-percent"));
   options.mailbox_soft_limit =
       static_cast<std::uint64_t>(settings.number("system.mailbox-soft-limit"));
   if (!settings.is_default("system.default-supervisor")) {

@@ -1,5 +1,6 @@
-// The grains of tests/support/bystander.py, and the actors of tests/support/neighbours.py. The
-// plugin uses only the public API, so that it can also be built against an earlier release.
+// The grains of tests/support/bystander.py, and the actors of tests/support/neighbours.py and of
+// test_limits.py. The plugin uses only the public API, so that it can also be built against an
+// earlier release.
 
 #include <goakt/goakt.h>
 
@@ -9,6 +10,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <cstdlib>
 #include <fcntl.h>
@@ -16,6 +18,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <sys/mman.h>
 #include <thread>
 #include <unistd.h>
 #include <utility>
@@ -179,10 +182,108 @@ class Planner final : public goakt::Actor {
   static constexpr auto handles = goakt::handlers(&Planner::plan, &Planner::run);
 };
 
+// A durable grain that is hostile on request.
+class Ledger final : public goakt::Durable<Int64Value> {
+  // Counts the message after that many milliseconds, or crashes the process if they are negative.
+  goakt::Task<Int64Value> work(const Int32Value& pause, ReceiveContext& ctx) {
+    if (pause.value() < 0) std::abort();
+    if (pause.value() > 0) static_cast<void>(co_await ctx.sleep(pause.value() * 1ms));
+    change().set_value(state().value() + 1);
+    co_return state();
+  }
+
+  // Sends `sends` durable messages with that `pause` to `receivers` grains, whose names begin with
+  // `to`.
+  Int32Value spread(const Struct& order) {
+    const int sends = number_in(order, "sends");
+    const int receivers = number_in(order, "receivers");
+    const Int32Value pause = count_of(number_in(order, "pause"));
+    for (int i = 0; i < sends; ++i)
+      send<Ledger>(text_in(order, "to") + std::to_string(i % receivers), pause);
+    return count_of(sends);
+  }
+
+  goakt::Status remind_tomorrow(const Empty&) {
+    remind(this, count_of(0), 24h, "tomorrow");
+    return {};
+  }
+
+ public:
+  static constexpr std::string_view kind = "neighbour.ledger";
+  static constexpr auto handles =
+      goakt::handlers(&Ledger::work, &Ledger::spread, &Ledger::remind_tomorrow);
+};
+
+// A grain that keeps that many bytes on the heap.
+class Visitor final : public goakt::Actor {
+  void visit(const Int32Value& size) { data_.assign(static_cast<std::size_t>(size.value()), 'x'); }
+
+  std::string data_;
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Visitor::visit);
+};
+
+// Tells `names` visitors that nobody has called before to keep `bytes`.
+class Namer final : public goakt::Actor {
+  Int32Value invent(const Struct& order, ReceiveContext& ctx) {
+    const int names = number_in(order, "names");
+    const Int32Value size = count_of(number_in(order, "bytes"));
+    const std::string prefix = std::string(ctx.self().name()) + "-";
+    for (int i = 0; i < names; ++i)
+      ctx.tell(goakt::GrainId("neighbour.visitor", prefix + std::to_string(invented_++)), size);
+    return count_of(names);
+  }
+
+  int invented_ = 0;
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Namer::invent);
+};
+
+// Keeps that many mebibytes resident. It maps them itself, because the allocators of sanitizers do
+// not return what is freed.
+class Hog final : public goakt::Actor {
+  goakt::Status keep(const Int32Value& mebibytes) {
+    memory_.reset();
+    const std::size_t size = static_cast<std::size_t>(mebibytes.value()) << 20;
+    if (size == 0) return {};
+    void* const mapped = ::mmap(nullptr, size, PROT_READ | PROT_WRITE,
+                                MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE, -1, 0);
+    if (mapped == MAP_FAILED) return goakt::fail("neighbour.NoMemory", "mmap has failed");
+    memory_.reset(mapped, [size](void* begin) { ::munmap(begin, size); });
+    return {};
+  }
+
+  std::shared_ptr<void> memory_;
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Hog::keep);
+};
+
+// Does not continue until the file with that path exists.
+class Staller final : public goakt::Actor {
+  static bool exists(const std::string& path) { return ::access(path.c_str(), F_OK) == 0; }
+
+  void block(const StringValue& path) {
+    while (!exists(path.value())) std::this_thread::sleep_for(50ms);
+  }
+
+  goakt::Task<> await(const Struct& order, ReceiveContext& ctx) {
+    while (!exists(text_in(order, "path"))) {
+      const goakt::Status woken = co_await ctx.sleep(50ms);
+      if (!woken) break;
+    }
+  }
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Staller::block, &Staller::await);
+};
+
 }  // namespace
 
 GOAKT_PLUGIN("neighbour", plugin) {
-  plugin.grain<PlainWitness>("bystander.plain", {});
+  plugin.grain<PlainWitness>("bystander.plain", {.deactivate_after = 0s});
   plugin.grain<DurableWitness>();
   plugin.actor<Relay>("bystander.relay",
                       {.reentrancy = goakt::Reentrancy{goakt::ReentrancyMode::allow_all}});
@@ -190,4 +291,9 @@ GOAKT_PLUGIN("neighbour", plugin) {
   plugin.actor<Producer>("neighbour.producer");
   plugin.actor<Blocker>("neighbour.blocker");
   plugin.actor<Planner>("neighbour.planner");
+  plugin.grain<Ledger>();
+  plugin.grain<Visitor>("neighbour.visitor", {});
+  plugin.actor<Namer>("neighbour.namer");
+  plugin.actor<Hog>("neighbour.hog");
+  plugin.actor<Staller>("neighbour.staller");
 }

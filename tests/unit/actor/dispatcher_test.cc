@@ -1,3 +1,4 @@
+#include "goakt/actor/inspection/inspect.h"
 #include "tests/unit/actor/scripted.h"
 
 #include <algorithm>
@@ -233,6 +234,29 @@ TEST_CASE("a turn that takes too long is reported with actor and message type") 
   CHECK(pid.ask<Answer>(Question{}, 20s));
   look();
   CHECK(reports == 1);
+}
+
+TEST_CASE("a worker is stalled by one long handler, and not by a long turn of short ones") {
+  Gate gate;
+  std::atomic<int> handled{0};
+  std::atomic<bool> was_stalled{false};
+  auto system = threaded_system({.throughput_budget = 100, .workers = 1, .stall_timeout = 500ms});
+  const Pid pid = spawn_scripted(*system, "slow", {});
+  for (int i = 0; i < 80; ++i)
+    CHECK(pid.tell(Do{[&](ReceiveContext& ctx) {
+      std::this_thread::sleep_for(10ms);
+      if (are_all_workers_stalled(ctx.system())) was_stalled = true;
+      ++handled;
+    }}));
+  CHECK(pid.tell(gate.hold()));
+  CHECK(eventually([&] { return handled == 80 && are_all_workers_stalled(*system); }));
+  CHECK_FALSE(was_stalled);
+  const std::vector<SlowHandler> slow = slow_handlers(*system);
+  gate.open = true;
+  REQUIRE(slow.size() == 1);
+  CHECK(slow[0].actor == "slow");
+  CHECK(slow[0].message == "goakt::testing::Do");
+  CHECK(eventually([&] { return !are_all_workers_stalled(*system); }));
 }
 
 // For ThreadSanitizer: the worker never sleeps, so only the start of the turn orders the spawn

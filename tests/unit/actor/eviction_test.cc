@@ -119,7 +119,7 @@ TEST_CASE("MRU stops those that worked last, then those with more work") {
 TEST_CASE("when memory is short, a share of the actors is evicted, at least one") {
   SystemOptions options;
   int usage = 79;
-  options.memory_pressure = {.percent = 80, .evicted_percent = 40};
+  options.memory = {.actor_policy = EvictionPolicy::lru, .actor_percent = 40};
   options.memory_usage_percent = [&usage] { return usage; };
   options.eviction_interval = 10s;
   SeededSystem system(std::move(options));
@@ -138,12 +138,12 @@ TEST_CASE("when memory is short, a share of the actors is evicted, at least one"
 
 TEST_CASE("without an injected figure the process' own memory counts") {
   SystemOptions options;
-  options.memory_pressure = {.percent = 100};
-  options.eviction_interval = 10s;
-  SeededSystem system(std::move(options));
-  populate(system, {{"a", 1}});
-  system.advance(10s);
-  CHECK(left(system) == "a");  // a test that used all the memory would not get here
+  options.memory = {.limit = 100'000, .actor_policy = EvictionPolicy::lru};
+  options.eviction_interval = 10ms;
+  const auto system = threaded_system(std::move(options));
+  const auto actor = system->spawn<Worker>("a");
+  REQUIRE(actor);
+  CHECK(eventually([&] { return !actor->is_running(); }));
 }
 
 }  // namespace eviction_test

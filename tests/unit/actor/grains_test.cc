@@ -292,6 +292,50 @@ TEST_CASE("the limit spares a grain whose handler is waiting") {
   CHECK(stage.journal.read() == "+a +b ? -b woken");
 }
 
+TEST_CASE("while memory is short, the idle grains of all kinds go, the least recently used first") {
+  int usage = 79;
+  Stage stage({}, {.memory_usage_percent = [&usage] { return usage; }});
+  REQUIRE(stage.system->register_grain<Speaker>("other", {}, &stage.journal));
+  REQUIRE(stage.system->register_grain<Speaker>("kept", {.deactivate_after = 0s}, &stage.journal));
+  for (const char* id : {"kept/k", "speaker/a", "other/b", "speaker/c", "speaker/a"}) {
+    REQUIRE(stage.system->ask(GrainId(id), Say{"?"}, 1s));
+    stage.pass(1s);
+  }
+  CHECK(stage.grains().count() == 4);
+  stage.journal.read();
+
+  usage = 80;
+  stage.pass(100ms);
+  CHECK(stage.journal.read() == "-b");
+  SUBCASE("until there is enough") {
+    usage = 79;
+    stage.pass(10s);
+    CHECK(stage.journal.read() == "");
+  }
+  SUBCASE("except for those that are in use or must stay") {
+    for (int i = 1; i <= 10; ++i) {
+      CHECK(stage.ask("d") == "d:" + std::to_string(i));
+      stage.pass(500ms);
+    }
+    CHECK(stage.grains().count() == 2);
+    CHECK(stage.grains().find(GrainId("kept/k")));
+  }
+}
+
+TEST_CASE("while memory is exhausted, active grains work and no others are activated") {
+  int usage = 0;
+  Stage stage({.deactivate_after = 0s}, {.memory_usage_percent = [&usage] { return usage; }});
+  CHECK(stage.ask("a") == "a:1");
+  usage = 90;
+  stage.pass(2s);
+  CHECK(stage.grains().is_overloaded());
+  CHECK(stage.ask("b") == "overloaded");
+  CHECK(stage.ask("a") == "a:2");
+  usage = 89;
+  stage.pass(100ms);
+  CHECK(stage.ask("b") == "b:1");
+}
+
 TEST_CASE("a bounded mailbox takes all messages that have waited for the activation") {
   Stage stage({.actor = {.mailbox = Mailbox::bounded(2, Overflow::fail)}});
   for (const char* text : {"1", "2", "3", "4"}) stage.tell("a", text);
@@ -431,6 +475,26 @@ TEST_CASE("a message that the kind does not handle reaches a grain that is activ
   cluster->answer(cluster->elsewhere());
   stage.system.run();
   CHECK(cluster->seen.read() == "other.Type");
+}
+
+TEST_CASE("a flood of new names does not delay the lookups of another kind") {
+  const auto cluster = std::make_shared<FakeCluster>();
+  Stage stage({}, {}, {.grains = cluster});
+  REQUIRE(stage.system->register_grain<Speaker>("other", {}, &stage.journal));
+  constexpr std::size_t kNames = 1'100;
+  for (std::size_t i = 0; i < kNames; ++i) stage.tell(std::to_string(i), "flood");
+  stage.system.run();
+  const std::size_t in_flight = cluster->lookups.size();
+  CHECK(in_flight < kNames);
+  REQUIRE(stage.system->tell(GrainId("other/a"), Say{"bystander"}));
+  stage.system.run();
+  CHECK(cluster->lookups.size() == in_flight + 1);
+
+  while (!cluster->lookups.empty()) {
+    for (auto& done : std::exchange(cluster->lookups, {})) done(cluster->elsewhere());
+    stage.system.run();
+  }
+  CHECK(cluster->seen.size() == kNames + 1);
 }
 
 TEST_CASE("a drain releases the name of a grain, and passes on its mailbox and its eagerness") {

@@ -346,7 +346,8 @@ TEST_CASE("options out of range are refused when the system is made") {
   CHECK(refused([](SystemOptions& o) { o.blocking_threads = 0; }));
   CHECK(refused([](SystemOptions& o) { o.eviction_interval = 0s; }));
   CHECK(refused([](SystemOptions& o) { o.passivation_timeout = -1s; }));
-  CHECK(refused([](SystemOptions& o) { o.memory_pressure.percent = 101; }));
+  CHECK(refused([](SystemOptions& o) { o.memory.refuse_percent = 101; }));
+  CHECK(refused([](SystemOptions& o) { o.memory.refuse_percent = 79; }));
   CHECK(refused([](SystemOptions& o) { o.shutdown_hooks = {nullptr}; }));
   CHECK_FALSE(refused([](SystemOptions&) {}));
 }

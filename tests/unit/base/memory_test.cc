@@ -8,6 +8,9 @@
 #include <fstream>
 #include <memory>
 #include <stdlib.h>
+#include <string>
+#include <unistd.h>
+#include <vector>
 
 namespace goakt::memory_test {
 namespace {
@@ -65,7 +68,25 @@ TEST_CASE("allocated memory counts as used") {
   std::memset(block.get(), 1, 1);
   CHECK(memory::used() >= before + (16 << 20));
 }
+
+TEST_CASE("freed memory that stays resident does not count as allocated") {
+  constexpr std::uint64_t kSize = 32 << 20;
+  constexpr std::size_t kBlock = 512;
+  std::vector<std::string> blocks(kSize / kBlock, std::string(kBlock, 'x'));
+  const auto before = memory::allocated();
+  // Each page keeps a block.
+  for (std::size_t i = 0; i < blocks.size(); ++i)
+    if (i % 4 != 0) std::string().swap(blocks[i]);
+  memory::trim();
+  CHECK(memory::anonymous() >= kSize);
+  CHECK(memory::allocated() <= before - kSize / 2);
+}
 #endif
+
+TEST_CASE("a thread that runs is runnable") {
+  CHECK(thread_activity(::gettid()).value().is_runnable);
+  CHECK_FALSE(thread_activity(0));
+}
 
 TEST_CASE("the limit of a version 2 cgroup applies, and that of a parent if it is lower") {
   FakeCgroup fake;

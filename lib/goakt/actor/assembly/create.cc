@@ -37,13 +37,16 @@ Status check_options(const SystemOptions& o) {
        {o.actor_init_timeout, o.shutdown_timeout, o.ask_timeout, o.eviction_interval,
         o.message_retention, o.state.timeout})
     if (timeout.count() <= 0) return fail(ErrorCode::invalid_timeout);
-  if (o.passivation_timeout.count() < 0 || o.stall_warning.count() < 0)
-    return fail(ErrorCode::invalid_timeout);
-  const MemoryPressure& pressure = o.memory_pressure;
-  if (pressure.percent < 0 || pressure.percent > 100 || pressure.evicted_percent < 0 ||
-      pressure.evicted_percent > 100)
-    return invalid("memory pressure is given in percent");
-  if (pressure.policy > EvictionPolicy::mru) return fail(ErrorCode::invalid_eviction_policy);
+  for (const auto time : {o.passivation_timeout, o.stall_warning, o.stall_timeout, o.wait_warning})
+    if (time.count() < 0) return fail(ErrorCode::invalid_timeout);
+  const MemoryLimits& limits = o.memory;
+  for (const int percent : {limits.evict_percent, limits.refuse_percent, limits.actor_percent})
+    if (percent < 0 || percent > 100) return invalid("memory limits are given in percent");
+  if (limits.refuse_percent != 0 && limits.refuse_percent < limits.evict_percent)
+    return invalid(
+        "the percentage of memory at which activations are refused must not be below that at which "
+        "grains are evicted");
+  if (limits.actor_policy > EvictionPolicy::mru) return fail(ErrorCode::invalid_eviction_policy);
   for (const auto& extension : o.extensions) {
     if (!extension) return invalid("extension must not be null");
     GOAKT_CHECK(names::check_id(extension->id()));

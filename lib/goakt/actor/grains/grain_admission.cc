@@ -56,7 +56,8 @@ Status admit_activation(const GrainKind& kind, const GrainId& /*id*/,
                         const ActivationCause& cause) {
   // Reasons that hold on all members come first, so that the others are not asked in vain.
   GOAKT_CHECK(check_type_is_handled(kind, cause.message_type));
-  GOAKT_CHECK(check_node_capacity(*PidAccess::cell(kind.parent)->system));
+  Status capacity = check_node_capacity(*PidAccess::cell(kind.parent)->system);
+  if (at_limit(Limit::grain_activations, !capacity)) return capacity;
   return check_kind_capacity(kind);
 }
 
@@ -64,7 +65,9 @@ bool is_refusal_of_message(const Error& error) {
   return error.code() == ErrorCode::unhandled;
 }
 
-Status check_node_capacity(const System& /*system*/) {
+Status check_node_capacity(const System& system) {
+  if (system.evictor.is_memory_exhausted()) return overloaded("its memory is exhausted");
+  if (system.watchdog.are_all_stalled()) return overloaded("all its workers are stalled");
   return {};
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/grains/lookup_backlog.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/spawn_options.h"
 #include "goakt/actor/system.h"
@@ -13,7 +14,7 @@ namespace goakt::internal {
 struct KindInfo;
 
 // A registered kind of grain. Its options are kept here and not in each cell, so that a grain is no
-// larger than a plain actor. Constant but for its atomics; exists as long as its system.
+// larger than a plain actor. Constant but for its mutable members; exists as long as its system.
 struct GrainKind {
   GrainRecipe recipe;  // with the kind in lower case, and with a supervisor
   // Those of the options that a cell must have itself.
@@ -29,6 +30,7 @@ struct GrainKind {
   mutable std::atomic<std::uint64_t> offer_cursor{0};    // see offer_grains()
   mutable std::atomic<bool> is_trimming{false};          // see keep_within_limit()
   mutable std::atomic<std::uint64_t> moves_to_newer{0};  // see newer_member.h
+  mutable LookupBacklog backlog = {};
 };
 
 }  // namespace goakt::internal

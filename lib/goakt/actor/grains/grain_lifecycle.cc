@@ -9,13 +9,11 @@
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/base/checked_time.h"
-#include "goakt/base/limits.h"
 
 #include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <memory>
-#include <tuple>
 #include <utility>
 
 namespace goakt::internal {
@@ -23,7 +21,6 @@ namespace goakt::internal {
 namespace {
 
 constexpr auto kHandlerPollInterval = std::chrono::milliseconds(5);
-constexpr auto kTrimInterval = std::chrono::milliseconds(20);
 
 bool has_running_handlers(const Cell& cell) {
   const CellExtension* const x = extension_or_null(cell);
@@ -49,44 +46,6 @@ void visit_grains(const GrainKind& kind, Visit visit) {
   Cell& parent = *PidAccess::cell(kind.parent);
   SpinLockGuard lock(parent.system->children_lock(parent));
   for (Cell* cell = parent.first_child; cell != nullptr && visit(*cell);) cell = cell->next_sibling;
-}
-
-// Takes a sixteenth more than necessary, so that a flood of new ids does not read all grains for
-// each of them.
-void deactivate_least_recent(const GrainKind& kind) {
-  struct Candidate {
-    std::int32_t activity;  // relative to now
-    std::uint64_t sequence;
-    Pid grain;
-  };
-
-  const std::uint32_t now = PidAccess::cell(kind.parent)->system->now_ms();
-  std::vector<Candidate> idle;
-  idle.reserve(kind.active);
-  std::size_t staying = 0;
-  visit_grains(kind, [&](Cell& cell) {
-    if (cell.has(kStopping | kPassivating)) return true;
-    ++staying;
-    if (cell.inbox.seems_idle() && cell.depth() == 0 && !cell.has(kStarting | kRestarting))
-      idle.push_back(
-          {static_cast<std::int32_t>(cell.last_activity_ms.load(std::memory_order_relaxed) - now),
-           cell.spawn_sequence, pid_of(cell)});
-    return true;
-  });
-  const std::size_t limit = kind.recipe.options.max_active;
-  if (!at_limit(Limit::active_grains, staying > limit)) return;
-  const auto count =
-      static_cast<std::ptrdiff_t>(std::min(staying - limit + limit / 16, idle.size()));
-  std::ranges::nth_element(idle, idle.begin() + count, {},
-                           [](const Candidate& c) { return std::tuple(c.activity, c.sequence); });
-  idle.erase(idle.begin() + count, idle.end());
-  for (const Candidate& oldest : idle)
-    post(oldest.grain, [](Cell& cell) {
-      if (!has_running_handlers(cell))
-        return request_deactivation(pid_of(cell), cell.system->options.ask_timeout);
-      // It only looked idle. The next round chooses another one.
-      cell.last_activity_ms.store(cell.system->now_ms(), std::memory_order_relaxed);
-    });
 }
 
 void begin_deactivation(Cell& cell, Duration grace, bool activates_again) {
@@ -158,17 +117,6 @@ Result<Pid> create_grain(const GrainKind& kind, const GrainId& id) {
 void request_deactivation(const Pid& grain, Duration grace, bool activates_again) {
   post(grain,
        [grace, activates_again](Cell& cell) { begin_deactivation(cell, grace, activates_again); });
-}
-
-void keep_within_limit(const GrainKind& kind) {
-  if (kind.active <= kind.recipe.options.max_active || kind.is_trimming.exchange(true)) return;
-  post(kind.parent, [&kind](Cell& parent) {
-    deactivate_least_recent(kind);
-    parent.system->timers.after(kTrimInterval, [&kind] {
-      kind.is_trimming = false;
-      keep_within_limit(kind);
-    });
-  });
 }
 
 std::vector<Pid> some_grains(const GrainKind& kind, std::size_t limit) {

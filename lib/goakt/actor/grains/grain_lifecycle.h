@@ -25,8 +25,6 @@ Result<Pid> create_grain(const GrainKind& kind, const GrainId& id);
 // Lets a grain take no more messages, and stops it when its running handlers have ended, or after
 // `grace`. With `activates_again`, an ActivateGrain follows its mailbox. Thread-safe.
 void request_deactivation(const Pid& grain, Duration grace, bool activates_again = false);
-// Deactivates idle grains while the kind has more than GrainOptions::max_active. Thread-safe.
-void keep_within_limit(const GrainKind& kind);
 // Returns at most `limit` of the latest grains that are not being deactivated. Thread-safe.
 std::vector<Pid> some_grains(const GrainKind& kind, std::size_t limit);
 // See GrainAccess::offer. Thread-safe.

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/cluster/forwarders.h"
 #include "goakt/actor/grains/grain_admission.h"
+#include "goakt/actor/grains/grain_eviction.h"
 #include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
@@ -101,6 +102,7 @@ Status Grains::add_kind(GrainRecipe recipe) {
   owned_kinds_->info = &info;
   owned_kinds_->behaviour = example.behaviour;
   first_kind_.store(owned_kinds_.get(), std::memory_order_release);
+  system_.evictor.watch_memory();
   return {};
 }
 
@@ -172,7 +174,7 @@ Status Grains::route(const GrainId& id, Message message) {
       if (const auto owner = directory->cached(id))
         return route_or_dead_letter(system_, *owner->route, owner->address, message.release(),
                                     false);
-    } else if (at_limit(Limit::grain_messages, waiting_ >= kMaxWaiting)) {
+    } else if (at_limit(Limit::grain_messages, !has_room_to_wait(id))) {
       lock.unlock();
       return reject(id, std::move(message),
                     Error(ErrorCode::mailbox_full).with_hint("too many messages wait for grains"));
@@ -256,11 +258,7 @@ void Grains::resume(const GrainId& id) {
   if (find(id)) return;
   queue->second.is_locating = true;
   lock.unlock();
-  {
-    MutexLock of_backlog(backlog_mutex_);
-    backlog_.push_back(id);
-  }
-  locate_more();
+  if (LookupBacklog& backlog = backlog_of(id); backlog.begin(id)) begin_to_locate(id, backlog);
 }
 
 Pid Grains::worker_of(const GrainId& id) const {
@@ -268,19 +266,22 @@ Pid Grains::worker_of(const GrainId& id) const {
   return kind != nullptr ? kind->parent : pid_of(*system_.system_guardian);
 }
 
-void Grains::locate_more() {
-  for (;;) {
-    MutexLock lock(backlog_mutex_);
-    if (backlog_.empty() || at_limit(Limit::grain_lookups, locating_ == kMaxLocating)) return;
-    ++locating_;
-    const GrainId id = std::move(backlog_.front());
-    backlog_.pop_front();
-    lock.unlock();
-    post(worker_of(id), [this, id](Cell&) { locate(id); });
-  }
+LookupBacklog& Grains::backlog_of(const GrainId& id) {
+  const GrainKind* const kind = find_kind(id.kind());
+  return kind != nullptr ? kind->backlog : foreign_backlog_;
 }
 
-void Grains::locate(const GrainId& id) {
+bool Grains::has_room_to_wait(const GrainId& id) {
+  const std::size_t waiting = waiting_;
+  return waiting < kMaxWaiting ||
+         (waiting < kMaxWaiting + kReservedWaiting && backlog_of(id).empty());
+}
+
+void Grains::begin_to_locate(const GrainId& id, LookupBacklog& backlog) {
+  post(worker_of(id), [this, id, &backlog](Cell&) { locate(id, backlog); });
+}
+
+void Grains::locate(const GrainId& id, LookupBacklog& backlog) {
   Shard& shard = shard_of(id);
   MutexLock lock(shard.mutex);
   std::optional<ActivationCause> cause;
@@ -291,15 +292,17 @@ void Grains::locate(const GrainId& id) {
   }
   if (!cause) take_waiting(shard, id);
   lock.unlock();
-  if (!cause) return on_located(id, {}, GrainDirectory::Owner());
+  if (!cause) return on_located(id, backlog, {}, GrainDirectory::Owner());
   const auto& directory = system_.ports.grains;
   if (!directory)
-    return on_located(id, *cause,
+    return on_located(id, backlog, *cause,
                       activate(id, *cause).map([](const Pid&) { return GrainDirectory::Owner(); }));
-  directory->locate(id, *cause, [this, id, cause = *cause](Result<GrainDirectory::Owner> owner) {
-    post(worker_of(id),
-         [this, id, cause, owner = std::move(owner)](Cell&) { on_located(id, cause, owner); });
-  });
+  directory->locate(
+      id, *cause, [this, id, &backlog, cause = *cause](Result<GrainDirectory::Owner> owner) {
+        post(worker_of(id), [this, id, &backlog, cause, owner = std::move(owner)](Cell&) {
+          on_located(id, backlog, cause, owner);
+        });
+      });
 }
 
 void Grains::pass_on(const RemoteActor& owner, Message message) {
@@ -312,7 +315,7 @@ void Grains::pass_on(const RemoteActor& owner, Message message) {
       route_or_dead_letter(system_, *owner.route, owner.address, message.release(), true));
 }
 
-void Grains::on_located(const GrainId& id, const ActivationCause& cause,
+void Grains::on_located(const GrainId& id, LookupBacklog& backlog, const ActivationCause& cause,
                         const Result<GrainDirectory::Owner>& owner) {
   // Messages that arrive meanwhile join the queue, because they must not overtake these. A sender
   // that is faster than this loop must not keep it for ever, so the rest is located again.
@@ -336,12 +339,8 @@ void Grains::on_located(const GrainId& id, const ActivationCause& cause,
   if (const auto queue = shard.queues.find(id); queue != shard.queues.end())
     queue->second.is_locating = false;
   lock.unlock();
-  {
-    MutexLock of_backlog(backlog_mutex_);
-    --locating_;
-  }
+  if (const auto next = backlog.finish()) begin_to_locate(*next, backlog);
   resume(id);
-  locate_more();
 }
 
 // -- Activations

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/grains/grain_directory.h"
 #include "goakt/actor/grains/grain_kind.h"
+#include "goakt/actor/grains/lookup_backlog.h"
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/system.h"
@@ -12,7 +13,6 @@
 #include <array>
 #include <atomic>
 #include <cstddef>
-#include <deque>
 #include <memory>
 #include <optional>
 #include <string_view>
@@ -58,6 +58,7 @@ class Grains final : public GrainHooks {
 
   // See GrainAccess::activate.
   Result<Pid> activate(const GrainId& id, const ActivationCause& cause);
+  void evict_idle() override;
   void deactivate(Cell& cell) override;
   bool pass_to_newer_member(Cell& cell, Envelope* message) override;
   // Sets the cause with which a grain that is ending here is located next, in place of that of its
@@ -76,8 +77,8 @@ class Grains final : public GrainHooks {
  private:
   // Further messages are refused with mailbox_full.
   static constexpr std::size_t kMaxWaiting = 1'000'000;
-  // More requests at once would only make those of the store time out.
-  static constexpr std::size_t kMaxLocating = 1'024;
+  // Only for kinds without a backlog of lookups, so that a flood does not take all room from them.
+  static constexpr std::size_t kReservedWaiting = 100'000;
 
   struct Queue {
     std::vector<Message> messages;
@@ -100,10 +101,13 @@ class Grains final : public GrainHooks {
   // The end of an activation calls these before and after its cell leaves the table of names.
   void take_back(const GrainId& id, std::vector<Message> mailbox);
   void resume(const GrainId& id);
-  // Begins to locate as many of the backlog as may be.
-  void locate_more();
-  void locate(const GrainId& id);
-  void on_located(const GrainId& id, const ActivationCause& cause,
+  LookupBacklog& backlog_of(const GrainId& id);
+  bool has_room_to_wait(const GrainId& id);
+  // Requires a place in the backlog, which it passes on when the lookup has ended. A kind may be
+  // registered meanwhile, so backlog_of() could return another one.
+  void begin_to_locate(const GrainId& id, LookupBacklog& backlog);
+  void locate(const GrainId& id, LookupBacklog& backlog);
+  void on_located(const GrainId& id, LookupBacklog& backlog, const ActivationCause& cause,
                   const Result<GrainDirectory::Owner>& owner);
   void pass_on(const RemoteActor& owner, Message message);
   Status reject(const GrainId& id, Message message, Error error);
@@ -115,9 +119,7 @@ class Grains final : public GrainHooks {
 
   std::array<Shard, 64> shards_;
   std::atomic<std::size_t> waiting_{0};
-  Mutex backlog_mutex_;
-  std::deque<GrainId> backlog_ GOAKT_GUARDED_BY(backlog_mutex_);
-  std::size_t locating_ GOAKT_GUARDED_BY(backlog_mutex_) = 0;
+  LookupBacklog foreign_backlog_;  // for all kinds that this node lacks
 };
 
 inline Grains& grains_of(const System& system) {

@@ -153,7 +153,8 @@ Result<std::chrono::nanoseconds> ping(ActorSystem& system, std::chrono::nanoseco
 }
 
 DispatcherStats inspect_dispatcher(const ActorSystem& system) {
-  const internal::WorkerPool& pool = internal::System::of(system).dispatcher.normal();
+  internal::System& runtime = internal::System::of(system);
+  const internal::WorkerPool& pool = runtime.dispatcher.normal();
   DispatcherStats stats;
   stats.workers = pool.size();
   for (std::size_t i = 0; i < pool.size(); ++i) {
@@ -164,11 +165,36 @@ DispatcherStats inspect_dispatcher(const ActorSystem& system) {
     if (worker.lifo.load(std::memory_order_relaxed) != nullptr) ++stats.ready;
   }
   stats.ready += pool.queued();
+  stats.stalled = runtime.watchdog.stalled_handlers().size();
+  const auto timeout = runtime.options.stall_timeout;
   for (std::size_t i = 0; i < kThreadPoolNames.size(); ++i) {
-    const auto& threads = internal::System::of(system).dispatcher.pool(static_cast<ThreadPool>(i));
-    stats.pools.push_back({kThreadPoolNames[i], threads.threads(), threads.queued()});
+    const auto& threads = runtime.dispatcher.pool(static_cast<ThreadPool>(i));
+    stats.pools.push_back({kThreadPoolNames[i], threads.threads(), threads.queued(),
+                           timeout.count() != 0 && threads.saturated_for() >= timeout});
   }
   return stats;
+}
+
+bool are_all_workers_stalled(const ActorSystem& system) {
+  return internal::System::of(system).watchdog.are_all_stalled();
+}
+
+std::vector<SlowHandler> slow_handlers(const ActorSystem& system) {
+  const internal::System& runtime = internal::System::of(system);
+  std::vector<SlowHandler> handlers;
+  const auto add = [&](const Pid& actor, const MessageType* message, bool is_waiting) {
+    if (const std::string path = actor.path(); !path.empty())
+      handlers.push_back({text_form(path), message != nullptr ? message->name : "", is_waiting});
+  };
+  for (const auto& stall : runtime.watchdog.stalled_handlers())
+    add(PidAccess::make(stall.cell, stall.generation), stall.message, false);
+  for (const auto& wait : runtime.long_waits.list()) add(wait.actor, wait.message, true);
+  return handlers;
+}
+
+MemoryStatus inspect_memory(const ActorSystem& system) {
+  const internal::Evictor& evictor = internal::System::of(system).evictor;
+  return {evictor.memory_limit(), evictor.memory_in_use(), evictor.is_memory_exhausted()};
 }
 
 std::vector<DeadletterCount> dead_letters_by_cause(const ActorSystem& system) {

@@ -80,13 +80,15 @@ GOAKT_API void replay_dead_letters_if(ActorSystem& system,
 struct ThreadPoolStats {
   std::string_view name;
   std::size_t threads = 0;
-  std::size_t queued = 0;  // tasks and actors that are waiting for a thread now
+  std::size_t queued = 0;     // tasks and actors that are waiting for a thread now
+  bool is_saturated = false;  // some have done so for SystemOptions::stall_timeout
 };
 
 // The load of the threads that run actors.
 struct DispatcherStats {
   std::size_t workers = 0;
-  std::size_t busy = 0;  // workers that are running actors now
+  std::size_t busy = 0;     // workers that are running actors now
+  std::size_t stalled = 0;  // those that one handler has occupied for SystemOptions::stall_timeout
   std::uint64_t turns = 0;
   std::uint64_t steals = 0;
   std::size_t ready = 0;  // actors that are waiting for a worker now
@@ -94,6 +96,28 @@ struct DispatcherStats {
 };
 
 GOAKT_API DispatcherStats inspect_dispatcher(const ActorSystem& system);
+
+// Returns true if no worker can run an actor, because all are stalled.
+GOAKT_API bool are_all_workers_stalled(const ActorSystem& system);
+
+// A handler that has stalled its worker, or has waited for SystemOptions::wait_warning.
+struct SlowHandler {
+  std::string actor;    // as Ref::to_string() writes it
+  std::string message;  // the type; empty if the actor starts or stops
+  bool is_waiting = false;
+};
+
+// Returns those of all stalled workers, and then at most 100 that wait. Needs no worker.
+GOAKT_API std::vector<SlowHandler> slow_handlers(const ActorSystem& system);
+
+// The last measurement for SystemOptions::memory. The sizes are zero if there has been none.
+struct MemoryStatus {
+  std::uint64_t limit = 0;
+  std::uint64_t in_use = 0;
+  bool is_exhausted = false;  // no grains are activated
+};
+
+GOAKT_API MemoryStatus inspect_memory(const ActorSystem& system);
 
 // Number of dead letters since the start for one cause: "dead", "unhandled", ..., or "refused" if a
 // handler has rejected the message.

@@ -165,6 +165,7 @@ void start_async(AsyncReceive* receive, void* task, std::coroutine_handle<> root
   receive->holds_messages = true;
   ++x.awaiting;
   cell.masked |= kMaskAwaiting;
+  if (GOAKT_UNLIKELY(!x.is_wait_watched)) cell.system->long_waits.watch(cell);
   if (receive->waiting_for != nullptr) publish_awaited(x, *receive->waiting_for);
 }
 

@@ -38,6 +38,7 @@ struct AsyncReceive {
   PendingReply::State* waiting_for = nullptr;  // the reply that it is suspended on
   bool holds_messages = false;                 // user messages wait until it ends
   bool canceled = false;                       // the actor is stopping: co_await no longer suspends
+  std::uint8_t reviews = 0;                    // how often LongWaits has found it waiting
   // Set if the coroutine starts the actor (start.h). Called last, because it may end the actor.
   std::unique_ptr<std::function<void()>> after_start;
   AsyncReceive* previous = nullptr;  // list of the actor's handlers

@@ -1,67 +1,113 @@
 #include "goakt/actor/internal/evictor.h"
 
+#include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/base/resources.h"
 #include "goakt/base/thread_role.h"
+#include "goakt/message/pool.h"
 
 #include <algorithm>
+#include <chrono>
 #include <tuple>
 
 namespace goakt::internal {
 
 namespace {
 
-// Returns the memory in use as a percentage of what the process may use.
-int memory_in_use(const SystemOptions& options) {
-  if (options.memory_usage_percent) return options.memory_usage_percent();
-  const std::uint64_t limit = memory::limit();
-  return limit == 0 ? 0 : static_cast<int>(memory::resident() * 100 / limit);
-}
+// Between two measurements, below and above half of the limit.
+constexpr Duration kRelaxedMemoryInterval = std::chrono::seconds(1);
+constexpr Duration kCloseMemoryInterval = std::chrono::milliseconds(100);
+// A round in a large heap takes time, in which it holds locks that others need. So the next one
+// waits this many times as long, up to a maximum.
+constexpr int kMemoryPauseFactor = 10;
+constexpr Duration kMaxMemoryInterval = std::chrono::seconds(3);
 
 }  // namespace
 
 void Evictor::start() {
+  is_running_ = true;
   const SystemOptions& options = system_.options;
-  if (!options.eviction && options.memory_pressure.percent <= 0) return;
-  MutexLock lock(mutex_);
-  running_ = true;
-  arm();
+  if (options.memory.actor_policy) watch_memory();
+  if (options.eviction || options.memory.actor_policy)
+    run_after(options.eviction_interval, &Evictor::check_actors);
 }
 
-void Evictor::stop() {
-  MutexLock lock(mutex_);
-  running_ = false;
-  system_.timers.cancel(timer_);
+void Evictor::watch_memory() {
+  // The memory of the process must not influence a deterministic test.
+  if (system_.dispatcher.seeded() && !system_.options.memory_usage_percent) return;
+  if (!is_watching_memory_.exchange(true)) run_after(kCloseMemoryInterval, &Evictor::check_memory);
 }
 
-void Evictor::arm() {
-  timer_ = system_.timers.after(system_.options.eviction_interval, [this] {
-    if (system_.dispatcher.seeded())
-      round();
-    else
-      system_.dispatcher.submit(ThreadPool::blocking, [this] { round(); });
+void Evictor::run_after(Duration delay, void (Evictor::*round)()) {
+  system_.timers.after(delay, [this, round] {
+    system_.dispatcher.submit(ThreadPool::eviction, [this, round] {
+      if (is_running_) (this->*round)();
+    });
   });
 }
 
-void Evictor::round() {
-  {
-    MutexLock lock(mutex_);
-    if (!running_) return;
-  }
+void Evictor::check_actors() {
   const SystemOptions& options = system_.options;
   const std::size_t actors = system_.facade->num_actors();
   if (options.eviction)
     if (const std::size_t excess = options.eviction->count_to_evict(actors); excess != 0)
       evict(options.eviction->policy(), excess);
-  const MemoryPressure& pressure = options.memory_pressure;
-  if (pressure.percent > 0 && memory_in_use(options) >= pressure.percent) {
-    const std::size_t share =
-        actors * static_cast<std::size_t>(std::clamp(pressure.evicted_percent, 0, 100)) / 100;
-    evict(pressure.policy, std::max<std::size_t>(share, 1));
+  if (options.memory.actor_policy && level_ != MemoryLevel::ample) {
+    const std::size_t share = actors * static_cast<std::size_t>(options.memory.actor_percent) / 100;
+    evict(*options.memory.actor_policy, std::max<std::size_t>(share, 1));
   }
-  MutexLock lock(mutex_);
-  if (running_) arm();
+  run_after(options.eviction_interval, &Evictor::check_actors);
+}
+
+void Evictor::check_memory() {
+  const SystemOptions& options = system_.options;
+  const TimePoint begin = system_.clock.now();
+  const std::uint64_t limit = options.memory.limit != 0 ? options.memory.limit : memory::limit();
+  const std::uint64_t in_use = measure_memory(limit);
+  limit_ = limit;
+  in_use_ = in_use;
+  const MemoryLevel level = level_at(in_use, limit);
+  const MemoryLevel before = level_.exchange(level);
+  if (level > before)
+    options.logger.warn(level == MemoryLevel::exhausted
+                            ? "memory is exhausted; no grains are activated"
+                            : "memory is short; idle grains are deactivated",
+                        {{"bytes", in_use}, {"limit", limit}});
+  else if (level != before && before == MemoryLevel::exhausted)
+    options.logger.info("grains are activated again", {{"bytes", in_use}, {"limit", limit}});
+  if (level != MemoryLevel::ample && options.memory.evict_percent != 0)
+    system_.hooks.grains->evict_idle();
+  const Duration usual = in_use < limit / 2 ? kRelaxedMemoryInterval : kCloseMemoryInterval;
+  run_after(std::clamp<Duration>(kMemoryPauseFactor * (system_.clock.now() - begin), usual,
+                                 kMaxMemoryInterval),
+            &Evictor::check_memory);
+}
+
+std::uint64_t Evictor::measure_memory(std::uint64_t limit) {
+  if (const auto& percent = system_.options.memory_usage_percent)
+    return limit / 100 * static_cast<std::uint64_t>(std::max(percent(), 0));
+  std::uint64_t resident = memory::anonymous();
+  if (level_at(resident, limit) == MemoryLevel::ample) return settled_size_ = resident;
+  memory::trim();
+  resident = memory::anonymous();
+  // What the allocators keep for reuse does not count, or the node would evict and refuse for ever
+  // after one peak. But while the process grows, that memory is evidently of no use to it.
+  if (resident >= settled_size_ + limit / 100) return settled_size_ = resident;
+  settled_size_ = std::min(settled_size_, resident);
+  const std::uint64_t allocated = memory::allocated();
+  const std::uint64_t pooled = pool::free_bytes() + system_.cells.free_bytes(sizeof(CellExtension));
+  return allocated - std::min(pooled, allocated);
+}
+
+Evictor::MemoryLevel Evictor::level_at(std::uint64_t in_use, std::uint64_t limit) const {
+  const auto has_reached = [&](int percent) {
+    return percent != 0 && limit != 0 &&
+           in_use >= limit / 100 * static_cast<std::uint64_t>(percent);
+  };
+  const MemoryLimits& limits = system_.options.memory;
+  if (has_reached(limits.refuse_percent)) return MemoryLevel::exhausted;
+  return has_reached(limits.evict_percent) ? MemoryLevel::scarce : MemoryLevel::ample;
 }
 
 std::vector<Pid> Evictor::candidates(EvictionPolicy policy) const {

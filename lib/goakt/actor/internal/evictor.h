@@ -1,40 +1,65 @@
 #pragma once
 
-#include "goakt/actor/internal/dispatch/timers.h"
 #include "goakt/actor/passivation.h"
 #include "goakt/actor/pid.h"
-#include "goakt/base/mutex.h"
+#include "goakt/base/clock.h"
 
 #include <atomic>
 #include <cstddef>
+#include <cstdint>
 #include <vector>
 
 namespace goakt::internal {
 
 class System;
 
-// Stops actors periodically if a node has too many of them or its memory is short (passivation.h).
-// Runs on a thread of the blocking pool, because sorting all actors takes time. Thread-safe.
+// Stops actors if a node has too many of them, and deactivates grains if its memory is short
+// (passivation.h, docs/design/041-memory-and-stalls.md). Its rounds run on a thread of their own,
+// because they read all actors. Thread-safe.
 class Evictor {
  public:
   explicit Evictor(System& system) : system_(system) {}
 
   void start();
+
   // A round that is running ends; no other begins.
-  void stop();
+  void stop() { is_running_ = false; }
+
+  // Begins to measure the memory, unless it has begun. A system needs that once it has grains.
+  void watch_memory();
+
+  // The results of the last measurement. The sizes are zero before the first.
+  std::uint64_t memory_limit() const { return limit_; }
+
+  std::uint64_t memory_in_use() const { return in_use_; }
+
+  bool is_memory_exhausted() const { return level_ == MemoryLevel::exhausted; }
 
   // Returns the user actors in the order in which they would be evicted.
   std::vector<Pid> candidates(EvictionPolicy policy) const;
 
  private:
-  void arm() GOAKT_REQUIRES(mutex_);
-  void round();
+  enum class MemoryLevel : std::uint8_t {
+    ample,
+    scarce,     // from MemoryLimits::evict_percent on
+    exhausted,  // from MemoryLimits::refuse_percent on
+  };
+
+  void run_after(Duration delay, void (Evictor::*round)());
+  void check_actors();
+  void check_memory();
+  std::uint64_t measure_memory(std::uint64_t limit);
+  MemoryLevel level_at(std::uint64_t in_use, std::uint64_t limit) const;
   void evict(EvictionPolicy policy, std::size_t count);
 
   System& system_;
-  Mutex mutex_;
-  bool running_ GOAKT_GUARDED_BY(mutex_) = false;
-  Timers::Id timer_ GOAKT_GUARDED_BY(mutex_) = 0;
+  std::atomic<bool> is_running_{false};
+  std::atomic<bool> is_watching_memory_{false};
+  std::atomic<MemoryLevel> level_{MemoryLevel::ample};
+  std::atomic<std::uint64_t> limit_{0};
+  std::atomic<std::uint64_t> in_use_{0};
+  // The resident size from which measure_memory() counts growth. Only the rounds use it.
+  std::uint64_t settled_size_ = 0;
 };
 
 }  // namespace goakt::internal

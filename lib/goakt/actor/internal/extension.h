@@ -78,6 +78,7 @@ struct CellExtension {
   std::unique_ptr<MailboxQueue> queue;   // null: the list in the cell
   std::shared_ptr<Admission> admission;  // bounded mailboxes; any thread
   bool above_soft_limit = false;         // the warning has been published
+  bool is_wait_watched = false;          // LongWaits is going to review the actor
 
   const Behaviour* original = nullptr;  // behaviours below the current one, oldest first
   std::vector<const Behaviour*> behaviours;

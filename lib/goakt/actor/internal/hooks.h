@@ -131,6 +131,9 @@ class GrainHooks : public Feature {
   // Returns how long an activation may take. For a kind that this node lacks, that is the default.
   virtual Duration activation_timeout(const GrainId& id) const = 0;
 
+  // Memory is short: begins to deactivate some idle grains. Reads all of them. Thread-safe.
+  virtual void evict_idle() = 0;
+
   // The grain has got a PoisonPill.
   virtual void deactivate(Cell& cell) = 0;
   // The grain is about to handle the message. Returns true if it moves to a member with a newer

@@ -44,8 +44,15 @@ std::uint32_t idle_for(std::uint32_t last, std::uint32_t now) {
   return static_cast<std::int32_t>(now - last) < 0 ? 0 : now - last;
 }
 
-// Open coroutines, requests and timers are work, too.
-bool is_busy(const Cell& cell) {
+constexpr std::uint32_t kNotByTime = kSystemActor | kInternal | kLongLived | kCountPassivation;
+
+std::uint32_t span(std::int64_t milliseconds) {
+  return static_cast<std::uint32_t>(std::clamp<std::int64_t>(milliseconds, 1, kMaxSpan));
+}
+
+}  // namespace
+
+bool has_open_work(const Cell& cell) {
   const CellExtension* x = extension_or_null(cell);
   // A timer that is due at the same time must not keep a grain alive.
   if (cell.depth() > 0 && last_work_of(cell) == last_activity_of(cell)) return true;
@@ -58,14 +65,6 @@ bool is_busy(const Cell& cell) {
   return cell.system->options.passivation_children == PassivationChildren::keep &&
          cell.first_child != nullptr;
 }
-
-constexpr std::uint32_t kNotByTime = kSystemActor | kInternal | kLongLived | kCountPassivation;
-
-std::uint32_t span(std::int64_t milliseconds) {
-  return static_cast<std::uint32_t>(std::clamp<std::int64_t>(milliseconds, 1, kMaxSpan));
-}
-
-}  // namespace
 
 Passivator::Passivator(System& system) : system_(system) {}
 
@@ -191,7 +190,7 @@ void Passivator::review(Cell& cell) {
     cell.flags.fetch_and(~std::uint32_t{kPassivationSkipNext}, std::memory_order_relaxed);
   else if ((flags & (kSuspended | kRestarting | kAwaitsRestart | kDeparting | kStoppedForMove)) ==
                0 &&
-           !is_busy(cell)) {
+           !has_open_work(cell)) {
     const std::int64_t left = timeout - idle_for(last_work_of(cell), now);
     if (left <= 0) return begin_stop(cell, StopMode::passivate, nullptr);
     rearmed_.fetch_add(1, std::memory_order_relaxed);

@@ -13,6 +13,10 @@
 
 namespace goakt::internal {
 
+// Returns true if the actor is not idle. Open coroutines, requests, commits and timers are work,
+// too. Call in the actor's own turn.
+bool has_open_work(const Cell& cell);
+
 // Stops actors that have been idle for their passivation timeout. An actor costs 16 bytes here and
 // no work per message: its deadline is not moved when it is active. Only when the deadline has
 // passed, the passivator reads the time of the last activity from the cell and sets the next

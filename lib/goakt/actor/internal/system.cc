@@ -69,7 +69,7 @@ System::System(std::string system_name, SystemOptions system_options,
       dispatcher({options.workers == 0 ? usable_cpus() : options.workers, options.blocking_threads,
                   options.seed}),
       watchdog(
-          dispatcher.normal(), options.stall_warning,
+          dispatcher.normal(), options.stall_warning, options.stall_timeout,
           [this](const Watchdog::Stall& stall) {
             const std::string message =
                 stall.message == nullptr ? std::string("a control message") : stall.message->name;

@@ -12,6 +12,7 @@
 #include "goakt/actor/internal/evictor.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/hooks.h"
+#include "goakt/actor/internal/long_waits.h"
 #include "goakt/actor/internal/passivator.h"
 #include "goakt/actor/internal/pause.h"
 #include "goakt/actor/metric.h"
@@ -119,6 +120,7 @@ class System {
   NameTable names;
   Dispatcher dispatcher;
   Watchdog watchdog;  // observes the dispatcher's normal workers
+  LongWaits long_waits;
   Timers timers;
   Passivator passivator;
   Evictor evictor;

@@ -221,6 +221,37 @@ void inspect_stored_types(Inspection& in) {
            in.node.id() + " cannot read the state of a grain: " + reason);
 }
 
+std::string describe_slow(const SlowHandler& handler) {
+  const std::string what =
+      handler.message.empty() ? "its start or stop" : "its handler of " + handler.message;
+  return handler.actor +
+         (handler.is_waiting
+              ? " has waited in " + what + " for longer than system.wait-warning"
+              : " has been running " + what + " for longer than system.stall-timeout");
+}
+
+void inspect_capacity(Inspection& in) {
+  const ActorSystem& system = in.node.system();
+  const std::string id = in.node.id();
+  if (are_all_workers_stalled(system))
+    in.add(FindingKind::stalled, id, id + ": all workers are stalled, so no actor runs");
+  std::vector<SlowHandler> handlers = slow_handlers(system);
+  handlers.resize(std::min(handlers.size(), kNamedActors));
+  for (const SlowHandler& handler : handlers)
+    in.add(FindingKind::slow_handler, handler.actor, id + ": " + describe_slow(handler));
+  for (const ThreadPoolStats& pool : inspect_dispatcher(system).pools) {
+    if (!pool.is_saturated) continue;
+    const std::string name(pool.name);
+    in.add(FindingKind::pool, id + "/" + name,
+           id + ": all threads of the pool " + name +
+               " are busy, and tasks have waited for longer than system.stall-timeout");
+  }
+  if (const MemoryStatus memory = inspect_memory(system); memory.is_exhausted)
+    in.add(FindingKind::memory, id,
+           id + " activates no grains, because it uses " + std::to_string(memory.in_use >> 20) +
+               " of " + std::to_string(memory.limit >> 20) + " MiB");
+}
+
 void inspect_congestion(Inspection& in) {
   constexpr auto kToleratedWait = std::chrono::seconds(5);
   std::vector<std::string> actors = in.node.client()->congested_actors(kToleratedWait);
@@ -322,9 +353,10 @@ void inspect_datacenters(Inspection& in) {
 Findings run_checks(const manage::LocalNode& node, const manage::Health& health,
                     node::Remoting& remoting) {
   Inspection inspection(node, health, remoting);
-  for (const auto check : {inspect_readiness, inspect_members, inspect_ports, inspect_resolver,
-                           inspect_store, inspect_durable_state, inspect_stored_types,
-                           inspect_congestion, inspect_discovery, inspect_datacenters})
+  for (const auto check :
+       {inspect_readiness, inspect_members, inspect_ports, inspect_resolver, inspect_store,
+        inspect_durable_state, inspect_stored_types, inspect_capacity, inspect_congestion,
+        inspect_discovery, inspect_datacenters})
     check(inspection);
   if (const manage::Registry* const registry = node.registry())
     for (const auto check : {inspect_relocation, inspect_placement_rules, inspect_singletons})

@@ -37,6 +37,13 @@ namespace goakt::admin {
   X(state_unreadable, "state-unreadable",                                                          \
     "run a version of the application that reads or upgrades that type, or repair the state")      \
   X(application, "application", "fix the cause that the readiness check reports")                  \
+  X(stalled, "stalled", "release what the slow handlers wait for, or restart that member")         \
+  X(slow_handler, "slow-handler",                                                                  \
+    "give the calls of that handler timeouts, and move blocking ones to ctx.offload")              \
+  X(pool, "pool",                                                                                  \
+    "give blocking calls timeouts; for the pool blocking, raise system.blocking-threads")          \
+  X(memory, "memory",                                                                              \
+    "give that member more memory or add members; goaktctl top shows long mailboxes")              \
   X(messages_failed, "messages-failed", "goaktctl state messages --failed shows the errors")       \
   X(messages_delayed, "messages-delayed",                                                          \
     "goaktctl state messages shows the receivers; a member must have their kinds")                 \

@@ -191,6 +191,25 @@ void runtime(Exposition& out, const manage::LocalNode& node) {
   out.family("goakt_pool_queue", Type::gauge, "Tasks that are waiting for a thread of a pool.");
   for (const ThreadPoolStats& pool : facts.pools)
     out.sample({{"pool", pool.name}}, static_cast<double>(pool.queued));
+  out.family("goakt_pool_saturated", Type::gauge,
+             "1 while tasks have waited for a pool for longer than system.stall-timeout.");
+  for (const ThreadPoolStats& pool : facts.pools)
+    out.sample({{"pool", pool.name}}, pool.is_saturated);
+  out.gauge("goakt_dispatcher_stalled_workers",
+            "Workers that one handler has occupied for longer than system.stall-timeout.",
+            static_cast<double>(facts.stalled));
+  out.gauge("goakt_slow_handlers",
+            "Handlers that stall a worker, and up to 100 that have waited for longer than "
+            "system.wait-warning.",
+            static_cast<double>(slow_handlers(node.system()).size()));
+  const MemoryStatus memory = inspect_memory(node.system());
+  out.gauge("goakt_memory_limit_bytes",
+            "Memory that the node may use; 0 if it has no kind of grain.",
+            static_cast<double>(memory.limit));
+  out.gauge("goakt_memory_used_bytes", "Memory that counts toward the limit.",
+            static_cast<double>(memory.in_use));
+  out.gauge("goakt_memory_exhausted", "1 while the node activates no grains for lack of memory.",
+            memory.is_exhausted ? 1 : 0);
   out.family("goakt_node_state", Type::gauge, "1 for the current state of the node.");
   const std::string_view current = own_state(node);
   for (const std::string_view state :

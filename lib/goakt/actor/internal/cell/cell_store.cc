@@ -62,6 +62,7 @@ Cell& CellStore::allocate(std::string_view name) {
       cell = free_head_;
       free_head_ = cell->next_free;
       --free_count_;
+      if (cell->extension.load(std::memory_order_relaxed) != nullptr) --free_extensions_;
       forget_name(*cell);
     } else {
       if (slabs_.empty() || slabs_.back().used == slabs_.back().size) add_slab();
@@ -104,6 +105,12 @@ void CellStore::release(Cell& cell) {
     free_tail_->next_free = &cell;
   free_tail_ = &cell;
   ++free_count_;
+  if (cell.extension.load(std::memory_order_relaxed) != nullptr) ++free_extensions_;
+}
+
+std::size_t CellStore::free_bytes(std::size_t extension_size) {
+  SpinLockGuard lock(lock_);
+  return free_count_ * sizeof(Cell) + free_extensions_ * extension_size;
 }
 
 }  // namespace goakt::internal

@@ -25,6 +25,8 @@ class CellStore {
   // Returns an empty cell with a generation that no handle has.
   Cell& allocate(std::string_view name);
   void release(Cell& cell);
+  // Returns the size of the released cells, with the extensions that they keep until their reuse.
+  std::size_t free_bytes(std::size_t extension_size);
 
   // Calls `read` unless the cell of a running or stopped actor has been reused, which it cannot be
   // during the call. `read` must be short.
@@ -50,6 +52,7 @@ class CellStore {
   Cell* free_head_ GOAKT_GUARDED_BY(lock_) = nullptr;
   Cell* free_tail_ GOAKT_GUARDED_BY(lock_) = nullptr;
   std::size_t free_count_ GOAKT_GUARDED_BY(lock_) = 0;
+  std::size_t free_extensions_ GOAKT_GUARDED_BY(lock_) = 0;
 };
 
 }  // namespace goakt::internal

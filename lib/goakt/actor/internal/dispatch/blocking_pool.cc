@@ -31,6 +31,8 @@ void BlockingPool::submit(std::function<void()> task) {
   } else if (threads_ < max_threads_) {
     ++threads_;
     std::thread([this] { run(); }).detach();
+  } else if (!saturated_since_) {
+    saturated_since_ = std::chrono::steady_clock::now();
   }
 }
 
@@ -47,6 +49,7 @@ void BlockingPool::run() {
     if (jobs_.empty() || stopping_) break;
     Job job = std::move(jobs_.front());
     jobs_.pop_front();
+    if (jobs_.empty()) saturated_since_.reset();
     lock.unlock();
     job();
     job = nullptr;
@@ -71,6 +74,12 @@ bool BlockingPool::stop(std::chrono::steady_clock::time_point deadline) {
 std::size_t BlockingPool::threads() const {
   MutexLock lock(mutex_);
   return threads_;
+}
+
+std::chrono::nanoseconds BlockingPool::saturated_for() const {
+  MutexLock lock(mutex_);
+  if (!saturated_since_) return {};
+  return std::chrono::steady_clock::now() - *saturated_since_;
 }
 
 std::size_t BlockingPool::queued() const {

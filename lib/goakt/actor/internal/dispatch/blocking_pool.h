@@ -8,6 +8,7 @@
 #include <cstddef>
 #include <deque>
 #include <functional>
+#include <optional>
 #include <string>
 
 namespace goakt::internal {
@@ -31,6 +32,8 @@ class BlockingPool {
   std::size_t threads() const;
   // Returns the number of tasks and actors that wait for a thread.
   std::size_t queued() const;
+  // Returns for how long all threads have been busy while others waited; zero if that is not so.
+  std::chrono::nanoseconds saturated_for() const;
 
  private:
   using Job = std::function<void()>;
@@ -46,6 +49,7 @@ class BlockingPool {
   std::deque<Job> jobs_ GOAKT_GUARDED_BY(mutex_);
   std::size_t threads_ GOAKT_GUARDED_BY(mutex_) = 0;
   std::size_t idle_ GOAKT_GUARDED_BY(mutex_) = 0;
+  std::optional<std::chrono::steady_clock::time_point> saturated_since_ GOAKT_GUARDED_BY(mutex_);
   bool stopping_ GOAKT_GUARDED_BY(mutex_) = false;
 };
 

@@ -12,7 +12,8 @@ Dispatcher::Dispatcher(const Options& options)
       pools_{{{ThreadPool::blocking, options.blocking_threads},
               {ThreadPool::requests, kMaxServiceThreads},
               {ThreadPool::placement, kMaxServiceThreads},
-              {ThreadPool::delivery, 1, ThreadRole::shared}}} {}
+              {ThreadPool::delivery, 1, ThreadRole::shared},
+              {ThreadPool::eviction, 1}}} {}
 
 void Dispatcher::set_system_threads(std::size_t threads) {
   if (threads != system_->size()) system_ = std::make_unique<WorkerPool>(threads, false);

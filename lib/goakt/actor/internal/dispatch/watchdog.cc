@@ -1,12 +1,22 @@
 #include "goakt/actor/internal/dispatch/watchdog.h"
 
+#include "goakt/base/resources.h"
 #include "goakt/base/thread_role.h"
+
+#include <algorithm>
+#include <utility>
 
 namespace goakt::internal {
 
 Watchdog::Watchdog(WorkerPool& pool, std::chrono::milliseconds limit,
+                   std::chrono::milliseconds stall_timeout,
                    std::function<void(const Stall&)> report)
-    : pool_(pool), limit_ms_(limit.count()), report_(std::move(report)), observed_(pool.size()) {}
+    : pool_(pool),
+      limit_ms_(limit.count()),
+      stall_timeout_(stall_timeout),
+      report_(std::move(report)),
+      observed_(pool.size()),
+      handlers_(pool.size()) {}
 
 void Watchdog::start() {
   thread_ = std::thread([this] { run(); });
@@ -45,6 +55,7 @@ void Watchdog::run() {
     asleep_.store(true, std::memory_order_seq_cst);
     if (!pool_.is_idle()) asleep_.store(false, std::memory_order_seq_cst);
     if (asleep_.load(std::memory_order_relaxed)) {
+      set_stalled({});
       changed_.wait(lock, [this]() GOAKT_REQUIRES(mutex_) {
         return stopping_ || !asleep_.load(std::memory_order_relaxed);
       });
@@ -53,9 +64,55 @@ void Watchdog::run() {
     changed_.wait_for(lock, kPeriod, [this]() GOAKT_REQUIRES(mutex_) { return stopping_; });
     if (stopping_) return;
     lock.unlock();
-    check(Clock::now());
+    const Clock::time_point now = Clock::now();
+    check(now);
+    std::vector<Stall> stalled = find_stalled(now);
     lock.lock();
+    set_stalled(std::move(stalled));
   }
+}
+
+std::vector<Watchdog::Stall> Watchdog::stalled_handlers() const {
+  MutexLock lock(mutex_);
+  return stalled_;
+}
+
+void Watchdog::set_stalled(std::vector<Stall> stalled) {
+  stalled_ = std::move(stalled);
+  stalled_count_ = stalled_.size();
+}
+
+std::vector<Watchdog::Stall> Watchdog::find_stalled(Clock::time_point now) {
+  std::vector<Stall> stalled;
+  if (stall_timeout_.count() == 0) return stalled;
+  for (std::size_t i = 0; i < handlers_.size(); ++i) {
+    ObservedHandler& handler = handlers_[i];
+    const Worker& worker = pool_.worker(i);
+    Cell* const cell = worker.turn.running.load(std::memory_order_acquire);
+    const std::uint64_t turn = worker.turns.load(std::memory_order_acquire);
+    const std::uint64_t processed =
+        cell != nullptr ? cell->processed.load(std::memory_order_relaxed) : 0;
+    // The runtime's own actors do all their work in tasks, which are not counted as processed.
+    if (cell == nullptr || cell->has(kSystemActor) || turn != handler.turn ||
+        processed != handler.processed) {
+      handler = ObservedHandler{turn, processed, now};
+      continue;
+    }
+    // A check that is late means that the whole process has not run.
+    const auto elapsed =
+        std::min<Clock::duration>(now - std::exchange(handler.seen, now), 2 * kPeriod);
+    const auto thread = thread_activity(worker.thread_id.load(std::memory_order_relaxed));
+    if (thread && thread->is_runnable)
+      handler.age += thread->cpu_time - handler.cpu_time.value_or(thread->cpu_time);
+    else
+      handler.age += elapsed;
+    if (thread) handler.cpu_time = thread->cpu_time;
+    if (handler.age >= stall_timeout_)
+      stalled.push_back({cell, cell->generation.load(std::memory_order_acquire),
+                         worker.turn.handling.load(std::memory_order_acquire),
+                         std::chrono::duration_cast<std::chrono::milliseconds>(handler.age)});
+  }
+  return stalled;
 }
 
 void Watchdog::check(Clock::time_point now) {

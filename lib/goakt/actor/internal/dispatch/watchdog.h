@@ -7,6 +7,7 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <thread>
 #include <vector>
 
@@ -14,8 +15,12 @@ namespace goakt::internal {
 
 // Detects handlers that do not return. Its thread checks the workers every kPeriod while at least
 // one of them is awake. If a worker is in the same turn at two checks, its queued actors are made
-// available to other workers. A turn that exceeds the limit is reported once. Uses real time, also
-// if the system has a fake clock. Thread-safe.
+// available to other workers. A turn that exceeds the limit is reported once.
+//
+// A worker is stalled when a single handler has occupied it for the stall timeout. The time in
+// which the worker has waited for a processor, or the process was stopped, does not count.
+//
+// Uses real time, also if the system has a fake clock. Thread-safe.
 class Watchdog {
  public:
   // A turn that exceeds the limit, and the message that it is handling.
@@ -26,9 +31,9 @@ class Watchdog {
     std::chrono::milliseconds age;
   };
 
-  // If `limit` is zero, nothing is reported.
+  // If `limit` is zero, nothing is reported. If `stall_timeout` is, no worker is ever stalled.
   Watchdog(WorkerPool& pool, std::chrono::milliseconds limit,
-           std::function<void(const Stall&)> report);
+           std::chrono::milliseconds stall_timeout, std::function<void(const Stall&)> report);
 
   ~Watchdog() { stop(); }
 
@@ -54,6 +59,11 @@ class Watchdog {
 
   std::uint64_t stalls() const { return stalls_.load(std::memory_order_relaxed); }
 
+  // Returns the handlers of the workers that were stalled at the last check.
+  std::vector<Stall> stalled_handlers() const;
+
+  bool are_all_stalled() const { return stalled_count_ == pool_.size(); }
+
  private:
   using Clock = std::chrono::steady_clock;
   static constexpr std::chrono::milliseconds kPeriod{50};
@@ -65,18 +75,33 @@ class Watchdog {
     bool reported = false;
   };
 
+  // The handler in which a worker was at the last check. The first two members identify it.
+  struct ObservedHandler {
+    std::uint64_t turn = 0;
+    std::uint64_t processed = 0;  // by its actor
+    Clock::time_point seen{};
+    std::optional<std::chrono::milliseconds> cpu_time = {};  // of the worker's thread
+    Clock::duration age{};
+  };
+
   void run();
   void wake_thread();
   void check(Clock::time_point now);
+  std::vector<Stall> find_stalled(Clock::time_point now);
+  void set_stalled(std::vector<Stall> stalled) GOAKT_REQUIRES(mutex_);
 
   WorkerPool& pool_;
   std::atomic<std::chrono::milliseconds::rep> limit_ms_;
+  const std::chrono::milliseconds stall_timeout_;
   const std::function<void(const Stall&)> report_;
-  std::vector<ObservedTurn> observed_;  // by worker; used by the watchdog's thread only
+  std::vector<ObservedTurn> observed_;     // by worker; used by the watchdog's thread only
+  std::vector<ObservedHandler> handlers_;  // likewise
+  std::atomic<std::size_t> stalled_count_{0};
   std::atomic<std::uint64_t> stalls_{0};
   std::atomic<std::uint32_t> beat_{0};
   std::atomic<bool> asleep_{false};
-  Mutex mutex_;
+  mutable Mutex mutex_;
+  std::vector<Stall> stalled_ GOAKT_GUARDED_BY(mutex_);
   CondVar changed_;
   bool stopping_ GOAKT_GUARDED_BY(mutex_) = false;
   std::thread thread_;

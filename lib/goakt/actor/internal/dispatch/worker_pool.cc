@@ -98,6 +98,7 @@ bool WorkerPool::stop(std::chrono::steady_clock::time_point deadline) {
 void WorkerPool::run(Worker& worker) {
   name_thread(with_lanes_ ? "goakt-worker" : "goakt-system", ThreadRole::application);
   this_thread.worker = &worker;
+  worker.thread_id.store(::gettid(), std::memory_order_relaxed);
   ensure_signal_stack();
   worker.busy.store(true, std::memory_order_relaxed);
   run_turns(worker);

@@ -45,6 +45,7 @@ struct alignas(64) Worker {
   std::atomic<std::uint64_t> turns{0};
   std::atomic<std::uint64_t> steals{0};
   std::atomic<bool> ended{false};
+  std::atomic<int> thread_id{0};  // of the kernel
   std::thread thread;
 };
 
