@@ -1,8 +1,8 @@
-"""PYTHONPATH=tests /usr/bin/python3 bench/noisy_neighbour.py [--build DIR] [--store STORE] [--only NAME]... [--duration SECONDS]
+"""PYTHONPATH=tests /usr/bin/python3 bench/noisy_neighbour.py [--build DIR] [--engine ENGINE]... [--store STORE]... [--only NAME]...
 
 Measures what a hostile workload does to a bystander in the same cluster of three nodes, first alone and then while a node is
-killed. Without a workload, it also measures the time until the last error after a kill, a freeze and a power-off. Prints Markdown
-tables, which docs/benchmarks.md explains. Requires root, PostgreSQL, etcd, and a build with the plugins of the tests.
+killed. On request, it also measures the time until the last error after a freeze and a power-off. Prints Markdown tables, which
+docs/benchmarks.md explains. Requires root, PostgreSQL, and a build with the plugins of the tests. All cases take about ten minutes.
 
 The exit code is 0 if the guarantee has held, 1 if it has not, and 2 if a case could not be measured.
 """
@@ -11,6 +11,7 @@ import asyncio
 import concurrent.futures
 import contextlib
 import dataclasses
+import itertools
 import json
 import os
 import pathlib
@@ -26,7 +27,8 @@ from support.processes import killing_descendants
 from support.shared_cluster import SharedCluster
 
 STORES = "map", "etcd"
-# These run without a workload.
+ENGINES = "sqlite", "postgres"
+# These run without a workload, and only with PostgreSQL: a frozen node can hold the lock of an SQLite file.
 SILENT_FAULTS = "freeze", "power-off"
 # The goals: the 99th percentile in seconds, and the failover time in relation to that without a workload.
 P99_GOAL, FAILOVER_GOAL = 0.25, 2
@@ -34,21 +36,23 @@ P99_GOAL, FAILOVER_GOAL = 0.25, 2
 
 @dataclasses.dataclass(frozen=True)
 class Case:
+    engine: str
     store: str
     workload: str = "none"
     fault: str = "kill"
 
     def __str__(self):
-        return f"{self.store}, {self.workload}, {self.fault}"
+        return f"{self.engine}, {self.store}, {self.workload}, {self.fault}"
 
     def violations(self, outcome):
-        """The guarantee about errors covers a kill. While a node is silent, the names in its partitions are unavailable too."""
-        return outcome.violations(with_errors=self.fault == "kill")
+        """The guarantee about errors covers the end of a process. While a node is silent, the names in its partitions are unavailable too."""
+        return outcome.violations(with_errors=self.fault not in SILENT_FAULTS)
 
 
 def measure(case, options):
     build.folder = options.build
-    plan = Plan(options.duration, options.limit or options.duration + 60, case.fault.replace("-", "_"), options.load, options.rate)
+    workload = WORKLOADS[case.workload]
+    plan = Plan(options.duration, options.limit or options.duration + 20, case.fault.replace("-", "_"), options.load, options.rate)
     with contextlib.ExitStack() as stack:
         folder = pathlib.Path(tempfile.mkdtemp(prefix="goakt-") if options.keep else
                               stack.enter_context(tempfile.TemporaryDirectory(prefix="goakt-")))
@@ -56,10 +60,10 @@ def measure(case, options):
             print(f"{case}: the logs are in {folder}", file=sys.stderr)
         stack.enter_context(killing_descendants())
         try:
-            cluster = SharedCluster(stack, folder, case.store, [f"--{setting}" for setting in options.set])
+            cluster = SharedCluster(stack, folder, case.store, [*workload.flags, *(f"--{setting}" for setting in options.set)], case.engine)
         except pytest.skip.Exception as missing:
             raise RuntimeError(missing.msg) from None
-        return asyncio.run(observe(cluster, [WORKLOADS[case.workload]], plan))
+        return asyncio.run(observe(cluster, [workload.run], plan))
 
 
 def table(heads, rows):
@@ -79,19 +83,20 @@ def failover_cell(outcome, baseline=None):
 def workload_table(outcomes):
     def row(case, outcome):
         rounds = outcome.rounds
-        return (case.store, case.workload, " / ".join(f"{sum(each.errors.values())} of {each.calls}" for each in rounds),
+        return (case.engine, case.store, case.workload, " / ".join(f"{sum(each.errors.values())} of {each.calls}" for each in rounds),
+                " / ".join(str(each.refused) for each in rounds),
                 " / ".join(marked(f"{1000 * each.p99:.0f} ms", each.p99 >= P99_GOAL) for each in rounds),
-                len(outcome.duplicates), outcome.pauses, failover_cell(outcome, outcomes.get(Case(case.store))),
+                len(outcome.duplicates), outcome.pauses, failover_cell(outcome, outcomes.get(Case(case.engine, case.store))),
                 " / ".join(", ".join(each.findings) or "healthy" for each in rounds),
                 ", ".join(f"{what}: {count}" for what, count in sorted(outcome.tally.items())) or "-",
                 "**violated**" if case.violations(outcome) else "held")
-    return table(("Store", "Workload", "Errors", "99th percentile", "Duplicates", "Pauses", "Failover", "Cluster check",
-                  "Counts of the workload", "Guarantee"), [row(*each) for each in outcomes.items() if each[0].fault == "kill"])
+    return table(("Database", "Store", "Workload", "Errors", "Refused", "99th percentile", "Duplicates", "Pauses", "Failover", "Cluster check",
+                  "Counts of the workload", "Guarantee"), [row(*each) for each in outcomes.items() if each[0].fault not in SILENT_FAULTS])
 
 
 def fault_table(outcomes):
-    return table(("Store", "Fault", "Failover", "Last failed call began", "Last error", "Duplicates", "Pauses"),
-                 [(case.store, case.fault, failover_cell(outcome), f"{outcome.last_error_begin:.1f} s", f"{outcome.last_error_end:.1f} s",
+    return table(("Database", "Store", "Fault", "Failover", "Last failed call began", "Last error", "Duplicates", "Pauses"),
+                 [(case.engine, case.store, case.fault, failover_cell(outcome), f"{outcome.last_error_begin:.1f} s", f"{outcome.last_error_end:.1f} s",
                    len(outcome.duplicates), outcome.pauses) for case, outcome in outcomes.items() if case.workload == "none"])
 
 
@@ -100,11 +105,12 @@ def parse_options():
     add = parser.add_argument
     add("--build", metavar="DIR", type=lambda text: pathlib.Path(text).absolute(), default=build.folder,
         help="the build folder (default: build/dev)")
-    add("--store", choices=STORES, action="append", help="only this store of names")
-    add("--only", choices=(*WORKLOADS, *SILENT_FAULTS), action="append", help="only this workload or fault; can be repeated")
-    add("--duration", metavar="SECONDS", type=float, default=20,
-        help="the length of the first round, and of the second one after the failover (default: 20)")
-    add("--limit", metavar="SECONDS", type=float, help="the maximum length of the second round (default: the duration and 60)")
+    add("--engine", choices=ENGINES, action="append", help="the database of durable grains; can be repeated (default: both)")
+    add("--store", choices=STORES, action="append", help="the store of names; can be repeated (default: map)")
+    add("--only", choices=(*WORKLOADS, *SILENT_FAULTS), action="append", help="this workload or fault; can be repeated (default: all workloads)")
+    add("--duration", metavar="SECONDS", type=float, default=8,
+        help="the length of the first round, and of the second one after the failover (default: 8)")
+    add("--limit", metavar="SECONDS", type=float, help="the maximum length of the second round (default: the duration and 20)")
     add("--load", metavar="FACTOR", type=float, default=1, help="scales the workloads (default: 1)")
     add("--rate", metavar="N", type=float, default=Plan.rate, help="the bystander's calls per second (default: 100)")
     add("--set", metavar="KEY=VALUE", action="append", default=[], help="a setting of the nodes; can be repeated")
@@ -117,10 +123,18 @@ def parse_options():
     return options
 
 
+def selected_cases(options):
+    for engine, store, name in itertools.product(options.engine or ENGINES, options.store or STORES[:1], options.only or WORKLOADS):
+        if name in SILENT_FAULTS:
+            if engine == "postgres":
+                yield Case(engine, store, fault=name)
+        elif engine in WORKLOADS[name].engines:
+            yield Case(engine, store, name, WORKLOADS[name].fault)
+
+
 def main():
     options = parse_options()
-    cases = [Case(store, fault=name) if name in SILENT_FAULTS else Case(store, name)
-             for store in options.store or STORES for name in options.only or (*WORKLOADS, *SILENT_FAULTS)]
+    cases = list(selected_cases(options))
     outcomes = {}
     # Cases that run at once need a process each, because a case kills all descendants at its end.
     with concurrent.futures.ProcessPoolExecutor(options.parallel) as pool:

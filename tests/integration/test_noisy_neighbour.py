@@ -11,14 +11,24 @@ from support.neighbours import BLOCKING_THREADS, WORKLOADS
 from support.shared_cluster import NODES, SharedCluster
 from support.waiting import DEADLINE
 
+# Each of their units is an activation or a row, so they are scaled down further.
+COSTLY = "reminders", "backlog", "transactions", "names"
+
+
+def small(name):
+    return lambda cluster, load, tally: WORKLOADS[name].run(cluster, load / 20 if name in COSTLY else load, tally)
+
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="PostgreSQL and the clients use network namespaces; run as root")
 def test_a_bystander_gets_no_error_beside_all_hostile_workloads_and_its_actors_fail_over(folder):
     with contextlib.ExitStack() as stack:
-        cluster = SharedCluster(stack, folder, "etcd", (SHORT_LEASE, "--state.timeout=20s"))
+        cluster = SharedCluster(stack, folder, "etcd", (SHORT_LEASE, "--state.timeout=20s", "--cluster.grain-rebalance-rate=0"))
         plan = Plan(duration=1.5, limit=DEADLINE, load=0.02, rate=30, timeout=DEADLINE / 2)
-        outcome = asyncio.run(observe(cluster, WORKLOADS.values(), plan))
+        # test_crashing_actors.py has the request that ends a node.
+        workloads = [small(name) for name, workload in WORKLOADS.items() if workload.fault == plan.fault]
+        outcome = asyncio.run(observe(cluster, workloads, plan))
     assert outcome.violations() == []
-    assert all(each.calls for each in outcome.rounds)
+    assert all(each.calls and not each.refused for each in outcome.rounds)
     assert outcome.tally["blocked threads"] == len(NODES) * BLOCKING_THREADS
-    assert all(outcome.tally.get(what) for what in ("tells", "calls given up", "runs fired", "api 400", "admin 400")), outcome.tally
+    assert all(outcome.tally.get(what) for what in ("tells", "calls given up", "runs fired", "api 400", "admin 400", "reminders due",
+                                                    "messages queued", "large transactions", "calls to the locked row", "new names")), outcome.tally

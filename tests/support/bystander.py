@@ -12,6 +12,8 @@ from support.waiting import DEADLINE
 
 # The ways to call. "told" is a tell from an actor to a plain grain, followed by an ask that confirms its arrival.
 PLAIN, DURABLE, TOLD, NAMED = WAYS = "plain", "durable", "told", "named"
+# The guarantee excuses the activations that nodes refuse for lack of memory.
+REFUSED = "503 overloaded"
 
 
 class Target(typing.NamedTuple):
@@ -50,17 +52,19 @@ class Plan:
 
 @dataclasses.dataclass
 class Round:
-    """Leaves out the calls that the guarantee excuses. `errors` counts by way and cause."""
+    """Leaves out the calls that the guarantee excuses. `errors` counts by way and cause, without the `refused` activations."""
     calls: int
     errors: dict
+    refused: int
     p99: float
     findings: list
 
     @staticmethod
     def of(calls, findings):
         latencies = sorted(call.end - call.begin for call in calls) or [0]
-        errors = collections.Counter(f"{call.target.way}: {call.error}" for call in calls if call.error)
-        return Round(len(calls), dict(errors), latencies[math.ceil(0.99 * len(latencies)) - 1], findings)
+        errors = collections.Counter(f"{call.target.way}: {call.error}" for call in calls if call.error not in ("", REFUSED))
+        refused = sum(call.error == REFUSED for call in calls)
+        return Round(len(calls), dict(errors), refused, latencies[math.ceil(0.99 * len(latencies)) - 1], findings)
 
 
 @dataclasses.dataclass
@@ -135,14 +139,22 @@ class Bystander:
         while begun & self.in_flight:
             await asyncio.sleep(0.02)
 
-    def failover_time(self):
-        """Returns when the last resident of the victim first replied from another node, or infinity."""
-        return max(min((call.end for call in self.calls if call.target == target and call.host not in (None, VICTIM)), default=math.inf)
-                   for target in self.residents if target.home == VICTIM)
+    def victims(self, fault):
+        """Returns the residents that were on the victim at the time of the fault. Grains move when they are evicted or rebalanced."""
+        hosts = {target: target.home for target in self.residents}
+        hosts.update((call.target, call.host) for call in self.calls
+                     if call.target in hosts and not call.error and (call.end < fault or call.host == VICTIM))
+        return {target for target, host in hosts.items() if host == VICTIM}
 
-    def recovery_time(self):
+    def failover_time(self, fault):
+        """Returns when the last resident of the victim first replied from another node, or infinity."""
+        return max(min((call.end for call in self.calls if call.end >= fault and call.target == target and call.host not in (None, VICTIM)),
+                       default=math.inf) for target in self.victims(fault))
+
+    def recovery_time(self, fault):
         """Returns the time of the failover, or that of a later error of a call to a resident of the victim."""
-        return max([self.failover_time(), *(call.end for call in self.calls if call.error and call.target.home == VICTIM)])
+        victims = self.victims(fault)
+        return max([self.failover_time(fault), *(call.end for call in self.calls if call.error not in ("", REFUSED) and call.target in victims)])
 
 
 async def observe(cluster, workloads, plan):
@@ -166,17 +178,17 @@ async def observe(cluster, workloads, plan):
         await advance_workloads()
         fault = time.monotonic()
         getattr(cluster, plan.fault)()
-        while time.monotonic() < min(bystander.recovery_time() + plan.duration, fault + plan.limit):
+        while time.monotonic() < min(bystander.recovery_time(fault) + plan.duration, fault + plan.limit):
             await asyncio.sleep(0.25)
         calling.cancel()
         second_findings = await cluster.findings()
         await bystander.wait_for_calls_in_flight()
         await advance_workloads()
 
-    failover = bystander.failover_time()
+    failover, victims = bystander.failover_time(fault), bystander.victims(fault)
     first = [call for call in bystander.calls if call.end < fault]
     second = [call for call in bystander.calls if call.end >= fault and call.through != VICTIM]
-    unexcused = [call for call in second if call.target.home != VICTIM or call.begin > failover]
+    unexcused = [call for call in second if call.target not in victims or call.begin > failover]
     failed = [call for call in second if call.error]
     return Outcome([Round.of(first, first_findings), Round.of(unexcused, second_findings)], cluster.duplicates(), cluster.pauses(),
                    cluster.crashes(), None if failover == math.inf else failover - fault,

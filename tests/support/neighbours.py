@@ -9,7 +9,9 @@ import itertools
 import json
 import math
 import time
+import typing
 
+from support.backlogs import multiply_reminder
 from support.shared_cluster import NODES, VICTIM
 from support.waiting import DEADLINE
 
@@ -17,6 +19,7 @@ from support.waiting import DEADLINE
 BLOCKING_THREADS = 64
 # Just below the default of api.max-body.
 BODY_SIZE = 1_000_000
+LEDGER = "neighbour.ledger"
 
 
 async def nothing(_cluster, _load, _tally):
@@ -45,6 +48,96 @@ async def blocking_pool(cluster, _load, tally):
             while (running := await cluster.order(number, "blocker", calls=0)) < BLOCKING_THREADS:
                 await asyncio.sleep(0.05)
             tally["blocked threads"] += running
+    yield
+
+
+async def work(cluster, number, name, pause_ms=0, timeout=DEADLINE):
+    """Makes a ledger change its state through a node, and returns the status."""
+    return (await cluster.ask(number, f"grains/{LEDGER}/{name}", "google.protobuf.Int32Value", pause_ms, timeout))[0]
+
+
+async def spread(cluster, name, **order):
+    """Makes a ledger on the first node send durable messages in one transaction. Returns their number, or 0 after an error."""
+    status, reply = await cluster.ask(0, f"grains/{LEDGER}/{name}", "google.protobuf.Struct", order)
+    return reply if status == 200 else 0
+
+
+async def count_waiting(cluster, prefix):
+    """Returns the number of durable messages and reminders for the ledgers whose names begin with `prefix`."""
+    table = "goakt.messages" if cluster.database else "messages"
+    return int((await asyncio.to_thread(cluster.sql, f"SELECT count(*) FROM {table} WHERE id LIKE '{LEDGER}/{prefix}%'"))[0][0])
+
+
+async def reminders(cluster, load, tally):
+    """The reminders of 100,000 inactive grains are due at once."""
+    count = math.ceil(100_000 * load)
+    status, problem = await cluster.ask(0, f"grains/{LEDGER}/reminded", "google.protobuf.Empty", {})
+    assert status == 200, problem
+    await asyncio.to_thread(multiply_reminder, cluster.sql, f"{LEDGER}/reminded", count, on_postgres=bool(cluster.database))
+    tally["reminders due"] = count
+    yield
+    yield
+    tally["reminders left"] = await count_waiting(cluster, "reminded")
+
+
+async def backlog(cluster, load, tally):
+    """100,000 durable messages wait for one grain, which needs 20 ms for each."""
+    for _ in range(10):
+        tally["messages queued"] += await spread(cluster, "backlog", to="behind", receivers=1, sends=math.ceil(10_000 * load), pause=20)
+    yield
+    yield
+    tally["messages left"] = await count_waiting(cluster, "behind")
+
+
+async def large_transactions(cluster, load, tally):
+    """A grain commits one transaction after another, each with 10,000 durable messages for 100 grains."""
+    async def commit():
+        sent = await spread(cluster, "sender", to="sink", receivers=100, sends=math.ceil(10_000 * load), pause=0)
+        tally["large transactions" if sent else "large transactions failed"] += 1
+
+    async def keep_committing():
+        while True:
+            await asyncio.sleep(0.001 / load)
+            await commit()
+    await commit()
+    cluster.in_background(keep_committing())
+    yield
+
+
+async def locked_row(cluster, load, tally):
+    """Another client of PostgreSQL has locked the row of a grain that gets 50 calls per second."""
+    async def call(count):
+        tally["calls to the locked row"] += 1
+        await work(cluster, cluster.healthy[count % len(cluster.healthy)], "locked", timeout=2)
+    assert await work(cluster, 0, "locked") == 200
+    with cluster.database.holding(f"SELECT FROM goakt.actors WHERE id = '{LEDGER}/locked' FOR UPDATE"):
+        cluster.repeat(max(50 * load, 1), call)
+        yield
+        yield
+
+
+async def new_names(cluster, load, tally):
+    """An actor on each node tells 30,000 new grains per second to keep 16 KiB, until they have told a million."""
+    async def invent(number):
+        for _ in range(100):
+            begin = time.monotonic()
+            if number in cluster.healthy:
+                tally.update({"new names": await cluster.order(number, "namer", names=math.ceil(10_000 / len(NODES) * load), bytes=16_384)})
+            await asyncio.sleep(begin + 1 / 9 - time.monotonic())
+    await cluster.spawn_on_each("namer", "neighbour.namer")
+    for number in NODES:
+        cluster.in_background(invent(number))
+    yield
+
+
+async def crashing_request(cluster, _load, tally):
+    """A request aborts the process of a grain on the victim. Its caller retries it at the other nodes, ten times per second."""
+    async def retry(count):
+        status = await work(cluster, cluster.healthy[count % len(cluster.healthy)], "crasher", pause_ms=-1, timeout=2)
+        tally[f"retries {status}"] += 1
+    assert await work(cluster, VICTIM, "crasher") == 200
+    yield
+    cluster.repeat(10, retry)
     yield
 
 
@@ -105,4 +198,27 @@ async def hostile_bodies(cluster, load, tally):
     yield
 
 
-WORKLOADS = {"none": nothing, "flood": flood, "blocking-pool": blocking_pool, "retries": retries, "cron": cron, "bodies": hostile_bodies}
+class Workload(typing.NamedTuple):
+    run: typing.Callable
+    # The method of SharedCluster that begins the second round.
+    fault: str = "kill"
+    engines: tuple = ("sqlite", "postgres")
+    # Further flags of the nodes.
+    flags: tuple = ()
+
+
+WORKLOADS = {
+    "none": Workload(nothing),
+    "flood": Workload(flood),
+    "blocking-pool": Workload(blocking_pool),
+    "reminders": Workload(reminders),
+    "backlog": Workload(backlog),
+    "transactions": Workload(large_transactions),
+    "locked-row": Workload(locked_row, engines=("postgres",)),
+    "retries": Workload(retries),
+    # The limit stands for that of a container.
+    "names": Workload(new_names, flags=("--system.memory.limit=512MiB",)),
+    "cron": Workload(cron),
+    "bodies": Workload(hostile_bodies),
+    "crash": Workload(crashing_request, fault="expect_crash"),
+}

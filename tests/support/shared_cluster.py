@@ -4,6 +4,7 @@ import contextlib
 import itertools
 import json
 import signal
+import sqlite3
 import time
 
 from support import build
@@ -26,13 +27,18 @@ PAUSE_MESSAGES = "the store of names does not respond; actors wait until it does
 
 
 class SharedCluster:
-    """Three nodes on hosts of their own, and a fourth host with PostgreSQL and etcd. Requires root. `stack` stops them all."""
+    """Three nodes on hosts of their own, and a fourth host with PostgreSQL and etcd. Requires root. `stack` stops them all.
 
-    def __init__(self, stack, folder, store, flags=()):
+    With the engine "sqlite", the nodes share one file, and `database` is None.
+    """
+
+    def __init__(self, stack, folder, store, flags=(), engine="postgres"):
         self.folder, self.history = folder, folder / "history"
         self.history.touch()
         *self.hosts, servers = stack.enter_context(Network(len(NODES) + 1)).hosts
-        self.database = stack.enter_context(Postgres(folder, host=servers))
+        self.database = stack.enter_context(Postgres(folder, host=servers)) if engine == "postgres" else None
+        self.engine_flags = (f"--state.engine={engine}", f"--state.postgres.url={self.database.url}" if self.database else
+                             f"--state.sqlite.path={folder}/state.db")
         store_flags = stack.enter_context(Etcd(folder, host=servers)).store_flags if store == "etcd" else ()
         self.nodes = [stack.enter_context(self.start(number, *store_flags, *flags)).ready() for number in NODES]
         eventually("the cluster has formed", lambda: all(
@@ -47,7 +53,7 @@ class SharedCluster:
         seeds = ",".join(f"{host.address}:{PORTS['gossip']}" for host in self.hosts[:number + 1])
         return Node(self.folder / str(number), *(f"--plugin={build.plugin(name)}" for name in PLUGINS), "--cluster.enabled=true",
                     f"--remoting.bind={self.hosts[number].address}", "--remoting.insecure=true", f"--discovery.static.hosts={seeds}",
-                    "--state.engine=postgres", f"--state.postgres.url={self.database.url}", f"--api.listen=127.0.0.1:{API_PORT}",
+                    *self.engine_flags, f"--api.listen=127.0.0.1:{API_PORT}",
                     f"--admin.listen=127.0.0.1:{ADMIN_PORT}", "--admin.loopback-role=operator", *flags,
                     environment={"FAULTS_HISTORY": str(self.history), "FAULTS_NODE": str(number)}, preexec_fn=self.hosts[number].enter)
 
@@ -65,7 +71,18 @@ class SharedCluster:
         self.hosts[VICTIM].unplug()
         self.kill()
 
+    def expect_crash(self):
+        """The workload ends the victim itself."""
+        self.healthy.remove(VICTIM)
+
     # What clients do.
+
+    def sql(self, statement):
+        """Returns the rows of the result. Blocks."""
+        if self.database:
+            return [line.split("|") for line in self.database.sql(statement).splitlines()]
+        with contextlib.closing(sqlite3.connect(self.folder / "state.db", timeout=DEADLINE, isolation_level=None)) as file:
+            return file.execute(statement).fetchall()
 
     async def spawn(self, number, name, kind, **options):
         await asyncio.to_thread(create_actor, self.nodes[number], {"name": name, "kind": kind, "ifAbsent": True, **options})

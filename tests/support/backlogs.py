@@ -1,0 +1,20 @@
+"""Makes backlogs in a store directly, because that is much faster than through a node."""
+
+
+def multiply_reminder(run, original, count, on_postgres=False):
+    """Gives the grains ORIGINAL1 to ORIGINALcount a copy of the one reminder of `original`, and makes all of them due now.
+
+    `run` executes a statement, and returns its result as rows. Works with each layout of the tables.
+    """
+    schema, now = ("goakt.", "now()") if on_postgres else ("", "1000000000 * (strftime('%s') - 1)")
+    for table in ("messages", "wake_ups"):
+        columns = [row[0] for row in run(
+            f"SELECT column_name FROM information_schema.columns WHERE table_schema = 'goakt' AND table_name = '{table}'"
+            if on_postgres else f"SELECT name FROM pragma_table_info('{table}')") if row[0] != "n"]
+        if not columns:
+            continue
+        for time in {"due", "wake", "at"}.intersection(columns):
+            run(f"UPDATE {schema}{table} SET {time} = {now} WHERE id = '{original}'")
+        values = ", ".join("id || i" if column == "id" else column for column in columns)
+        run(f"WITH RECURSIVE numbers (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM numbers WHERE i < {count}) "
+            f"INSERT INTO {schema}{table} ({', '.join(columns)}) SELECT {values} FROM {schema}{table}, numbers WHERE id = '{original}'")
