@@ -132,7 +132,8 @@ def test_a_restart_and_a_deactivation_keep_the_state(folder):
 def test_a_reminder_that_becomes_due_during_an_outage_fires_afterwards(folder):
     with alone(folder) as node:
         ask(node, "a", "Remind", name="later", delayMs=3_600_000, amount=7)
-    assert sql(folder, "UPDATE messages SET due = 0, wake = 0 RETURNING name") == [("later",)]
+    assert sql(folder, "UPDATE messages SET due = 0 RETURNING name") == [("later",)]
+    sql(folder, "UPDATE wake_ups SET at = 0")
     with alone(folder) as node:
         eventually("the reminder activates its grain", lambda: sql(folder, "SELECT id FROM messages") == [])
         assert ask(node, "a") == 7
@@ -200,7 +201,7 @@ def test_a_member_without_the_kind_wakes_its_grains_and_cannot_have_one_spawned(
 
         ask(first, "a", "Remind", name="later", delayMs=3_600_000, amount=7)
         deactivate(first, "a")
-        sql(folder, "CREATE TRIGGER no_poll AFTER UPDATE OF due ON messages BEGIN UPDATE messages SET wake = 9e18; END")
+        sql(folder, "CREATE TRIGGER no_poll BEFORE INSERT ON wake_ups BEGIN SELECT RAISE(IGNORE); END")
         second.ctl("state", "retry", f"{KIND}/a/1")
         eventually("the reminder activates its grain", lambda: sql(folder, "SELECT id FROM messages") == [])
         assert ask(first, "a") == 7
@@ -265,7 +266,7 @@ def test_durable_messages_and_errors_reach_other_nodes(folder):
         wait_for_value(third, "b", 1)
 
         # No poll finds these messages, so only the wake-up of the sender's node delivers them.
-        sql(folder, "CREATE TRIGGER no_poll AFTER INSERT ON messages BEGIN UPDATE messages SET wake = 9e18; END")
+        sql(folder, "CREATE TRIGGER no_poll BEFORE INSERT ON wake_ups BEGIN SELECT RAISE(IGNORE); END")
         for value, target in ((2, third), (3, second), (4, first)):
             ask(first, "a", "Transfer", to="b", amount=1)
             wait_for_value(third, "b", value)

@@ -88,7 +88,7 @@ void Activation::on_success(std::vector<DueMessage> fetched) {
   in_flight_.reset();
   std::size_t bytes = 0;
   for (const DueMessage& message : fetched) bytes += message.body.size();
-  if (fetched.size() == kMaxFetched || bytes >= kMaxFetchedBytes) may_have_messages_ = true;
+  if (fetched.size() >= kMaxFetched || bytes >= kMaxFetchedBytes) may_have_messages_ = true;
   for (DueMessage& message : fetched)
     if (!is_forgotten(message) && unsettled_.insert(message.number).second)
       fetched_.push_back(std::move(message));

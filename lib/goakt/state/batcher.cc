@@ -39,7 +39,9 @@ Results load(Connection& connection, const std::vector<CallPtr>& calls) {
   std::ranges::transform(calls, ids.begin(), id_of);
   GOAKT_TRY(auto rows, connection.load(ids));
   Results::value_type results;
-  for (Loaded& row : rows) results.push_back(Response{.row = std::move(row)});
+  for (Loaded& row : rows)
+    results.push_back(row.is_locked ? Verdict(tl::unexpect, Refusal::locked)
+                                    : Verdict(Response{.row = std::move(row)}));
   return results;
 }
 

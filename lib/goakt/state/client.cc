@@ -152,7 +152,7 @@ void Client::report_loss(const Call& call) {
 }
 
 template <class T>
-void Client::repeat(BackgroundRequest& background, Result<T> (Connection::*request)(),
+void Client::repeat(BackgroundRequest& background, Result<T> (*request)(Connection&),
                     Duration (Client::*on_result)(T)) {
   const auto result = std::make_shared<Result<T>>();
   const auto execute = [admit = options_.admit, request, result](Connection& connection) {
@@ -214,16 +214,16 @@ Status Client::background_health() const {
 void Client::start_polling() {
   if (is_polling_.exchange(true)) return;
   probe_if_silent();
-  repeat(poll_, &Connection::poll, &Client::wake_polled);
-  repeat(backlog_reading_, &Connection::backlog, &Client::keep_backlog);
+  repeat(
+      poll_, +[](Connection& connection) { return connection.poll({}); }, &Client::wake_polled);
+  repeat(
+      backlog_reading_, +[](Connection& connection) { return connection.backlog(); },
+      &Client::keep_backlog);
 }
 
-Duration Client::wake_polled(std::vector<std::string> ids) {
-  const bool has_more = ids.size() >= kMaxPolled;
-  std::ranges::sort(ids);
-  ids.erase(std::unique(ids.begin(), ids.end()), ids.end());
-  for (const std::string& id : ids) host_.wake(id);
-  return has_more ? Duration::zero() : kPollInterval;
+Duration Client::wake_polled(std::vector<WakeUp> wake_ups) {
+  for (const WakeUp& wake_up : wake_ups) host_.wake(wake_up.id);
+  return kPollInterval;
 }
 
 Duration Client::keep_backlog(Backlog backlog) {

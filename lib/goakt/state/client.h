@@ -107,11 +107,11 @@ class GOAKT_API Client {
 
   // Sends the request again and again. `on_result` returns the delay until the next time.
   template <class T>
-  void repeat(BackgroundRequest& background, Result<T> (Connection::*request)(),
+  void repeat(BackgroundRequest& background, Result<T> (*request)(Connection&),
               Duration (Client::*on_result)(T));
   void record_background(BackgroundRequest& background, const Error* error, TimePoint began);
   Status health_of(const BackgroundRequest& background) const GOAKT_REQUIRES(mutex_);
-  Duration wake_polled(std::vector<std::string> ids);
+  Duration wake_polled(std::vector<WakeUp> wake_ups);
   Duration keep_backlog(Backlog backlog);
   void probe_if_silent();
 

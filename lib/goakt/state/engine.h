@@ -21,6 +21,10 @@
 //
 // The versions of a row only increase. A row that is removed leaves a tombstone, so a refused
 // request also shows whether the database has lost a version that the activation saw committed.
+//
+// An actor with waiting messages has one wake-up, which says when a poll should return it. The
+// requests that change its messages keep the wake-up current, and never wait for each other to do
+// so.
 namespace goakt::state {
 
 // The state of an actor as it is stored.
@@ -33,23 +37,25 @@ struct Value {
 struct Effect {
   // Each operation says which of the other members it uses.
   enum class Op : std::uint8_t {
-    send,  // Adds the message `body` for the actor `key`. It is due at once, and a poll returns
-           // that actor after kWakeInterval.
-    done,  // Removes the actor's message `number`.
-    fail,  // Keeps the error `key` with the message `number`, which is due again after
-           // retry_delay().
-    quarantine,  // Like `fail`, but the message is due again after kQuarantineTime.
-    forget,      // Removes the actor's reminder `key`, or all its reminders if `key` is empty.
-    remind,      // Adds the reminder `key` with the message `body`, due in `number` milliseconds.
-    event,       // Appends the event `body` of type `key` to the feed.
-    reply,       // Keeps `body` under the idempotency key `key` for `number` milliseconds.
-    release,     // Removes the actor's row if it has no state.
+    send,       // Adds the message `body` for the actor `key`. It is due at once.
+    done,       // Removes the actor's message `number`.
+    fail,       // Keeps the error `key` with the message `number`, which is due again after
+                // retry_delay().
+    give_up,    // Like `fail`, but the message becomes a dead letter, which is not due until
+                // Connection::retry_message().
+    forget,     // Removes the actor's reminder `key`, or all its reminders if `key` is empty.
+    remind,     // Adds the reminder `key` with `body` and `schedule`, due in `number` milliseconds.
+    remind_at,  // Like `remind`, but `number` is the due time, in milliseconds since 1970.
+    event,      // Appends the event `body` of type `key` to the feed.
+    reply,      // Keeps `body` under the idempotency key `key` for `number` milliseconds.
+    release,    // Removes the actor's row if it has no state.
   };
 
-  Op op;                    // what it does
-  std::string key = {};     // an id, a name, a type, an error or an idempotency key
-  std::int64_t number = 0;  // of a message, or a delay
-  std::string body = {};    // of a message, an event or a reply
+  Op op;                      // what it does
+  std::string key = {};       // an id, a name, a type, an error or an idempotency key
+  std::int64_t number = 0;    // of a message, or a delay
+  std::string body = {};      // of a message, an event or a reply
+  std::string schedule = {};  // of a recurring reminder; the database does not interpret it
 };
 
 // Returns the bytes that a state and effects take.
@@ -59,24 +65,30 @@ inline std::size_t size_of(const std::optional<Value>& state, const std::vector<
   return bytes;
 }
 
-// The maximum number of messages that one poll finds.
-inline constexpr std::size_t kMaxPolled = 1'000;
 // The maximum number of expired idempotency keys that one poll removes.
 inline constexpr std::size_t kMaxExpiredKeys = 10'000;
-// How long a poll does not return an actor again for the same message.
+// How long no poll returns an actor again, unless another of its messages becomes due.
 inline constexpr auto kWakeInterval = std::chrono::seconds(5);
 
 // How long the tombstone of a removed row is kept. Afterwards, the absence of any row that was
 // created before that one no longer counts as a loss.
 inline constexpr std::chrono::seconds kTombstoneTime = std::chrono::hours(1);
 
-// Stands for "until an operator retries it".
-inline constexpr std::chrono::seconds kQuarantineTime = std::chrono::days(36'500);
-
 // The delay of a message that fails after `earlier_failures`: 1 second, doubling up to 10 minutes.
 inline std::chrono::seconds retry_delay(int earlier_failures) {
   return std::chrono::seconds(earlier_failures < 10 ? 1 << earlier_failures : 600);
 }
+
+// A load returns at most one reminder more than this, which shows that there are too many.
+inline constexpr std::size_t kMaxLoadedReminders = 10'000;
+
+// A reminder without its message.
+struct StoredReminder {
+  std::string name;             // Effect::key
+  WallTime due{};               // see MessageRow::due
+  std::string schedule = {};    // Effect::schedule
+  bool is_dead_letter = false;  // see MessageRow::is_dead_letter
+};
 
 // The result of a load. A new row has version 0 and no state.
 struct Loaded {
@@ -88,6 +100,11 @@ struct Loaded {
   bool has_more_keys = false;  // than that
   // Distinguishes the row from earlier and later ones of the actor. It is greater for newer rows.
   std::int64_t created = 0;
+  // The actor's reminders, in the bytewise order of their names; see kMaxLoadedReminders.
+  std::vector<StoredReminder> reminders = {};
+  WallTime now{};  // by the database's clock
+  // The row was not loaded, for the reason of Refusal::locked. The other members mean nothing.
+  bool is_locked = false;
 };
 
 // Why the database refuses a Save or a Verify.
@@ -97,6 +114,9 @@ enum class Refusal : std::uint8_t {
   // The row is below the version that the request builds on, or is missing without a tombstone. The
   // database keeps a record of this; see Backlog::lost_actors.
   lost,
+  // Another transaction holds the row, so nothing of this request was applied. A Verify is never
+  // refused for this, nor is a request that is alone in its batch: that one waits for the row.
+  locked,
 };
 
 // Writes `version` with its effects, if the row has this token and the version before. If the row
@@ -119,20 +139,29 @@ using Saved = tl::expected<void, Refusal>;
 // A fetch ends after the message with which the bodies reach this size.
 inline constexpr std::size_t kMaxFetchedBytes = 1 << 20;
 
-// Checks that the row has this token and version, and fetches the first `limit` due messages.
+// Checks that the row has this token and version, and fetches due messages. They wait in three
+// queues, so that no backlog in one of them delays the others:
+//
+//   1. reminders that have not failed, in the order of their due times;
+//   2. sent messages that have not failed, in the order of their numbers;
+//   3. messages and reminders that have failed, in the order of their due times.
 struct Verify {
-  std::string id;            // of the actor
-  Uuid token;                // of its load
-  std::int64_t version = 0;  // of its last save
-  std::size_t limit = 0;     // 0 fetches nothing
-  std::int64_t created = 0;  // of its load
+  std::string id;               // of the actor
+  Uuid token;                   // of its load
+  std::int64_t version = 0;     // of its last save
+  std::size_t limit = 0;        // of messages from each queue; 0 fetches nothing
+  std::int64_t created = 0;     // of its load
+  bool only_reminders = false;  // fetches from the first queue alone
 };
 
 // A durable message or a reminder, as its receiver fetches it.
 struct DueMessage {
-  std::int64_t number = 0;    // increases in the order of the effects; never used again
+  std::int64_t number = 0;    // increases in the order of the sends; never used again
   std::string reminder = {};  // its name; empty for a message of Effect::Op::send
   std::string body = {};      // see message_body.h
+  std::string schedule = {};  // Effect::schedule
+  int attempts = 0;           // that have failed
+  WallTime fetched_at{};      // by the database's clock; only a Verify sets it
 };
 
 // Returns true if the effect removes the message because it is a reminder.
@@ -141,7 +170,7 @@ inline bool forgets(const Effect& effect, const DueMessage& message) {
          (effect.key.empty() || effect.key == message.reminder);
 }
 
-// The result of a Verify: the messages in the order of their numbers.
+// The result of a Verify: the messages of one queue after the other.
 using Verified = tl::expected<std::vector<DueMessage>, Refusal>;
 
 // Reads the reply that is stored under an idempotency key. It needs no token: a stored reply is
@@ -154,15 +183,42 @@ struct Lookup {
 // The result of a Lookup: the body, or no value if the key is unknown or has expired.
 using Found = std::optional<std::string>;
 
+// Takes wake-ups that are due.
+//
+// The kinds share the limit evenly, and earlier ones get the remainder. Half of a kind's share goes
+// to the actors whose reminders have become due last, so that a backlog does not delay them, and
+// the rest to those that have waited longest.
+struct Poll {
+  std::vector<std::string> kinds = {};  // in any case; others are neither read nor written
+  std::size_t limit = 0;                // of actors; may be 0
+};
+
+// An actor that has a due message.
+struct WakeUp {
+  std::string id;  // KIND/NAME
+  // An earlier poll has returned the actor, which has had due messages ever since.
+  bool is_repeated = false;
+};
+
 // The messages and reminders that do not get through, and the losses that await an operator.
 struct Backlog {
-  // Bounds the cost of reading it. If more rows have failed or are due, the values are too low.
-  static constexpr std::int64_t kMaxRows = 10'000;
+  // These bound the cost of reading it. Beyond them, the values can be too low.
+  static constexpr std::int64_t kMaxRows = 10'000;   // that are counted
+  static constexpr std::int64_t kMaxKinds = 1'000;   // with waiting messages
+  static constexpr std::int64_t kMaxActors = 1'000;  // of each kind, whose delay is read
 
-  std::int64_t failed = 0;       // those whose last attempt has failed
-  Duration delay{};              // how long the oldest due one has been due
-  std::int64_t lost_actors = 0;  // with a Refusal::lost that has not been acknowledged
-  std::string first_lost = {};   // the lowest of their ids
+  // A kind with wake-ups that are due, and that no poll has taken.
+  struct Kind {
+    std::string first_id;  // of the actor with the oldest one
+    Duration delay{};      // how long that has been due
+  };
+
+  std::int64_t failed = 0;        // those that wait for another attempt
+  Duration delay{};               // how long the oldest due one has been due
+  std::int64_t lost_actors = 0;   // with a Refusal::lost that has not been acknowledged
+  std::string first_lost = {};    // the lowest of their ids
+  std::int64_t dead_letters = 0;  // They count neither as failed nor as due.
+  std::vector<Kind> kinds = {};   // in the order of their names in lower case
 };
 
 // The identity and the contents of a store.
@@ -187,21 +243,22 @@ struct ActorRow {
 
 // A durable message or a reminder that has not been handled.
 struct MessageRow {
-  std::string id;          // of the receiver
-  DueMessage message;      // as the receiver fetches it
-  WallTime due{};          // by the database's clock
-  int attempts = 0;        // that have failed
-  std::string error = {};  // of the last attempt
+  std::string id;               // of the receiver
+  DueMessage message;           // as the receiver fetches it
+  WallTime due{};               // by the database's clock; for a dead letter, when it became one
+  std::string error = {};       // of the last attempt
+  bool is_dead_letter = false;  // It was given up, and has not been retried since.
 };
 
 // Selects messages, in the order of id and number.
 struct MessageQuery {
-  std::string id = {};            // empty: of all actors
-  bool only_failed = false;       // those with a failed attempt
-  bool only_reminders = false;    // those with a name
-  std::string after_id = {};      // with `after_number`, the last row of the previous page
-  std::int64_t after_number = 0;  // see `after_id`
-  std::size_t limit = 100;        // of rows
+  std::string id = {};             // empty: of all actors
+  bool only_failed = false;        // those with a failed attempt
+  bool only_reminders = false;     // those with a name
+  bool only_dead_letters = false;  // see MessageRow::is_dead_letter
+  std::string after_id = {};       // with `after_number`, the last row of the previous page
+  std::int64_t after_number = 0;   // see `after_id`
+  std::size_t limit = 100;         // of rows
 };
 
 // An entry of the feed.
@@ -241,10 +298,10 @@ class Connection {
   virtual Result<std::vector<Verified>> verify(std::span<const Verify* const> verifies) = 0;
   // Reads only.
   virtual Result<std::vector<Found>> look_up(std::span<const Lookup* const> lookups) = 0;
-  // Returns the ids, possibly repeated, of up to kMaxPolled messages whose receivers should be
-  // woken. Also gives new events their positions, and removes some expired events, keys and
-  // tombstones.
-  virtual Result<std::vector<std::string>> poll() = 0;
+  // Returns distinct actors. If they are fewer than the limit, no others are due, except for those
+  // that concurrent requests hold. Also gives new events their positions, and removes some expired
+  // events, keys and tombstones.
+  virtual Result<std::vector<WakeUp>> poll(const Poll& poll) = 0;
 
   // -- Requests of operators
 
@@ -267,7 +324,7 @@ class Connection {
   virtual Result<std::optional<ActorRow>> get_actor(std::string_view id) = 0;
   // Returns the waiting messages and reminders that match.
   virtual Result<std::vector<MessageRow>> list_messages(const MessageQuery& query) = 0;
-  // Makes a message due at once. Returns false if there is none of that number.
+  // Makes a message or a dead letter due at once. Returns false if there is none of that number.
   virtual Result<bool> retry_message(std::string_view id, std::int64_t number) = 0;
   // Returns the first events behind a position. Those that have expired or were deleted are
   // missing.

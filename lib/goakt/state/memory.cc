@@ -3,6 +3,7 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
+#include "goakt/state/memory_messages.h"
 
 #include <algorithm>
 #include <deque>
@@ -21,13 +22,6 @@ struct Actor {
   Value state = {};
 };
 
-struct WaitingMessage {
-  MessageRow row;
-  WallTime wake;
-};
-
-using MessageKey = std::pair<std::string, std::int64_t>;  // receiver and number
-
 struct Reply {
   std::string body;
   WallTime expires;
@@ -41,7 +35,7 @@ struct Tables {
   const Uuid store = Uuid::random();
   Mutex mutex = {};
   std::map<std::string, Actor, std::less<>> actors = {};
-  std::map<MessageKey, WaitingMessage> messages = {};
+  MemoryMessages messages = {};
   std::deque<EventRow> events = {};
   std::map<ReplyKey, Reply> replies = {};
   std::set<std::pair<WallTime, ReplyKey>> expiries = {};  // of the replies
@@ -49,7 +43,6 @@ struct Tables {
   std::int64_t forgotten = 0;  // the greatest key of a tombstone that has expired
   std::set<std::string> losses = {};
   std::int64_t last_created = 0;
-  std::int64_t last_message = 0;
   std::int64_t last_event = 0;
 };
 
@@ -68,7 +61,9 @@ class MemoryConnection final : public Connection {
       rows.push_back({.token = actor.token,
                       .version = actor.version,
                       .state = actor.state,
-                      .created = actor.created});
+                      .created = actor.created,
+                      .reminders = db_->messages.reminders_of(std::string(id)),
+                      .now = now()});
       read_keys(std::string(id), rows.back());
     }
     return rows;
@@ -76,6 +71,7 @@ class MemoryConnection final : public Connection {
 
   Result<std::vector<Saved>> save(std::span<const Save* const> saves) override {
     MutexLock lock(db_->mutex);
+    const WallTime time = now();
     std::vector<Saved> saved;
     for (const Save* request : saves) {
       Actor* const actor = find(request->id, request->token);
@@ -87,8 +83,9 @@ class MemoryConnection final : public Connection {
       if (!is_new) continue;
       actor->version = request->version;
       if (request->state) actor->state = *request->state;
-      for (const Effect& effect : request->effects) apply(request->id, effect);
+      for (const Effect& effect : request->effects) apply(request->id, effect, time);
     }
+    db_->messages.update_wake_ups(time);
     return saved;
   }
 
@@ -96,16 +93,11 @@ class MemoryConnection final : public Connection {
     MutexLock lock(db_->mutex);
     std::vector<Verified> results;
     for (const Verify* request : verifies) {
-      Verified& due = results.emplace_back();
       const Actor* const actor = find(request->id, request->token);
-      if (actor == nullptr || actor->version != request->version) {
-        due = refuse(request->id, request->created, request->version);
-        continue;
-      }
-      std::size_t bytes = 0;
-      for (auto it = first_of(request->id);
-           is_of(it, request->id) && due->size() < request->limit && bytes < kMaxFetchedBytes; ++it)
-        if (is_due(it->second.row)) bytes += due->emplace_back(it->second.row.message).body.size();
+      if (actor == nullptr || actor->version != request->version)
+        results.push_back(refuse(request->id, request->created, request->version));
+      else
+        results.push_back(db_->messages.fetch(*request, now()));
     }
     return results;
   }
@@ -121,14 +113,8 @@ class MemoryConnection final : public Connection {
     return results;
   }
 
-  Result<std::vector<std::string>> poll() override {
+  Result<std::vector<WakeUp>> poll(const Poll& poll) override {
     MutexLock lock(db_->mutex);
-    std::vector<std::string> ids;
-    for (auto& [key, message] : db_->messages) {
-      if (message.wake > now() || ids.size() == kMaxPolled) continue;
-      message.wake = now() + kWakeInterval;
-      ids.push_back(key.first);
-    }
     const Duration retention = db_->options.event_retention;
     while (retention.count() > 0 && !db_->events.empty() &&
            db_->events.front().at < now() - retention)
@@ -140,7 +126,7 @@ class MemoryConnection final : public Connection {
          !tombstones.empty() && tombstones.begin()->second <= now();
          tombstones.erase(tombstones.begin()))
       db_->forgotten = std::max(db_->forgotten, tombstones.begin()->first);
-    return ids;
+    return db_->messages.poll(poll, now());
   }
 
   Result<Uuid> store_id() override { return db_->store; }
@@ -156,12 +142,9 @@ class MemoryConnection final : public Connection {
 
   Result<Backlog> backlog() override {
     MutexLock lock(db_->mutex);
-    Backlog backlog{.lost_actors = std::ssize(db_->losses)};
+    Backlog backlog = db_->messages.backlog(now());
+    backlog.lost_actors = std::ssize(db_->losses);
     if (!db_->losses.empty()) backlog.first_lost = *db_->losses.begin();
-    for (const auto& [key, message] : db_->messages) {
-      if (message.row.attempts > 0) ++backlog.failed;
-      backlog.delay = std::max(backlog.delay, now() - message.row.due);
-    }
     return backlog;
   }
 
@@ -171,8 +154,8 @@ class MemoryConnection final : public Connection {
     status.keys = std::ssize(db_->replies);
     for (const auto& [id, actor] : db_->actors)
       ++(actor.state.type.empty() ? status.empty_rows : status.actors);
-    for (const auto& [key, message] : db_->messages)
-      ++(message.row.message.reminder.empty() ? status.messages : status.reminders);
+    for (const auto& [key, row] : db_->messages.rows())
+      ++(row.message.reminder.empty() ? status.messages : status.reminders);
     return status;
   }
 
@@ -196,23 +179,12 @@ class MemoryConnection final : public Connection {
 
   Result<std::vector<MessageRow>> list_messages(const MessageQuery& query) override {
     MutexLock lock(db_->mutex);
-    std::vector<MessageRow> rows;
-    for (auto it = db_->messages.upper_bound({query.after_id, query.after_number});
-         it != db_->messages.end() && rows.size() < query.limit; ++it) {
-      const MessageRow& row = it->second.row;
-      if ((query.id.empty() || row.id == query.id) && (!query.only_failed || row.attempts > 0) &&
-          (!query.only_reminders || !row.message.reminder.empty()))
-        rows.push_back(row);
-    }
-    return rows;
+    return db_->messages.list(query);
   }
 
   Result<bool> retry_message(std::string_view id, std::int64_t number) override {
     MutexLock lock(db_->mutex);
-    const auto found = db_->messages.find({std::string(id), number});
-    if (found == db_->messages.end()) return false;
-    found->second.wake = found->second.row.due = now();
-    return true;
+    return db_->messages.retry(std::string(id), number, now());
   }
 
   Result<std::int64_t> last_event() override {
@@ -248,14 +220,7 @@ class MemoryConnection final : public Connection {
   }
 
  private:
-  using Messages = std::map<MessageKey, WaitingMessage>;
-
   WallTime now() const { return (db_->clock ? *db_->clock : SystemClock::instance()).wall(); }
-
-  // A sent message is due even if the clock has stepped back, so that no later one overtakes it.
-  bool is_due(const MessageRow& row) const {
-    return row.due <= now() || (row.message.reminder.empty() && row.attempts == 0);
-  }
 
   Actor* find(const std::string& id, Uuid token) {
     const auto found = db_->actors.find(id);
@@ -277,18 +242,6 @@ class MemoryConnection final : public Connection {
     return tl::unexpected(is_lost ? Refusal::lost : Refusal::fenced);
   }
 
-  Messages::iterator first_of(const std::string& id) { return db_->messages.lower_bound({id, 0}); }
-
-  bool is_of(Messages::iterator it, const std::string& id) const {
-    return it != db_->messages.end() && it->first.first == id;
-  }
-
-  void add_message(const std::string& id, std::string reminder, std::string body, WallTime due,
-                   WallTime wake) {
-    const std::int64_t number = ++db_->last_message;
-    db_->messages[{id, number}] = {{id, {number, std::move(reminder), std::move(body)}, due}, wake};
-  }
-
   void read_keys(const std::string& id, Loaded& row) const {
     for (auto it = db_->replies.lower_bound({id, {}});
          it != db_->replies.end() && it->first.first == id && !row.has_more_keys; ++it) {
@@ -305,38 +258,26 @@ class MemoryConnection final : public Connection {
     db_->expiries.emplace(stored.expires, key);
   }
 
-  void apply(const std::string& id, const Effect& effect) {
+  void apply(const std::string& id, const Effect& effect, WallTime time) {
     switch (effect.op) {
       case Effect::Op::send:
-        return add_message(effect.key, {}, effect.body, now(), now() + kWakeInterval);
+        return db_->messages.send(effect, time);
       case Effect::Op::done:
-        db_->messages.erase({id, effect.number});
-        return;
+        return db_->messages.remove(id, effect.number);
       case Effect::Op::fail:
-      case Effect::Op::quarantine:
-        if (const auto it = db_->messages.find({id, effect.number}); it != db_->messages.end()) {
-          MessageRow& row = it->second.row;
-          it->second.wake = row.due =
-              now() + (effect.op == Effect::Op::fail ? retry_delay(row.attempts) : kQuarantineTime);
-          ++row.attempts;
-          row.error = effect.key;
-        }
-        return;
+      case Effect::Op::give_up:
+        return db_->messages.postpone_failed(id, effect, time);
       case Effect::Op::forget:
-        for (auto it = first_of(id); is_of(it, id);)
-          it = forgets(effect, it->second.row.message) ? db_->messages.erase(it) : std::next(it);
-        return;
-      case Effect::Op::remind: {
-        const WallTime due = time_after(now(), std::chrono::milliseconds(effect.number));
-        return add_message(id, effect.key, effect.body, due, due);
-      }
+        return db_->messages.forget(id, effect);
+      case Effect::Op::remind:
+      case Effect::Op::remind_at:
+        return db_->messages.remind(id, effect, time);
       case Effect::Op::event:
-        db_->events.push_back({++db_->last_event, id, {effect.key, effect.body}, now()});
+        db_->events.push_back({++db_->last_event, id, {effect.key, effect.body}, time});
         return;
       case Effect::Op::reply:
-        return add_reply(
-            {id, effect.key},
-            {effect.body, time_after(now(), std::chrono::milliseconds(effect.number))});
+        return add_reply({id, effect.key},
+                         {effect.body, time_after(time, std::chrono::milliseconds(effect.number))});
       case Effect::Op::release:
         if (const Actor& actor = db_->actors[id]; actor.state.type.empty()) {
           // No activation sees the version that the release itself has written.

@@ -76,14 +76,10 @@ Status count_crash(Connection& database, const std::string& id, std::int64_t num
   if (!row) return {};
   const bool is_repeated = row->error.starts_with(kCrashed) || row->error.starts_with(kQuarantined);
   Repair repair = drop_message(id, number);
-  repair.effects = {{is_repeated ? Effect::Op::quarantine : Effect::Op::fail,
+  repair.effects = {{is_repeated ? Effect::Op::give_up : Effect::Op::fail,
                      std::string(is_repeated ? kQuarantined : kCrashed).append(cause), number}};
   GOAKT_CHECK(apply_repair(database, repair));
   return {};
-}
-
-bool is_quarantined(const MessageRow& row) {
-  return row.attempts > 0 && row.due > SystemClock::instance().wall() + kQuarantineTime / 2;
 }
 
 Result<std::optional<std::int64_t>> apply_repair(Connection& database, const Repair& repair) {

@@ -36,8 +36,6 @@ GOAKT_API Repair cancel_reminder(const std::string& id, const std::string& name)
 // been rejected; after two crashes in a row it is quarantined. Fences the actor.
 GOAKT_API Status count_crash(Connection& database, const std::string& id, std::int64_t number,
                              std::string_view cause);
-// Returns true if the message waits for an operator to retry or drop it.
-GOAKT_API bool is_quarantined(const MessageRow& row);
 
 // Returns the version that was saved, or no value if the condition is false. The actor is not
 // fenced if the condition is false from the beginning. Errors: those of Connection, and

@@ -46,12 +46,14 @@ goakt_planted_fault(token-ignored ${memory}
   "found->second.token == token" "true")
 goakt_planted_fault(removed-row-reported-as-lost ${memory}
   "!db_->tombstones.contains(created)" "true")
-goakt_planted_fault(reminder-fetched-early ${memory}
-  "is_due(it->second.row)" "true")
-goakt_planted_fault(messages-not-polled ${memory}
-  "message.wake > now()" "true")
 goakt_planted_fault(load-misses-keys-of-running-save ${memory}
   "it->second.expires <= now()" "it->second.expires > now() + std::chrono::milliseconds(3600000 - 50)")
+
+set(messages state/memory_messages.cc)
+goakt_planted_fault(reminder-fetched-early ${messages}
+  "it->due > now" "false")
+goakt_planted_fault(messages-not-polled ${messages}
+  "first != last" "false")
 
 set(durability actor/durability/durability.cc)
 goakt_planted_fault(no-rollback ${durability}

@@ -73,8 +73,8 @@ class Database::Attempt final : public db::Connection {
     return respond([&] { return *db_.connection_->look_up(lookups); });
   }
 
-  Result<std::vector<std::string>> poll() override {
-    return respond([&] { return *db_.connection_->poll(); });
+  Result<std::vector<db::WakeUp>> poll(const db::Poll& poll) override {
+    return respond([&] { return *db_.connection_->poll(poll); });
   }
 
   Result<db::Backlog> backlog() override { return db::Backlog(); }

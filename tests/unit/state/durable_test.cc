@@ -617,7 +617,7 @@ TEST_CASE_FIXTURE(Fixture, "a rejected durable message is retried, and later one
   kit.advance(2s);
   CHECK(stored("b") == "x");
   REQUIRE(messages().size() == 1);
-  CHECK(messages()[0].attempts == 2);
+  CHECK(messages()[0].message.attempts == 2);
   CHECK(messages()[0].error == "not now");
   Journal::refuses = false;
   kit.advance(2s);

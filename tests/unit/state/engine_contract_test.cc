@@ -84,13 +84,37 @@ Ids sorted(Ids ids) {
   return ids;
 }
 
-Ids polled(Connection& db) {
-  return sorted(value_of(db.poll()));
+Ids polled(Connection& db, const Poll& poll = {{"a", "b"}, 100}) {
+  Ids ids;
+  for (const WakeUp& wake_up : value_of(db.poll(poll))) ids.push_back(wake_up.id);
+  return sorted(ids);
+}
+
+// Returns one send for each of `count` actors of a kind.
+std::vector<Effect> sends_to_many(const std::string& kind, int count) {
+  std::vector<Effect> sends;
+  for (int i = 0; i < count; ++i) sends.push_back(send_to(kind + "/" + std::to_string(i), "x"));
+  return sends;
+}
+
+// Checks that no poll returns what one after `since` has taken. The clock of a real database runs
+// on, and the machine may have been so slow that the wake-ups are due again.
+void check_taken(TestStore& store, Connection& db, WallTime since) {
+  const Ids ids = polled(db);
+  CHECK((ids.empty() || store.now() - since >= kWakeInterval));
+}
+
+// For any thread. On a busy machine, a save can time out while another one extends a table.
+void commit_beside_others(Writer& actor, std::vector<Effect> effects) {
+  const Save save = actor.next(std::move(effects));
+  Result<bool> saved = actor.try_save(save);
+  if (!saved && saved.error().is(ErrorCode::request_timeout)) saved = actor.try_save(save);
+  CHECK(saved.value_or(false));
 }
 
 // Returns the events as POSITION=BODY.
 std::string feed(Connection& db, std::int64_t after = 0, std::size_t limit = 100) {
-  value_of(db.poll());
+  value_of(db.poll({}));
   std::string text;
   for (const EventRow& row : value_of(db.list_events(after, limit)))
     text += (text.empty() ? "" : " ") + std::to_string(row.position) + "=" + row.event.bytes;
@@ -235,6 +259,61 @@ ON_EACH_ENGINE("messages keep their order if the clock steps back") {
   CHECK(actor.due() == "xy");
 }
 
+ON_EACH_ENGINE("a fetch takes reminders, new messages and retries, each up to the limit") {
+  Writer actor(db, "a/1");
+  actor.commit(std::vector(200, send_to("a/1", "f")));
+  std::vector<Effect> failures;
+  for (const DueMessage& message : actor.fetch())
+    failures.push_back({Op::fail, "no", message.number});
+  actor.commit(failures);
+  Writer(db, "a/2").commit({send_to("a/1", "x"), send_to("a/1", "y"), send_to("a/1", "z")});
+  actor.commit({reminder("c", 3min, "3"), reminder("a", 1min, "1"), reminder("b", 2min, "2")});
+  store.pass(1h);
+  CHECK(actor.due(2) == "12xyff");
+
+  const WallTime begin = store.now();
+  const std::vector<DueMessage> due = actor.fetch(1);
+  CHECK(due.at(1).attempts == 0);
+  CHECK(due.at(2).attempts == 1);
+  check_time(store, due.at(0).fetched_at, begin, 0s);
+
+  const Verify reminders{actor.id, actor.row.token, actor.row.version, 10, actor.row.created, true};
+  const Verify* const requests[] = {&reminders};
+  CHECK(value_of(db.verify(requests)).at(0).value().size() == 3);
+}
+
+ON_EACH_ENGINE("a message that is given up is a dead letter until it is retried") {
+  Writer actor(db, "a/1");
+  actor.commit({reminder("r", 0s, "x")});
+  const std::int64_t number = actor.fetch().at(0).number;
+  const WallTime begin = store.now();
+  actor.commit({{Op::give_up, "never", number}, send_to("c/1", "notice")});
+  const MessageRow row = value_of(db.list_messages({.only_dead_letters = true})).at(0);
+  CHECK(row.is_dead_letter);
+  CHECK(row.error == "never");
+  CHECK(row.message.attempts == 1);
+  check_time(store, row.due, begin, 0s);
+  CHECK(listed(db, {.only_dead_letters = true}) == "x");
+  CHECK(listed(db, {.only_failed = true}) == "x");
+  Writer sender(db, "c/1");
+  sender.commit({{Op::done, {}, sender.fetch().at(0).number}});
+
+  store.pass(24h);
+  CHECK(actor.due() == "");
+  CHECK(polled(db).empty());
+  const Backlog backlog = value_of(db.backlog());
+  CHECK(backlog.dead_letters == 1);
+  CHECK(backlog.failed == 0);
+  CHECK(backlog.delay == 0s);
+  Writer again(db, "a/1");
+  CHECK(again.row.reminders.at(0).is_dead_letter);
+
+  CHECK(value_of(db.retry_message("a/1", number)));
+  CHECK(listed(db, {.only_dead_letters = true}) == "");
+  CHECK(polled(db) == Ids{"a/1"});
+  CHECK(again.due() == "x");
+}
+
 ON_EACH_ENGINE("a failed message is due again after a growing delay") {
   Writer actor(db, "a/1");
   actor.commit({send_to("a/1", "x"), send_to("a/1", "y")});
@@ -244,7 +323,7 @@ ON_EACH_ENGINE("a failed message is due again after a growing delay") {
     const std::string error = "error " + std::to_string(failures);
     actor.commit({{Op::fail, error, number}});
     const MessageRow row = value_of(db.list_messages({})).at(0);
-    REQUIRE(row.attempts == failures + 1);
+    REQUIRE(row.message.attempts == failures + 1);
     CHECK(row.error == error);
     check_time(store, row.due, begin, retry_delay(failures));
   }
@@ -265,7 +344,7 @@ ON_EACH_ENGINE("a message that crashes twice in a row waits for an operator") {
   for (const bool is_repeated : {false, true}) {
     REQUIRE(count_crash(db, "a/2", number, "SIGSEGV"));
     CHECK(row().error.ends_with("SIGSEGV"));
-    CHECK(is_quarantined(row()) == is_repeated);
+    CHECK(row().is_dead_letter == is_repeated);
     store.pass(24h);
     CHECK(Writer(db, "a/2").due() == (is_repeated ? "" : "x"));
   }
@@ -286,8 +365,31 @@ ON_EACH_ENGINE("a reminder is due after its delay") {
   CHECK(actor.fetch().at(0).reminder == "now");
   CHECK(polled(db) == Ids{"a/1"});
   store.pass(1h);
-  CHECK(actor.due() == "xy");
-  CHECK(polled(db) == Ids{"a/1", "a/1"});
+  CHECK(actor.due() == "yx");
+  CHECK(polled(db) == Ids{"a/1"});
+}
+
+ON_EACH_ENGINE("a load lists the reminders with their times and schedules") {
+  const auto at = std::chrono::floor<std::chrono::milliseconds>(store.now() + 1h);
+  Writer(db, "a/1").commit({{Op::remind_at, "b", at.time_since_epoch().count(), "x", "hourly"},
+                            reminder("B", 2h, "y"),
+                            {Op::remind_at, ".past", 1'000},
+                            send_to("a/1", "m"),
+                            reply("k", "kept")});
+  Writer(db, "a/2").commit({reminder("other", 1h, "z")});
+  CHECK(polled(db, {{"a"}, 1}) == Ids{"a/1"});
+
+  const WallTime begin = store.now();
+  Writer actor(db, "a/1");
+  check_time(store, actor.row.now, begin, 0s);
+  CHECK(actor.row.keys == Ids{"k"});
+  Ids listing;
+  for (const StoredReminder& each : actor.row.reminders)
+    listing.push_back(each.name + "=" + each.schedule);
+  CHECK(listing == Ids{".past=", "B=", "b=hourly"});
+  CHECK(actor.row.reminders.at(2).due == at);
+  store.pass(1h);
+  CHECK(actor.fetch().at(1).schedule == "hourly");
 }
 
 ON_EACH_ENGINE("an actor forgets only its own reminders") {
@@ -341,7 +443,7 @@ ON_EACH_ENGINE("a row that was fenced, released or pruned does not count as lost
       CHECK(actor->refusal() == Refusal::fenced);
     }
     store.pass(2 * kTombstoneTime);
-    value_of(db.poll());
+    value_of(db.poll({}));
   }
   CHECK(value_of(db.backlog()).lost_actors == 0);
 }
@@ -393,7 +495,7 @@ ON_EACH_ENGINE("a key expires, can be used again, and is removed by a poll") {
   CHECK(actor.row.keys == Ids{"k3"});
   CHECK(actor.reply("k1") == "(none)");
   actor.commit({reply("k1", "new")});
-  value_of(db.poll());
+  value_of(db.poll({}));
   CHECK(value_of(db.status()).keys == 2);
   CHECK(actor.reply("k1") == "new");
 }
@@ -440,30 +542,182 @@ TEST_CASE("PostgreSQL: a load returns the keys of the save that it has waited fo
   CHECK(value_of(std::move(rows)).at(0).keys == Ids{"k"});
 }
 
-ON_EACH_ENGINE("a poll returns the receiver of a waiting message at intervals") {
-  WallTime begin = store.now();
-  Writer(db, "a/1").commit({send_to("b/1", "x")});
-  for (int round = 0; round < 2; ++round) {
-    const Ids early = polled(db);
-    // The clock of a real database runs on, and the machine may have been that slow.
-    CHECK((early.empty() || store.now() - begin >= kWakeInterval));
+ON_EACH_ENGINE("a receiver has one wake-up, which a poll repeats at intervals") {
+  Writer sender(db, "a/1");
+  for (int i = 0; i < 3; ++i) sender.commit(std::vector(100, send_to("b/1", "x")));
+  for (const bool is_repeated : {false, true}) {
+    const WallTime begin = store.now();
+    const std::vector<WakeUp> wake_ups = value_of(db.poll({{"b"}, 100}));
+    REQUIRE(wake_ups.size() == 1);
+    CHECK(wake_ups[0].id == "b/1");
+    CHECK(wake_ups[0].is_repeated == is_repeated);
+    check_taken(store, db, begin);
     store.pass(kWakeInterval);
-    begin = store.now();
-    CHECK(polled(db) == Ids{"b/1"});
+  }
+
+  Writer receiver(db, "b/1");
+  std::vector<Effect> all;
+  for (const DueMessage& message : receiver.fetch(300))
+    all.push_back({Op::done, {}, message.number});
+  receiver.commit(all);
+  CHECK(value_of(db.backlog()).kinds.empty());
+  sender.commit({send_to("b/1", "x")});
+  CHECK(!value_of(db.poll({{"b"}, 1})).at(0).is_repeated);
+}
+
+ON_EACH_ENGINE("a wake-up that was taken is due again as soon as another message is") {
+  Writer actor(db, "a/1");
+  actor.commit({send_to("a/1", "x"), send_to("a/1", "y"), send_to("a/1", "z")});
+  const std::vector<DueMessage> due = actor.fetch();
+  const WallTime begin = store.now();
+  CHECK(polled(db) == Ids{"a/1"});
+  actor.commit({{Op::done, {}, due.at(0).number}});
+  check_taken(store, db, begin);
+
+  for (const Effect& effect : {send_to("a/1", "w"), reminder("now", 0s, "r")}) {
+    actor.commit({effect});
+    CHECK(polled(db) == Ids{"a/1"});
+  }
+  for (const Effect& effect :
+       {reminder("soon", 1s, "r"), Effect{Op::fail, "no", due.at(1).number}}) {
+    actor.commit({effect});
+    store.pass(1s);
+    CHECK(polled(db) == Ids{"a/1"});
   }
 }
 
-ON_EACH_ENGINE("a poll returns a limited number of messages, and the next one the others") {
-  std::vector<Effect> effects;
-  for (std::size_t i = 0; i < kMaxPolled + 10; ++i)
-    effects.push_back(send_to("b/" + std::to_string(i), "x"));
-  Writer(db, "a/1").commit(effects);
-  store.pass(1h);
-  const Ids first = polled(db);
-  CHECK(first.size() == kMaxPolled);
+ON_EACH_ENGINE("a save does not postpone the wake-up of a message that it has not seen") {
+  Writer actor(db, "a/1");
+  actor.commit({send_to("a/1", "x"), reminder("r", 1min, "y")});
+  const std::int64_t number = actor.fetch().at(0).number;
+  CHECK(polled(db) == Ids{"a/1"});
+  store.pass(1min);
+  actor.commit({{Op::done, {}, number}});
+  CHECK(polled(db) == Ids{"a/1"});
+}
+
+ON_EACH_ENGINE("a poll takes only its kinds, up to its limit, and the next one the others") {
+  Writer sender(db, "a/1");
+  sender.commit(sends_to_many("Big", 30));
+  sender.commit({send_to("other/1", "x")});
+  CHECK(polled(db, {{"big"}, 0}).empty());
+  CHECK(polled(db, {{}, 10}).empty());
+  const Ids first = polled(db, {{"big"}, 20});
+  CHECK(first.size() == 20);
   std::set<std::string> all(first.begin(), first.end());
-  for (const std::string& id : polled(db)) all.insert(id);
-  CHECK(all.size() == effects.size());
+  for (const std::string& id : polled(db, {{"BIG"}, 10})) all.insert(id);
+  CHECK(all.size() == 30);
+  CHECK(!all.contains("other/1"));
+}
+
+ON_EACH_ENGINE("the kinds share the limit of a poll") {
+  Writer sender(db, "a/1");
+  sender.commit(sends_to_many("b", 30));
+  store.pass(1h);
+  sender.commit(sends_to_many("c", 30));
+  sender.commit(sends_to_many("d", 2));
+  std::string kinds;
+  for (const std::string& id : polled(db, {{"a", "b", "c", "d"}, 11})) kinds += id.front();
+  CHECK(kinds == "bbbbbccccdd");
+}
+
+ON_EACH_ENGINE("a reminder that has just become due passes a backlog of its kind") {
+  for (int i = 0; i < 4; ++i)
+    Writer(db, "a/old" + std::to_string(i)).commit({reminder("r", 1min * (i + 1), "x")});
+  Writer(db, "a/new").commit({reminder("r", 1h, "x")});
+  store.pass(2h);
+  Writer(db, "b/1").commit(sends_to_many("a", 10));
+  CHECK(polled(db, {{"a"}, 2}) == Ids{"a/new", "a/old0"});
+}
+
+ON_EACH_ENGINE("the backlog names the kinds whose wake-ups no poll takes") {
+  Writer sender(db, "a/1");
+  sender.commit({send_to("Missing/2", "x"), reminder("r", 24h, "x")});
+  store.pass(1h);
+  sender.commit({send_to("Missing/1", "x"), send_to("b/1", "x")});
+  const Backlog backlog = value_of(db.backlog());
+  REQUIRE(backlog.kinds.size() == 2);
+  CHECK(backlog.kinds[0].first_id == "b/1");
+  CHECK(backlog.kinds[1].first_id == "Missing/2");
+  CHECK(backlog.kinds[1].delay >= 1h);
+}
+
+ON_EACH_ENGINE("no wake-up is lost while senders, the receiver and polls overlap") {
+  constexpr int kSenders = 3, kSaves = 25;
+  std::atomic<int> running = kSenders;
+  std::vector<std::jthread> threads;
+  for (int i = 0; i < kSenders; ++i) {
+    std::shared_ptr<Connection> connection = store.connect();
+    threads.emplace_back(
+        [&running, connection, i, actor = Writer(*connection, "a/" + std::to_string(i))]() mutable {
+          // In both orders, so that locks on the receivers would deadlock.
+          for (int n = 0; n < kSaves; ++n)
+            commit_beside_others(actor, {send_to("b/" + std::to_string(i % 2), "x"),
+                                         send_to("b/" + std::to_string(1 - i % 2), "x")});
+          --running;
+        });
+  }
+
+  // The receivers fetch only when a poll returns them, and no wake-up has the time to lapse.
+  int received = 0;
+  for (bool is_last = false; !is_last;) {
+    is_last = running == 0;
+    for (const std::string& id : polled(db)) {
+      Writer receiver(db, id);
+      std::vector<Effect> all;
+      for (const DueMessage& message : receiver.fetch())
+        all.push_back({Op::done, {}, message.number});
+      received += static_cast<int>(all.size());
+      commit_beside_others(receiver, all);
+    }
+    std::this_thread::sleep_for(1ms);
+  }
+  CHECK(received == 2 * kSenders * kSaves);
+}
+
+TEST_CASE("PostgreSQL: a sender waits for no row of its receiver") {
+  if (!PostgresStore::is_installed()) return;
+  PostgresStore store;
+  const auto db = store.connect();
+  Writer sender(*db, "a/1"), receiver(*db, "b/1");
+  sender.commit({send_to("b/1", "x")});
+  // This is what a save of the receiver has done before its commit.
+  store.sql(
+      "BEGIN; SELECT FROM goakt.actors WHERE id = 'b/1' FOR UPDATE; "
+      "DELETE FROM goakt.messages; DELETE FROM goakt.wake_ups");
+  sender.commit({send_to("b/1", "y")});
+  sender.commit({send_to("b/1", "z")});
+  store.sql("COMMIT");
+  CHECK(store.sql("SELECT count(*) FROM goakt.wake_ups") == "1");
+  CHECK(polled(*db) == Ids{"b/1"});
+  CHECK(receiver.due() == "yz");
+}
+
+TEST_CASE("PostgreSQL: a locked row is left out of its batch, but a single request waits for it") {
+  if (!PostgresStore::is_installed()) return;
+  PostgresStore store;
+  const auto db = store.connect();
+  Writer locked(*db, "a/1"), other(*db, "a/2");
+  store.sql("BEGIN; SELECT FROM goakt.actors WHERE id = 'a/1' FOR UPDATE");
+  const Save first = locked.next({send_to("b/1", "x"), event("x")});
+  const Save second = other.next({send_to("b/1", "y")});
+  const Save* const saves[] = {&first, &second};
+  const std::vector<Saved> saved = value_of(db->save(saves));
+  CHECK((!saved.at(0) && saved.at(0).error() == Refusal::locked));
+  CHECK(saved.at(1).has_value());
+  CHECK(listed(*db) == "y");
+  check_error(locked.try_save(first), ErrorCode::request_timeout, "lock timeout");
+
+  const std::string_view ids[] = {"a/1", "a/2", "a/3"};
+  const std::vector<Loaded> rows = value_of(db->load(ids));
+  CHECK((rows.at(0).is_locked && !rows.at(1).is_locked && !rows.at(2).is_locked));
+  CHECK(rows.at(1).version == 1);
+  check_error(db->load({ids, 1}), ErrorCode::request_timeout, "lock timeout");
+
+  store.sql("ROLLBACK");
+  CHECK(locked.save(first));
+  CHECK(listed(*db) == "yx");
+  CHECK(feed(*db) == "1=x");
 }
 
 ON_EACH_ENGINE("events are listed by position") {
@@ -518,22 +772,21 @@ ON_EACH_ENGINE("a reader of the feed misses nothing while several nodes write an
   std::vector<std::jthread> threads;
   for (int i = 0; i < kWriters; ++i) {
     std::shared_ptr<Connection> connection = nodes[i % 2]->connect();
-    threads.emplace_back([&running, connection,
-                          actor = Writer(*connection, "a/" + std::to_string(i))]() mutable {
-      for (int n = 0; n < 2 * kSaves; n += 2) {
-        CHECK(actor.try_save(actor.next({event(std::to_string(n)), event(std::to_string(n + 1))}))
-                  .value_or(false));
-        CHECK(connection->poll().has_value());
-      }
-      --running;
-    });
+    threads.emplace_back(
+        [&running, connection, actor = Writer(*connection, "a/" + std::to_string(i))]() mutable {
+          for (int n = 0; n < 2 * kSaves; n += 2) {
+            commit_beside_others(actor, {event(std::to_string(n)), event(std::to_string(n + 1))});
+            CHECK(connection->poll({}).has_value());
+          }
+          --running;
+        });
   }
 
   std::int64_t position = 0;
   std::map<std::string, int> counts;
   for (bool is_last = false; !is_last;) {
     is_last = running == 0;
-    value_of(db.poll());
+    value_of(db.poll({}));
     for (const EventRow& row : value_of(db.list_events(position, 1000))) {
       REQUIRE(row.position == ++position);
       REQUIRE(row.event.bytes == std::to_string(counts[row.id]++));
@@ -549,11 +802,11 @@ ON_EACH_ENGINE("ids, names, types, bodies and errors may contain any bytes") {
   REQUIRE(actor.save(actor.next(
       {send_to(actor.id, bytes), reminder(bytes, 0s, bytes), {Op::event, bytes, 0, bytes}},
       Value{bytes, bytes})));
-  CHECK(polled(db).at(0) == actor.id);
+  CHECK(polled(db) == Ids{actor.id});
   CHECK(actor.due() == bytes + bytes);
-  CHECK(actor.fetch().at(1).reminder == bytes);
+  CHECK(actor.fetch().at(0).reminder == bytes);
 
-  actor.commit({{Op::fail, bytes, actor.fetch().at(0).number}, {Op::forget, bytes}});
+  actor.commit({{Op::fail, bytes, actor.fetch().at(1).number}, {Op::forget, bytes}});
   const std::vector<MessageRow> messages = value_of(db.list_messages({.id = actor.id}));
   REQUIRE(messages.size() == 1);
   CHECK(messages[0].id == actor.id);
@@ -606,8 +859,8 @@ ON_EACH_ENGINE("operators list and read actors without fencing them") {
 
 ON_EACH_ENGINE("operators list and retry messages") {
   Writer actor(db, "a/2");
-  actor.commit(
-      {send_to("a/3", "z"), send_to("a/2", "x"), reminder("r", 1h, "y"), send_to("a/1", "w")});
+  actor.commit({send_to("a/3", "z"), send_to("a/2", "x"), send_to("a/1", "w")});
+  actor.commit({reminder("r", 1h, "y")});
   const std::int64_t number = actor.fetch().at(0).number;
   actor.commit(std::vector<Effect>(11, {Op::fail, "no", number}));
 
@@ -646,7 +899,7 @@ ON_EACH_ENGINE("the status counts rows, and pruning fences actors without a stat
   CHECK(status.empty_rows == 2);
   CHECK(status.messages == 3);
   CHECK(status.reminders == 4);
-  CHECK(polled(db).size() == 3);  // That postpones the wake-ups, but not the messages.
+  CHECK(polled(db).size() == 2);  // That postpones the wake-ups, but not the messages.
   const Backlog backlog = value_of(db.backlog());
   CHECK(backlog.failed == 1);
   CHECK(backlog.delay >= 1h);

@@ -11,6 +11,7 @@
 #include <iterator>
 #include <latch>
 #include <thread>
+#include <type_traits>
 
 namespace engine_test {
 namespace {
@@ -56,12 +57,13 @@ void check_migrated(Connection& db) {
   CHECK(actor.row.state.bytes == "one");
   CHECK(actor.row.keys == std::vector<std::string>{"key"});
   CHECK(actor.reply("key") == "kept");
+  CHECK(value_of(db.poll({{"a"}, 10})).at(0).id == "a/1");
   CHECK(actor.due() == "m");
   CHECK(value_of(db.list_messages({.only_reminders = true})).at(0).message.body == "r");
 
   actor.commit({{Effect::Op::done, {}, actor.fetch().at(0).number},
                 {Effect::Op::event, "test.Event", 0, "second"}});
-  value_of(db.poll());
+  value_of(db.poll({}));
   const std::vector<EventRow> events = value_of(db.list_events(0, 10));
   REQUIRE(events.size() == 2);
   CHECK(events[0].event.bytes == "first");
@@ -88,6 +90,29 @@ TEST_CASE("layout: a store of release 1.2.0 is migrated once if several nodes st
     threads.clear();
     CHECK(value_of(nodes[0]->owner()) == "shop");
     check_migrated(*nodes[0]);
+  });
+}
+
+TEST_CASE("layout: a migration gives each receiver a wake-up, and keeps quarantined messages") {
+  on_sql_engines([](auto& store) {
+    fill_as_1_2(store);
+    const bool is_sqlite = std::is_same_v<decltype(store), SqliteStore&>;
+    const std::string in_a_century =
+        is_sqlite ? "(strftime('%s', 'now') + 36500 * 86400) * 1000000000" : "now() + '36500 days'";
+    const std::string copy = "INSERT INTO messages (id, name, body, wake, attempts, due) SELECT ";
+    const std::string of_first = " FROM messages WHERE n = 1";
+    store.sql(copy + "'Big/1', name, body, wake, 0, due" + of_first);
+    store.sql(copy + "'Big/1', name, body, wake, 0, due" + of_first);
+    store.sql(copy + "'a/2', name, body, wake, 2, " + in_a_century + of_first);
+
+    const auto db = store.connect();
+    const std::vector<MessageRow> dead = value_of(db->list_messages({.only_dead_letters = true}));
+    REQUIRE(dead.size() == 1);
+    CHECK(dead[0].id == "a/2");
+    CHECK(dead[0].due < store.now() + 24h);
+    CHECK(store.sql("SELECT count(*) FROM wake_ups") == "2");
+    CHECK(value_of(db->poll({{"big"}, 10})).at(0).id == "Big/1");
+    CHECK(Writer(*db, "Big/1").due() == "mm");
   });
 }
 
@@ -123,8 +148,8 @@ TEST_CASE("layout: a store refuses all systems but its first, until it is reassi
     const auto bank = engine->connect("bank");
     Writer actor(*shop, "a/1");
     actor.write("one");
-    check_error(bank->poll(), ErrorCode::state_unavailable, R"("shop", not to "bank")");
-    check_error(bank->poll(), ErrorCode::state_unavailable, "goaktctl state reassign");
+    check_error(bank->poll({}), ErrorCode::state_unavailable, R"("shop", not to "bank")");
+    check_error(bank->poll({}), ErrorCode::state_unavailable, "goaktctl state reassign");
 
     REQUIRE(engine->connect()->reassign("bank").has_value());
     check_all_refused(actor, R"("bank", not to "shop")");
@@ -138,10 +163,10 @@ TEST_CASE("layout: expired tombstones are removed") {
     const auto db = store.connect();
     CHECK(value_of(apply_repair(*db, delete_state("a/1"))));
     Writer(*db, "a/2").commit({{Effect::Op::release}});
-    value_of(db->poll());
+    value_of(db->poll({}));
     CHECK(store.sql("SELECT count(*) FROM tombstones") == "1");
     store.pass(2 * kTombstoneTime);
-    value_of(db->poll());
+    value_of(db->poll({}));
     CHECK(store.sql("SELECT count(*) FROM tombstones") == "0");
   });
 }
@@ -169,6 +194,17 @@ TEST_CASE("PostgreSQL: a check refuses an unsafe server also before the migratio
   store.sql("ALTER DATABASE " + store.name + " SET synchronous_commit = off");
   check_error(store.open(kPatient)->check("shop"), ErrorCode::state_unavailable,
               "synchronous_commit = off");
+}
+
+TEST_CASE("PostgreSQL: a check accepts a store of layout 2") {
+  if (!PostgresStore::is_installed()) return;
+  PostgresStore store;
+  value_of(store.open(kPatient)->connect("shop")->store_id());
+  // The function `guard`, which is all that a check calls, is the same in that layout.
+  store.sql("UPDATE goakt.meta SET layout = 2");
+  CHECK(store.open(kPatient)->check("shop").has_value());
+  check_error(store.open(kPatient)->check("bank"), ErrorCode::state_unavailable, "belongs to");
+  CHECK(store.sql("SELECT layout FROM goakt.meta") == "2");
 }
 
 TEST_CASE("PostgreSQL: a connection does not wait for a long migration") {
@@ -246,7 +282,7 @@ TEST_CASE("PostgreSQL: each schema has a store of its own") {
     CHECK(actor.row.version == 0);
     actor.write(schema);
     actor.commit({{Effect::Op::event, "t"}});
-    value_of(db->poll());
+    value_of(db->poll({}));
     CHECK(value_of(db->status()).last_event == 1);
   }
   for (const std::string& schema :

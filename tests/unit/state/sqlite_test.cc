@@ -76,8 +76,11 @@ TEST_CASE("SQLite: nodes that create a store at once get the same") {
 TEST_CASE("SQLite: a poll of many messages needs no temporary file") {
   SqliteStore store;
   const auto db = store.connect();
-  const Effect message{Effect::Op::send, "b/1", 0, std::string(200, 'x')};
-  Writer(*db, "a/1").commit(std::vector(kMaxPolled, message));
+  constexpr std::size_t kReceivers = 1'000;
+  std::vector<Effect> sends;
+  for (std::size_t i = 0; i < kReceivers; ++i)
+    sends.push_back({Effect::Op::send, "b/" + std::to_string(i), 0, std::string(200, 'x')});
+  Writer(*db, "a/1").commit(sends);
   store.pass(1h);
 
   // SQLite unlinks its temporary files at once, so they show only in the time of their directory.
@@ -86,9 +89,9 @@ TEST_CASE("SQLite: a poll of many messages needs no temporary file") {
   fs::last_write_time(directory, fs::last_write_time(directory) - 1h);
   const auto before = fs::last_write_time(directory);
   sqlite3_temp_directory = directory.data();
-  auto polled = db->poll();
+  auto polled = db->poll({{"b"}, kReceivers});
   sqlite3_temp_directory = nullptr;
-  CHECK(value_of(std::move(polled)).size() == kMaxPolled);
+  CHECK(value_of(std::move(polled)).size() == kReceivers);
   CHECK((fs::last_write_time(directory) == before));
 }
 
@@ -128,11 +131,12 @@ TEST_CASE(
   SqliteStore store;
   const auto db = store.connect({.timeout = 50ms, .event_retention = 1h});
   Writer actor(*db, "a/1");
-  actor.commit({{Effect::Op::remind, "r", 3'600'000}, {Effect::Op::event, "t"}});
+  actor.commit(
+      {{Effect::Op::remind, "r", 3'600'000}, {Effect::Op::send, "b/1"}, {Effect::Op::event, "t"}});
 
   store.sql("BEGIN IMMEDIATE");
   CHECK(actor.is_current());
-  CHECK(value_of(db->poll()).empty());
+  CHECK(value_of(db->poll({{"a"}, 10})).empty());
   const Save save = actor.next();
   check_error(actor.try_save(save), ErrorCode::state_unavailable, "database is locked");
   store.sql("ROLLBACK");

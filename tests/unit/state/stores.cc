@@ -72,7 +72,7 @@ std::shared_ptr<Engine> SqliteStore::open(const EngineOptions& options) {
 
 void SqliteStore::pass(std::chrono::seconds time) {
   const std::string shift = " - " + std::to_string(Duration(time).count());
-  sql("UPDATE messages SET due = due" + shift + ", wake = wake" + shift +
+  sql("UPDATE messages SET due = due" + shift + "; UPDATE wake_ups SET at = at" + shift +
       "; UPDATE events SET at = at" + shift + "; UPDATE replies SET expires = expires" + shift +
       "; UPDATE tombstones SET expires = expires" + shift);
 }
@@ -128,9 +128,10 @@ std::shared_ptr<Engine> PostgresStore::open(const EngineOptions& options) {
 
 void PostgresStore::pass(std::chrono::seconds time) {
   const std::string shift = " - interval '" + std::to_string(time.count()) + " seconds'";
-  sql("UPDATE goakt.messages SET due = due" + shift + ", wake = wake" + shift +
-      "; UPDATE goakt.events SET at = at" + shift + "; UPDATE goakt.replies SET expires = expires" +
-      shift + "; UPDATE goakt.tombstones SET expires = expires" + shift);
+  sql("UPDATE goakt.messages SET due = due" + shift + "; UPDATE goakt.wake_ups SET at = at" +
+      shift + "; UPDATE goakt.events SET at = at" + shift +
+      "; UPDATE goakt.replies SET expires = expires" + shift +
+      "; UPDATE goakt.tombstones SET expires = expires" + shift);
 }
 
 std::string PostgresStore::sql(const std::string& statements) {
@@ -156,7 +157,7 @@ void check_all_refused(Writer& writer, std::string_view text) {
   refused(writer.try_save({writer.id, writer.row.token, writer.row.version + 1}));
   refused(writer.try_verify());
   refused(writer.try_look_up("key"));
-  refused(db.poll());
+  refused(db.poll({}));
   refused(db.store_id());
   refused(db.status());
   refused(db.backlog());

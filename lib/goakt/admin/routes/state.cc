@@ -285,8 +285,8 @@ ProblemDetails no_message(const std::string& id) {
 Json stored_message_json(const state::MessageRow& row, const StateStore& store, Role role) {
   Json json;
   json.set("kind", "StoredMessage").set("id", row.id + "/" + std::to_string(row.message.number));
-  json.set("to", row.id).set("attempts", row.attempts);
-  if (!state::is_quarantined(row)) json.set("due", time_text(row.due));
+  json.set("to", row.id).set("attempts", row.message.attempts);
+  if (!row.is_dead_letter) json.set("due", time_text(row.due));
   if (!row.message.reminder.empty()) json.set("reminder", row.message.reminder);
   if (!row.error.empty()) json.set("error", row.error);
   const auto body = state::decode_message_body(row.message.body);

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <chrono>
 #include <limits>
+#include <string>
+#include <unordered_set>
 #include <utility>
 
 namespace goakt::state {
@@ -30,12 +32,14 @@ std::string_view name_of_op(Effect::Op op) {
       return "done";
     case Effect::Op::fail:
       return "fail";
-    case Effect::Op::quarantine:
-      return "quarantine";
+    case Effect::Op::give_up:
+      return "give_up";
     case Effect::Op::forget:
       return "forget";
     case Effect::Op::remind:
       return "remind";
+    case Effect::Op::remind_at:
+      return "remind_at";
     case Effect::Op::event:
       return "event";
     case Effect::Op::reply:
@@ -48,13 +52,14 @@ std::string_view name_of_op(Effect::Op op) {
 
 // Returns the number that the function `save` needs for an effect.
 Parameter number_of(const Effect& effect) {
-  if (effect.op == Effect::Op::send) return in_milliseconds(kWakeInterval);
   if (effect.op == Effect::Op::release) return in_milliseconds(kTombstoneTime);
   return bigint(effect.number);
 }
 
 tl::unexpected<Refusal> refusal_named(std::string_view name) {
-  return tl::unexpected(name == "lost" ? Refusal::lost : Refusal::fenced);
+  return tl::unexpected(name == "lost"     ? Refusal::lost
+                        : name == "locked" ? Refusal::locked
+                                           : Refusal::fenced);
 }
 
 // The arguments of the function `save`.
@@ -74,14 +79,20 @@ struct SaveColumns {
       bodies.add_null();
     }
     for (const Effect& effect : save.effects) {
-      ids.add(id);
-      tokens.add_null();
-      ops.add_bytes(name_of_op(effect.op));
-      numbers.add(number_of(effect));
-      creations.add_null();
-      keys.add(text(effect.key));
-      bodies.add_bytes(effect.body);
+      if (!effect.schedule.empty()) add_effect(id, "schedule", bigint(0), effect.schedule, {});
+      add_effect(id, name_of_op(effect.op), number_of(effect), effect.key, effect.body);
     }
+  }
+
+  void add_effect(const Parameter& id, std::string_view op, const Parameter& number,
+                  std::string_view key, std::string_view body) {
+    ids.add(id);
+    tokens.add_null();
+    ops.add_bytes(op);
+    numbers.add(number);
+    creations.add_null();
+    keys.add(text(key));
+    bodies.add_bytes(body);
   }
 
   Array ids{Type::text};
@@ -107,9 +118,10 @@ class ServerConnection final : public Connection {
     const Parameter names = std::move(array).finish();
     const TimePoint end = deadline();
     GOAKT_TRY(const Table tokens,
-              execute_until(end, "SELECT * FROM {schema}.fence($1, $2)", names));
-    const Result<Table> rows = execute_until(end, "SELECT * FROM {schema}.read($1, $2, $3)", names,
-                                             row_limit(options_.max_loaded_keys + 1));
+              execute_until(end, "SELECT *, now() FROM {schema}.fence($1, $2)", names));
+    const Result<Table> rows =
+        execute_until(end, "SELECT * FROM {schema}.read($1, $2, $3, $4)", names,
+                      row_limit(options_.max_loaded_keys + 1), row_limit(kMaxLoadedReminders + 1));
     // The new tokens are committed, so this is not a request of which nothing was applied.
     if (!rows)
       return fail(
@@ -117,16 +129,24 @@ class ServerConnection final : public Connection {
           rows.error().message());
     GOAKT_CHECK(check_rows(tokens, ids.size()));
     std::vector<Loaded> loaded;
-    for (int i = 0, row = 0; i < tokens.rows(); ++i) {
-      if (row == rows->rows()) return wrong_number_of_rows();
-      Loaded& actor = loaded.emplace_back(Loaded{tokens.uuid(i, 0)});
-      actor.version = rows->number(row, 0);
-      actor.created = rows->number(row, 4);
-      actor.state = {rows->text(row, 1), std::string(rows->bytes(row, 2))};
-      while (++row < rows->rows() && !rows->is_null(row, 3))
-        actor.keys.push_back(rows->text(row, 3));
-      actor.has_more_keys = actor.keys.size() > options_.max_loaded_keys;
-      if (actor.has_more_keys) actor.keys.pop_back();
+    for (int i = 0; i < tokens.rows(); ++i)
+      loaded.push_back({.token = tokens.uuid(i, 0),
+                        .now = tokens.time(i, 1),
+                        .is_locked = tokens.is_null(i, 0)});
+    for (int i = 0; i < rows->rows(); ++i) {
+      Loaded& actor = loaded.at(static_cast<std::size_t>(rows->number(i, 0)));
+      if (rows->is_null(i, 5)) {
+        actor.version = rows->number(i, 1);
+        actor.state = {rows->text(i, 2), std::string(rows->bytes(i, 3))};
+        actor.created = rows->number(i, 4);
+      } else if (!rows->is_null(i, 6)) {
+        actor.reminders.push_back(
+            {rows->text(i, 5), rows->time(i, 6), rows->text(i, 2), rows->number(i, 7) != 0});
+      } else if (actor.keys.size() < options_.max_loaded_keys) {
+        actor.keys.push_back(rows->text(i, 5));
+      } else {
+        actor.has_more_keys = true;
+      }
     }
     return loaded;
   }
@@ -148,28 +168,30 @@ class ServerConnection final : public Connection {
   }
 
   Result<std::vector<Verified>> verify(std::span<const Verify* const> verifies) override {
-    Array ids(Type::text), tokens(Type::uuid), versions(Type::bigint), limits(Type::bigint),
-        creations(Type::bigint);
+    Array ids(Type::text), tokens(Type::uuid), versions(Type::bigint),
+        reminder_limits(Type::bigint), limits(Type::bigint), creations(Type::bigint);
     for (const Verify* request : verifies) {
       ids.add(text(request->id));
       tokens.add(uuid(request->token));
       versions.add(bigint(request->version));
-      limits.add(row_limit(request->limit));
+      reminder_limits.add(row_limit(request->limit));
+      limits.add(row_limit(request->only_reminders ? 0 : request->limit));
       creations.add(bigint(request->created));
     }
-    GOAKT_TRY(const Table rows,
-              execute("SELECT * FROM {schema}.verify($1, $2, $3, $4, $5, $6, $7)",
-                      std::move(ids).finish(), std::move(tokens).finish(),
-                      std::move(versions).finish(), std::move(limits).finish(),
-                      std::move(creations).finish(), row_limit(kMaxFetchedBytes)));
+    GOAKT_TRY(
+        const Table rows,
+        execute("SELECT *, now() FROM {schema}.verify($1, $2, $3, $4, $5, $6, $7, $8)",
+                std::move(ids).finish(), std::move(tokens).finish(), std::move(versions).finish(),
+                std::move(reminder_limits).finish(), std::move(limits).finish(),
+                std::move(creations).finish(), row_limit(kMaxFetchedBytes)));
     std::vector<Verified> results(verifies.size(), tl::unexpected(Refusal::fenced));
     for (int i = 0; i < rows.rows(); ++i) {
-      Verified& due = results.at(static_cast<std::size_t>(rows.number(i, 0)));
-      if (!rows.is_null(i, 4))
-        due = refusal_named(rows.bytes(i, 4));
+      Verified& due = results.at(static_cast<std::size_t>(rows.number(i, 5)));
+      if (!rows.is_null(i, 6))
+        due = refusal_named(rows.bytes(i, 6));
       else if (!due)
         due.emplace();
-      if (!rows.is_null(i, 1)) due->push_back(message_of(rows, i));
+      if (!rows.is_null(i, 0)) due->emplace_back(message_of(rows, i)).fetched_at = rows.time(i, 7);
     }
     return results;
   }
@@ -189,15 +211,21 @@ class ServerConnection final : public Connection {
     return results;
   }
 
-  Result<std::vector<std::string>> poll() override {
-    GOAKT_TRY(const Table rows,
-              execute("SELECT * FROM {schema}.poll($1, $2, $3, $4, $5)", row_limit(kMaxPolled),
-                      in_milliseconds(kWakeInterval),
-                      in_milliseconds(std::max(options_.event_retention, Duration::zero())),
-                      row_limit(kMaxExpiredKeys)));
-    std::vector<std::string> ids;
-    for (int i = 0; i < rows.rows(); ++i) ids.push_back(rows.text(i, 0));
-    return ids;
+  Result<std::vector<WakeUp>> poll(const Poll& poll) override {
+    Array kinds(Type::text);
+    for (const std::string& kind : poll.kinds) kinds.add(text(kind));
+    GOAKT_TRY(
+        const Table rows,
+        execute("SELECT * FROM {schema}.poll($1, $2, $3, $4, $5, $6)", std::move(kinds).finish(),
+                row_limit(poll.limit), in_milliseconds(kWakeInterval),
+                in_milliseconds(std::max(options_.event_retention, Duration::zero())),
+                row_limit(kMaxExpiredKeys)));
+    std::vector<WakeUp> wake_ups;
+    std::unordered_set<std::string_view> seen;
+    for (int i = 0; i < rows.rows(); ++i)
+      if (seen.insert(rows.bytes(i, 0)).second)
+        wake_ups.push_back({rows.text(i, 0), rows.number(i, 1) != 0});
+    return wake_ups;
   }
 
   Result<Uuid> store_id() override {
@@ -226,11 +254,22 @@ class ServerConnection final : public Connection {
   }
 
   Result<Backlog> backlog() override {
-    GOAKT_TRY(const Table row, execute("SELECT *, now() FROM {schema}.backlog($1, $2, $3)",
-                                       bigint(Backlog::kMaxRows), in_milliseconds(kWakeInterval)));
-    GOAKT_CHECK(check_rows(row, 1));
-    return Backlog{row.number(0, 0), row.time(0, 4) - row.time(0, 1), row.number(0, 2),
-                   row.text(0, 3)};
+    GOAKT_TRY(const Table rows,
+              execute("SELECT *, now() FROM {schema}.backlog($1, $2, $3, $4, $5)",
+                      bigint(Backlog::kMaxRows), bigint(Backlog::kMaxKinds),
+                      bigint(Backlog::kMaxActors), in_milliseconds(kWakeInterval)));
+    if (rows.rows() == 0) return wrong_number_of_rows();
+    Backlog backlog{.failed = rows.number(0, 3),
+                    .lost_actors = rows.number(0, 5),
+                    .first_lost = rows.text(0, 0),
+                    .dead_letters = rows.number(0, 4)};
+    const WallTime now = rows.time(0, 6);
+    for (int i = 1; i < rows.rows(); ++i) {
+      if (const WallTime at = rows.time(i, 1); at <= now)
+        backlog.kinds.push_back({rows.text(i, 0), now - at});
+      backlog.delay = std::max(backlog.delay, now - rows.time(i, 2));
+    }
+    return backlog;
   }
 
   Result<StoreStatus> status() override {
@@ -275,27 +314,28 @@ class ServerConnection final : public Connection {
   }
 
   Result<std::vector<MessageRow>> list_messages(const MessageQuery& query) override {
-    GOAKT_TRY(const Table rows, execute(R"(
-      SELECT id, n, name, body, due, attempts, error FROM {schema}.messages
+    GOAKT_TRY(const Table rows,
+              execute(R"(
+      SELECT n, name, body, schedule, attempts, id, due, error, dead FROM {schema}.messages
       WHERE {schema}.guard($1) AND ($2 = '' OR id = $2) AND (id, n) > ($3, $4)
-        AND (attempts > 0 OR NOT $5) AND (name IS NOT NULL OR NOT $6)
-      ORDER BY id, n LIMIT $7)",
-                                        text(query.id), text(query.after_id),
-                                        bigint(query.after_number), boolean(query.only_failed),
-                                        boolean(query.only_reminders), row_limit(query.limit)));
+        AND (attempts > 0 AND NOT dead OR dead OR NOT $5) AND (name IS NOT NULL OR NOT $6)
+        AND (dead OR NOT $7)
+      ORDER BY id, n LIMIT $8)",
+                      text(query.id), text(query.after_id), bigint(query.after_number),
+                      boolean(query.only_failed), boolean(query.only_reminders),
+                      boolean(query.only_dead_letters), row_limit(query.limit)));
     std::vector<MessageRow> messages;
     for (int i = 0; i < rows.rows(); ++i)
-      messages.push_back({rows.text(i, 0), message_of(rows, i), rows.time(i, 4),
-                          static_cast<int>(rows.number(i, 5)), rows.text(i, 6)});
+      messages.push_back({rows.text(i, 5), message_of(rows, i), rows.time(i, 6), rows.text(i, 7),
+                          rows.number(i, 8) != 0});
     return messages;
   }
 
   Result<bool> retry_message(std::string_view id, std::int64_t number) override {
-    GOAKT_TRY(const Table rows, execute(R"(
-      UPDATE {schema}.messages SET due = now(), wake = now()
-      WHERE {schema}.guard($1) AND id = $2 AND n = $3 RETURNING n)",
-                                        text(id), bigint(number)));
-    return rows.rows() != 0;
+    GOAKT_TRY(const Table row,
+              execute("SELECT {schema}.retry_message($1, $2, $3)", text(id), bigint(number)));
+    GOAKT_CHECK(check_rows(row, 1));
+    return row.number(0, 0) != 0;
   }
 
   Result<std::int64_t> last_event() override {
@@ -349,7 +389,8 @@ class ServerConnection final : public Connection {
 
  private:
   static DueMessage message_of(const Table& rows, int i) {
-    return {rows.number(i, 1), rows.text(i, 2), std::string(rows.bytes(i, 3))};
+    return {rows.number(i, 0), rows.text(i, 1), std::string(rows.bytes(i, 2)), rows.text(i, 3),
+            static_cast<int>(rows.number(i, 4))};
   }
 
   static ActorRow actor_of(const Table& rows, int i) {

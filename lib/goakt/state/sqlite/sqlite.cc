@@ -4,12 +4,12 @@
 #include "goakt/state/sqlite/internal/database.h"
 #include "goakt/state/sqlite/internal/files.h"
 #include "goakt/state/sqlite/internal/layout.h"
+#include "goakt/state/sqlite/internal/messages.h"
 #include "goakt/state/sqlite/internal/writer_queue.h"
 
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
-#include <limits>
 #include <utility>
 
 namespace goakt::state {
@@ -36,44 +36,20 @@ std::int64_t stored_time(Duration delay = {}) {
   return time_after(SystemClock::instance().wall(), delay).time_since_epoch().count();
 }
 
-std::int64_t row_limit(std::size_t limit) {
-  return static_cast<std::int64_t>(
-      std::min<std::size_t>(limit, std::numeric_limits<std::int64_t>::max()));
-}
-
-void apply_effect(Database& db, const std::string& id, const Effect& effect) {
-  constexpr const char* kAddMessage =
-      "INSERT INTO messages (id, name, due, wake, body) VALUES (?, ?, ?, ?, ?)";
+void apply_effect(Database& db, Messages& messages, const std::string& id, const Effect& effect) {
   switch (effect.op) {
     case Effect::Op::send:
-      db.run(kAddMessage, effect.key, "", stored_time(), stored_time(kWakeInterval),
-             Blob{effect.body});
-      return;
+      return messages.send(effect);
     case Effect::Op::done:
-      db.run("DELETE FROM messages WHERE id = ? AND n = ?", id, effect.number);
-      return;
+      return messages.remove(id, effect.number);
     case Effect::Op::fail:
-    case Effect::Op::quarantine: {
-      const auto attempts = db.number("SELECT attempts FROM messages WHERE n = ?", effect.number);
-      const Duration delay =
-          effect.op == Effect::Op::fail ? retry_delay(static_cast<int>(attempts)) : kQuarantineTime;
-      db.run(
-          "UPDATE messages SET attempts = attempts + 1, error = ?1, due = ?2, wake = ?2 "
-          "WHERE id = ?3 AND n = ?4",
-          effect.key, stored_time(delay), id, effect.number);
-      return;
-    }
+    case Effect::Op::give_up:
+      return messages.postpone_failed(id, effect);
     case Effect::Op::forget:
-      if (effect.key.empty())
-        db.run("DELETE FROM messages WHERE id = ? AND name <> ''", id);
-      else
-        db.run("DELETE FROM messages WHERE id = ? AND name <> '' AND name = ?", id, effect.key);
-      return;
-    case Effect::Op::remind: {
-      const std::int64_t due = stored_time(saturated(std::chrono::milliseconds(effect.number)));
-      db.run(kAddMessage, id, effect.key, due, due, Blob{effect.body});
-      return;
-    }
+      return messages.forget(id, effect);
+    case Effect::Op::remind:
+    case Effect::Op::remind_at:
+      return messages.remind(id, effect);
     case Effect::Op::event:
       db.run("INSERT INTO events (id, at, type, body) VALUES (?, ?, ?, ?)", id, stored_time(),
              effect.key, Blob{effect.body});
@@ -116,7 +92,7 @@ void record_loss(Database& db, const std::string& id, std::int64_t seen) {
   db.run("INSERT OR IGNORE INTO losses VALUES (?, ?, ?)", id, seen, stored_time());
 }
 
-Saved save_one(Database& db, const Save& save) {
+Saved save_one(Database& db, Messages& messages, const Save& save) {
   const std::string token = save.token.to_string();
   const std::int64_t updated =
       save.state ? db.run(
@@ -128,7 +104,7 @@ Saved save_one(Database& db, const Save& save) {
                        "WHERE id = ?1 AND token = ?2 AND version = ?3 - 1",
                        save.id, token, save.version);
   if (updated != 0) {
-    for (const Effect& effect : save.effects) apply_effect(db, save.id, effect);
+    for (const Effect& effect : save.effects) apply_effect(db, messages, save.id, effect);
   } else if (!has_version(db, save.id, save.token, save.version)) {
     const auto refusal = refuse_request(db, save.id, save.created, save.version - 1);
     if (refusal.value() == Refusal::lost) record_loss(db, save.id, save.version - 1);
@@ -140,17 +116,8 @@ Saved save_one(Database& db, const Save& save) {
 Verified verify_one(Database& db, const Verify& verify) {
   if (!has_version(db, verify.id, verify.token, verify.version))
     return refuse_request(db, verify.id, verify.created, verify.version);
-  std::vector<DueMessage> due;
-  if (verify.limit == 0) return due;
-  // A sent message is due even if the clock has stepped back, so that no later one overtakes it.
-  auto row = db.query(
-      "SELECT n, name, body FROM messages "
-      "WHERE id = ? AND (due <= ? OR (name = '' AND attempts = 0)) ORDER BY n LIMIT ?",
-      verify.id, stored_time(), row_limit(verify.limit));
-  for (std::size_t bytes = 0; bytes < kMaxFetchedBytes && row.next();
-       bytes += due.back().body.size())
-    due.push_back({row.number(0), row.bytes(1), row.bytes(2)});
-  return due;
+  if (verify.limit == 0) return {};
+  return Messages(db).fetch(verify);
 }
 
 void read_keys(Database& db, std::string_view id, std::size_t limit, Loaded& loaded) {
@@ -208,7 +175,9 @@ class FileConnection final : public Connection {
         rows.push_back({.token = token,
                         .version = row.number(0),
                         .state = {row.bytes(1), row.bytes(2)},
-                        .created = row.number(3)});
+                        .created = row.number(3),
+                        .reminders = Messages(db).reminders_of(id),
+                        .now = SystemClock::instance().wall()});
         read_keys(db, id, store_->options.max_loaded_keys, rows.back());
       }
       return rows;
@@ -218,7 +187,9 @@ class FileConnection final : public Connection {
   Result<std::vector<Saved>> save(std::span<const Save* const> saves) override {
     return write<std::vector<Saved>>([&](Database& db) {
       std::vector<Saved> saved;
-      for (const Save* request : saves) saved.push_back(save_one(db, *request));
+      Messages messages(db);
+      for (const Save* request : saves) saved.push_back(save_one(db, messages, *request));
+      messages.update_wake_ups();
       return saved;
     });
   }
@@ -248,31 +219,25 @@ class FileConnection final : public Connection {
     });
   }
 
-  Result<std::vector<std::string>> poll() override {
+  Result<std::vector<WakeUp>> poll(const Poll& poll) override {
     const Duration retention = store_->options.event_retention;
     // An idle poll does not take the write lock.
     GOAKT_TRY(const bool has_work, read<bool>([&](Database& db) {
-                return db.number("SELECT 1 FROM messages WHERE wake <= ?", stored_time()) != 0 ||
+                return Messages(db).has_due_wake_up(poll) ||
                        db.number("SELECT 1 FROM replies WHERE expires <= ?", stored_time()) != 0 ||
                        db.number("SELECT 1 FROM tombstones WHERE expires <= ?", stored_time()) !=
                            0 ||
                        last_expired(db, retention, 1) != 0;
               }));
     if (!has_work) return {};
-    return write<std::vector<std::string>>([&](Database& db) {
+    return write<std::vector<WakeUp>>([&](Database& db) {
       db.run("DELETE FROM events WHERE position <= ?", last_expired(db, retention, kMaxExpired));
       db.run(
           "DELETE FROM replies WHERE rowid IN "
           "(SELECT rowid FROM replies WHERE expires <= ? ORDER BY expires LIMIT ?)",
           stored_time(), row_limit(kMaxExpiredKeys));
       remove_expired_tombstones(db);
-      std::vector<std::string> ids;
-      auto row = db.query(
-          "UPDATE messages SET wake = ? WHERE n IN "
-          "(SELECT n FROM messages WHERE wake <= ? ORDER BY wake LIMIT ?) RETURNING id",
-          stored_time(kWakeInterval), stored_time(), row_limit(kMaxPolled));
-      while (row.next()) ids.push_back(row.bytes(0));
-      return ids;
+      return Messages(db).take(poll);
     });
   }
 
@@ -296,15 +261,12 @@ class FileConnection final : public Connection {
 
   Result<Backlog> backlog() override {
     return read<Backlog>([&](Database& db) {
-      auto first_lost = db.query("SELECT min(id) FROM losses");
-      return Backlog{
-          db.number("SELECT count(*) FROM (SELECT 1 FROM messages WHERE attempts > 0 LIMIT ?)",
-                    Backlog::kMaxRows),
-          Duration(db.number("SELECT max(0, ? - min(due)) FROM "
-                             "(SELECT due FROM messages WHERE wake <= ? ORDER BY wake LIMIT ?)",
-                             stored_time(), stored_time(kWakeInterval), Backlog::kMaxRows)),
-          db.number("SELECT count(*) FROM (SELECT 1 FROM losses LIMIT ?)", Backlog::kMaxRows),
-          first_lost.next() ? first_lost.bytes(0) : std::string()};
+      Backlog backlog = Messages(db).backlog();
+      backlog.lost_actors =
+          db.number("SELECT count(*) FROM (SELECT 1 FROM losses LIMIT ?)", Backlog::kMaxRows);
+      if (auto row = db.query("SELECT min(id) FROM losses"); row.next())
+        backlog.first_lost = row.bytes(0);
+      return backlog;
     });
   }
 
@@ -356,29 +318,15 @@ class FileConnection final : public Connection {
   }
 
   Result<std::vector<MessageRow>> list_messages(const MessageQuery& query) override {
-    return read<std::vector<MessageRow>>([&](Database& db) {
-      std::vector<MessageRow> rows;
-      // A BLOB sorts behind every TEXT.
-      auto row = db.query(
-          "SELECT id, n, name, body, due, attempts, error FROM messages "
-          "WHERE id BETWEEN max(?1, ?2) AND iif(?1 = '', x'', ?1) AND (id > ?2 OR n > ?3) "
-          "AND (attempts > 0 OR NOT ?4) AND (name <> '' OR NOT ?5) ORDER BY id, n LIMIT ?6",
-          query.id, query.after_id, query.after_number, query.only_failed, query.only_reminders,
-          row_limit(query.limit));
-      while (row.next())
-        rows.push_back({row.bytes(0),
-                        {row.number(1), row.bytes(2), row.bytes(3)},
-                        WallTime(Duration(row.number(4))),
-                        static_cast<int>(row.number(5)),
-                        row.bytes(6)});
-      return rows;
-    });
+    return read<std::vector<MessageRow>>([&](Database& db) { return Messages(db).list(query); });
   }
 
   Result<bool> retry_message(std::string_view id, std::int64_t number) override {
     return write<bool>([&](Database& db) {
-      return db.run("UPDATE messages SET due = ?1, wake = ?1 WHERE id = ?2 AND n = ?3",
-                    stored_time(), id, number) != 0;
+      Messages messages(db);
+      const bool exists = messages.retry(std::string(id), number);
+      messages.update_wake_ups();
+      return exists;
     });
   }
 

@@ -61,56 +61,135 @@ CREATE FUNCTION refuse(i text, c bigint, seen bigint) RETURNS text AS $$ BEGIN
   RETURN 'lost';
 END $$ LANGUAGE plpgsql;
 
+-- Returns true if no transaction has locked a row, except for the one that has committed it. This
+-- spares the usual request a lock of its own.
+CREATE FUNCTION is_free(creator xid, locker xid) RETURNS bool IMMUTABLE
+  RETURN locker = '0' OR locker = creator;
+
+-- Locks the row of an actor. Returns false if another transaction has it, and `waits` is not set.
+CREATE FUNCTION lock_row(i text, waits bool) RETURNS bool AS $$ BEGIN
+  IF waits THEN
+    PERFORM FROM actors WHERE id = i FOR NO KEY UPDATE;
+    RETURN true;
+  END IF;
+  PERFORM FROM actors WHERE id = i FOR NO KEY UPDATE SKIP LOCKED;
+  RETURN FOUND OR NOT EXISTS (SELECT FROM actors WHERE id = i);
+END $$ LANGUAGE plpgsql;
+
 -- The first half of a load. It returns only tokens, because the server keeps the row locks while it
--- waits to send a large result to a node that hangs.
+-- waits to send a large result to a node that hangs. The token of a locked row is NULL.
 CREATE FUNCTION fence(caller text[], ids text[]) RETURNS SETOF uuid AS $$ BEGIN
   PERFORM guard(caller);
   RETURN QUERY WITH fenced AS (
     INSERT INTO actors (id, token, created)
-      SELECT unnest(ids), gen_random_uuid(), (SELECT (extract(epoch FROM now()) * 1000000)::bigint)
+      SELECT i, gen_random_uuid(), (SELECT (extract(epoch FROM now()) * 1000000)::bigint) FROM unnest(ids) i
+      WHERE CASE WHEN (SELECT is_free(xmin, xmax) FROM actors WHERE id = i) IS FALSE
+        THEN lock_row(i, cardinality(ids) = 1) ELSE true END
       ON CONFLICT (id) DO UPDATE SET token = excluded.token RETURNING id, token)
-    SELECT token FROM fenced ORDER BY id;
+    -- A full join cannot be planned as a nested loop, which would take quadratic time.
+    SELECT token FROM unnest(ids) WITH ORDINALITY u (i, o) FULL JOIN fenced ON id = i ORDER BY o;
 END $$ LANGUAGE plpgsql;
 
 -- The second half. It needs its own statement, because the first would miss the keys of a save that
--- it has waited for. Returns for each actor a row with its state, and then one for each key. A row
--- that was removed in between had no state.
-CREATE FUNCTION read(caller text[], ids text[], most_keys bigint)
-RETURNS TABLE (v bigint, t text, b bytea, k text, c bigint) AS $$ DECLARE i text; BEGIN
+-- it has waited for. Returns for each actor a row with its state, one for each key, and one for each
+-- reminder. A row that was removed in between had no state.
+CREATE FUNCTION read(caller text[], ids text[], most_keys bigint, most_reminders bigint)
+RETURNS TABLE (request bigint, v bigint, t text, b bytea, c bigint, k text, w timestamptz, d bool) AS $$ BEGIN
   PERFORM guard(caller);
-  FOREACH i IN ARRAY ids LOOP
-    SELECT version, type, state, created INTO v, t, b, c FROM actors WHERE id = i;
-    RETURN NEXT;
+  RETURN QUERY SELECT o - 1, r.* FROM unnest(ids) WITH ORDINALITY u (i, o), LATERAL (
+    (SELECT version, type, state, created, NULL::text, NULL::timestamptz, NULL::bool
+      FROM actors WHERE id = i LIMIT 1)
     -- IS TRUE keeps the plan from using the index on `expires`, which has the keys of all actors.
-    RETURN QUERY SELECT NULL::bigint, NULL::text, NULL::bytea, key COLLATE "default", NULL::bigint
-      FROM replies WHERE id = i AND (expires > now()) IS TRUE LIMIT most_keys;
-  END LOOP;
+    UNION ALL (SELECT NULL, NULL, NULL, NULL, key, NULL, NULL
+      FROM replies WHERE id = i AND (expires > now()) IS TRUE LIMIT most_keys)
+    UNION ALL (SELECT NULL, schedule, NULL, NULL, name, due, dead
+      FROM messages WHERE id = i AND name IS NOT NULL ORDER BY name LIMIT most_reminders)) r;
 END $$ LANGUAGE plpgsql;
 
--- Each actor has one 'save' row, followed by its effects. Returns for each NULL or its Refusal.
+-- Replaces the wake-ups of these actors with one each, by the rules of wake_up_rules.h. `times` says
+-- when their due messages need one, or is NULL if the present one serves, which it does not in a poll.
+-- Returns the actors that have due messages.
+--
+-- Every transaction that changes messages ends with this. It skips the wake-ups that others hold,
+-- so an actor has several until the next call. None is lost: a wake-up commits together with the
+-- messages that need it, so the statement that deletes it sees them.
+CREATE FUNCTION rewake(ids text[], times timestamptz[], are_reminders bool[], is_poll bool)
+RETURNS TABLE (woken text, is_repeated bool) AS $$ BEGIN
+  RETURN QUERY WITH removed AS (
+    DELETE FROM wake_ups WHERE ctid = ANY (ARRAY(SELECT w.ctid FROM (SELECT DISTINCT unnest(ids) AS i) u,
+      LATERAL (SELECT ctid FROM wake_ups WHERE id = i FOR UPDATE SKIP LOCKED) w))
+    RETURNING id AS i, CASE WHEN NOT is_poll THEN at END AS at, is_reminder, was_taken),
+  merged AS (
+    SELECT i, coalesce(min(at), now()) AS at, min(at) FILTER (WHERE is_reminder) AS reminder_at,
+      bool_or(was_taken) AS was_taken
+    FROM (TABLE removed UNION ALL SELECT *, false FROM unnest(ids, times, are_reminders)) w GROUP BY i),
+  outlook AS MATERIALIZED (
+    SELECT *, coalesce(
+        (SELECT true FROM messages WHERE id = i AND name IS NULL AND attempts = 0 ORDER BY n LIMIT 1),
+        (SELECT true FROM messages WHERE id = i AND name IS NOT NULL AND attempts = 0 AND due <= now()
+          ORDER BY due LIMIT 1),
+        (SELECT true FROM messages WHERE id = i AND attempts > 0 AND NOT dead AND due <= now()
+          ORDER BY due LIMIT 1), false) AS has_due,
+      (SELECT due FROM messages WHERE id = i AND name IS NOT NULL AND attempts = 0 AND due > now()
+        ORDER BY due LIMIT 1) AS next_reminder,
+      (SELECT due FROM messages WHERE id = i AND attempts > 0 AND NOT dead AND due > now()
+        ORDER BY due LIMIT 1) AS next_retry
+    FROM merged),
+  added AS (
+    INSERT INTO wake_ups (id, kind, at, is_reminder, was_taken)
+    SELECT i, lower(split_part(i, '/', 1)), t, (t = next_reminder OR has_due AND t = reminder_at) IS TRUE,
+      has_due AND (was_taken OR is_poll)
+    FROM outlook, least(CASE WHEN has_due THEN at END, next_reminder, next_retry) t WHERE t IS NOT NULL)
+  SELECT i, was_taken FROM outlook WHERE has_due;
+END $$ LANGUAGE plpgsql;
+
+-- Each actor has one 'save' row, followed by its effects. Returns for each NULL or its Refusal. The
+-- effects 'remind' and 'remind_at' follow one 'schedule' if they have one.
 CREATE FUNCTION save(caller text[], ids text[], tokens uuid[], ops text[], keys text[], nums bigint[],
   bodies bytea[], creations bigint[]) RETURNS SETOF text AS $$
-DECLARE i text; t uuid; op text; k text; x bigint; b bytea; c bigint; fresh bool; BEGIN
+DECLARE i text; t uuid; op text; k text; x bigint; b bytea; c bigint; fresh bool; s text; d timestamptz;
+  unapplied text[]; receivers text[]; changed text[]; reminded text[]; BEGIN
   PERFORM guard(caller);
-  FOR i, t, op, k, x, b, c IN SELECT * FROM unnest(ids, tokens, ops, keys, nums, bodies, creations) LOOP
+  FOR i, t, op, k, x, b, c IN SELECT * FROM unnest(ids, tokens, ops, keys, nums, bodies, creations)
+      u (id, token, what) WHERE what <> 'send' LOOP
     IF op = 'save' THEN
       UPDATE actors SET version = x, type = coalesce(k, type), state = coalesce(b, state)
-        WHERE id = i AND token = t AND version = x - 1;
+        WHERE id = i AND token = t AND version = x - 1 AND is_free(xmin, xmax);
       fresh := FOUND;
-      -- A repetition writes too, so that its commit waits for the standby.
-      IF NOT fresh THEN UPDATE actors SET version = x WHERE id = i AND token = t AND version = x; END IF;
+      IF NOT fresh THEN
+        IF NOT lock_row(i, ids[1] = ids[cardinality(ids)]) THEN
+          unapplied := unapplied || i;
+          RETURN NEXT 'locked';
+          CONTINUE;
+        END IF;
+        UPDATE actors SET version = x, type = coalesce(k, type), state = coalesce(b, state)
+          WHERE id = i AND token = t AND version = x - 1;
+        fresh := FOUND;
+        IF NOT fresh THEN
+          unapplied := unapplied || i;
+          -- A repetition writes too, so that its commit waits for the standby.
+          UPDATE actors SET version = x WHERE id = i AND token = t AND version = x;
+        END IF;
+      END IF;
       IF FOUND THEN RETURN NEXT NULL; ELSE RETURN NEXT refuse(i, c, x - 1); END IF;
     ELSIF fresh THEN CASE op
-      WHEN 'send' THEN INSERT INTO messages (id, body, due, wake) VALUES (k, b, now(), after(x));
-      WHEN 'done' THEN DELETE FROM messages WHERE id = i AND n = x;
-      WHEN 'fail' THEN UPDATE messages SET attempts = attempts + 1, error = k,
-        due = retry(attempts), wake = retry(attempts) WHERE id = i AND n = x;
-      WHEN 'quarantine' THEN UPDATE messages SET attempts = attempts + 1, error = k,
-        due = now() + '36500 days', wake = now() + '36500 days' WHERE id = i AND n = x;
+      WHEN 'done' THEN
+        DELETE FROM messages WHERE id = i AND n = x;
+        changed := changed || i;
+      WHEN 'fail', 'give_up' THEN
+        UPDATE messages SET attempts = attempts + 1, error = k, dead = (op = 'give_up'),
+          due = CASE op WHEN 'fail' THEN retry(attempts) ELSE now() END WHERE id = i AND n = x;
+        changed := changed || i;
       WHEN 'forget' THEN
         IF k = '' THEN DELETE FROM messages WHERE id = i AND name IS NOT NULL;
         ELSE DELETE FROM messages WHERE id = i AND name = k; END IF;
-      WHEN 'remind' THEN INSERT INTO messages (id, name, body, due, wake) VALUES (i, k, b, after(x), after(x));
+        IF FOUND THEN changed := changed || i; END IF;
+      WHEN 'schedule' THEN s := k;
+      WHEN 'remind', 'remind_at' THEN
+        d := CASE op WHEN 'remind' THEN now() ELSE 'epoch' END + x * interval '1 millisecond';
+        INSERT INTO messages (id, name, body, due, schedule) VALUES (i, k, b, d, s);
+        s := NULL;
+        IF d <= now() THEN reminded := reminded || i; ELSE changed := changed || i; END IF;
       WHEN 'event' THEN INSERT INTO events (id, type, body, at) VALUES (i, k, b, now());
       WHEN 'reply' THEN INSERT INTO replies VALUES (i, k, b, after(x))
         ON CONFLICT (id, key) DO UPDATE SET body = b, expires = after(x);
@@ -121,24 +200,52 @@ DECLARE i text; t uuid; op text; k text; x bigint; b bytea; c bigint; fresh bool
           ON CONFLICT DO NOTHING;
     END CASE; END IF;
   END LOOP;
+  IF 'send' = ANY (ops) THEN
+    WITH sent AS (INSERT INTO messages (id, body, due)
+      SELECT receiver, message, now() FROM unnest(ids, ops, keys, bodies)
+        WITH ORDINALITY u (sender, what, receiver, message, o)
+      WHERE what = 'send' AND (sender = ANY (unapplied)) IS NOT TRUE ORDER BY o RETURNING id)
+    SELECT array_agg(id) INTO receivers FROM (SELECT DISTINCT id FROM sent) s;
+  END IF;
+  IF coalesce(reminded, receivers, changed) IS NOT NULL THEN
+    -- The shorter arrays continue with NULL.
+    PERFORM rewake(reminded || receivers || changed,
+      array_fill(now(), ARRAY[coalesce(cardinality(reminded || receivers), 0)]),
+      array_fill(true, ARRAY[coalesce(cardinality(reminded), 0)]), false);
+  END IF;
 END $$ LANGUAGE plpgsql;
 
--- Returns at least one row for each request. A sent message is due even if the clock has stepped
--- back, so that no later one overtakes it.
-CREATE FUNCTION verify(caller text[], ids text[], tokens uuid[], versions bigint[], limits bigint[],
-  creations bigint[], max_bytes bigint)
-RETURNS TABLE (request bigint, num bigint, reminder text, message bytea, refusal text) AS $$ BEGIN
+CREATE FUNCTION retry_message(caller text[], i text, x bigint) RETURNS bool AS $$ BEGIN
   PERFORM guard(caller);
-  RETURN QUERY SELECT o - 1, n, name, body, r
-    FROM (SELECT i, l, o,
+  UPDATE messages SET due = now(), dead = false WHERE id = i AND n = x;
+  IF NOT FOUND THEN RETURN false; END IF;
+  PERFORM rewake(ARRAY[i], ARRAY[now()], NULL, false);
+  RETURN true;
+END $$ LANGUAGE plpgsql;
+
+-- Returns at least one row for each request, which has one limit for reminders and one for the other
+-- queues. A sent message is due even if the clock has stepped back, so that no later one overtakes it.
+CREATE FUNCTION verify(caller text[], ids text[], tokens uuid[], versions bigint[], reminder_limits bigint[],
+  limits bigint[], creations bigint[], max_bytes bigint)
+RETURNS TABLE (num bigint, reminder text, message bytea, recurs text, failures int, request bigint,
+  refusal text) AS $$ BEGIN
+  PERFORM guard(caller);
+  RETURN QUERY SELECT n, name, body, schedule, attempts, o - 1, r
+    FROM (SELECT i, rl, l, o,
         CASE WHEN (SELECT token = t AND version = v FROM actors WHERE id = i) IS NOT TRUE
           THEN refuse(i, c, v) END AS r
-      FROM unnest(ids, tokens, versions, limits, creations) WITH ORDINALITY u (i, t, v, l, c, o)) w
+      FROM unnest(ids, tokens, versions, reminder_limits, limits, creations)
+        WITH ORDINALITY u (i, t, v, rl, l, c, o)) w
     LEFT JOIN LATERAL (
-      SELECT *, sum(length(body)) OVER (ORDER BY n ROWS UNBOUNDED PRECEDING) - length(body) AS earlier
-      FROM messages WHERE r IS NULL AND id = i AND (due <= now() OR (name IS NULL AND attempts = 0))
-      ORDER BY n LIMIT l) m ON earlier < max_bytes
-    ORDER BY o, n;
+      SELECT *, row_number() OVER so_far AS place, sum(length(body)) OVER so_far - length(body) AS earlier
+      FROM ((SELECT * FROM messages WHERE id = i AND name IS NOT NULL AND attempts = 0 AND due <= now()
+          ORDER BY due, n LIMIT rl)
+        UNION ALL (SELECT * FROM messages WHERE id = i AND name IS NULL AND attempts = 0
+          ORDER BY n LIMIT l)
+        UNION ALL (SELECT * FROM messages WHERE id = i AND attempts > 0 AND NOT dead AND due <= now()
+          ORDER BY due, n LIMIT l)) q
+      WHERE r IS NULL AND rl > 0 WINDOW so_far AS (ROWS UNBOUNDED PRECEDING)) m ON earlier < max_bytes
+    ORDER BY o, place;
 END $$ LANGUAGE plpgsql;
 
 -- Returns one row for each request, which is NULL if there is no reply.
@@ -148,11 +255,42 @@ CREATE FUNCTION look_up(caller text[], ids text[], keys text[]) RETURNS SETOF by
     FROM unnest(ids, keys) WITH ORDINALITY w (i, k, o) ORDER BY o;
 END $$ LANGUAGE plpgsql;
 
--- Never waits for a row, and writes nothing if there is nothing to do. Times are in milliseconds.
-CREATE FUNCTION poll(caller text[], most bigint, wake_interval bigint, retention bigint,
-  most_keys bigint) RETURNS SETOF text AS $$
+-- Takes the wake-ups of a poll, in the order of wake_up_rules.h.
+CREATE FUNCTION take(kinds text[], most bigint, lease timestamptz)
+RETURNS TABLE (woken text, is_repeated bool) AS $$
+DECLARE k text; later bigint; share bigint; taken bigint; ids text[]; BEGIN
+  FOR k, later IN SELECT kind, count(*) OVER (ORDER BY due DESC, o DESC)
+      FROM (SELECT lower(name COLLATE "C") AS kind, o FROM unnest(kinds) WITH ORDINALITY u (name, o)) u,
+        LATERAL (SELECT count(*) AS due FROM
+          (SELECT FROM wake_ups WHERE kind = u.kind AND at <= now() ORDER BY at LIMIT most) w) c
+      WHERE due > 0 ORDER BY due, o LOOP
+    share := ceil(most::numeric / later);
+    -- The number of rounds bounds the work if many wake-ups are obsolete.
+    FOR round IN 0..10 LOOP
+      EXIT WHEN share = 0;
+      IF round = 0 THEN
+        ids := ARRAY(SELECT id FROM wake_ups WHERE kind = k AND is_reminder AND at <= now()
+          ORDER BY at DESC LIMIT share - share / 2 FOR UPDATE SKIP LOCKED);
+        CONTINUE WHEN ids = '{}';
+      ELSE
+        ids := ARRAY(SELECT id FROM wake_ups WHERE kind = k AND at <= now()
+          ORDER BY at LIMIT share FOR UPDATE SKIP LOCKED);
+        EXIT WHEN ids = '{}';
+      END IF;
+      RETURN QUERY SELECT * FROM rewake(ids, array_fill(lease, ARRAY[cardinality(ids)]), NULL, true);
+      GET DIAGNOSTICS taken = ROW_COUNT;
+      share := share - taken;
+      most := most - taken;
+    END LOOP;
+  END LOOP;
+END $$ LANGUAGE plpgsql;
+
+-- Never waits for a row, and writes nothing if there is nothing to do. Times are in milliseconds. An
+-- actor is returned twice if another transaction commits a wake-up for it meanwhile.
+CREATE FUNCTION poll(caller text[], kinds text[], most bigint, wake_interval bigint, retention bigint,
+  most_keys bigint) RETURNS TABLE (woken text, is_repeated bool) AS $$
 DECLARE oldest timestamptz := after(-nullif(retention, 0)); last bigint; e tid; recorded timestamptz;
-  i text; x bigint; newest bigint; BEGIN
+  newest bigint; BEGIN
   PERFORM guard(caller);
   IF (SELECT true FROM events WHERE position IS NULL ORDER BY position, n LIMIT 1)
      OR (SELECT at < oldest FROM events ORDER BY position LIMIT 1)
@@ -180,34 +318,45 @@ DECLARE oldest timestamptz := after(-nullif(retention, 0)); last bigint; e tid; 
       FOR UPDATE SKIP LOCKED LOOP
     DELETE FROM replies WHERE ctid = e;
   END LOOP;
-  FOR i, x IN SELECT id, n FROM messages WHERE wake <= now() ORDER BY wake LIMIT most
-      FOR UPDATE SKIP LOCKED LOOP
-    UPDATE messages SET wake = after(wake_interval) WHERE id = i AND n = x;
-    RETURN NEXT i;
+  RETURN QUERY SELECT * FROM take(kinds, most, after(wake_interval));
+END $$ LANGUAGE plpgsql;
+
+-- Counts up to `most` rows of each sort. A row without `kind_at` comes first, and has these numbers.
+-- Each kind with wake-ups then has one with the first of them, and with the time at which its oldest
+-- message is due.
+CREATE FUNCTION backlog(caller text[], most bigint, most_kinds bigint, most_actors bigint,
+  wake_interval bigint) RETURNS TABLE (first_id text, kind_at timestamptz, oldest timestamptz,
+  failed bigint, dead_letters bigint, lost bigint) AS $$ DECLARE k text := ''; BEGIN
+  PERFORM guard(caller);
+  RETURN QUERY SELECT (SELECT min(id) FROM losses), NULL::timestamptz, NULL::timestamptz,
+    (SELECT count(*) FROM (SELECT FROM messages WHERE attempts > 0 AND NOT dead LIMIT most) f),
+    (SELECT count(*) FROM (SELECT FROM messages WHERE dead LIMIT most) d),
+    (SELECT count(*) FROM (SELECT FROM losses LIMIT most) l);
+  FOR counted IN 1..most_kinds LOOP
+    SELECT kind, id, at INTO k, first_id, kind_at FROM wake_ups WHERE kind > k ORDER BY kind, at LIMIT 1;
+    EXIT WHEN NOT FOUND;
+    SELECT least(now(), min(least(
+        (SELECT due FROM messages WHERE id = i AND name IS NULL AND attempts = 0 ORDER BY n LIMIT 1),
+        (SELECT due FROM messages WHERE id = i AND name IS NOT NULL AND attempts = 0 ORDER BY due LIMIT 1),
+        (SELECT due FROM messages WHERE id = i AND attempts > 0 AND NOT dead ORDER BY due LIMIT 1))))
+      INTO oldest FROM (SELECT id AS i FROM wake_ups WHERE kind = k AND at <= after(wake_interval)
+        ORDER BY at LIMIT most_actors) w;
+    RETURN NEXT;
   END LOOP;
 END $$ LANGUAGE plpgsql;
 
--- Counts up to `most` rows of each kind. `oldest` is when the oldest due message became due.
-CREATE FUNCTION backlog(caller text[], most bigint, wake_interval bigint)
-RETURNS TABLE (failed bigint, oldest timestamptz, lost bigint, first_lost text) AS $$ BEGIN
-  PERFORM guard(caller);
-  RETURN QUERY SELECT (SELECT count(*) FROM (SELECT FROM messages WHERE attempts > 0 LIMIT most) f),
-    (SELECT least(min(due), now()) FROM
-      (SELECT due FROM messages WHERE wake <= after(wake_interval) ORDER BY wake LIMIT most) d),
-    (SELECT count(*) FROM (SELECT FROM losses LIMIT most) l),
-    (SELECT min(id) COLLATE "default" FROM losses);
-END $$ LANGUAGE plpgsql;
-
--- A background request gives up early, so that it does not keep a connection from the actors.
-FOREACH f IN ARRAY '{fence, read, save, verify, look_up, poll, backlog}'::text[] LOOP
-  EXECUTE format('ALTER FUNCTION {schema}.%I SET search_path = {schema}, pg_temp '
-    'SET enable_seqscan = off SET jit = off SET plan_cache_mode = force_generic_plan '
-    'SET lock_timeout = %L', f, CASE WHEN f IN ('poll', 'backlog') THEN '250ms' ELSE '2s' END);
+-- A background request gives up early, so that it does not keep a connection from the actors. Unlike
+-- a bitmap scan, an index scan marks the entries of deleted rows, and later ones skip them.
+FOREACH f IN ARRAY '{fence, read, save, retry_message, verify, look_up, poll, backlog}'::text[] LOOP
+  EXECUTE format('ALTER FUNCTION {schema}.%I SET search_path = {schema}, pg_temp SET enable_seqscan = off '
+    'SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan '
+    'SET lock_timeout = %L', f, CASE WHEN f IN ('poll', 'backlog') THEN '250ms' ELSE '500ms' END);
 END LOOP;
 )sql";
 
 // The names of the functions of this layout and of all earlier ones, as an array of PostgreSQL.
 inline constexpr const char* kFunctionNames =
-    "{after, retry, guard, refuse, fence, read, save, verify, look_up, poll, backlog}";
+    "{after, retry, guard, refuse, is_free, lock_row, fence, read, rewake, save, retry_message, "
+    "verify, look_up, take, poll, backlog}";
 
 }  // namespace goakt::state::postgres

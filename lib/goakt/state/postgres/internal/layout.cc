@@ -50,6 +50,28 @@ CREATE TABLE tombstones (id text COLLATE "C", created bigint, expires timestampt
 CREATE INDEX ON tombstones (expires);
 CREATE TABLE losses (id text COLLATE "C" PRIMARY KEY, version bigint, at timestamptz);
 )sql",
+    R"sql(
+-- The indexes on `wake` and on failed messages are replaced by those of the three queues.
+DROP INDEX IF EXISTS messages_n_idx;
+ALTER TABLE messages DROP wake, ALTER name TYPE text COLLATE "C", ADD schedule text,
+  ADD dead bool NOT NULL DEFAULT false;
+-- A quarantined message was due after 36,500 days, and becomes a dead letter.
+UPDATE messages SET dead = true, due = due - interval '36500 days'
+  WHERE attempts > 0 AND due > now() + interval '18250 days';
+CREATE INDEX reminder_queue ON messages (id, due, n) WHERE name IS NOT NULL AND attempts = 0;
+CREATE INDEX sent_queue ON messages (id, n) WHERE name IS NULL AND attempts = 0;
+CREATE INDEX retry_queue ON messages (id, due, n) WHERE attempts > 0 AND NOT dead;
+CREATE INDEX dead_letters ON messages (id, n) WHERE dead;
+-- `id` alone is not unique, so that no transaction waits for another; see the function `rewake`.
+CREATE TABLE wake_ups (id text COLLATE "C", n bigint GENERATED ALWAYS AS IDENTITY,
+  kind text COLLATE "C" NOT NULL, at timestamptz NOT NULL, is_reminder bool NOT NULL DEFAULT false,
+  was_taken bool NOT NULL DEFAULT false, PRIMARY KEY (id, n));
+INSERT INTO wake_ups (id, kind, at, is_reminder)
+  SELECT DISTINCT ON (id) id, lower(split_part(id, '/', 1)), due, name IS NOT NULL AND attempts = 0
+  FROM messages WHERE NOT dead ORDER BY id, due;
+CREATE INDEX wake_ups_by_time ON wake_ups (kind, at);
+CREATE INDEX wake_ups_of_reminders ON wake_ups (kind, at) WHERE is_reminder;
+)sql",
 };
 
 // The timeout keeps sessions from piling up behind a long migration, and requests behind one that

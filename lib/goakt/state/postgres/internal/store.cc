@@ -2,13 +2,15 @@
 
 #include "goakt/state/postgres/internal/layout.h"
 
+#include <algorithm>
+
 namespace goakt::state::postgres {
 
-Parameter caller(Uuid store, std::string_view system) {
+Parameter caller(Uuid store, std::string_view system, std::int64_t layout) {
   Array parts(Type::text);
   parts.add(text(store.to_string()));
   parts.add(text(system));
-  parts.add(text(std::to_string(current_layout())));
+  parts.add(text(std::to_string(layout)));
   return std::move(parts).finish();
 }
 
@@ -89,15 +91,17 @@ Status Store::prepare(Session& session, std::string_view system, Purpose purpose
         "the store has the id " + meta.store.to_string() + " instead of " + expected.to_string());
   };
   GOAKT_CHECK(is_expected(id()));
-  if (meta.layout < current_layout()) {
-    if (purpose == Purpose::check) {
-      // This is the signature of layout 1, which is the only older one.
-      const Parameter expected[] = {text(meta.store.to_string())};
-      GOAKT_CHECK(execute(session, "SELECT {schema}.guard($1::uuid)", expected, deadline));
-      return {};
-    }
-    GOAKT_CHECK(execute(session, migration_statement(), {}, deadline));
+  if (meta.layout == 1 && purpose == Purpose::check) {
+    // Only this layout has another signature.
+    const Parameter expected[] = {text(meta.store.to_string())};
+    GOAKT_CHECK(execute(session, "SELECT {schema}.guard($1::uuid)", expected, deadline));
+    return {};
   }
+  std::int64_t layout = current_layout();
+  if (purpose == Purpose::check)
+    layout = std::min(layout, meta.layout);
+  else if (meta.layout < layout)
+    GOAKT_CHECK(execute(session, migration_statement(), {}, deadline));
   if (!meta.is_claimed && purpose == Purpose::check) system = {};
   if (!meta.is_claimed && !system.empty()) {
     const Parameter claim[] = {caller(meta.store, {}), text(system)};
@@ -105,7 +109,7 @@ Status Store::prepare(Session& session, std::string_view system, Purpose purpose
         session, "UPDATE {schema}.meta SET system = $2 WHERE {schema}.guard($1) AND system = ''",
         claim, deadline));
   }
-  const Parameter own[] = {caller(meta.store, system)};
+  const Parameter own[] = {caller(meta.store, system, layout)};
   GOAKT_CHECK(execute(session, "SELECT {schema}.guard($1)", own, deadline));
   MutexLock lock(mutex_);
   if (id_.is_none()) id_ = meta.store;

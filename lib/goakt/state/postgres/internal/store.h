@@ -4,6 +4,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/base/uuid.h"
+#include "goakt/state/postgres/internal/layout.h"
 #include "goakt/state/postgres/internal/session.h"
 
 #include <atomic>
@@ -19,7 +20,7 @@
 namespace goakt::state::postgres {
 
 // Returns the first argument of the functions of the store; see functions.h.
-Parameter caller(Uuid store, std::string_view system);
+Parameter caller(Uuid store, std::string_view system, std::int64_t layout = current_layout());
 
 // Finds the server that has the store and accepts writes. The first store that it finds or creates
 // is the only one that it uses. Thread-safe.

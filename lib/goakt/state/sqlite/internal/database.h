@@ -3,7 +3,10 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 
+#include <algorithm>
+#include <cstddef>
 #include <cstdint>
+#include <limits>
 #include <memory>
 #include <optional>
 #include <string>
@@ -20,6 +23,12 @@ namespace goakt::state::sqlite {
 struct Blob {
   std::string_view bytes;
 };
+
+// Returns the parameter of a LIMIT.
+inline std::int64_t row_limit(std::size_t limit) {
+  return static_cast<std::int64_t>(
+      std::min<std::size_t>(limit, std::numeric_limits<std::int64_t>::max()));
+}
 
 // One connection of the SQLite library. After a statement has failed, the following ones do nothing
 // and return no rows, so a transaction needs only one check, at its end.
