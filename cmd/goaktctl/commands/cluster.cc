@@ -309,6 +309,7 @@ std::vector<Command> simple_commands() {
           .parts = {{"--app-version", "appVersion", As::query,
                      "omit the members that already have this cluster.app-version"}},
           .prints = "node",
+          .columns = {"id", "state", "leader", "roles", "impl", "appVersion"},
       },
       {
           .noun = "node",

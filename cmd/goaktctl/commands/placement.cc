@@ -87,7 +87,7 @@ std::vector<Command> placement_commands() {
       {
           .noun = "placement",
           .verb = "rebalance",
-          .summary = "Balance the load of the nodes by moving actors",
+          .summary = "Balance the load of the nodes by moving actors and grains",
           .method = "POST",
           .path = "/v1/placement/rebalance",
           .example = "goaktctl placement rebalance --max-moves 100",

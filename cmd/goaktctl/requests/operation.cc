@@ -78,6 +78,20 @@ std::string remaining_lines(const Json& operation) {
   return text;
 }
 
+// "\n  20 of cart did not move to NODE: REASON" for each transfer that is incomplete.
+std::string staying_grain_lines(const Json& operation) {
+  std::string text;
+  std::size_t shown = 0;
+  for (const Json& transfer : operation.items("result.grainMoves")) {
+    const auto planned = transfer.count("planned").value_or(0);
+    const auto moved = transfer.count("moved").value_or(0);
+    if (moved < planned && shown++ < kFailuresShown)
+      text += "\n  " + std::to_string(planned - moved) + " of " + cell_at(transfer, "kind") +
+              " did not move to " + cell_at(transfer, "to") + ": " + cell_at(transfer, "reason");
+  }
+  return text;
+}
+
 }  // namespace
 
 bool is_finished(const Json& operation) {
@@ -140,7 +154,9 @@ int await_operation(Session& session, Json& operation) {
                  (reason.empty() ? "" : "\n  " + printable(reason)) + failure_lines(operation));
   }
   if (const auto grains = operation.count("result.grains"))
-    session.info("deactivated " + std::to_string(*grains) + (*grains == 1 ? " grain" : " grains"));
+    session.info((operation.text("type") == "placement.rebalance" ? "moved " : "deactivated ") +
+                 std::to_string(*grains) + (*grains == 1 ? " grain" : " grains") +
+                 staying_grain_lines(operation));
   if (const std::string remaining = remaining_lines(operation); !remaining.empty())
     session.info(remaining);
   return exit;

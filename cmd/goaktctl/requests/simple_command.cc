@@ -6,6 +6,7 @@
 #include "requests/query.h"
 #include "session.h"
 
+#include <algorithm>
 #include <deque>
 #include <memory>
 
@@ -69,16 +70,24 @@ std::string query_value(const Json& value) {
   return value.is_array() ? text : value.text();
 }
 
-int print_response(Session& session, const char* schema, const Json& response) {
+Schema schema_for(const SimpleCommand& command) {
+  Schema schema = schema_of(command.prints);
+  if (!command.columns.empty())
+    for (Field& field : schema.fields)
+      field.only_wide = std::ranges::count(command.columns, field.path) == 0;
+  return schema;
+}
+
+int print_response(Session& session, const SimpleCommand& command, const Json& response) {
   if (response.text("kind") == "Operation") return follow_operation(session, response);
   if (response.text("kind") == "Plan")
     session.show_plan(response);
-  else if (schema == nullptr)
+  else if (command.prints == nullptr)
     session.out().document(response);
   else if (response.find("items") != nullptr)
-    session.out().list(schema_of(schema), response.items("items"));
+    session.out().list(schema_for(command), response.items("items"));
   else if (!response.members().empty())
-    session.out().object(schema_of(schema), response);
+    session.out().object(schema_for(command), response);
   return Exit::ok;
 }
 
@@ -119,7 +128,7 @@ int run(Session& session, const ParsedArguments& arguments) {
       return *exit;
   int exit = Exit::ok;
   const auto response = session.send(std::move(call), exit);
-  return response ? print_response(session, command.prints, *response) : exit;
+  return response ? print_response(session, command, *response) : exit;
 }
 
 Command make_command(SimpleCommand simple) {

@@ -42,6 +42,8 @@ struct SimpleCommand {
   bool confirms = false;  // asks for confirmation
   // The schema of the response or of its items. Plans and operations need none.
   const char* prints = nullptr;
+  // If set, the paths of the only columns that a table has without `-o wide`.
+  std::vector<std::string_view> columns = {};
   std::vector<int> exits = {};  // as Command::exits
 };
 

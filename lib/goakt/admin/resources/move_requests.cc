@@ -79,7 +79,8 @@ void describe_plan(const cluster::MovePlan& plan, PlannedChange& change,
     for (const auto& [from, request, reason] : *list) {
       if (++total > kMaxPlannedActors) continue;
       Json some;
-      some.set("name", std::string(GrainId::kTextPrefix) + request.kind).set("from", from.id);
+      some.set("name", std::string(GrainId::kTextPrefix) + request.kind + "/*");
+      some.set("from", from.id);
       if (list == &grains.moves) some.set("to", request.target);
       some.set("reason", grains_text(request.count) + ": " + reason);
       actors.push_back(std::move(some.set("count", request.count)));
