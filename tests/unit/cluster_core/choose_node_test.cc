@@ -50,6 +50,22 @@ TEST_CASE_FIXTURE(Fleet, "each rule for the choice of a node overrides the later
   CHECK(choose(options) == "no target has the kind cart and the role gpu");
 }
 
+TEST_CASE_FIXTURE(Fleet, "a grain avoids impaired hosts while there are others, at any version") {
+  hosts.resize(3);
+  actor.is_grain = true;
+  for (Host& host : hosts) host.status.app_version = host.id() == "c" ? "2" : "1";
+  hosts[0].status.lacks_database = true;
+  CHECK(choose() == "a");
+  actor.is_durable = true;
+  CHECK(choose() == "b");
+  actor.destination = "c";
+  CHECK(choose() == "c");
+  hosts[2].status.is_overloaded = true;
+  CHECK(choose() == "b");
+  hosts[1].status.lacks_database = true;
+  CHECK(choose() == "c");
+}
+
 TEST_CASE_FIXTURE(Fleet, "the caller decides when an excluded host is chosen") {
   hosts.resize(2);
   rules.policies["cart"].exclude = {"a"};

@@ -404,6 +404,56 @@ TEST_CASE(
         }).starts_with("node 0 has not started"));
 }
 
+// The second version of Seats, whose state is a text.
+class SeatPlan final : public goakt::Durable<Text> {
+  Number book(const Number& seats) {
+    change().set_value(state().value() + std::string(static_cast<std::size_t>(seats.value()), 'x'));
+    return number(std::ssize(state().value()));
+  }
+
+  Result<Text> upgrade(std::string_view, std::string_view bytes) override {
+    Number old;
+    old.ParseFromString(std::string(bytes));
+    return text(std::string(static_cast<std::size_t>(old.value()), 'x'));
+  }
+
+ public:
+  static constexpr std::string_view kind = "seats";
+  static constexpr auto handles = goakt::handlers(&SeatPlan::book);
+};
+
+TEST_CASE("the nodes of a test cluster are replaced by another version without a failed call") {
+  std::string stops;
+  const auto first = [&](goakt::Plugin& plugin) {
+    plugin.grain<Seats>();
+    plugin.after_stop([&](goakt::ActorSystem&) {
+      stops += "1";
+      return goakt::Status();
+    });
+  };
+  const goakt::TestVersion second{"2", [](goakt::Plugin& plugin) {
+                                    plugin.grain<SeatPlan>();
+                                    plugin.actor<Echo>("echo");
+                                  }};
+  TestCluster cluster(1, {.nodes = 2, .settings = {{"cluster.app-version", "1"}}}, first);
+  cluster.node(0).ask(kConcert, number(2));
+  cluster.node(1).ask(kConcert, number(1));
+  auto in_flight = cluster.node(1).begin_ask(kConcert, number(1));
+  cluster.replace(0, second);
+  CHECK(in_flight.get().value() == 4);
+  cluster.node(1).spawn_on("echo", "echo");
+  CHECK(cluster.node_of("echo") == 0);
+
+  cluster.stop(1);
+  CHECK_FALSE(cluster.is_up(1));
+  CHECK(cluster.node(0).ask(kConcert, number(1)).value() == 5);
+  cluster.replace(1, second);
+  cluster.crash(0);
+  cluster.restart(0);
+  CHECK(cluster.node(0).ask(kConcert, number(1)).value() == 6);
+  CHECK(stops == "11");
+}
+
 // Books one seat while the node of the grain crashes. Returns when each step has ended.
 std::vector<goakt::TimePoint> book_during_crash(TestCluster& cluster, bool uses_keys) {
   TestKit& front = cluster.node(0);
