@@ -560,8 +560,8 @@ components:
     RebalanceRequest:
       type: object
       properties:
-        kind: {type: string}
-        maxMoves: {type: integer, minimum: 1}
+        kind: {type: string, description: "only actors or grains of this kind; grains that are not durable move only if it is set, and lose their state"}
+        maxMoves: {type: integer, minimum: 1, description: of actors and grains together}
         tolerance: {type: string, default: "10%"}
         minAgeMs: {type: integer, minimum: 0, maximum: 4294967295, default: 60000, description: actors that have started or moved within this time are skipped}
         concurrency: {type: integer, minimum: 1, maximum: 500, default: 32}
@@ -1158,5 +1158,5 @@ components:
         failures: {type: array, items: {$ref: "#/components/schemas/OperationFailure"}}
         failuresTruncated: {type: integer, minimum: 0}
         problem: {$ref: "#/components/schemas/ShortProblem"}
-        result: {type: object, description: "of a drain, move or rebalance: `actors`, each with name, from, to, reason and the outcome moved, failed, stayed, unattempted, gone, restarted or lost; and `remaining`, the number of those that are failed, stayed or unattempted. If a drain has deactivated grains, `grains` is their number. If it has waited for tells, `waitingTells` is the number of those that still depend on the node"}
+        result: {type: object, description: "of a drain, move or rebalance: `actors`, each with name, from, to, reason and the outcome moved, failed, stayed, unattempted, gone, restarted or lost; and `remaining`, the number of those that are failed, stayed or unattempted. If a drain has deactivated grains, or a rebalance has found them uneven, `grains` is the number of those that have left their node; the rebalance also has `grainMoves`, each with kind, from, to, planned, moved and reason. If a drain has waited for tells, `waitingTells` is the number of those that still depend on the node"}
     OperationList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Operation"}}}}
