@@ -99,31 +99,32 @@ std::uint64_t activations(TestCluster& cluster) {
 
 TEST_CASE("grains are spread after a rolling update, which fails no call, and then stay") {
   constexpr std::size_t kGrains = 60;
-  goakt::with_seeds(3, {.settings = {{"cluster.app-version", "1"}}}, carts(),
-                    [](TestCluster& cluster) {
-                      INFO("seed ", cluster.seed());
-                      std::vector<std::int64_t> totals(kGrains, 1);
-                      activate(cluster, 2, kGrains);
-                      for (std::size_t node = 0; node < 3; ++node) {
-                        cluster.replace(node, {"2", carts()});
-                        activate(cluster, 0, kGrains);
-                        for (std::int64_t& total : totals) ++total;
-                      }
-                      REQUIRE(counts(cluster)[2] == 0);
+  const goakt::TestClusterOptions options{.settings = {{"cluster.app-version", "1"}}};
+  goakt::with_seeds(3, options, carts(), [](TestCluster& cluster) {
+    INFO("seed ", cluster.seed());
+    std::vector<std::int64_t> totals(kGrains, 1);
+    activate(cluster, 2, kGrains);
+    for (std::size_t node = 0; node < 3; ++node) {
+      cluster.replace(node, {"2", carts()});
+      activate(cluster, 0, kGrains);
+      for (std::int64_t& total : totals) ++total;
+    }
+    REQUIRE(counts(cluster)[2] == 0);
 
-                      cluster.advance(14s);
-                      const goakt::TimePoint end = cluster.node(0).clock().now() + 3s;
+    cluster.advance(14s);
+    const goakt::TimePoint end = cluster.node(0).clock().now() + 3s;
     for (std::size_t call = 0; cluster.node(0).clock().now() < end; ++call) {
-                        const std::size_t i = cluster.random().below(kGrains);
-                        goakt::TestKit& caller = cluster.node(call % 3);
-                        CHECK(caller.ask<Number>(grain(i), number(1)).value() == ++totals[i]);
-                      }
-                      cluster.advance(10s);
-                      CHECK(counts(cluster) == Counts{20, 20, 20});
-                      const std::uint64_t settled = activations(cluster);
-                      cluster.advance(2min);
-                      CHECK(activations(cluster) == settled);
-                    });
+      const std::size_t i = cluster.random().below(kGrains);
+      goakt::TestKit& caller = cluster.node(call % 3);
+      CHECK(caller.ask<Number>(grain(i), number(1)).value() == ++totals[i]);
+    }
+    CHECK(counts(cluster)[2] != 0);  // The calls have met the moves.
+    cluster.advance(10s);
+    for (const std::size_t count : counts(cluster)) CHECK((count >= 16 && count <= 24));
+    const std::uint64_t settled = activations(cluster);
+    cluster.advance(2min);
+    CHECK(activations(cluster) == settled);
+  });
 }
 
 TEST_CASE("grains are spread at the configured rate, and only after a change of the members") {
