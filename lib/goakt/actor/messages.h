@@ -65,8 +65,9 @@ struct Ack {};
 
 namespace internal {
 
-// Makes a durable actor fetch its due messages. It travels like a tell, but no handler gets it, and
-// it never becomes a dead letter: the next poll makes up for its loss.
+// An ask that makes a durable actor fetch its due messages. No handler gets it, and it never
+// becomes a dead letter. With the reply Ack, the activation takes over: if it ends before it has
+// handled the messages, it wakes the next one.
 struct WakeUp {
   static constexpr bool kControl = true;
 };

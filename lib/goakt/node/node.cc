@@ -384,6 +384,7 @@ Result<config::PreparedReload> Node::prepare_servers(const config::Settings& fre
 
 Status Node::stop() {
   lifecycle_->is_stopping = true;
+  if (state::Client* const client = state_client(*system_)) client->waker().retire();
   const std::uint64_t earlier_dead_letters = system_->dead_letters_count();
   Status stopped = application_->stop(HookTime::before_drain, *system_);
   if (maintenance_) maintenance_->shut_down();

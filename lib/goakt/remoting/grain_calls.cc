@@ -37,7 +37,7 @@ class GoGrainRoute final : public RemoteRoute, public std::enable_shared_from_th
 
   Status deliver(const Address& to, Envelope* envelope) override {
     Message message(envelope);
-    if (message.is<goakt::internal::WakeUp>()) return {};
+    if (message.is<goakt::internal::WakeUp>()) return fail(ErrorCode::grain_not_registered);
     if (message.is<goakt::internal::WatchGrain>())
       return fail(ErrorCode::invalid_message, "a grain of a GoAkt (Go) node cannot be watched");
     if (message.is<ActivateGrain>()) {  // It has a record, so it is active.

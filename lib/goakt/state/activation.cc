@@ -3,6 +3,7 @@
 #include "goakt/base/assert.h"
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 namespace goakt::state {
@@ -31,6 +32,10 @@ Activation::Step Activation::add_step(Transaction changes) {
   return step;
 }
 
+bool Activation::has_messages_left() const {
+  return may_have_messages_ || !unsettled_.empty();
+}
+
 DueMessage Activation::take_message() {
   DueMessage message = std::move(fetched_.front());
   fetched_.pop_front();
@@ -50,7 +55,8 @@ bool Activation::is_forgotten(const DueMessage& message) const {
 
 std::optional<Activation::Request> Activation::next_request() {
   if (in_flight_) return {};
-  const bool wants_fetch = may_have_messages_ && fetched_.empty();
+  const bool wants_fetch =
+      fetched_.empty() ? may_have_messages_ : may_have_reminders_ && fetched_[0].reminder.empty();
   // Saves and fetches take turns, so that neither keeps the other waiting.
   if (!unsent_.empty() && (has_just_fetched_ || !wants_fetch)) return begin_save();
   if (lookup_ && unsent_.empty()) return begin_lookup();
@@ -70,9 +76,13 @@ Save Activation::begin_save() {
 
 Verify Activation::begin_verify(bool fetches) {
   has_just_fetched_ = fetches;
-  if (fetches) may_have_messages_ = false;
+  const bool only_reminders = fetches && !fetched_.empty();
+  if (fetches) {
+    may_have_reminders_ = false;
+    may_have_messages_ = may_have_messages_ && only_reminders;
+  }
   in_flight_ = InFlight{.covers = unsent_.empty() ? last_step_ : first_unsent_ - 1};
-  return {id_, token_, version_, fetches ? kMaxFetched : 0, created_};
+  return {id_, token_, version_, fetches ? kMaxFetched : 0, created_, only_reminders};
 }
 
 // It does not check the token, so it confirms nothing.
@@ -89,9 +99,11 @@ void Activation::on_success(std::vector<DueMessage> fetched) {
   std::size_t bytes = 0;
   for (const DueMessage& message : fetched) bytes += message.body.size();
   if (fetched.size() >= kMaxFetched || bytes >= kMaxFetchedBytes) may_have_messages_ = true;
+  // Messages remain only if this has been a fetch of reminders.
+  auto place = std::inserter(fetched_, fetched_.begin());
   for (DueMessage& message : fetched)
     if (!is_forgotten(message) && unsettled_.insert(message.number).second)
-      fetched_.push_back(std::move(message));
+      place = std::move(message);
 }
 
 ErrorCode Activation::error_of(Step step, ErrorCode cause) const {

@@ -44,12 +44,18 @@ class Activation {
 
   Step add_step(Transaction changes);
 
+  Step last_step() const { return last_step_; }
+
   Step confirmed() const { return confirmed_; }
 
   std::size_t unconfirmed() const { return last_step_ - confirmed_; }
 
-  // Makes one of the next requests fetch the due messages.
-  void wake() { may_have_messages_ = true; }
+  // Makes one of the next requests fetch the due messages. Reminders are fetched at once, and
+  // overtake the messages that were fetched before.
+  void wake() { may_have_messages_ = may_have_reminders_ = true; }
+
+  // Returns true if a message is known or suspected to be due, and no save has settled it.
+  bool has_messages_left() const;
 
   bool has_message() const { return !fetched_.empty(); }
 
@@ -102,6 +108,7 @@ class Activation {
   std::optional<std::string> lookup_;  // the key, until its request is sent
 
   bool may_have_messages_ = true;
+  bool may_have_reminders_ = false;
   bool has_just_fetched_ = false;
   std::deque<DueMessage> fetched_;
   // A fetch returns a message again until the save that settles it has been committed.

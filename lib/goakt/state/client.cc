@@ -35,9 +35,10 @@ Status unavailable(const std::string& reason) {
 
 }  // namespace
 
-Client::Client(Options options, Host host)
+Client::Client(Options options, Host host, Waker::Host of_waker)
     : options_(std::move(options)),
       host_(std::move(host)),
+      waker_(std::move(of_waker), std::bind_front(&Client::send_poll, this)),
       batcher_(options_.timeout, options_.connections),
       free_connections_(options_.connections) {}
 
@@ -86,7 +87,8 @@ void Client::finish(Batch batch, TimePoint began) {
     waiting_since_ = batcher_.waiting_since().value_or(TimePoint::max());
   }
   for (auto& [call, result] : finished) {
-    if (result) wake_receivers(*call);
+    if (const auto* save = std::get_if<Save>(&call->request); save != nullptr && result)
+      waker_.on_commit(*save);
     call->done(std::move(result));
   }
   // Afterwards, so that the next batch has the requests that these results cause.
@@ -127,15 +129,6 @@ void Client::record(const Batch& batch, Duration duration) {
   }
 }
 
-void Client::wake_receivers(const Call& call) const {
-  const auto* save = std::get_if<Save>(&call.request);
-  if (save == nullptr) return;
-  std::string_view previous;
-  for (const Effect& effect : save->effects)
-    if (effect.op == Effect::Op::send && std::exchange(previous, effect.key) != effect.key)
-      host_.wake(effect.key);
-}
-
 void Client::report_loss(const Call& call) {
   const auto* save = std::get_if<Save>(&call.request);
   const std::string id(call.id());
@@ -152,24 +145,21 @@ void Client::report_loss(const Call& call) {
 }
 
 template <class T>
-void Client::repeat(BackgroundRequest& background, Result<T> (*request)(Connection&),
-                    Duration (Client::*on_result)(T)) {
+void Client::send_background(BackgroundRequest& background,
+                             std::function<Result<T>(Connection&)> request, Callback<T> done) {
   const auto result = std::make_shared<Result<T>>();
   const auto execute = [admit = options_.admit, request, result](Connection& connection) {
     *result = if_admitted(admit, connection, request);
   };
-  const auto done = [this, &background, request, on_result, result](TimePoint began) {
+  const auto finish = [this, &background, done, result](TimePoint began) {
     record_background(background, *result ? nullptr : &result->error(), began);
-    const Duration delay =
-        *result ? (this->*on_result)(std::move(**result)) : kBackgroundRetryDelay;
-    // First, so that a waiting batch gets its turn even if the delay is zero.
+    // First, so that a waiting batch gets its turn even if the next poll follows at once.
     free_connection();
-    host_.timers(
-        delay, [this, &background, request, on_result] { repeat(background, request, on_result); });
+    done(std::move(*result));
   };
   MutexLock lock(mutex_);
-  due_background_.emplace_back([this, execute, done] {
-    options_.pool->run(execute, std::bind_front(done, host_.clock.now()));
+  due_background_.emplace_back([this, execute, finish] {
+    options_.pool->run(execute, std::bind_front(finish, host_.clock.now()));
   });
   dispatch();
 }
@@ -214,24 +204,26 @@ Status Client::background_health() const {
 void Client::start_polling() {
   if (is_polling_.exchange(true)) return;
   probe_if_silent();
-  repeat(
-      poll_, +[](Connection& connection) { return connection.poll({}); }, &Client::wake_polled);
-  repeat(
-      backlog_reading_, +[](Connection& connection) { return connection.backlog(); },
-      &Client::keep_backlog);
+  waker_.start_polling();
+  read_backlog();
 }
 
-Duration Client::wake_polled(std::vector<WakeUp> wake_ups) {
-  for (const WakeUp& wake_up : wake_ups) host_.wake(wake_up.id);
-  return kPollInterval;
+void Client::send_poll(Poll poll, Callback<std::vector<WakeUp>> done) {
+  send_background<std::vector<WakeUp>>(
+      poll_, [poll = std::move(poll)](Connection& connection) { return connection.poll(poll); },
+      std::move(done));
 }
 
-Duration Client::keep_backlog(Backlog backlog) {
-  MutexLock lock(mutex_);
-  // A reading that began before a loss may not show it.
-  if (backlog.lost_actors != 0 || backlog_reading_.began > last_loss_)
-    metrics_.backlog = std::move(backlog);
-  return kBacklogInterval;
+void Client::read_backlog() {
+  send_background<Backlog>(backlog_reading_, &Connection::backlog, [this](Result<Backlog> backlog) {
+    host_.timers(backlog ? kBacklogInterval : kBackgroundRetryDelay, [this] { read_backlog(); });
+    if (!backlog) return;
+    waker_.on_backlog(backlog->kinds);
+    MutexLock lock(mutex_);
+    // A reading that began before a loss may not show it.
+    if (backlog->lost_actors != 0 || backlog_reading_.began > last_loss_)
+      metrics_.backlog = *std::move(backlog);
+  });
 }
 
 void Client::probe_if_silent() {

@@ -9,6 +9,7 @@
 #include "goakt/state/batcher.h"
 #include "goakt/state/options.h"
 #include "goakt/state/pool.h"
+#include "goakt/state/waker.h"
 
 #include <atomic>
 #include <cstddef>
@@ -42,7 +43,7 @@ struct ClientMetrics {
 // succeeds for a moment, a Probe finds out.
 class GOAKT_API Client {
  public:
-  static constexpr auto kPollInterval = std::chrono::milliseconds(250);
+  static constexpr auto kPollInterval = Waker::kPollInterval;
   static constexpr std::size_t kMaxPendingBytes = 64 << 20;
 
   // What the client needs from its actor system.
@@ -50,15 +51,17 @@ class GOAKT_API Client {
     const Clock& clock;
     Logger logger;
     Executor timers;  // must not run tasks after close()
-    // Wakes an actor that has due messages. Called on any thread.
-    std::function<void(std::string_view id)> wake;
   };
 
   // Uses `options.pool`, not the engine.
-  Client(Options options, Host host);
+  Client(Options options, Host host, Waker::Host of_waker);
   ~Client();
 
   const Options& options() const { return options_; }
+
+  Waker& waker() { return waker_; }
+
+  const Waker& waker() const { return waker_; }
 
   // `done` is called on any thread, but not after close(). When a save has succeeded, the receivers
   // of its messages are woken.
@@ -102,21 +105,21 @@ class GOAKT_API Client {
   void finish(Batch batch, TimePoint began);
   void record(const Batch& batch, Duration duration) GOAKT_REQUIRES(mutex_);
   void free_connection();
-  void wake_receivers(const Call& call) const;
   void report_loss(const Call& call) GOAKT_REQUIRES(mutex_);
 
-  // Sends the request again and again. `on_result` returns the delay until the next time.
+  // Sends the request on the next free connection.
   template <class T>
-  void repeat(BackgroundRequest& background, Result<T> (*request)(Connection&),
-              Duration (Client::*on_result)(T));
+  void send_background(BackgroundRequest& background, std::function<Result<T>(Connection&)> request,
+                       Callback<T> done);
   void record_background(BackgroundRequest& background, const Error* error, TimePoint began);
   Status health_of(const BackgroundRequest& background) const GOAKT_REQUIRES(mutex_);
-  Duration wake_polled(std::vector<WakeUp> wake_ups);
-  Duration keep_backlog(Backlog backlog);
+  void send_poll(Poll poll, Callback<std::vector<WakeUp>> done);
+  void read_backlog();
   void probe_if_silent();
 
   const Options options_;
   const Host host_;
+  Waker waker_;
   std::atomic<bool> is_polling_{false};
   std::atomic<std::ptrdiff_t> pending_bytes_{0};
   std::atomic<TimePoint> waiting_since_{TimePoint::max()};  // Batcher::waiting_since

@@ -7,7 +7,6 @@
 #include <cstddef>
 #include <functional>
 #include <memory>
-#include <string_view>
 
 namespace goakt::state {
 
@@ -30,8 +29,6 @@ struct Options {
   Duration key_retention = std::chrono::hours(1);
   // Called before each request, on the thread of its connection. An error fails the request.
   std::function<Status(Connection&)> admit = {};
-  // For simulations, whose systems have no cluster: gets the id of each actor that is woken.
-  std::function<void(std::string_view id)> wake_remote = {};
   // For simulations: runs the requests, in place of `engine` and the threads.
   std::shared_ptr<Pool> pool = {};
 };

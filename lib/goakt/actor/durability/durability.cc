@@ -49,6 +49,14 @@ bool is_result_of_applied(const Error& error) {
   return error.code() == ErrorCode::no_reply || error.code() == ErrorCode::invalid_response;
 }
 
+// The failure of such a message is rolled back, and says nothing about the next one. What an actor
+// causes itself, such as PostStart or a timer, could fail again after each restart.
+bool is_from_another(Cell& cell, const Envelope& message) {
+  if (origin_kind(message.origin) == OriginKind::slot) return true;
+  const Pid sender = sender_of(message.origin);
+  return sender && sender != pid_of(cell) && !message.type->is_control;
+}
+
 // The row of an actor, for a coroutine that loads it.
 class PendingLoad : public PendingReply {
  public:
@@ -88,6 +96,7 @@ Durability::Durability(Cell& cell, const DurableKind& kind, std::shared_ptr<stat
       gate_(cell) {}
 
 Durability::~Durability() {
+  pass_on_wake_ups();
   if (!activation_) return;
   auto release = activation_->release();
   end_activation(Error(ErrorCode::state_outcome_unknown));
@@ -126,7 +135,6 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
   object().durability_ = this;
   activation_.emplace(id_, *row, kind_.reads == Reads::verified);
   keys_ = state::KnownKeys(*row, key_retention(), cell_.system->clock.now());
-  if (std::exchange(is_woken_early_, false)) activation_->wake();
   advance();
   co_return Status();
 }
@@ -186,6 +194,7 @@ void Durability::end_activation(const Error& cause) {
     return code == cause.code() ? cause.clone() : Error(code);
   });
   activation_.reset();
+  alternation_ = {};
   looked_up_.reset();
   client_->add_pending_bytes(-static_cast<std::ptrdiff_t>(std::exchange(sent_bytes_, 0) +
                                                           std::exchange(unsent_bytes_, 0)));
@@ -240,9 +249,11 @@ void Durability::on_response(Result<state::Response> response) {
     looked_up_ = LookedUp{lookup->key, std::move(response->reply)};
     return_stash(cell_);
   }
-  call_ = nullptr;
+  const state::CallPtr call = std::exchange(call_, nullptr);
   client_->add_pending_bytes(-static_cast<std::ptrdiff_t>(std::exchange(sent_bytes_, 0)));
+  const bool has_fetched_any = !response->messages.empty();
   activation_->on_success(std::move(response->messages));
+  on_request_done(call->request, has_fetched_any);
   advance();
   if (activation_->unconfirmed() == 0 && std::exchange(drain_deadline_, std::nullopt))
     finish_stop(cell_);
@@ -259,6 +270,7 @@ Envelope* Durability::begin_message(Envelope* envelope) {
   GOAKT_ASSERT(activation_);
   if (cell_.system->hooks.grains->pass_to_newer_member(cell_, envelope)) return nullptr;
   Message message(envelope);
+  alternation_.on_mail();
   if (origin_kind(envelope->origin) == OriginKind::slot) {
     if (Status health = client_->health(); !health) {
       fail_ask(*envelope, std::move(health).error());
@@ -425,7 +437,11 @@ bool Durability::end_message(ReceiveContext& ctx) {
   const Error* const refusal = failure ? failure.get() : rejection.get();
   const bool is_rolled_back = refusal != nullptr && has_changes;
   if (is_rolled_back) roll_back();
-  if (failure) actor_failed(cell_, failure->clone(), message.get());
+  if (failure) {
+    const bool is_free = handling.due_message || is_from_another(cell_, *message.get());
+    actor_failed(cell_, failure->clone(), message.get(),
+                 is_free ? Restart::free : Restart::counted);
+  }
 
   if (handling.key && is_final) {
     if (const Result<Message>* reply = gate_.staged_reply(handling.origin))

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/durability/alternation.h"
 #include "goakt/actor/durability/output_gate.h"
 #include "goakt/actor/durability/state_audit.h"
 #include "goakt/actor/durable.h"
@@ -19,6 +20,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <vector>
 
 namespace goakt::internal {
 
@@ -49,10 +51,12 @@ class Durability final : public Transactions, public Gate {
   // -- Messages
 
   bool is_busy() const override;
-  void wake() override;
+  void wake(std::uint64_t origin) override;
 
   bool has_due_message() const override { return activation_ && activation_->has_message(); }
 
+  bool is_due_message_next(bool may_have_mail) override;
+  bool has_used_due_slice() const override;
   Envelope* begin_due_message() override;
   Envelope* begin_message(Envelope* message) override;
 
@@ -118,6 +122,8 @@ class Durability final : public Transactions, public Gate {
   // Returns an empty message if the grain leaves for a newer member, which is no failed attempt.
   Result<Message> read_stored(state::MessageBody body);
   Result<Message> upgrade_stored(const state::Value& stored);
+  void on_request_done(const state::Request& request, bool has_fetched_any);
+  void pass_on_wake_ups();
   void settle(std::int64_t number, const Error* refusal, state::Transaction& changes);
   Envelope* begin_keyed(Message message);
   void set_aside(Message message);
@@ -159,7 +165,10 @@ class Durability final : public Transactions, public Gate {
   std::size_t unsent_bytes_ = 0;             // of the changes after `call_`
   std::size_t sent_bytes_ = 0;               // of those in it
   std::optional<TimePoint> drain_deadline_;  // set while a stop waits
-  bool is_woken_early_ = false;              // before the state was loaded
+  Alternation alternation_;
+  std::vector<std::uint64_t> wake_ups_;  // the origins of those that wait for a fetch
+  // The actor has been woken or has fetched messages, and may not have settled all of them.
+  bool owes_messages_ = false;
   unsigned recent_aborts_ = 0;
   TimePoint last_abort_{};
 };

@@ -1,14 +1,16 @@
 #include "goakt/actor/durability/durable_grains.h"
 
 #include "goakt/actor/durability/durability.h"
-#include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/messages.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system.h"
+#include "goakt/base/grain_id.h"
 #include "goakt/base/text.h"
 #include "goakt/state/client.h"
 
+#include <functional>
 #include <string>
 #include <utility>
 
@@ -38,6 +40,15 @@ class SeededPool final : public state::Pool {
   const std::unique_ptr<state::Connection> connection_;
 };
 
+void send_wake_up(System& system, const state::WakeUp& wake_up, Callback<void> done) {
+  if (!system.running()) return done(fail(ErrorCode::system_shutting_down));
+  RemoteAccess(*system.facade)
+      .ask_async(GrainId(wake_up.id), Message::make<WakeUp>(), {}, state::kWakeInterval,
+                 [done = std::move(done)](Result<Message> reply) {
+                   done(std::move(reply).map([](const Message&) {}));
+                 });
+}
+
 std::shared_ptr<state::Client> make_state_client(System& system) {
   state::Options options = system.options.state;
   if (!options.pool) {
@@ -50,12 +61,21 @@ std::shared_ptr<state::Client> make_state_client(System& system) {
   const auto timers = [&system](Duration delay, std::function<void()> task) {
     system.timers.after(delay, std::move(task));
   };
-  const auto wake = [&system](std::string_view id) {
-    wake_durable(*system.facade, id);
-    if (const auto& wake_remote = system.options.state.wake_remote) wake_remote(id);
+  const auto workers = [&system, guardian = pid_of(*system.system_guardian)](
+                           Duration delay, std::function<void()> task) {
+    const auto in_turn = [guardian, task = std::move(task)] {
+      post(guardian, [task](Cell&) { task(); });
+    };
+    if (delay == Duration::zero())
+      in_turn();
+    else
+      system.timers.after(delay, in_turn);
   };
   return std::make_shared<state::Client>(
-      std::move(options), state::Client::Host{system.clock, system.options.logger, timers, wake});
+      std::move(options), state::Client::Host{system.clock, system.options.logger, timers},
+      state::Waker::Host{system.clock, system.options.logger, workers,
+                         std::bind_front(&send_wake_up, std::ref(system)),
+                         [&system] { return system.running() && !system.pause.has_begun(); }});
 }
 
 }  // namespace
@@ -80,6 +100,7 @@ Status DurableGrains::admit(std::string_view name, const DurableKind& kind,
   // A rollback needs one message at a time, in the order of the mailbox.
   if (options.stashing || (options.reentrancy && options.reentrancy->mode != ReentrancyMode::off))
     return invalid("is durable, and cannot have a stash or reentrancy");
+  client_->waker().add_kind(std::string(GrainId(name, "0").kind()));
   // Polling delivers stored reminders to grains that are not active. It starts after a delay, so
   // that the program can register its other kinds first. A cluster member starts it after its join.
   if (!system_.ports.grains)

@@ -2,11 +2,11 @@
 
 #include "goakt/actor/durability/durability.h"
 #include "goakt/actor/durability/durable_grains.h"
-#include "goakt/actor/grains/grains.h"
 #include "goakt/actor/internal/control.h"
-#include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/system.h"
-#include "goakt/actor/messages.h"
+#include "goakt/state/client.h"
+
+#include <string>
 
 namespace goakt {
 
@@ -16,10 +16,7 @@ state::Client* state_client(const ActorSystem& system) {
 }
 
 void wake_durable(ActorSystem& system, std::string_view id) {
-  if (!internal::System::of(system).running()) return;
-  const internal::NonBlockingScope non_blocking;
-  static_cast<void>(
-      grains_of(internal::System::of(system)).send(GrainId(id), Message::make<internal::WakeUp>()));
+  if (state::Client* const client = state_client(system)) client->waker().wake(std::string(id));
 }
 
 std::string recent_unreadable_state(const ActorSystem& system, Duration period) {

@@ -20,7 +20,7 @@ class Client;
 // Returns null if the system has no engine.
 GOAKT_API state::Client* state_client(const ActorSystem& system);
 
-// Sends a WakeUp to the grain with the id KIND/NAME, and activates it if necessary.
+// Makes the grain with the id KIND/NAME fetch its due messages, and activates it if necessary.
 GOAKT_API void wake_durable(ActorSystem& system, std::string_view id);
 
 // Returns the id and the error of the last grain that has not started here within `period` because

@@ -114,6 +114,10 @@ Result<Pid> create_grain(const GrainKind& kind, const GrainId& id) {
   return grain;
 }
 
+bool has_ended_in_vain(const Cell& cell) {
+  return cell.processed.load(std::memory_order_relaxed) == 0 && !cell.has(kPassivating);
+}
+
 void request_deactivation(const Pid& grain, Duration grace, bool activates_again) {
   post(grain,
        [grace, activates_again](Cell& cell) { begin_deactivation(cell, grace, activates_again); });
@@ -156,8 +160,7 @@ void Grains::deactivate(Cell& cell) {
 void Grains::take_mailbox(Cell& cell, Envelope* closed_inbox) {
   CellExtension* const x = extension_or_null(cell);
   // The next activation would end in the same way, again and again.
-  const bool is_futile =
-      cell.processed.load(std::memory_order_relaxed) == 0 && !cell.has(kPassivating);
+  const bool is_futile = has_ended_in_vain(cell);
   const Error why = x != nullptr && x->stop_error ? x->stop_error->clone() : Error(ErrorCode::dead);
   // A handler has seen what it has stashed. The stash of a durable actor is part of its mailbox.
   if (x != nullptr && !cell.has(kDurable))

@@ -22,6 +22,9 @@ const GrainKind& grain_kind_of(const Cell& cell);
 // system_shutting_down.
 Result<Pid> create_grain(const GrainKind& kind, const GrainId& id);
 
+// Returns true if a grain that has stopped did so by itself, and without handling a message.
+bool has_ended_in_vain(const Cell& cell);
+
 // Lets a grain take no more messages, and stops it when its running handlers have ended, or after
 // `grace`. With `activates_again`, an ActivateGrain follows its mailbox. Thread-safe.
 void request_deactivation(const Pid& grain, Duration grace, bool activates_again = false);

@@ -164,9 +164,14 @@ class Transactions {
   virtual bool is_busy() const = 0;
 
   // Durable messages and reminders come from the database, and bypass the mailbox. The first
-  // function is called for a WakeUp (messages.h).
-  virtual void wake() = 0;
+  // function is called for a WakeUp (messages.h) with that origin, and answers it later.
+  virtual void wake(std::uint64_t origin) = 0;
   virtual bool has_due_message() const = 0;
+  // Returns true if the actor has a due message, and it is not the turn of the mailbox.
+  // That turn ends early with a call without `may_have_mail`.
+  virtual bool is_due_message_next(bool may_have_mail) = 0;
+  // Returns true after a due message if they have had their share of the time.
+  virtual bool has_used_due_slice() const = 0;
 
   // Both begin a transaction and return the message for the handler. They return null if there is
   // nothing to handle; a message that has to wait is then in CellExtension::stash.

@@ -294,16 +294,22 @@ void Runner::handle_any(Cell& cell, Envelope* message) {
   handle_durable(cell, *transactions, transactions->begin_message(message));
 }
 
-// Durable messages bypass the mailbox, so a deactivation leaves them in their rows.
+// Durable messages bypass the mailbox, so a deactivation leaves them in their rows. Returns true.
+bool Runner::handle_due(Cell& cell, Transactions& transactions) {
+  count_processed(cell);
+  handle_durable(cell, transactions, transactions.begin_due_message());
+  gives_way_ = !this_thread.gone && transactions.has_used_due_slice();
+  // The worker then looks first at the actors that other threads have made ready.
+  if (gives_way_ && this_thread.worker != nullptr) this_thread.worker->until_global = 1;
+  return true;
+}
+
 bool Runner::handle_next_durable(Cell& cell, Transactions& transactions) {
   const bool has_started = cell.local_head == nullptr || cell.local_head->type != kPostStart;
-  if (has_started && transactions.has_due_message()) {
-    count_processed(cell);
-    handle_durable(cell, transactions, transactions.begin_due_message());
-    return true;
-  }
+  if (has_started && transactions.is_due_message_next(true)) return handle_due(cell, transactions);
   Envelope* const message = next_message(cell);
-  if (message == nullptr) return false;
+  if (message == nullptr)
+    return transactions.is_due_message_next(false) && handle_due(cell, transactions);
   if (drop_if_expired(cell, message)) return true;
   Envelope* const begun = transactions.begin_message(message);
   // A message that is set aside comes here again.
@@ -338,8 +344,11 @@ void Runner::handle_control(Cell& cell, Envelope* message) {
     else if (!cell.has(kSystemActor))
       begin_stop(cell, StopMode::stop, nullptr);
   } else if (message->type == &message_type<WakeUp>()) {
-    discard_control(message);
-    if (Transactions* const transactions = transactions_of(cell)) transactions->wake();
+    if (Transactions* const transactions = transactions_of(cell))
+      transactions->wake(message->origin);
+    else
+      fail_ask(*message, Error(ErrorCode::grain_not_registered));
+    delete_envelope(message);
   } else if (message->type == &message_type<PausePassivation>()) {
     discard_control(message);
     cell.flags.fetch_or(kPassivationPaused, std::memory_order_relaxed);
@@ -456,11 +465,12 @@ TurnEnd Runner::run(Cell& cell, const std::uint32_t allowance) {
       if (handle_next<kPlain>(cell)) {
         if (!kPlain && !this_thread.gone && cell.has(kCountPassivation)) passivate_by_count(cell);
         if (!kPlain && this_thread.gone) break;
-        if (GOAKT_UNLIKELY(--budget == 0)) {
+        if (GOAKT_UNLIKELY(--budget == 0 || (!kPlain && gives_way_))) {
           stamp(now_ms(system));
           if constexpr (!kPlain) {
+            gives_way_ = false;
             free_owed_places(admission.get());
-            if (timed != nullptr) ended = record_processing_time(cell, began, allowance);
+            if (timed != nullptr) ended = record_processing_time(cell, began, allowance - budget);
           }
           end = TurnEnd::yielded;
           break;

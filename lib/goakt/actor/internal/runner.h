@@ -42,6 +42,7 @@ class Runner {
   void handle_traced(Cell& cell, Envelope* message);
   void handle_any(Cell& cell, Envelope* message);
   void handle_durable(Cell& cell, Transactions& transactions, Envelope* message);
+  bool handle_due(Cell& cell, Transactions& transactions);
   bool handle_next_durable(Cell& cell, Transactions& transactions);
   template <bool kPlain>
   bool handle_next(Cell& cell);
@@ -52,6 +53,7 @@ class Runner {
 
   TurnState& state_;
   ReceiveContext ctx_;
+  bool gives_way_ = false;  // The turn ends before its allowance does.
 };
 
 // Tells the watchdog and the crash handler what the running actor is handling; null for a control

@@ -130,7 +130,7 @@ void apply_directive(Cell& parent, FailureReport& report) {
 
 }  // namespace
 
-void actor_failed(Cell& cell, Error error, const Envelope* message) {
+void actor_failed(Cell& cell, Error error, const Envelope* message, Restart restart) {
   constexpr auto kNotRunning = kMaskStopping | kMaskSuspended | kMaskRestarting;
   if (error.code() == ErrorCode::dead || (cell.masked & kNotRunning) != 0) return;
   cell.system->observe_failure(cell, error);
@@ -149,7 +149,7 @@ void actor_failed(Cell& cell, Error error, const Envelope* message) {
     return;
   }
   FailureReport report{pid_of(cell), *directive, supervisor.strategy(), false, {}, {}, {}};
-  if (*directive == Directive::restart) {
+  if (*directive == Directive::restart && restart == Restart::counted) {
     report.exhausted = count_fault(cell, supervisor);
     const std::uint32_t faults = extension_of(cell).faults;
     report.delay = supervisor.delay_before_restart(faults);

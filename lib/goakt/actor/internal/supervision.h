@@ -4,6 +4,7 @@
 #include "goakt/base/error.h"
 #include "goakt/message/envelope.h"
 
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -13,10 +14,14 @@
 // until it is restarted or reinstated.
 namespace goakt::internal {
 
+// Whether a restart counts towards the supervisor's limit and back-off.
+enum class Restart : std::uint8_t { counted, free };
+
 // Handles the failure of an actor in its own turn: suspends the actor and reports to its parent,
 // which applies the supervisor's directive in a turn of its own. `message` is what the actor was
 // handling, or null; an escalated failure carries a copy of it.
-void actor_failed(Cell& cell, Error error, const Envelope* message);
+void actor_failed(Cell& cell, Error error, const Envelope* message,
+                  Restart restart = Restart::counted);
 
 // -- From exceptions of user code to errors
 

@@ -209,6 +209,9 @@ void inspect_durable_state(Inspection& in) {
     in.add(FindingKind::state_poll, in.node.id(), in.node.id() + ": " + health.error().message());
   if (backlog.failed > 0)
     in.add(FindingKind::messages_failed, {}, "durable messages or reminders have failed");
+  for (const std::string& kind : database->waker().metrics().missing_kinds)
+    in.add(FindingKind::kind_missing, kind,
+           "durable messages wait for the kind " + kind + ", which no member has");
   if (backlog.delay > kToleratedDelay)
     in.add(FindingKind::messages_delayed, {},
            "a durable message or a reminder has been due for more than a minute");

@@ -45,8 +45,8 @@ namespace goakt::admin {
   X(memory, "memory",                                                                              \
     "give that member more memory or add members; goaktctl top shows long mailboxes")              \
   X(messages_failed, "messages-failed", "goaktctl state messages --failed shows the errors")       \
-  X(messages_delayed, "messages-delayed",                                                          \
-    "goaktctl state messages shows the receivers; a member must have their kinds")                 \
+  X(kind_missing, "kind-missing", "start a node with that kind, or drop the messages")             \
+  X(messages_delayed, "messages-delayed", "goaktctl state messages shows the receivers")           \
   X(congested, "congested", "make that actor faster, or its senders slower")                       \
   X(limit, "limit", "look up that limit in docs/operations/limits.md")                             \
   X(cordoned, "cordoned", "goaktctl uncordon ID, or add a node")                                   \

@@ -396,6 +396,13 @@ void durable_state(Exposition& out, const manage::LocalNode& node) {
   out.gauge("goakt_state_message_delay_seconds",
             "How long the oldest durable message or reminder of all nodes has been due.",
             std::chrono::duration<double>(seen.backlog.delay).count());
+  const state::WakerMetrics woken = database->waker().metrics();
+  out.counter("goakt_state_wake_ups_total",
+              "Receivers of due messages that the polls of this node have taken.",
+              static_cast<double>(woken.polled));
+  out.gauge("goakt_state_missing_kinds",
+            "Kinds that no member has, and for which durable messages wait.",
+            static_cast<double>(woken.missing_kinds.size()));
 }
 
 // This node's part of the distributed map.

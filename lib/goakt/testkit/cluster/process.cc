@@ -230,6 +230,7 @@ void Process::halt() {
 // -- End
 
 Status Process::prepare_stop() {
+  if (state::Client* const client = state_client(kit_->system())) client->waker().retire();
   services_->relocator()->stop();
   return application_->stop(HookTime::before_drain, kit_->system());
 }

@@ -1,0 +1,55 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <deque>
+#include <set>
+
+namespace goakt::state {
+
+// An adaptive limit on open wake-ups: as many may be open as have succeeded within the last
+// `horizon`, and a few more. Not thread-safe.
+//
+// By Little's law, a wake-up then takes about that time, however fast the node is. The activation
+// for a caller passes the same queues, those of the workers, the store of names and the database,
+// and so finds no more background work than that in front of it.
+class WakeWindow {
+ public:
+  // The share of background work that no load takes away.
+  static constexpr std::size_t kMinSize = 8;
+  // Bounds the transaction of a poll, and what a burst can add at once.
+  static constexpr std::size_t kMaxSize = 512;
+  static constexpr Duration kMinHorizon = std::chrono::milliseconds(100);
+
+  // An activation takes several round trips to the database even if nothing is in its way.
+  void set_round_trip(Duration shortest) { horizon_ = kMinHorizon + 10 * shortest; }
+
+  // Returns how many wake-ups may begin now.
+  std::size_t room(TimePoint now) {
+    while (!successes_.empty() && successes_.front() < now - horizon_) successes_.pop_front();
+    // Receivers that hang must not keep the others waiting.
+    open_.erase(open_.begin(), open_.lower_bound(now - 4 * horizon_));
+    return size() - std::min(size(), open_.size());
+  }
+
+  // As of the last call of room().
+  std::size_t size() const { return kMinSize + successes_.size(); }
+
+  void begin(TimePoint now) { open_.insert(now); }
+
+  void end(TimePoint began, TimePoint now, bool has_succeeded) {
+    if (const auto found = open_.find(began); found != open_.end()) open_.erase(found);
+    if (has_succeeded) successes_.push_back(now);
+    if (size() > kMaxSize) successes_.pop_front();
+  }
+
+ private:
+  Duration horizon_ = kMinHorizon;
+  std::multiset<TimePoint> open_;    // when they began
+  std::deque<TimePoint> successes_;  // when they ended
+};
+
+}  // namespace goakt::state
