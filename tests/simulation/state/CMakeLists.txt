@@ -24,6 +24,14 @@ goakt_planted_fault(save-in-flight-denied ${activation}
   "step <= in_flight_->covers" "false")
 goakt_planted_fault(lookup-overtakes-save ${activation}
   "lookup_ && unsent_.empty()" "lookup_.has_value()")
+goakt_planted_fault(deactivation-loses-wake-up ${activation}
+  "may_have_messages_ || !unsettled_.empty()" "false")
+goakt_planted_fault(reminder-behind-backlog ${activation}
+  "may_have_reminders_ && fetched_[0].reminder.empty()" "false")
+
+set(waker state/waker.cc)
+goakt_planted_fault(wake-up-stays-open ${waker}
+  "open_.extract(id).mapped()" "Open(open_.at(id))")
 
 set(batcher state/batcher.cc)
 goakt_planted_fault(repeated-save-reported-as-conflict ${batcher}
@@ -72,5 +80,7 @@ goakt_planted_fault(rejection-not-stored ${durability}
   "uses_up_key(*rejection)" "false")
 goakt_planted_fault(unapplied-attempt-uses-key ${durability}
   "is_final = false" "is_final = true")
+goakt_planted_fault(rolled-back-message-costs-back-off ${durability}
+  "handling.due_message || is_from_another(cell_, *message.get())" "false")
 
 goakt_fault_tests(state LINK faulty_state goakt_gossip goakt_cluster_members)

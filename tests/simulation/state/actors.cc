@@ -17,6 +17,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <vector>
 
 namespace sim::state {
 
@@ -137,7 +138,10 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
   goakt::Task<> wait(Id letter, ReceiveContext& ctx) {
     const Output output{ledger_.add(Run{.before = letter, .life = life_, .saw = seen()})};
     const std::size_t how = scene_.below(3);
-    if (how == 0) {
+    if (const Duration takes = ledger_.letter(letter).script.takes; takes.count() > 0) {
+      const Status slept = co_await ctx.sleep(takes);
+      static_cast<void>(slept);
+    } else if (how == 0) {
       const auto reply = co_await ctx.ask(observer_, output, 2s);
       static_cast<void>(reply);
     } else if (how == 1) {
@@ -155,6 +159,12 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
   Run plan(Id letter, bool can_wait) {
     const bool is_durable = ledger_.letter(letter).is_durable();
     Run run{.letter = letter, .life = life_, .saw = seen()};
+    if (const Script& script = ledger_.letter(letter).script; script.sends || script.throws) {
+      run.writes = true;
+      run.sends = script.sends.value_or(std::vector<Id>());
+      if (script.throws && !ledger_.letter(letter).has_failed) run.refusal = ErrorCode::panic;
+      return run;
+    }
     // After the faults, a reply must prove that the activation is not fenced, as a cached read does
     // not.
     const bool must_change = is_durable || (scene_.is_calm && has_cached_reads(actor_));
@@ -214,7 +224,7 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
     if (run.records) record(wrap<Number>(id));
     if (!run.cancels.empty()) cancel_reminder(run.cancels);
     for (const Id letter : run.sends) {
-      if (scene_.chance(kSlowLetters))
+      if (ledger_.letter(letter).script.takes.count() > 0 || scene_.chance(kSlowLetters))
         store(ledger_.letter(letter), wrap<SlowNumber>(letter));
       else
         store(ledger_.letter(letter), wrap<Number>(letter));

@@ -1,6 +1,8 @@
 #include "tests/simulation/state/cluster.h"
 
 #include "goakt/actor/durability/state_access.h"
+#include "goakt/actor/messages.h"
+#include "goakt/actor/remote/remote.h"
 
 #include <algorithm>
 #include <chrono>
@@ -30,7 +32,7 @@ Cluster::Cluster(std::uint64_t seed) : scene(seed) {
   const auto make_node = [this](MachineId machine) {
     return std::make_unique<Node>(
         scene, database_, machine, ++processes_,
-        std::bind_front(&Cluster::wake_others, this, machine),
+        std::bind_front(&Cluster::pass_on_wake_up, this, machine),
         [this](ActorIndex actor) { return owners_of(actor).empty() || scene.trouble(rivals_); });
   };
   for (std::size_t left = 2 + scene.below(2); left > 0; --left)
@@ -68,10 +70,22 @@ void Cluster::post(MachineId machine, Duration delay, std::function<void(Node&)>
                    [this, machine, task = std::move(task)] { task(node(machine)); });
 }
 
-void Cluster::wake_others(MachineId from, std::string_view id) {
-  for (const MachineId machine : machines_)
-    if (machine != from && !scene.trouble(scene.lost_wakeups))
-      post(machine, scene.world.up_to(5ms), [id = std::string(id)](Node& to) { to.wake(id); });
+void Cluster::pass_on_wake_up(MachineId from, ActorIndex actor, std::uint64_t origin) {
+  const auto answer = [this, from, origin](std::optional<ErrorCode> error) {
+    if (!scene.world.is_up(from)) return;
+    scene.world.post(from, scene.world.up_to(2ms), [origin, error] {
+      if (error) return goakt::RemoteAccess::answer(origin, goakt::fail(*error));
+      goakt::RemoteAccess::answer(origin, goakt::Message::make<goakt::Ack>());
+    });
+  };
+  if (scene.trouble(scene.lost_wakeups)) {
+    if (scene.chance(0.5)) answer(ErrorCode::connection_lost);
+    return;
+  }
+  const std::vector<MachineId> owners = owners_of(actor);
+  if (owners.empty()) return answer(ErrorCode::dead);
+  post(owners[scene.below(owners.size())], scene.world.up_to(5ms),
+       [actor, answer](Node& owner) { owner.receive_wake_up(actor, answer); });
 }
 
 // -- While there are faults
@@ -113,7 +127,7 @@ void Cluster::disturb() {
       give(owner.pid(actor));
     });
   };
-  const std::size_t choice = scene.below(100);
+  const std::size_t choice = scene.below(118);
   if (choice < 15) {
     command("restarts", [](const goakt::Pid& pid) { static_cast<void>(pid.restart()); });
   } else if (choice < 30) {
@@ -128,8 +142,12 @@ void Cluster::disturb() {
     database_.begin_outage(world.up_to(scene.chance(0.3) ? 15s : 2s));
   } else if (choice < 94) {
     database_.put(actor, scene.chance(0.75));
-  } else {
+  } else if (choice < 100) {
     database_.prune();
+  } else if (choice < 112) {
+    database_.lock_row(actor, world.up_to(3 * scene.timeout), scene.chance(0.3));
+  } else {
+    database_.cut_off(machine, world.up_to(scene.chance(0.3) ? 15s : 2s));
   }
 }
 
@@ -146,8 +164,7 @@ void Cluster::manage() {
     return world.crash(machine);
   }
   for (ActorIndex actor = 0; actor < scene.actors; ++actor)
-    if (!node(machine).pid(actor))
-      post(machine, 0s, [actor](Node& other) { other.wake(id_of(actor)); });
+    if (!node(machine).pid(actor)) post(machine, 0s, [actor](Node& other) { other.wake(actor); });
 }
 
 // -- Afterwards
@@ -157,19 +174,13 @@ void Cluster::settle() {
   Ledger& ledger = scene.ledger;
   for (const MachineId machine : machines_)
     if (!world.is_up(machine)) world.start(machine);
-  // Requests that have left before the end of the faults may still time out.
-  const TimePoint served_from = std::max(world.now(), database_.up_from()) + scene.timeout;
+  // Requests and wake-ups that have left before the end of the faults may still time out.
+  const TimePoint served_from = std::max(world.now(), database_.healthy_from()) +
+                                std::max<Duration>(scene.timeout, db::kWakeInterval);
   wait_until("the faults have not ended", [&] {
     return world.now() > served_from && database_.is_quiet() &&
            std::ranges::none_of(machines_, [&](MachineId id) { return node(id).is_frozen(); });
   });
-  // A deactivation can lose a wake-up, and the next poll is too late for punctuality.
-  for (const MachineId machine : machines_) {
-    if (!node(machine).deactivates_idle()) continue;
-    node(machine).stop();
-    world.crash(machine);
-    world.start(machine);
-  }
   for (ActorIndex actor = 0; actor < scene.actors; ++actor)
     if (ledger.was_unreadable(actor, ledger.position(actor)))
       wait_until("an operator cannot repair a state", [&] {
@@ -199,6 +210,7 @@ void Cluster::settle() {
   all_reply();
   ledger.expect_punctuality();
   all_reply();
+  drill();
 }
 
 // If that is not so, begins to stop all owners but the first.

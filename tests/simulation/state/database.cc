@@ -15,6 +15,8 @@ using namespace std::chrono_literals;
 
 namespace {
 
+constexpr Duration kLockTimeout = 500ms;
+
 // What happens to a request.
 enum class Fate : std::uint8_t {
   served,
@@ -38,7 +40,10 @@ class Database::Attempt final : public db::Connection {
 
   bool has_loaded() const { return has_loaded_; }
 
+  bool has_met_lock() const { return has_met_lock_; }
+
   Result<std::vector<db::Loaded>> load(std::span<const std::string_view> ids) override {
+    for (const std::string_view id : ids) GOAKT_CHECK(check_lock(id, ids.size()));
     if (arrives_late())
       db_.later(lateness(),
                 [&database = db_, copy = std::vector<std::string>(ids.begin(), ids.end())] {
@@ -46,17 +51,18 @@ class Database::Attempt final : public db::Connection {
                   database.load(std::vector<std::string_view>(copy.begin(), copy.end()));
                 });
     has_loaded_ = arrives();
-    return respond([&] { return db_.load(ids); });
+    return respond([&] { return db_.load_unlocked(ids); });
   }
 
   Result<std::vector<db::Saved>> save(std::span<const db::Save* const> saves) override {
+    for (const db::Save* request : saves) GOAKT_CHECK(check_lock(request->id, saves.size()));
     if (arrives_late()) {
       count(Race::late_save);
       std::vector<db::Save> copy;
       for (const db::Save* request : saves) copy.push_back(*request);
       db_.save_later(lateness(), std::move(copy));
     }
-    return respond([&] { return db_.save(saves, sent_); });
+    return respond([&] { return db_.save_unlocked(saves, sent_); });
   }
 
   Result<std::vector<db::Verified>> verify(std::span<const db::Verify* const> verifies) override {
@@ -123,6 +129,15 @@ class Database::Attempt final : public db::Connection {
     return goakt::fail(ErrorCode::invalid_argument, "only operators make this request");
   }
 
+  // A request that is alone waits for its row.
+  Status check_lock(std::string_view id, std::size_t batch_size) {
+    const Lock* const lock = db_.lock_of(id);
+    if (fate_ != Fate::served || lock == nullptr || (batch_size > 1 && !lock->fails_batches))
+      return {};
+    has_met_lock_ = true;
+    return goakt::fail(ErrorCode::request_timeout, "lock timeout");
+  }
+
   bool arrives() const { return fate_ == Fate::served || fate_ >= Fate::response_lost; }
 
   bool arrives_late() const { return fate_ == Fate::late || fate_ == Fate::twice; }
@@ -145,6 +160,7 @@ class Database::Attempt final : public db::Connection {
   const Fate fate_;
   const TimePoint sent_;
   bool has_loaded_ = false;
+  bool has_met_lock_ = false;
 };
 
 class Database::Link final : public db::Pool, public std::enable_shared_from_this<Link> {
@@ -170,7 +186,8 @@ class Database::Link final : public db::Pool, public std::enable_shared_from_thi
   }
 
   Fate next_fate() {
-    if (scene_.world.now() < db_.up_from_) return scene_.chance(0.7) ? Fate::refused : Fate::lost;
+    if (scene_.world.now() < db_.up_from_ || db_.is_cut_off(machine_))
+      return scene_.chance(0.7) ? Fate::refused : Fate::lost;
     if (!scene_.trouble(scene_.failed_requests)) return Fate::served;
     return scene_.one_of({Fate::refused, Fate::rejected, Fate::rejected, Fate::lost, Fate::late,
                           Fate::response_lost, Fate::twice});
@@ -182,8 +199,9 @@ class Database::Link final : public db::Pool, public std::enable_shared_from_thi
     Attempt attempt(db_, next_fate(), sent);
     request(attempt);
     // A connection can also break before the timeout.
-    const TimePoint due =
-        attempt.times_out() && scene_.chance(0.5) ? sent + scene_.timeout : world.now() + delay();
+    const TimePoint due = attempt.times_out() && scene_.chance(0.5)
+                              ? sent + scene_.timeout
+                              : world.now() + (attempt.has_met_lock() ? kLockTimeout : delay());
     world.post(machine_, due - world.now(),
                [self = shared_from_this(), done = std::move(done), due,
                 has_loaded = attempt.has_loaded()] {
@@ -206,6 +224,57 @@ std::shared_ptr<db::Pool> Database::connect(MachineId machine) {
 void Database::begin_outage(Duration how_long) {
   scene_.ledger.log("the database is down for " + std::to_string(how_long / 1ms) + " ms");
   up_from_ = std::max(up_from_, scene_.world.now() + how_long);
+}
+
+void Database::cut_off(MachineId machine, Duration how_long) {
+  scene_.ledger.log("node " + std::to_string(machine) + " is cut off from the database for " +
+                    std::to_string(how_long / 1ms) + " ms");
+  cut_off_until_[machine] = scene_.world.now() + how_long;
+}
+
+bool Database::is_cut_off(MachineId machine) const {
+  const auto found = cut_off_until_.find(machine);
+  return found != cut_off_until_.end() && scene_.world.now() < found->second;
+}
+
+void Database::lock_row(ActorIndex actor, Duration how_long, bool fails_batches) {
+  scene_.ledger.log(name_of(actor) + " is locked for " + std::to_string(how_long / 1ms) + " ms");
+  locks_[actor] = {scene_.world.now() + how_long, fails_batches};
+}
+
+const Database::Lock* Database::lock_of(std::string_view id) const {
+  const Lock& lock = locks_[index_of(id)];
+  return scene_.world.now() < lock.until ? &lock : nullptr;
+}
+
+TimePoint Database::healthy_from() const {
+  TimePoint end = up_from_;
+  for (const auto& [machine, until] : cut_off_until_) end = std::max(end, until);
+  for (const Lock& lock : locks_) end = std::max(end, lock.until);
+  return end;
+}
+
+std::vector<db::Loaded> Database::load_unlocked(std::span<const std::string_view> ids) {
+  std::vector<std::string_view> unlocked(ids.begin(), ids.end());
+  std::erase_if(unlocked, [this](std::string_view id) { return lock_of(id) != nullptr; });
+  std::vector<db::Loaded> rows = load(unlocked);
+  for (std::size_t i = 0; i < ids.size(); ++i)
+    if (lock_of(ids[i]) != nullptr)
+      rows.emplace(rows.begin() + static_cast<std::ptrdiff_t>(i))->is_locked = true;
+  return rows;
+}
+
+std::vector<db::Saved> Database::save_unlocked(std::span<const db::Save* const> saves,
+                                               TimePoint sent) {
+  std::vector<const db::Save*> unlocked(saves.begin(), saves.end());
+  std::erase_if(unlocked, [this](const db::Save* one) { return lock_of(one->id) != nullptr; });
+  if (!unlocked.empty() && unlocked.size() < saves.size()) count(Race::locked_row_in_batch);
+  std::vector<db::Saved> saved = save(unlocked, sent);
+  for (std::size_t i = 0; i < saves.size(); ++i)
+    if (lock_of(saves[i]->id) != nullptr)
+      saved.insert(saved.begin() + static_cast<std::ptrdiff_t>(i),
+                   db::Saved(tl::unexpect, db::Refusal::locked));
+  return saved;
 }
 
 void Database::put(ActorIndex actor, bool is_readable) {

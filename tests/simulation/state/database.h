@@ -4,8 +4,10 @@
 #include "goakt/state/pool.h"
 #include "tests/simulation/state/scene.h"
 
+#include <array>
 #include <cstddef>
 #include <functional>
+#include <map>
 #include <memory>
 #include <span>
 #include <string_view>
@@ -24,6 +26,16 @@ class Database {
 
   void begin_outage(Duration how_long);
 
+  // For that time, the requests of one machine are refused or lost.
+  void cut_off(MachineId machine, Duration how_long);
+  // For that time, another transaction holds the actor's row. With `fails_batches`, it holds
+  // something for which a whole batch waits. Both functions replace an earlier time.
+  void lock_row(ActorIndex actor, Duration how_long, bool fails_batches);
+
+  bool is_cut_off(MachineId machine) const;
+  // Returns when all these faults have ended.
+  TimePoint healthy_from() const;
+
   // Returns the end of the last outage.
   TimePoint up_from() const { return up_from_; }
 
@@ -38,6 +50,16 @@ class Database {
   class Attempt;
   class Link;
 
+  struct Lock {
+    TimePoint until{};
+    bool fails_batches = false;
+  };
+
+  // Returns null unless the row is locked now.
+  const Lock* lock_of(std::string_view id) const;
+  // These leave out the rows that are locked.
+  std::vector<db::Loaded> load_unlocked(std::span<const std::string_view> ids);
+  std::vector<db::Saved> save_unlocked(std::span<const db::Save* const> saves, TimePoint sent);
   std::vector<db::Loaded> load(std::span<const std::string_view> ids);
   std::vector<db::Saved> save(std::span<const db::Save* const> saves, TimePoint sent);
   void require_no_loss();
@@ -47,6 +69,8 @@ class Database {
   Scene& scene_;
   const std::unique_ptr<db::Connection> connection_;
   TimePoint up_from_{};
+  std::map<MachineId, TimePoint> cut_off_until_;
+  std::array<Lock, kMaxActors> locks_;
   std::size_t late_requests_ = 0;
 };
 

@@ -307,7 +307,8 @@ void Ledger::consume(Id id, const RunRecord& run) {
   const auto place = std::ranges::find(waiting_, id);
   if (place == waiting_.end()) return require(false, "reminders", "effect of cancelled letter", id);
   require(run.time >= handled.due, "reminders", "early effect of letter", id);
-  require(!is_idle_ || world_.now() < handled.due + 1s, "punctual", "late effect of letter", id);
+  require(!is_idle_ || handled.script.may_be_late || world_.now() < handled.due + 1s, "punctual",
+          "late effect of letter", id);
   const auto is_overtaken = [&](Id earlier) {
     const Letter& other = letter(earlier);
     return handled.kind == Letter::Kind::message && other.kind == handled.kind &&

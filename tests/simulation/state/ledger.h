@@ -49,6 +49,14 @@ inline ActorIndex index_of(std::string_view id) {
   return static_cast<ActorIndex>(id.back() - '0');
 }
 
+// What a drill (cluster.h) prescribes for the handler of a letter.
+struct Script {
+  std::optional<std::vector<Id>> sends = {};  // durable letters, instead of random ones
+  Duration takes{};                           // It waits for this long.
+  bool throws = false;                        // at its first attempt
+  bool may_be_late = false;                   // as part of a backlog
+};
+
 // A message for a durable actor. What is sent is only its number.
 struct Letter {
   enum class Kind : std::uint8_t { ask, tell, message, reminder };
@@ -59,6 +67,7 @@ struct Letter {
   std::string reminder = {};  // its name
   Duration delay{};           // of a reminder
   Id key = 0;                 // the first letter with the same idempotency key; 0 if it has none
+  Script script = {};
 
   // For the Ledger.
   Id run = 0;  // the last one
@@ -119,7 +128,7 @@ Id run_in(const db::Value& state);
 //   messages       A durable message takes effect once, and overtakes only those of its sender that
 //                  have failed.
 //   reminders      The same, not early, and not after it was cancelled or replaced.
-//   punctual       On an idle cluster, both take effect within a second.
+//   punctual       Without faults, both take effect within a second, unless they are a backlog.
 //   keys           Of the letters with one idempotency key, at most one takes effect, and all get
 //                  the reply or rejection of the same run.
 //   feed           The positions of events have no gaps.
@@ -179,7 +188,7 @@ class Ledger {
 
   bool has_waiting_messages() const { return !waiting_.empty(); }
 
-  // From now on the cluster is idle.
+  // From now on the cluster is idle, except for a drill.
   void expect_punctuality() { is_idle_ = true; }
 
   // Call it when all systems have stopped.

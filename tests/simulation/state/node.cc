@@ -4,6 +4,7 @@
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/grains/grain_directory.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/messages.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/state/client.h"
@@ -38,14 +39,45 @@ goakt::GrainId grain_id(ActorIndex actor) {
 
 }  // namespace
 
-// Takes the place of a registry. It passes no message on, but refuses those for another owner.
+// Leads to the owner of an actor. It passes on wake-ups, and refuses all other messages.
+class Node::Route final : public goakt::RemoteRoute {
+ public:
+  Route(Node& node, ActorIndex actor) : node_(node), actor_(actor) {}
+
+  Status deliver(const goakt::Address&, goakt::Envelope* envelope) override {
+    goakt::Message message(envelope);
+    if (message.is<goakt::internal::WakeUp>())
+      node_.pass_on_(actor_, envelope->origin);
+    else
+      goakt::RemoteAccess(*node_.system_)
+          .reject(id_of(actor_), std::move(message), goakt::Error(ErrorCode::dead));
+    return {};
+  }
+
+  void watch(const goakt::Address&, const goakt::Pid&, std::function<void(Status)>) override {}
+
+  void unwatch(const goakt::Address&, const goakt::Pid&) override {}
+
+  void command(const goakt::Address&, goakt::RemoteCommand, Duration,
+               std::function<void(Status)>) override {}
+
+ private:
+  Node& node_;
+  const ActorIndex actor_;
+};
+
+// Takes the place of a registry.
 class Node::Directory final : public goakt::GrainDirectory {
  public:
   explicit Directory(Node& node) : node_(node) {}
 
   void locate(const goakt::GrainId& id, const goakt::ActivationCause&,
               std::function<void(Result<Owner>)> done) override {
-    done(node_.activate(index_of(id.escaped())).map([] { return Owner(); }));
+    const ActorIndex actor = index_of(id.escaped());
+    if (node_.may_activate_(actor))
+      done(node_.activate(actor).map([] { return Owner(); }));
+    else
+      done(Owner(goakt::RemoteActor{goakt::Address(), std::make_shared<Route>(node_, actor)}));
   }
 
   Owner cached(const goakt::GrainId&) override { return {}; }
@@ -83,13 +115,13 @@ class Node::Clock final : public goakt::Clock {
   Node& node_;
 };
 
-Node::Node(Scene& scene, Database& database, MachineId machine, Id process, Wake wake_remote,
+Node::Node(Scene& scene, Database& database, MachineId machine, Id process, PassOn pass_on,
            MayActivate may_activate)
     : scene_(scene),
       database_(database),
       machine_(machine),
       process_(process),
-      wake_remote_(std::move(wake_remote)),
+      pass_on_(std::move(pass_on)),
       may_activate_(std::move(may_activate)),
       pool_(database.connect(machine)) {}
 
@@ -104,7 +136,6 @@ void Node::start(TimePoint now) {
   options.state = {.connections = scene_.one_of<std::size_t>({1, 2, 4}),
                    .timeout = scene_.timeout,
                    .max_size = Scene::kMaxSize,
-                   .wake_remote = wake_remote_,
                    .pool = pool_};
   options.clock = std::make_shared<Clock>(*this);
   options.seed = scene_.world.random()();
@@ -125,7 +156,6 @@ void Node::start(TimePoint now) {
 void Node::register_kinds() {
   for (const bool has_cached_reads : {false, true}) {
     const goakt::GrainOptions options = random_options(scene_);
-    deactivates_idle_ |= options.deactivate_after != 0ms;
     scene_.ledger.require(
         register_durable(*system_, scene_, has_cached_reads, observer_, options).has_value(),
         "lifecycle", "a kind is refused");
@@ -143,7 +173,6 @@ void Node::on_event(const goakt::Event& event) {
 // -- Activations
 
 Status Node::activate(ActorIndex actor) {
-  if (!may_activate_(actor)) return goakt::fail(ErrorCode::dead);
   log("activates " + name_of(actor));
   activations_[actor] = {scene_.ledger.position(actor), scene_.world.now(), database_.up_from()};
   GOAKT_CHECK(goakt::GrainAccess(*system_).activate(grain_id(actor)));
@@ -226,7 +255,16 @@ Id Node::add_letter(Letter::Kind kind, ActorIndex actor) {
 }
 
 void Node::ask(ActorIndex actor) {
-  const Id letter = add_letter(Letter::Kind::ask, actor);
+  send_ask(add_letter(Letter::Kind::ask, actor));
+}
+
+void Node::order(ActorIndex actor, std::vector<Id> sends) {
+  send_ask(scene_.ledger.add(
+      Letter{.kind = Letter::Kind::ask, .to = actor, .script = {.sends = std::move(sends)}}));
+}
+
+void Node::send_ask(Id letter) {
+  const ActorIndex actor = scene_.ledger.letter(letter).to;
   has_replied_[actor] = false;
   const std::size_t position =
       pid(actor) ? activations_[actor].position : scene_.ledger.position(actor);
@@ -243,8 +281,21 @@ void Node::tell(ActorIndex actor) {
     scene_.ledger.on_sent(letter, process_);
 }
 
-void Node::wake(std::string_view id) {
-  goakt::wake_durable(*system_, id);
+void Node::wake(ActorIndex actor) {
+  goakt::wake_durable(*system_, id_of(actor));
+}
+
+void Node::receive_wake_up(ActorIndex actor, std::function<void(std::optional<ErrorCode>)> done) {
+  goakt::RemoteAccess(*system_).ask_async(
+      grain_id(actor), goakt::Message::make<goakt::internal::WakeUp>(), {}, db::kWakeInterval,
+      [done = std::move(done)](const Result<goakt::Message>& reply) {
+        done(reply ? std::nullopt : std::optional(reply.error().code()));
+      });
+}
+
+bool Node::has_open_ask(ActorIndex actor) const {
+  return std::ranges::any_of(
+      asks_, [&](const Ask& ask) { return scene_.ledger.letter(ask.letter).to == actor; });
 }
 
 bool Node::is_idle() const {

@@ -9,12 +9,14 @@
 
 #include <array>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <list>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace sim::state {
 
@@ -23,11 +25,12 @@ namespace sim::state {
 // Calls that block run the world while they wait, so an event of the world must not make them.
 class Node final : public Machine {
  public:
-  using Wake = std::function<void(std::string_view id)>;
+  // Passes a wake-up on to an owner of the actor, which answers the ask of that origin.
+  using PassOn = std::function<void(ActorIndex, std::uint64_t origin)>;
   using MayActivate = std::function<bool(ActorIndex)>;
 
   // `process` differs from that of all other nodes of the run.
-  Node(Scene& scene, Database& database, MachineId machine, Id process, Wake wake_remote,
+  Node(Scene& scene, Database& database, MachineId machine, Id process, PassOn pass_on,
        MayActivate may_activate);
   ~Node() override;
 
@@ -40,17 +43,20 @@ class Node final : public Machine {
 
   bool is_frozen() const { return scene_.world.now() < frozen_until_; }
 
-  // Returns true if it deactivates actors that are idle.
-  bool deactivates_idle() const { return deactivates_idle_; }
-
   // Returns an empty handle unless the actor is active. It may be starting or stopping.
   goakt::Pid pid(ActorIndex actor) const;
 
   // As a drain does.
   void deactivate(ActorIndex actor);
   void ask(ActorIndex actor);
+  // The handler of this ask sends these durable letters, and no others.
+  void order(ActorIndex actor, std::vector<Id> sends);
   void tell(ActorIndex actor);
-  void wake(std::string_view id);
+  void wake(ActorIndex actor);
+  // Takes a wake-up that another node has passed on. `done` gets its error, if it has one.
+  void receive_wake_up(ActorIndex actor, std::function<void(std::optional<ErrorCode>)> done);
+
+  bool has_open_ask(ActorIndex actor) const;
 
   // Returns true if no ask is open, and no change is uncommitted.
   bool is_idle() const;
@@ -76,6 +82,7 @@ class Node final : public Machine {
  private:
   class Clock;
   class Directory;
+  class Route;
 
   // The latest activation of an actor.
   struct Activation {
@@ -92,6 +99,7 @@ class Node final : public Machine {
   };
 
   Id add_letter(Letter::Kind kind, ActorIndex actor);
+  void send_ask(Id letter);
   void sleep(Duration duration);
   void end_blocking();
   void register_kinds();
@@ -105,13 +113,12 @@ class Node final : public Machine {
   Database& database_;
   const MachineId machine_;
   const Id process_;
-  const Wake wake_remote_;
+  const PassOn pass_on_;
   const MayActivate may_activate_;
   const std::shared_ptr<db::Pool> pool_;
   std::unique_ptr<goakt::ActorSystem> system_;
   goakt::Pid observer_;
   std::array<Activation, kMaxActors> activations_;
-  bool deactivates_idle_ = false;
   std::array<bool, kMaxActors> has_replied_{};
   std::list<Ask> asks_;
   std::optional<TimePoint> next_turn_;

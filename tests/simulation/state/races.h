@@ -22,9 +22,10 @@ enum class Race : std::uint8_t {
   batch_of_several,
   retry_before_commit,
   replay_after_load,
+  locked_row_in_batch,
 };
 
-inline constexpr std::array<std::string_view, 12> kRaceNames{
+inline constexpr std::array<std::string_view, 13> kRaceNames{
     "a request of an earlier activation is refused",
     "a load overtakes a save",
     "a node is frozen during a load",
@@ -37,6 +38,7 @@ inline constexpr std::array<std::string_view, 12> kRaceNames{
     "a batch has several actors",
     "a retry is sent before the first attempt is committed",
     "a later activation replays a result",
+    "a batch commits without its locked row",
 };
 
 inline std::array<std::uint64_t, kRaceNames.size()> race_counts{};
