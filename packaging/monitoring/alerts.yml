@@ -251,6 +251,15 @@ groups:
           description: Run goaktctl state messages --failed.
           runbook_url: docs/operations/troubleshooting.md#messages-failed
 
+      - alert: GoaktKindMissing
+        expr: max by (job) (goakt_state_missing_kinds) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Durable messages of {{ $labels.job }} wait for a kind that no member has."
+          description: Run goaktctl cluster check, which names the kind.
+          runbook_url: docs/operations/troubleshooting.md#kind-missing
+
       - alert: GoaktDurableMessagesDelayed
         expr: max by (job) (goakt_state_message_delay_seconds) > 60
         for: 2m

@@ -12,8 +12,9 @@ import pytest
 
 from support import build
 from support.admin import metric, request, status_of
+from support.backlogs import multiply_reminder
 from support.certificates import make_certificate, tls_flags
-from support.cluster import CRASH_DETECTION, Cluster, start_node, three_nodes, wait_for_members
+from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, start_node, three_nodes, wait_for_members
 from support.etcd import SHORT_LEASE
 from support.findings import check_says, check_says_healthy
 from support.network import PORTS, closed_port
@@ -205,6 +206,66 @@ def test_a_member_without_the_kind_wakes_its_grains_and_cannot_have_one_spawned(
         second.ctl("state", "retry", f"{KIND}/a/1")
         eventually("the reminder activates its grain", lambda: sql(folder, "SELECT id FROM messages") == [])
         assert ask(first, "a") == 7
+
+
+def waiting(folder, pattern):
+    return sql(folder, "SELECT count(*) FROM messages WHERE id LIKE ?", f"{KIND}/{pattern}")[0][0]
+
+
+def test_first_calls_and_later_reminders_do_not_wait_for_a_backlog_of_reminders(folder):
+    with alone(folder) as node:
+        ask(node, "many", "Remind", name="r", delayMs=3_600_000, amount=1, then="sleep")
+    # These keep both workers busy for four minutes.
+    multiply_reminder(lambda statement: sql(folder, statement), f"{KIND}/many", 10_000)
+    with alone(folder, "--system.dispatcher-workers=2") as node:
+        eventually("the backlog shrinks", lambda: waiting(folder, "many%") < 10_000)
+        ask(node, "bystander", "Remind", name="r", delayMs=1, amount=7)
+        wait_for_value(node, "bystander", 7)
+        assert waiting(folder, "many%") > 5_000
+
+
+def test_asks_and_reminders_of_a_grain_do_not_wait_for_its_slow_durable_messages(folder):
+    with alone(folder) as node:
+        ask(node, "a", "Transfer", to="b", amount=1, then="sleep", furtherCopies=3_999)
+        eventually("the backlog shrinks", lambda: waiting(folder, "b") < 4_000)
+        ask(node, "b", "Remind", name="r", delayMs=1, amount=1_000_000)
+        eventually("the reminder fires", lambda: ask(node, "b") > 1_000_000)
+        assert waiting(folder, "b") > 2_000
+
+
+def test_a_good_durable_message_passes_those_that_throw(folder):
+    with alone(folder) as node:
+        ask(node, "a", "Transfer", to="b", amount=1, then="throw", furtherCopies=99)
+        ask(node, "c", "Transfer", to="b", amount=7)
+        eventually("the good message is handled", lambda: waiting(folder, "b") == 100)
+        assert ask(node, "b") == 7
+        assert metric(node, f'goakt_grain_activations_total{{kind="{KIND}"}}') == 3
+
+
+def test_messages_for_a_kind_that_no_member_has_are_reported_and_cause_no_writes(folder):
+    cluster = cluster_of(folder, 1)
+    with running(cluster.start(0)) as node:
+        ask(node, "a", "Transfer", to="nobody", amount=1, furtherCopies=999)
+        sql(folder, "CREATE TABLE updated (id)")
+        sql(folder, "CREATE TRIGGER noted AFTER UPDATE ON messages BEGIN INSERT INTO updated VALUES (old.id); END")
+        # By then, a poll would have repeated the wake-ups.
+        ask(node, "a", "Remind", name="r", delayMs=5_500, amount=8)
+        wait_for_value(node, "a", 7)
+        assert sql(folder, "SELECT count(*) FROM updated WHERE id = 'durable.missing/nobody'") == [(0,)]
+        check_says(node, {"kind-missing": "durable.missing"})
+        assert metric(node, "goakt_state_missing_kinds") == 1
+        eventually("the warning", lambda: "durable.missing" in node.log())
+
+
+def test_reminders_of_a_kind_that_only_one_member_has_are_left_to_that_member(folder):
+    cluster = Cluster(folder, 3, shared(folder), "--state.engine=sqlite", "--remoting.insecure=true", *PATIENT_MAP)
+    cluster.seeds = cluster.gossip[:1]
+    with three_nodes(cluster, [], [], [PLUGIN]) as (first, second, third):
+        for number in range(20):
+            ask(third, f"a{number}", "Remind", name="r", delayMs=50 * number, amount=1)
+        eventually("the reminders fire", lambda: waiting(folder, "a%") == 0)
+        assert [metric(node, "goakt_state_wake_ups_total") > 0 for node in (first, second, third)] == [False, False, True]
+        check_says_healthy(first)
 
 
 def test_a_cluster_refuses_a_database_for_each_member(folder):

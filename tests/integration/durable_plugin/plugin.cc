@@ -9,6 +9,7 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <thread>
 
 namespace {
 
@@ -31,6 +32,7 @@ class Counter final : public goakt::Durable<Count> {
     if (order.then() == "record") record(order);
     if (order.then() == "reject") return goakt::fail("durable.Refused", "refused as ordered");
     if (order.then() == "throw") throw std::runtime_error("thrown as ordered");
+    if (order.then() == "sleep") std::this_thread::sleep_for(std::chrono::milliseconds(50));
     if (order.then() == "crash") std::raise(SIGSEGV);
     return state();
   }
@@ -40,16 +42,19 @@ class Counter final : public goakt::Durable<Count> {
     Add credit;
     credit.set_amount(order.amount());
     credit.set_then(order.then());
-    if (order.to() == "nobody")
-      send<Missing>(order.to(), credit);
-    else
-      send<Counter>(order.to(), credit);
+    for (int i = 0; i <= order.further_copies(); ++i) {
+      if (order.to() == "nobody")
+        send<Missing>(order.to(), credit);
+      else
+        send<Counter>(order.to(), credit);
+    }
     return state();
   }
 
   Count set_reminder(const Remind& order) {
     Add later;
     later.set_amount(order.amount());
+    later.set_then(order.then());
     if (order.cancel())
       cancel_reminder(order.name());
     else
