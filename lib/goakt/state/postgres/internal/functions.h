@@ -7,7 +7,8 @@ namespace goakt::state::postgres {
 //
 // `caller` has the id of the store, the name of the actor system and the layout that the node
 // expects. Texts are escaped as values.h describes. The functions fix their plans, because one that
-// was made for empty tables would stay in the cache while they grow.
+// was made for empty tables would stay in the cache while they grow. COLLATE "POSIX" selects a
+// partial index; see layout.cc.
 inline constexpr const char* kCreateFunctions = R"sql(
 CREATE FUNCTION after(milliseconds float8) RETURNS timestamptz STABLE
   RETURN now() + milliseconds * interval '1 millisecond';
@@ -103,7 +104,7 @@ RETURNS TABLE (request bigint, v bigint, t text, b bytea, c bigint, k text, w ti
     UNION ALL (SELECT NULL, NULL, NULL, NULL, key, NULL, NULL
       FROM replies WHERE id = i AND (expires > now()) IS TRUE LIMIT most_keys)
     UNION ALL (SELECT NULL, schedule, NULL, NULL, name, due, dead
-      FROM messages WHERE id = i AND name IS NOT NULL ORDER BY name LIMIT most_reminders)) r;
+      FROM messages WHERE id = i COLLATE "POSIX" AND name IS NOT NULL ORDER BY name LIMIT most_reminders)) r;
 END $$ LANGUAGE plpgsql;
 
 -- Replaces the wake-ups of these actors with one each, by the rules of wake_up_rules.h. `times` says
@@ -125,14 +126,15 @@ RETURNS TABLE (woken text, is_repeated bool) AS $$ BEGIN
     FROM (TABLE removed UNION ALL SELECT *, false FROM unnest(ids, times, are_reminders)) w GROUP BY i),
   outlook AS MATERIALIZED (
     SELECT *, coalesce(
-        (SELECT true FROM messages WHERE id = i AND name IS NULL AND attempts = 0 ORDER BY n LIMIT 1),
-        (SELECT true FROM messages WHERE id = i AND name IS NOT NULL AND attempts = 0 AND due <= now()
-          ORDER BY due LIMIT 1),
-        (SELECT true FROM messages WHERE id = i AND attempts > 0 AND NOT dead AND due <= now()
+        (SELECT true FROM messages WHERE id = i COLLATE "POSIX" AND name IS NULL AND attempts = 0
+          ORDER BY n LIMIT 1),
+        (SELECT true FROM messages WHERE id = i COLLATE "POSIX"
+          AND name IS NOT NULL AND attempts = 0 AND due <= now() ORDER BY due LIMIT 1),
+        (SELECT true FROM messages WHERE id = i COLLATE "POSIX" AND attempts > 0 AND NOT dead AND due <= now()
           ORDER BY due LIMIT 1), false) AS has_due,
-      (SELECT due FROM messages WHERE id = i AND name IS NOT NULL AND attempts = 0 AND due > now()
-        ORDER BY due LIMIT 1) AS next_reminder,
-      (SELECT due FROM messages WHERE id = i AND attempts > 0 AND NOT dead AND due > now()
+      (SELECT due FROM messages WHERE id = i COLLATE "POSIX"
+        AND name IS NOT NULL AND attempts = 0 AND due > now() ORDER BY due LIMIT 1) AS next_reminder,
+      (SELECT due FROM messages WHERE id = i COLLATE "POSIX" AND attempts > 0 AND NOT dead AND due > now()
         ORDER BY due LIMIT 1) AS next_retry
     FROM merged),
   added AS (
@@ -181,8 +183,8 @@ DECLARE i text; t uuid; op text; k text; x bigint; b bytea; c bigint; fresh bool
           due = CASE op WHEN 'fail' THEN retry(attempts) ELSE now() END WHERE id = i AND n = x;
         changed := changed || i;
       WHEN 'forget' THEN
-        IF k = '' THEN DELETE FROM messages WHERE id = i AND name IS NOT NULL;
-        ELSE DELETE FROM messages WHERE id = i AND name = k; END IF;
+        IF k = '' THEN DELETE FROM messages WHERE id = i COLLATE "POSIX" AND name IS NOT NULL;
+        ELSE DELETE FROM messages WHERE id = i COLLATE "POSIX" AND name = k; END IF;
         IF FOUND THEN changed := changed || i; END IF;
       WHEN 'schedule' THEN s := k;
       WHEN 'remind', 'remind_at' THEN
@@ -238,12 +240,12 @@ RETURNS TABLE (num bigint, reminder text, message bytea, recurs text, failures i
         WITH ORDINALITY u (i, t, v, rl, l, c, o)) w
     LEFT JOIN LATERAL (
       SELECT *, row_number() OVER so_far AS place, sum(length(body)) OVER so_far - length(body) AS earlier
-      FROM ((SELECT * FROM messages WHERE id = i AND name IS NOT NULL AND attempts = 0 AND due <= now()
-          ORDER BY due, n LIMIT rl)
-        UNION ALL (SELECT * FROM messages WHERE id = i AND name IS NULL AND attempts = 0
+      FROM ((SELECT * FROM messages WHERE id = i COLLATE "POSIX"
+          AND name IS NOT NULL AND attempts = 0 AND due <= now() ORDER BY due, n LIMIT rl)
+        UNION ALL (SELECT * FROM messages WHERE id = i COLLATE "POSIX" AND name IS NULL AND attempts = 0
           ORDER BY n LIMIT l)
-        UNION ALL (SELECT * FROM messages WHERE id = i AND attempts > 0 AND NOT dead AND due <= now()
-          ORDER BY due, n LIMIT l)) q
+        UNION ALL (SELECT * FROM messages WHERE id = i COLLATE "POSIX"
+          AND attempts > 0 AND NOT dead AND due <= now() ORDER BY due, n LIMIT l)) q
       WHERE r IS NULL AND rl > 0 WINDOW so_far AS (ROWS UNBOUNDED PRECEDING)) m ON earlier < max_bytes
     ORDER BY o, place;
 END $$ LANGUAGE plpgsql;
@@ -269,7 +271,7 @@ DECLARE k text; later bigint; share bigint; taken bigint; ids text[]; BEGIN
     FOR round IN 0..10 LOOP
       EXIT WHEN share = 0;
       IF round = 0 THEN
-        ids := ARRAY(SELECT id FROM wake_ups WHERE kind = k AND is_reminder AND at <= now()
+        ids := ARRAY(SELECT id FROM wake_ups WHERE kind = k COLLATE "POSIX" AND is_reminder AND at <= now()
           ORDER BY at DESC LIMIT share - share / 2 FOR UPDATE SKIP LOCKED);
         CONTINUE WHEN ids = '{}';
       ELSE
@@ -336,9 +338,12 @@ CREATE FUNCTION backlog(caller text[], most bigint, most_kinds bigint, most_acto
     SELECT kind, id, at INTO k, first_id, kind_at FROM wake_ups WHERE kind > k ORDER BY kind, at LIMIT 1;
     EXIT WHEN NOT FOUND;
     SELECT least(now(), min(least(
-        (SELECT due FROM messages WHERE id = i AND name IS NULL AND attempts = 0 ORDER BY n LIMIT 1),
-        (SELECT due FROM messages WHERE id = i AND name IS NOT NULL AND attempts = 0 ORDER BY due LIMIT 1),
-        (SELECT due FROM messages WHERE id = i AND attempts > 0 AND NOT dead ORDER BY due LIMIT 1))))
+        (SELECT due FROM messages WHERE id = i COLLATE "POSIX" AND name IS NULL AND attempts = 0
+          ORDER BY n LIMIT 1),
+        (SELECT due FROM messages WHERE id = i COLLATE "POSIX"
+          AND name IS NOT NULL AND attempts = 0 ORDER BY due LIMIT 1),
+        (SELECT due FROM messages WHERE id = i COLLATE "POSIX" AND attempts > 0 AND NOT dead
+          ORDER BY due LIMIT 1))))
       INTO oldest FROM (SELECT id AS i FROM wake_ups WHERE kind = k AND at <= after(wake_interval)
         ORDER BY at LIMIT most_actors) w;
     RETURN NEXT;
