@@ -84,6 +84,7 @@ async def backlog(cluster, load, tally):
     """100,000 durable messages wait for one grain, which needs 20 ms for each."""
     for _ in range(10):
         tally["messages queued"] += await spread(cluster, "backlog", to="behind", receivers=1, sends=math.ceil(10_000 * load), pause=20)
+    assert tally["messages queued"], "no transaction has succeeded"
     yield
     yield
     tally["messages left"] = await count_waiting(cluster, "behind")
@@ -100,6 +101,7 @@ async def large_transactions(cluster, load, tally):
             await asyncio.sleep(0.001 / load)
             await commit()
     await commit()
+    assert tally["large transactions"], "the first transaction has failed"
     cluster.in_background(keep_committing())
     yield
 
