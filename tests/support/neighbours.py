@@ -72,7 +72,7 @@ async def reminders(cluster, load, tally):
     """The reminders of 100,000 inactive grains are due at once."""
     count = math.ceil(100_000 * load)
     status, problem = await cluster.ask(0, f"grains/{LEDGER}/reminded", "google.protobuf.Empty", {})
-    assert status == 200, problem
+    assert status == 204, problem
     await asyncio.to_thread(multiply_reminder, cluster.sql, f"{LEDGER}/reminded", count, on_postgres=bool(cluster.database))
     tally["reminders due"] = count
     yield
