@@ -168,7 +168,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The database blocks {{ $value }} requests of durable actors on {{ $labels.instance }}."
-          description: Their replies wait. goaktctl cluster check names an actor and the error.
+          description: Their asks fail. goaktctl cluster check names an actor and the error.
           runbook_url: docs/operations/troubleshooting.md#state-blocked
 
       - alert: GoaktDatabasePollFails

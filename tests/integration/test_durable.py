@@ -403,10 +403,8 @@ def test_findings_and_health_report_the_database_and_its_messages(folder):
         eventually("the metric", lambda: metric(second, "goakt_state_message_delay_seconds") > 60)
         with concurrent.futures.ThreadPoolExecutor(1) as pool, locked(folder):
             pool.submit(call, first, "a", "Add", amount=10)
-            eventually("the health fails", lambda: status_of(first, "/readyz") == 503)
-            assert "state-store" in first.ctl("health", code=11) and status_of(first, "/livez") == 200
-            assert "goakt_state_up 0" in first.ctl("api", "GET", "/metrics")
-            check_says(second, {"state-store": cluster.id(0)})
+            check_says(second, {"state-blocked": cluster.id(0)})
+            assert status_of(first, "/livez") == 200
             status, problem = call(second, "a", "Add", amount=100)
             assert (status, problem["code"], problem["retryable"]) == (503, "state-unavailable", True)
         eventually("the actor continues", lambda: call(second, "a", "Get")[1].get("message") == {"value": 8})
@@ -419,7 +417,7 @@ def test_a_member_with_another_database_loads_nothing_until_all_have_restarted(f
         second.ready().said("this node runs no durable actors")
         activate(first, "a")
         assert ask(second, "a", "Add", amount=1) == 1
-        assert "uses another one" in activate(second, "b", "--retries", "0", code=6)
+        eventually("a new grain starts on the other member", lambda: call(second, "b", "Get")[0] == 200)
         assert "uses another one" in second.ctl("health", code=11)
         assert "uses another one" in second.ctl("state", "get", f"{KIND}/a", "--retries", "0", code=6)
         assert check_says(first, {"state-store": cluster.id(0)})["state-store"]["subject"] == cluster.id(1)

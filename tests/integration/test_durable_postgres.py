@@ -1,20 +1,22 @@
 """Tests what durable actors do when PostgreSQL fails. Each test ends with an audit of all calls and events."""
 import concurrent.futures
 import contextlib
+import itertools
 import json
 import math
 import secrets
 import signal
+import threading
 import time
 
 import pytest
 
 from faults.durable_checker import violations
-from support.admin import UnixConnection, metric, request, status_of
+from support.admin import UnixConnection, get, metric, request, status_of
 from support.certificates import make_loopback_certificate
-from support.cluster import Cluster
+from support.cluster import PATIENT_MAP, Cluster, three_nodes
 from support.findings import check_says, check_says_healthy
-from support.ledger import KIND, Call, Ledger, Outcome, activate, message, node_flags
+from support.ledger import KIND, TALLY, Call, Ledger, Outcome, activate, ask, ask_tally, message, node_flags
 from support.mounts import small_disk
 from support.node import Node, run_goaktd
 from support.pgbouncer import PgBouncer
@@ -25,6 +27,8 @@ from support.waiting import DEADLINE, eventually
 # For tests that wait until the database counts as unavailable. On a busy machine, any ask can then fail with state-unavailable.
 SHORT_TIMEOUT = "--state.timeout=2s"
 LONG_TIMEOUT = f"--state.timeout={DEADLINE}s"
+# TransactionSize::kMaxEffects
+MAX_EFFECTS = 4096
 
 
 class Bank(Ledger):
@@ -160,6 +164,98 @@ def test_a_locked_row_stops_no_other_actor(folder, database, bank):
         assert told < bank.audit(node, database)
 
 
+@contextlib.contextmanager
+def bystanders(node, bank, count):
+    """Each writes to its own account and activates a new one, in turn. None of their calls may fail."""
+    has_ended = threading.Event()
+
+    def call(number):
+        calls = []
+        for turn in itertools.count():
+            account = f"bystander-{number}-{turn // 2}"
+            calls.append(ask(node, account, bank.new_transfer("nobody", 0)))
+            if has_ended.wait(0.2):
+                return calls
+
+    with concurrent.futures.ThreadPoolExecutor(count) as pool:
+        tasks = [pool.submit(call, number) for number in range(count)]
+        try:
+            yield
+        finally:
+            has_ended.set()
+    assert [call for task in tasks for call in task.result() if call.outcome != Outcome.DONE] == []
+
+
+def has_database(node):
+    return "\ngoakt_state_up 1\n" in get(node, "/metrics")[1]
+
+
+def wait_until_blocked(node):
+    eventually("a request is reported as blocked, or the database as down",
+               lambda: "\ngoakt_state_blocked_requests 0\n" not in get(node, "/metrics")[1] or not has_database(node))
+    assert has_database(node)
+
+
+def test_a_locked_row_fails_only_the_asks_of_its_grain(folder, database, bank):
+    with node_with("ab", folder, database.url) as node:
+        with database.holding(f"SELECT FROM goakt.actors WHERE id = '{KIND}/a' FOR UPDATE"), bystanders(node, bank, 4):
+            told = bank.tell(node, 3)
+            wait_until_blocked(node)
+            assert bank.transfer(node, timeout=10).problem == "state-unavailable"
+            assert ask(node, "c", bank.new_transfer("nobody", 0)).outcome == Outcome.DONE
+        eventually("the tells are applied", lambda: ask(node, "a").balance == (len(told), 0))
+
+
+def test_large_and_slow_transactions_are_not_combined_and_fail_no_other_grain(folder, database, bank):
+    bursts, credits_each = 4, MAX_EFFECTS // 2 + 1
+    with node_with("", folder, database.url) as node, concurrent.futures.ThreadPoolExecutor(bursts) as pool:
+        assert ask_tally(node, "source") == (0, 0)
+        database.sql("CREATE TABLE public.gate AS SELECT", """CREATE FUNCTION dawdle() RETURNS trigger AS $$ BEGIN
+                         WHILE EXISTS (SELECT FROM public.gate) LOOP PERFORM pg_sleep(0.2); END LOOP; RETURN NEW;
+                     END $$ LANGUAGE plpgsql""",
+                     f"CREATE TRIGGER t BEFORE UPDATE ON goakt.actors FOR EACH ROW WHEN (NEW.id = '{TALLY}/source') "
+                     "EXECUTE FUNCTION dawdle()")
+        sent = [pool.submit(ask_tally, node, "source", "nobody", credits_each, DEADLINE)]
+        eventually("the first save has begun", lambda: database.sql("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'") != "0")
+        sent += [pool.submit(ask_tally, node, "source", "nobody", credits_each, DEADLINE) for _ in range(bursts - 1)]
+        with bystanders(node, bank, 2):
+            wait_until_blocked(node)
+            assert ask(node, "c", bank.new_transfer("nobody", 0)).outcome == Outcome.DONE
+        database.sql("DELETE FROM public.gate")
+        # On a slow machine, a burst may have arrived after the grain had begun to refuse its asks.
+        applied = sum(each.result() is not None for each in sent)
+        assert eventually("the grain replies", lambda: ask_tally(node, "source")).amount == applied * credits_each
+        largest = database.sql("SELECT max(n) FROM (SELECT count(*) n FROM goakt.messages GROUP BY xmin::text) t")
+        assert int(largest) <= 2 * credits_each
+
+
+def is_active_on(node, account):
+    return any(grain["id"] == f"{KIND}/{account}" for grain in request(node, "GET", f"/v1/grains?node=self&kind={KIND}")[1]["items"])
+
+
+def test_a_node_without_its_database_hands_its_grains_over_and_takes_them_again(folder, database, bank):
+    cluster = Cluster(folder, 3, *PATIENT_MAP, "--state.timeout=3s")
+    with PostgresProxy(database) as proxy, three_nodes(cluster, node_flags(proxy.url), *2 * [node_flags(database.url)]) as nodes:
+        cut_off, other = nodes[:2]
+
+        def activate_on_first(account):
+            request(cut_off, "POST", f"/v1/grains/{KIND}/{account}/deactivate", {"dryRun": False})
+            return activate(cut_off, account) == 200 and is_active_on(cut_off, account)
+
+        for number, fault in enumerate((proxy.refusing, proxy.holding_responses)):
+            eventually("the node takes the grain", lambda: activate_on_first("a"))
+            with fault():
+                eventually("the node lacks its database", lambda: not has_database(cut_off))
+                told = bank.tell(cut_off, 3)
+                for node in (other, cut_off):
+                    bank.pay(node)
+                eventually("a new grain starts elsewhere", lambda: ask(cut_off, f"new-{number}").outcome == Outcome.DONE)
+                assert not is_active_on(cut_off, "a") and not is_active_on(cut_off, f"new-{number}")
+                check_says(other, {"state-store": cluster.id(0)})
+                assert told < bank.audit(other, database)
+            check_says_healthy(other)
+
+
 def test_a_lasting_lock_is_reported_until_it_ends(folder, database, bank):
     with member_with("ab", folder, database.url) as node:
         bank.pay(node)
@@ -194,13 +290,17 @@ def test_a_save_waits_while_the_disk_is_full(folder, bank):
         database.sql(f"CREATE TABLESPACE small LOCATION '{disk}'")
         database.configure("default_tablespace", "small")
         filler = f"{disk}/filler"
-        with node_with("ab", folder, database.url, SHORT_TIMEOUT) as node:
+        with node_with("abc", folder, database.url, SHORT_TIMEOUT) as node:
             bank.pay(node)
             database.sql(f"COPY (SELECT WHERE false) TO PROGRAM 'cat /dev/zero > {filler} || true'")
             # The event does not fit into the pages that the tables have.
             waiting = bank.transfer_once(node, timeout=2, padding=secrets.token_hex(50_000))
             assert waiting.outcome == Outcome.UNKNOWN
-            bank.wait_until_unavailable(node, "No space left on device")
+            eventually("the actor refuses asks", lambda: "No space left on device" in str(
+                request(node, "POST", f"/v1/grains/{KIND}/a/ask", {**message(None), "timeoutMs": 1000})))
+            assert bank.transfer(node).problem == "state-unavailable"
+            eventually("the save is reported", lambda: metric(node, "goakt_state_blocked_requests") >= 1)
+            eventually("another actor is read", lambda: ask(node, "c").outcome == Outcome.DONE)
             database.sql(f"COPY (SELECT WHERE false) TO PROGRAM 'rm {filler}'")
             bank.pay(node)
             assert waiting.transfer.id in bank.audit(node, database)

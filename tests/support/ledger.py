@@ -11,6 +11,7 @@ from support.admin import NOT_SENT, request
 from support.waiting import DEADLINE
 
 KIND = "ledger.account"
+TALLY = "ledger.tally"
 # An account refuses a transfer that would leave it with a greater debt.
 OVERDRAFT = 100
 
@@ -77,6 +78,12 @@ def ask(node, account, transfer=None, timeout=DEADLINE / 2, padding=""):
     status, document = request(node, "POST", f"/v1/grains/{KIND}/{account}/ask",
                                {**message(transfer, padding), "timeoutMs": int(1000 * timeout)}, 2 * timeout)
     return Call(account, transfer, begin, time.monotonic(), *interpret(status, document))
+
+
+def ask_tally(node, tally, to=None, count=0, timeout=DEADLINE / 2):
+    """Makes a tally send credits to another one, or only reads it. Returns its Balance, or None after an error."""
+    body = {"type": "ledger.Burst", "message": {"to": to, "credits": count}} if to else message(None)
+    return interpret(*request(node, "POST", f"/v1/grains/{TALLY}/{tally}/ask", {**body, "timeoutMs": int(1000 * timeout)}, 2 * timeout))[1]
 
 
 def interpret(status, document):

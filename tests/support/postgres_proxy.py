@@ -1,4 +1,4 @@
-"""A TCP proxy in front of PostgreSQL that delays or loses responses. It does not work with TLS."""
+"""A TCP proxy in front of PostgreSQL that delays or loses responses, or refuses connections. It does not work with TLS."""
 import contextlib
 import socket
 import threading
@@ -30,6 +30,7 @@ class PostgresProxy:
         self.lock, self.is_open = threading.Lock(), threading.Event()
         self.is_open.set()
         self.marker, self.hangs_up, self.lost = None, False, 0
+        self.clients, self.refuses = set(), False
 
     def __enter__(self):
         threading.Thread(target=self.accept, daemon=True).start()
@@ -47,6 +48,17 @@ class PostgresProxy:
         finally:
             self.is_open.set()
 
+    @contextlib.contextmanager
+    def refusing(self):
+        """Closes all connections, and new ones at once."""
+        with self.lock:
+            self.refuses = True
+            shut_down(*self.clients)
+        try:
+            yield
+        finally:
+            self.refuses = False
+
     def lose_response(self, marker, hangs_up):
         """Discards the response to the next request with these bytes, and then closes the connection or stays silent."""
         self.hangs_up, self.marker = hangs_up, marker
@@ -57,6 +69,11 @@ class PostgresProxy:
                 threading.Thread(target=self.serve, args=(self.listener.accept()[0],), daemon=True).start()
 
     def serve(self, client):
+        with self.lock:
+            if self.refuses:
+                client.close()
+                return
+            self.clients.add(client)
         with contextlib.suppress(OSError), client, socket.create_connection(self.server) as server:
             for connection in (client, server):
                 connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)

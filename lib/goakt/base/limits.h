@@ -29,6 +29,7 @@
   X(publication_ids, evicted) \
   X(topic_tail, evicted) \
   X(unconfirmed_steps, delayed) \
+  X(transaction_size, delayed) \
   X(wake_ups, delayed) \
   X(tells_for_node, refused) \
   X(tell_backlogs, refused) \

@@ -23,6 +23,7 @@ Activation::Step Activation::add_step(Transaction changes) {
     has_state_ = !changes.state->type.empty();
     unsent_.state = std::move(changes.state);
   }
+  effect_bytes_ += size_of(std::nullopt, changes.effects);
   for (Effect& effect : changes.effects) {
     if (effect.op == Effect::Op::forget) forget_reminders(effect);
     unsent_.effects.push_back(std::move(effect));
@@ -30,6 +31,11 @@ Activation::Step Activation::add_step(Transaction changes) {
   if (!verifies_reads_ && unsent_.empty())
     (in_flight_ && in_flight_->is_save ? in_flight_->covers : confirmed_) = step;
   return step;
+}
+
+std::size_t Activation::pending_bytes() const {
+  return effect_bytes_ + (unsent_.state ? unsent_.state->bytes.size() : 0) +
+         (in_flight_ ? in_flight_->bytes : 0);
 }
 
 bool Activation::has_messages_left() const {
@@ -66,8 +72,9 @@ std::optional<Activation::Request> Activation::next_request() {
 
 Save Activation::begin_save() {
   has_just_fetched_ = false;
+  in_flight_ = InFlight{.covers = last_step_, .is_save = true, .bytes = pending_bytes()};
   Transaction changes = std::exchange(unsent_, {});
-  in_flight_ = InFlight{.covers = last_step_, .is_save = true};
+  effect_bytes_ = 0;
   for (const Effect& effect : changes.effects)
     if (effect.op == Effect::Op::done || effect.op == Effect::Op::fail)
       in_flight_->settled.push_back(effect.number);

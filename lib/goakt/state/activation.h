@@ -2,6 +2,7 @@
 
 #include "goakt/base/error_codes.h"
 #include "goakt/state/engine.h"
+#include "goakt/state/transaction_size.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -50,6 +51,12 @@ class Activation {
 
   std::size_t unconfirmed() const { return last_step_ - confirmed_; }
 
+  // Returns true if the next save must not grow any further, so that steps have to wait for it.
+  bool is_full() const { return TransactionSize{effect_bytes_, unsent_.effects.size()}.is_full(); }
+
+  // Returns the size of the changes that are not committed. Of several states, a save has the last.
+  std::size_t pending_bytes() const;
+
   // Makes one of the next requests fetch the due messages. Reminders are fetched at once, and
   // overtake the messages that were fetched before.
   void wake() { may_have_messages_ = may_have_reminders_ = true; }
@@ -84,6 +91,7 @@ class Activation {
     Step covers;
     bool is_save = false;
     bool is_lookup = false;
+    std::size_t bytes = 0;
     std::vector<std::int64_t> settled = {};  // the messages that it removes or postpones
   };
 
@@ -103,7 +111,8 @@ class Activation {
   Step last_step_ = 0;
   Step confirmed_ = 0;
   Transaction unsent_;
-  Step first_unsent_ = 0;  // the first step with changes in `unsent_`
+  std::size_t effect_bytes_ = 0;  // of `unsent_`
+  Step first_unsent_ = 0;         // the first step with changes in `unsent_`
   std::optional<InFlight> in_flight_;
   std::optional<std::string> lookup_;  // the key, until its request is sent
 

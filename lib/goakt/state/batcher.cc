@@ -13,17 +13,9 @@ std::string_view id_of(const CallPtr& call) {
   return call->id();
 }
 
-std::size_t size_of(const Call& call) {
-  const auto* save = std::get_if<Save>(&call.request);
-  return save == nullptr ? 0 : save->size();
-}
-
-TimePoint queue_time_of(const CallPtr& call) {
-  return call->queued;
-}
-
-TimePoint oldest_queue_time(const Batch& batch) {
-  return std::ranges::min(batch.calls, {}, queue_time_of)->queued;
+TransactionSize size_of(const Request& request) {
+  const auto* save = std::get_if<Save>(&request);
+  return save == nullptr ? TransactionSize() : TransactionSize{save->size(), save->effects.size()};
 }
 
 template <class R>
@@ -80,12 +72,6 @@ Batcher::Finished give_up(CallPtr call, ErrorCode code, const std::string& reaso
   return {std::move(call), fail(code, std::string(error_text(code)) + ": " + reason)};
 }
 
-// If the lock may be that of the call's own commit, which waits for a standby, it is an outage.
-bool blocks(const Error& error, const Call& call) {
-  return error.is(ErrorCode::request_timeout) && !call.may_be_applied &&
-         !std::holds_alternative<Probe>(call.request);
-}
-
 }  // namespace
 
 std::string_view Call::id() const {
@@ -109,46 +95,35 @@ Result<std::vector<Verdict>> Batch::execute(Connection& connection) const {
 }
 
 void Batcher::add(CallPtr call, TimePoint now) {
-  call->submitted = call->queued = now;
-  queues_[call->request.index()].push_back(std::move(call));
+  call->submitted = now;
+  call->size = size_of(call->request);
+  if (call->size.is_full()) return send_apart(std::move(call), now);
+  Queue& queue = queues_[call->request.index()];
+  queue.push_back(std::move(call));
 }
 
-Batcher::Queue* Batcher::oldest_queue() {
-  Queue* oldest = nullptr;
-  for (Queue& queue : queues_) {
-    while (!queue.empty() && queue.front()->is_abandoned) queue.pop_front();
-    if (!queue.empty() && (oldest == nullptr || queue.front()->queued < oldest->front()->queued))
-      oldest = &queue;
+// -- Batches
+
+std::optional<Batch> Batcher::take(TimePoint now) {
+  for (std::size_t tried = 0; tried <= queues_.size(); ++tried) {
+    const std::size_t turn = (turn_ + tried) % (queues_.size() + 1);
+    if (auto batch = turn == queues_.size() ? take_apart(now) : take_from(queues_[turn])) {
+      turn_ = turn + 1;
+      return batch;
+    }
   }
-  return oldest;
+  return {};
 }
 
-// `rival` is the queue that is served otherwise, if there is one.
-std::optional<Batch> Batcher::take_blocked(const Queue* rival) {
-  while (!blocked_.empty() && blocked_.front()->is_abandoned) blocked_.pop_front();
-  if (blocked_.empty() || retrying_.size() == max_retrying_ ||
-      (rival != nullptr && rival->front()->queued <= last_retry_))
-    return {};
-  retrying_.push_back(std::move(blocked_.front()));
-  blocked_.pop_front();
-  return Batch{.calls = {retrying_.back()}};
-}
-
-std::optional<Batch> Batcher::take() {
-  Queue* const queue = oldest_queue();
-  if (auto retry = take_blocked(queue)) return retry;
-  if (queue == nullptr) return {};
+std::optional<Batch> Batcher::take_from(Queue& queue) {
   std::vector<CallPtr> taken;
-  std::size_t bytes = 0;
-  const std::size_t max_calls = std::min(kMaxCalls, queue->front()->max_batch);
-  do {
-    CallPtr call = std::move(queue->front());
-    queue->pop_front();
-    if (!taken.empty() && call->is_abandoned) continue;
-    bytes += size_of(*call);
-    taken.push_back(std::move(call));
-  } while (!queue->empty() && taken.size() < std::min(max_calls, queue->front()->max_batch) &&
-           bytes < kMaxBytes);
+  for (TransactionSize size; !queue.empty() && taken.size() < kMaxCalls; queue.pop_front()) {
+    if (drop_if_abandoned(queue.front())) continue;
+    size = size + queue.front()->size;
+    if (size.is_full()) break;
+    taken.push_back(std::move(queue.front()));
+  }
+  if (taken.empty()) return {};
 
   // Two activations of one actor may both have a request. The later one waits.
   std::ranges::stable_sort(taken, {}, id_of);
@@ -159,92 +134,128 @@ std::optional<Batch> Batcher::take() {
     (is_repeated ? repeated : batch.calls).push_back(std::move(call));
   }
   requeue(std::move(repeated));
-  in_flight_.insert(oldest_queue_time(batch));
   return batch;
+}
+
+std::optional<Batch> Batcher::take_apart(TimePoint now) {
+  while (apart_in_flight_ < max_apart_ && !apart_.empty() && apart_.front().not_before <= now) {
+    Batch batch = std::move(apart_.front());
+    apart_.pop_front();
+    std::erase_if(batch.calls, [this](const CallPtr& call) { return drop_if_abandoned(call); });
+    if (batch.calls.empty()) continue;
+    ++apart_in_flight_;
+    return batch;
+  }
+  return {};
+}
+
+bool Batcher::drop_if_abandoned(const CallPtr& call) {
+  if (!call->is_abandoned) return false;
+  last_errors_.erase(call);
+  return true;
+}
+
+// -- Retries
+
+void Batcher::send_apart(CallPtr call, TimePoint not_before) {
+  apart_.push_back({.calls = {std::move(call)}, .is_apart = true, .not_before = not_before});
 }
 
 void Batcher::requeue(std::vector<CallPtr> calls) {
   if (calls.empty()) return;
   Queue& queue = queues_[calls.front()->request.index()];
   queue.insert(queue.begin(), calls.begin(), calls.end());
-  std::ranges::stable_sort(queue, {}, queue_time_of);
 }
 
-std::vector<Batcher::Finished> Batcher::finish(Batch batch, TimePoint now) {
-  if (std::erase(retrying_, batch.calls.front()) != 0)
-    last_retry_ = now;
-  else
-    in_flight_.erase(in_flight_.find(oldest_queue_time(batch)));
-  std::vector<Finished> finished;
-  if (batch.results) {
-    finished.reserve(batch.calls.size());
-    for (std::size_t i = 0; i < batch.calls.size(); ++i) {
-      if (Verdict& verdict = (*batch.results)[i])
-        finished.push_back({std::move(batch.calls[i]), std::move(*verdict)});
-      else
-        finished.push_back(give_up(std::move(batch.calls[i]), ErrorCode::state_conflict,
-                                   verdict.error() == Refusal::lost
-                                       ? "the database has lost committed changes of the actor"
-                                       : "another activation has loaded the actor"));
-    }
-    return finished;
+// Most of these calls are not at fault, so they precede those that are known to be slow.
+void Batcher::split(const std::vector<CallPtr>& calls) {
+  const std::size_t part_size = (calls.size() + kMaxParts - 1) / kMaxParts;
+  for (std::size_t i = 0; i < calls.size(); ++i) {
+    if (i % part_size == 0) apart_.push_front({.calls = {}, .is_apart = true});
+    apart_.front().calls.push_back(calls[i]);
   }
+}
 
-  const Error& error = batch.results.error();
-  std::vector<CallPtr> again;
-  for (CallPtr& call : batch.calls) {
-    if (error.is(ErrorCode::state_outcome_unknown) && std::holds_alternative<Save>(call->request))
-      call->may_be_applied = true;
-    if (blocks(error, *call)) {
-      // Halving the batch would cost its other calls a lock timeout for each step.
-      call->blocked_since = call->blocked_since.value_or(now);
-      call->blocked_by = error.message();
-      blocked_.push_back(std::move(call));
-      continue;
-    }
-    // The time for which it was blocked does not count as an outage.
-    if (std::exchange(call->blocked_since, std::nullopt)) call->queued = now;
-    // The cause may be one of the calls, or that together they take longer than the timeout.
-    if (!error.is(ErrorCode::state_unavailable))
-      call->max_batch = error.is(ErrorCode::request_timeout) ? 1 : (batch.calls.size() + 1) / 2;
-    if (is_rejection(error) && batch.calls.size() == 1)
-      finished.push_back(give_up(std::move(call), ErrorCode::state_unavailable, error.message()));
-    else
-      again.push_back(std::move(call));
-  }
-  requeue(std::move(again));
-  // Also those that were never sent, because older requests may occupy all connections.
-  const auto expire = [&](const CallPtr& call) {
-    if (!std::holds_alternative<Load>(call->request) || now - call->submitted < timeout_)
-      return false;
-    finished.push_back(give_up(call, ErrorCode::state_unavailable, error.message()));
-    return true;
-  };
-  std::erase_if(queues_[Request(Load()).index()], expire);
-  std::erase_if(blocked_, expire);
+// -- Results
+
+std::vector<Batcher::Finished> Batcher::finish(Batch batch, TimePoint now) {
+  if (batch.is_apart) --apart_in_flight_;
+  std::vector<Finished> finished;
+  if (batch.results)
+    on_verdicts(std::move(batch), finished);
+  else
+    on_failure(std::move(batch), now, finished);
+  for (const Finished& one : finished) last_errors_.erase(one.call);
   return finished;
 }
 
-std::optional<TimePoint> Batcher::waiting_since() const {
-  std::optional<TimePoint> oldest;
-  if (!in_flight_.empty()) oldest = *in_flight_.begin();
-  for (const Queue& queue : queues_)
-    if (!queue.empty() && (!oldest || queue.front()->queued < *oldest))
-      oldest = queue.front()->queued;
-  return oldest;
+void Batcher::on_verdicts(Batch batch, std::vector<Finished>& finished) {
+  finished.reserve(batch.calls.size());
+  for (std::size_t i = 0; i < batch.calls.size(); ++i) {
+    CallPtr& call = batch.calls[i];
+    if (Verdict& verdict = (*batch.results)[i]) {
+      finished.push_back({std::move(call), std::move(*verdict)});
+    } else if (verdict.error() != Refusal::locked) {
+      finished.push_back(give_up(std::move(call), ErrorCode::state_conflict,
+                                 verdict.error() == Refusal::lost
+                                     ? "the database has lost committed changes of the actor"
+                                     : "another activation has loaded the actor"));
+    } else {
+      // Alone, it waits for the lock, which is usually that of a passing commit.
+      apart_.push_front({.calls = {std::move(call)}, .is_apart = true});
+    }
+  }
+}
+
+void Batcher::on_failure(Batch batch, TimePoint now, std::vector<Finished>& finished) {
+  const Error& error = batch.results.error();
+  const std::string reason = error.message();
+  // Any other failure may be due to a single call: to its data, a lock, or the time that it takes.
+  bool is_outage = error.is(ErrorCode::state_unavailable);
+  for (const CallPtr& call : batch.calls) {
+    call->first_failure = std::min(call->first_failure, now);
+    if (last_success_ > call->first_failure) is_outage = false;
+    if (error.is(ErrorCode::state_outcome_unknown) && std::holds_alternative<Save>(call->request))
+      call->may_be_applied = true;
+    last_errors_[call] = reason;
+  }
+  if (is_outage && !batch.calls.front()->size.is_full())
+    requeue(std::move(batch.calls));
+  else if (batch.calls.size() > 1)
+    split(batch.calls);
+  else if (is_rejection(error))
+    finished.push_back(give_up(batch.calls.front(), ErrorCode::state_unavailable, reason));
+  else
+    send_apart(batch.calls.front(), now + kRetryDelay);
+
+  // Also loads that were never sent, because other requests may occupy all connections.
+  const auto expire = [&](const CallPtr& call) {
+    if (!std::holds_alternative<Load>(call->request) || now - call->submitted < timeout_)
+      return false;
+    finished.push_back(give_up(call, ErrorCode::state_unavailable, reason));
+    return true;
+  };
+  std::erase_if(queues_[Request(Load()).index()], expire);
+  for (Batch& waiting : apart_) std::erase_if(waiting.calls, expire);
+}
+
+const std::string* Batcher::last_error(const CallPtr& call) const {
+  const auto found = last_errors_.find(call);
+  return found == last_errors_.end() ? nullptr : &found->second;
 }
 
 Blockage Batcher::blockage(TimePoint now) const {
-  std::size_t calls = 0;
-  const Call* longest = nullptr;
-  for (const Queue* queue : {&retrying_, &blocked_})
-    for (const CallPtr& call : *queue) {
-      if (call->is_abandoned || now - *call->blocked_since < timeout_) continue;
-      ++calls;
-      if (longest == nullptr || call->blocked_since < longest->blocked_since) longest = call.get();
-    }
-  if (longest == nullptr) return {};
-  return {calls, std::string(longest->id()), longest->blocked_by};
+  Blockage blockage;
+  TimePoint oldest = TimePoint::max();
+  for (const auto& [call, error] : last_errors_) {
+    if (call->is_abandoned || call->id().empty() || now - call->submitted < timeout_) continue;
+    ++blockage.calls;
+    if (call->submitted >= oldest) continue;
+    oldest = call->submitted;
+    blockage.id = call->id();
+    blockage.error = error;
+  }
+  return blockage;
 }
 
 }  // namespace goakt::state

@@ -3,17 +3,18 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 #include "goakt/state/engine.h"
+#include "goakt/state/transaction_size.h"
 
 #include <algorithm>
 #include <array>
 #include <atomic>
+#include <chrono>
 #include <cstddef>
 #include <deque>
 #include <functional>
-#include <limits>
+#include <map>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -56,13 +57,13 @@ struct Call {
   // Any thread may set it. The request is then not sent again, and may get no result.
   std::atomic<bool> is_abandoned{false};
 
-  // For the Batcher.
+  // Batcher::add sets these two.
   TimePoint submitted{};
-  TimePoint queued{};           // when it has joined the end of its queue
-  bool may_be_applied = false;  // an attempt has had no response
-  std::size_t max_batch = std::numeric_limits<std::size_t>::max();  // in calls
-  std::optional<TimePoint> blocked_since;
-  std::string blocked_by;  // the error of its last attempt
+  TransactionSize size;
+
+  // For the Batcher.
+  TimePoint first_failure = TimePoint::max();  // of a batch with this call
+  bool may_be_applied = false;                 // an attempt has had no response
 };
 
 using CallPtr = std::shared_ptr<Call>;
@@ -74,25 +75,32 @@ struct Batch {
 
   std::vector<CallPtr> calls;
   Result<std::vector<Verdict>> results = {};  // one for each call
+
+  // For the Batcher.
+  bool is_apart = false;
+  TimePoint not_before = TimePoint::min();
 };
 
-// The calls that have been blocked for too long.
+// The calls that have failed, and have had no result for the timeout.
 struct Blockage {
   std::size_t calls = 0;
-  std::string id = {};     // of the one that has been blocked longest
+  std::string id = {};     // of the oldest one
   std::string error = {};  // of its last attempt
 };
 
 // Group commit, without I/O: a connection that becomes free takes the requests that have arrived
-// meanwhile. Repeats requests until they have a result; only loads expire. Not thread-safe.
+// meanwhile. Retries requests until they have a result; only loads expire. Not thread-safe.
 //
-// The calls of a batch that has met a lock or a statement timeout are blocked. They have a queue of
-// their own, from which they are sent alone, in turn, and on at most half of the connections. So
-// any number of them delays a later batch by one lock timeout at most, and they are not an outage.
+// Requests that could hold up others are sent apart, on at most half of the connections: large
+// saves, calls whose row is locked, and the parts of a batch whose failure one of its calls may
+// have caused. The types of requests and those that are apart take turns. So any number of them
+// delays a later batch by at most one lock timeout or one transaction.
 class Batcher {
  public:
   static constexpr std::size_t kMaxCalls = 1'000;
-  static constexpr std::size_t kMaxBytes = 4 << 20;
+  // Two splits leave each call of a batch alone.
+  static constexpr std::size_t kMaxParts = 32;
+  static constexpr auto kRetryDelay = std::chrono::milliseconds(100);
 
   struct Finished {
     CallPtr call;
@@ -101,34 +109,43 @@ class Batcher {
 
   // `timeout` is how long a load may take, and how long a call may be blocked without a report.
   Batcher(Duration timeout, std::size_t connections)
-      : timeout_(timeout), max_retrying_(std::max<std::size_t>(1, connections / 2)) {}
+      : timeout_(timeout), max_apart_(std::max<std::size_t>(1, connections / 2)) {}
 
   void add(CallPtr call, TimePoint now);
-  // Returns the calls of the type that has waited longest, or one blocked call.
-  std::optional<Batch> take();
-  // Returns the calls of an executed batch that have a result, and queues the others again.
+  std::optional<Batch> take(TimePoint now);
+  // Returns the calls of an executed batch that have a result, and queues the others again. take()
+  // may hold those back for kRetryDelay.
   std::vector<Finished> finish(Batch batch, TimePoint now);
 
-  // Returns when the oldest call that has no result and is not blocked was queued.
-  std::optional<TimePoint> waiting_since() const;
-  // Returns the calls that have been blocked for the timeout.
+  // Records that the database has served a request, which need not be one of these calls.
+  void on_success(TimePoint now) { last_success_ = now; }
+
+  TimePoint last_success() const { return last_success_; }
+
+  // Returns the error of the last attempt of a call that has no result yet, or null.
+  const std::string* last_error(const CallPtr& call) const;
   Blockage blockage(TimePoint now) const;
 
  private:
   using Queue = std::deque<CallPtr>;
 
-  Queue* oldest_queue();
+  std::optional<Batch> take_from(Queue& queue);
+  std::optional<Batch> take_apart(TimePoint now);
+  bool drop_if_abandoned(const CallPtr& call);
+  void send_apart(CallPtr call, TimePoint not_before);
   void requeue(std::vector<CallPtr> calls);
-  std::optional<Batch> take_blocked(const Queue* rival);
+  void split(const std::vector<CallPtr>& calls);
+  void on_verdicts(Batch batch, std::vector<Finished>& finished);
+  void on_failure(Batch batch, TimePoint now, std::vector<Finished>& finished);
 
   const Duration timeout_;
-  const std::size_t max_retrying_;
-  std::array<Queue, std::variant_size_v<Request>> queues_;  // each with the oldest call first
-  std::multiset<TimePoint> in_flight_;                      // the oldest Call::queued of each batch
-  Queue blocked_;
-  Queue retrying_;  // the blocked calls that are in flight, which `in_flight_` omits
-  // The blocked calls share one place in line, behind those that were queued before this time.
-  TimePoint last_retry_{};
+  const std::size_t max_apart_;
+  std::array<Queue, std::variant_size_v<Request>> queues_;  // no save in them fills a transaction
+  std::deque<Batch> apart_;
+  std::size_t apart_in_flight_ = 0;
+  TimePoint last_success_ = TimePoint::min();
+  std::size_t turn_ = 0;  // an index of `queues_`; their number means `apart_`
+  std::map<CallPtr, std::string> last_errors_;  // of calls that are queued or in flight
 };
 
 }  // namespace goakt::state

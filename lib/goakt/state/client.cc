@@ -12,8 +12,6 @@ namespace goakt::state {
 
 namespace {
 
-// How long a connection rests after the database has not served it.
-constexpr auto kRetryDelay = std::chrono::milliseconds(100);
 constexpr auto kBackgroundRetryDelay = std::chrono::seconds(1);
 constexpr auto kBacklogInterval = std::chrono::seconds(4);
 // While polls succeed, no probe is needed.
@@ -53,17 +51,18 @@ void Client::close() {
 CallPtr Client::submit(Request request, Call::Done done) {
   auto call = std::make_shared<Call>(std::move(request), std::move(done));
   MutexLock lock(mutex_);
-  batcher_.add(call, host_.clock.now());
-  dispatch();
+  const TimePoint now = host_.clock.now();
+  batcher_.add(call, now);
+  dispatch(now);
   return call;
 }
 
-void Client::dispatch() {
+void Client::dispatch(TimePoint now) {
   for (; free_connections_ > 0 && !due_background_.empty();
        --free_connections_, due_background_.pop_front())
     due_background_.front()();
   for (; free_connections_ > 0; --free_connections_) {
-    auto taken = batcher_.take();
+    auto taken = batcher_.take(now);
     if (!taken) break;
     const auto batch = std::make_shared<Batch>(std::move(*taken));
     options_.pool->run(
@@ -71,37 +70,49 @@ void Client::dispatch() {
         [admit = options_.admit, batch](Connection& connection) {
           batch->results = if_admitted(admit, connection, std::bind_front(&Batch::execute, batch));
         },
-        [this, batch, began = host_.clock.now()] { finish(std::move(*batch), began); });
+        [this, batch, now] { finish(std::move(*batch), now); });
   }
-  waiting_since_ = batcher_.waiting_since().value_or(TimePoint::max());
+  if (free_connections_ < options_.connections && silent_since_.load() == TimePoint::max())
+    silent_since_ = now;
 }
 
 void Client::finish(Batch batch, TimePoint began) {
-  const bool was_served = batch.results || is_rejection(batch.results.error());
+  const bool was_served = batch.results || is_rejection(batch.results.error()) ||
+                          batch.results.error().is(ErrorCode::request_timeout);
+  const std::size_t calls = batch.calls.size();
   std::vector<Batcher::Finished> finished;
   {
     MutexLock lock(mutex_);
     const TimePoint now = host_.clock.now();
     record(batch, now - began);
     finished = batcher_.finish(std::move(batch), now);
-    waiting_since_ = batcher_.waiting_since().value_or(TimePoint::max());
   }
+  const bool has_retries = finished.size() != calls;
   for (auto& [call, result] : finished) {
     if (const auto* save = std::get_if<Save>(&call->request); save != nullptr && result)
       waker_.on_commit(*save);
     call->done(std::move(result));
   }
-  // Afterwards, so that the next batch has the requests that these results cause.
-  if (was_served)
-    free_connection();
-  else
-    host_.timers(kRetryDelay, [this] { free_connection(); });
+  // Afterwards, so that the next batch has the requests that these results cause. During an outage,
+  // the connection rests first.
+  if (!was_served) return host_.timers(Batcher::kRetryDelay, [this] { free_connection(); });
+  free_connection();
+  if (has_retries)
+    host_.timers(Batcher::kRetryDelay, [this] {
+      MutexLock lock(mutex_);
+      dispatch(host_.clock.now());
+    });
 }
 
 void Client::free_connection() {
   MutexLock lock(mutex_);
   ++free_connections_;
-  dispatch();
+  dispatch(host_.clock.now());
+}
+
+void Client::record_success() {
+  batcher_.on_success(host_.clock.now());
+  silent_since_ = TimePoint::max();
 }
 
 void Client::record(const Batch& batch, Duration duration) {
@@ -109,13 +120,13 @@ void Client::record(const Batch& batch, Duration duration) {
   if (std::holds_alternative<Save>(batch.calls.front()->request))
     metrics_.batch_size.record(batch.calls.size());
   if (batch.results) {
-    last_success_ = host_.clock.now();
+    record_success();
     for (std::size_t i = 0; i < batch.calls.size(); ++i) {
       const Verdict& verdict = (*batch.results)[i];
       if (verdict) continue;
       if (verdict.error() == Refusal::lost)
         report_loss(*batch.calls[i]);
-      else
+      else if (verdict.error() == Refusal::fenced)
         ++metrics_.conflicts;
     }
     return;
@@ -161,7 +172,7 @@ void Client::send_background(BackgroundRequest& background,
   due_background_.emplace_back([this, execute, finish] {
     options_.pool->run(execute, std::bind_front(finish, host_.clock.now()));
   });
-  dispatch();
+  dispatch(host_.clock.now());
 }
 
 void Client::record_background(BackgroundRequest& background, const Error* error, TimePoint began) {
@@ -170,7 +181,7 @@ void Client::record_background(BackgroundRequest& background, const Error* error
   metrics_.request_ns.record(static_cast<std::uint64_t>((now - began).count()));
   background.began = began;
   if (error == nullptr) {
-    last_success_ = now;
+    record_success();
     // One success proves little: a poll skips the rows that a slow, failing one still has locked.
     if (now >= time_after(background.last_failure, options_.timeout))
       background.failing_since.reset();
@@ -188,7 +199,7 @@ void Client::record_background(BackgroundRequest& background, const Error* error
 }
 
 Status Client::health_of(const BackgroundRequest& background) const {
-  if (!background.failing_since || std::min(last_success_, background.last_failure) <
+  if (!background.failing_since || std::min(batcher_.last_success(), background.last_failure) <
                                        time_after(*background.failing_since, options_.timeout))
     return {};
   return fail(ErrorCode::state_unavailable,
@@ -231,28 +242,36 @@ void Client::probe_if_silent() {
     host_.timers(delay, [this] { probe_if_silent(); });
   };
   MutexLock lock(mutex_);
-  const TimePoint due = last_success_ + kMaxSilence, now = host_.clock.now();
+  const TimePoint due = batcher_.last_success() + kMaxSilence, now = host_.clock.now();
   lock.unlock();
   if (now < due) return again_after(due - now);
   submit(Probe(), [again_after](Result<Response>) { again_after(kMaxSilence); });
 }
 
 bool Client::is_available() const {
-  return waiting_since_.load() > host_.clock.now() - options_.timeout;
+  return silent_since_.load() > host_.clock.now() - options_.timeout;
 }
 
 Status Client::health() const {
   if (is_available()) return {};
   MutexLock lock(mutex_);
-  // Other requests may succeed meanwhile, as reads do on a full disk.
-  const bool has_failed = last_failure_ >= waiting_since_.load();
-  return unavailable(has_failed ? last_error_ : "the database does not keep up");
+  const bool has_failed = last_failure_ >= silent_since_.load();
+  return unavailable(has_failed ? last_error_ : "the database does not respond");
+}
+
+Status Client::health(const CallPtr& call) const {
+  const TimePoint overdue = host_.clock.now() - options_.timeout;
+  if (silent_since_.load() <= overdue) return health();
+  if (call == nullptr || call->submitted > overdue) return {};
+  MutexLock lock(mutex_);
+  const std::string* const error = batcher_.last_error(call);
+  return error == nullptr ? Status() : unavailable(*error);
 }
 
 Status Client::readiness() const {
   GOAKT_CHECK(health());
   MutexLock lock(mutex_);
-  if (last_success_ != TimePoint::min() || last_error_.empty()) return {};
+  if (batcher_.last_success() != TimePoint::min() || last_error_.empty()) return {};
   return unavailable(last_error_);
 }
 
@@ -260,7 +279,7 @@ ClientMetrics Client::metrics() const {
   MutexLock lock(mutex_);
   ClientMetrics metrics = metrics_;
   metrics.pending_bytes = static_cast<std::size_t>(pending_bytes_.load());
-  metrics.blockage = batcher_.blockage(host_.clock.now());
+  if (is_available()) metrics.blockage = batcher_.blockage(host_.clock.now());
   return metrics;
 }
 

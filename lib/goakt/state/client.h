@@ -32,15 +32,15 @@ struct ClientMetrics {
   std::uint64_t conflicts = 0;    // saves and verifies that were refused with Refusal::fenced
   std::uint64_t losses = 0;       // those with Refusal::lost
   Backlog backlog;                // of the whole database, a few seconds ago
-  Blockage blockage;              // at this moment
+  Blockage blockage;              // at this moment; empty during an outage
 };
 
 // Sends the requests of all durable actors of a node in batches, and polls for due messages.
 // Thread-safe.
 //
-// The poll and the reading of the backlog are background requests. They use other tables and
-// privileges than the actors, so their failures say nothing about availability. If no request
-// succeeds for a moment, a Probe finds out.
+// The database is down if no request succeeds. The poll and the reading of the backlog, which are
+// background requests, use other tables and privileges than the actors and can fail alone. So if no
+// request succeeds for a moment, a Probe finds out.
 class GOAKT_API Client {
  public:
   static constexpr auto kPollInterval = Waker::kPollInterval;
@@ -71,11 +71,13 @@ class GOAKT_API Client {
   // Waits for the requests that can be sent at once.
   void close();
 
-  // Returns false if a request of an actor, or a probe, has waited for Options::timeout. Requests
-  // that are blocked by a lock do not count; see ClientMetrics::blockage.
+  // Returns false if requests have been sent for Options::timeout, and none has succeeded.
   bool is_available() const;
   // Error: state_unavailable, with the last error of the database.
   Status health() const;
+  // The health as one actor sees it, whose open call this is: also fails if the call has failed,
+  // and has had no result for Options::timeout. `call` may be null.
+  Status health(const CallPtr& call) const;
   // Like health(), but reports at once a database that has failed and never served this node.
   // Otherwise a rolling update would take a node with wrong settings for ready.
   Status readiness() const;
@@ -101,9 +103,10 @@ class GOAKT_API Client {
     TimePoint next_warning = {};
   };
 
-  void dispatch() GOAKT_REQUIRES(mutex_);
+  void dispatch(TimePoint now) GOAKT_REQUIRES(mutex_);
   void finish(Batch batch, TimePoint began);
   void record(const Batch& batch, Duration duration) GOAKT_REQUIRES(mutex_);
+  void record_success() GOAKT_REQUIRES(mutex_);
   void free_connection();
   void report_loss(const Call& call) GOAKT_REQUIRES(mutex_);
 
@@ -122,7 +125,8 @@ class GOAKT_API Client {
   Waker waker_;
   std::atomic<bool> is_polling_{false};
   std::atomic<std::ptrdiff_t> pending_bytes_{0};
-  std::atomic<TimePoint> waiting_since_{TimePoint::max()};  // Batcher::waiting_since
+  // Since when requests have been sent without a success. Only written with the mutex.
+  std::atomic<TimePoint> silent_since_{TimePoint::max()};
 
   mutable Mutex mutex_;
   Batcher batcher_ GOAKT_GUARDED_BY(mutex_);
@@ -134,7 +138,6 @@ class GOAKT_API Client {
       "the poll fails, so reminders, retries of durable messages and the feed stall"};
   BackgroundRequest backlog_reading_{
       "the backlog cannot be read, so failed messages and lost data are not reported"};
-  TimePoint last_success_ GOAKT_GUARDED_BY(mutex_) = TimePoint::min();
   TimePoint last_loss_ GOAKT_GUARDED_BY(mutex_) = TimePoint::min();
   TimePoint last_failure_ GOAKT_GUARDED_BY(mutex_) = TimePoint::min();
   std::string last_error_ GOAKT_GUARDED_BY(mutex_);  // of that failure

@@ -20,7 +20,7 @@ struct Options {
   std::shared_ptr<Engine> engine = {};
   // The number of connections to the database, each with a thread. At least 1.
   std::size_t connections = 4;
-  // If a request has no result for this long, the database counts as unavailable. A stop waits this
+  // If no request succeeds for this long, the database counts as unavailable. A stop waits this
   // long for the open commits of its actor.
   Duration timeout = std::chrono::seconds(5);
   // The limit for the state and the effects of one message together, in bytes.

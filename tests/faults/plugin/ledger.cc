@@ -60,6 +60,30 @@ class Account final : public goakt::Durable<ledger::Balance> {
       goakt::handlers(&Account::transfer, &Account::credit, &Account::read);
 };
 
+// Causes large transactions and backlogs beside the accounts. It has sent `amount` credits, and
+// received `count`.
+class Tally final : public goakt::Durable<ledger::Balance> {
+  ledger::Balance burst(const ledger::Burst& m) {
+    const ledger::Credit credit;
+    for (int i = 0; i < m.credits(); ++i) {
+      if (m.to() == "nobody")
+        send<Missing>(m.to(), credit);
+      else
+        send<Tally>(m.to(), credit);
+    }
+    change().set_amount(state().amount() + m.credits());
+    return state();
+  }
+
+  void credit(const ledger::Credit&) { change().set_count(state().count() + 1); }
+
+  ledger::Balance read(const ledger::Read&) const { return state(); }
+
+ public:
+  static constexpr std::string_view kind = "ledger.tally";
+  static constexpr auto handles = goakt::handlers(&Tally::burst, &Tally::credit, &Tally::read);
+};
+
 // Tells its transfers to the account "a". The admin API would wait for their commits.
 class Teller final : public goakt::Actor {
   void transfer(const ledger::Transfer& m, goakt::ReceiveContext& ctx) {
@@ -78,4 +102,5 @@ class Teller final : public goakt::Actor {
 GOAKT_PLUGIN("ledger", plugin) {
   plugin.actor<Teller>();
   plugin.grain<Account>();
+  plugin.grain<Tally>();
 }

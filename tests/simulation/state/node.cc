@@ -179,13 +179,18 @@ Status Node::activate(ActorIndex actor) {
   return {};
 }
 
-// An activation may wait for its own deadline, and for the request that is in flight then.
+// An activation may wait for its own deadline, and for the request that is in flight then. After
+// that, only tells may keep it waiting.
 void Node::check_activations() {
-  for (ActorIndex actor = 0; actor < scene_.actors; ++actor)
-    if (const auto& [position, began, up_from] = activations_[actor]; up_from && pid(actor))
+  const bool has_waiting = goakt::is_forwarding(*system_, 0s);
+  for (ActorIndex actor = 0; actor < scene_.actors; ++actor) {
+    if (!pid(actor) && !has_waiting) has_tells_[actor] = false;
+    if (const auto& [position, began, up_from] = activations_[actor];
+        up_from && pid(actor) && !has_tells_[actor])
       scene_.ledger.require(frozen_until_ > began || std::min(scene_.world.now(), *up_from) <
                                                          began + 4 * scene_.timeout + 1s,
                             "lifecycle", "an activation has waited for the end of an outage");
+  }
 }
 
 goakt::Pid Node::pid(ActorIndex actor) const {
@@ -277,6 +282,7 @@ void Node::send_ask(Id letter) {
 
 void Node::tell(ActorIndex actor) {
   const Id letter = add_letter(Letter::Kind::tell, actor);
+  has_tells_[actor] = true;
   if (system_->tell(grain_id(actor), message_of(scene_, letter)))
     scene_.ledger.on_sent(letter, process_);
 }

@@ -120,6 +120,7 @@ class Node final : public Machine {
   goakt::Pid observer_;
   std::array<Activation, kMaxActors> activations_;
   std::array<bool, kMaxActors> has_replied_{};
+  std::array<bool, kMaxActors> has_tells_{};  // that may wait for its current or next activation
   std::list<Ask> asks_;
   std::optional<TimePoint> next_turn_;
   TimePoint frozen_until_{};

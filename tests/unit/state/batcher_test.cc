@@ -2,7 +2,9 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <chrono>
+#include <cstddef>
 #include <memory>
 #include <optional>
 #include <string>
@@ -25,16 +27,32 @@ struct Fixture {
 
   CallPtr save(std::string id) { return add(Save{std::move(id), {}}); }
 
+  CallPtr save(std::string id, std::size_t effects) {
+    return add(
+        Save{std::move(id), {}, 1, {}, std::vector<Effect>(effects, Effect{Effect::Op::send})});
+  }
+
+  // Takes a batch when all retries are due.
+  std::optional<Batch> take() { return batcher.take(now += Batcher::kRetryDelay); }
+
+  // Takes a batch, of which the first call finds its row locked. Returns the calls with a result.
+  std::vector<Batcher::Finished> lock_next() {
+    Batch batch = *take();
+    batch.results = std::vector<Verdict>(batch.calls.size());
+    batch.results->front() = Verdict(tl::unexpect, Refusal::locked);
+    return batcher.finish(std::move(batch), now);
+  }
+
   // Takes a batch and lets it fail.
   std::vector<Batcher::Finished> fail_next(ErrorCode code) {
-    Batch batch = *batcher.take();
+    Batch batch = *take();
     batch.results = fail(code);
     return batcher.finish(std::move(batch), now);
   }
 
   // Takes a batch of one call, which the database refuses. Returns the error of that call.
   ErrorCode refuse_next() {
-    Batch batch = *batcher.take();
+    Batch batch = *take();
     batch.results = std::vector{Verdict(tl::unexpect, Refusal::fenced)};
     return batcher.finish(std::move(batch), now).at(0).result.error().code();
   }
@@ -51,18 +69,40 @@ struct Fixture {
 TEST_CASE_FIXTURE(Fixture, "a batch has one type, and distinct ids in ascending order") {
   const CallPtr c = save("c"), load = add(Load{"b"}), a = save("a"), again = save("a");
   save("b")->is_abandoned = true;
-  CHECK(batcher.take()->calls == std::vector{a, c});
-  CHECK(batcher.take()->calls == std::vector{load});
-  CHECK(batcher.take()->calls == std::vector{again});
-  CHECK_FALSE(batcher.take());
+  CHECK(take()->calls == std::vector{load});
+  CHECK(take()->calls == std::vector{a, c});
+  CHECK(take()->calls == std::vector{again});
+  CHECK_FALSE(take());
 }
 
-TEST_CASE_FIXTURE(Fixture, "a batch is limited in calls and in bytes") {
-  for (std::size_t i = 0; i < Batcher::kMaxCalls; ++i) save(std::to_string(i));
-  for (const char* id : {"a", "b", "c"})
-    add(Save{id, {}, 1, Value{"t", std::string(Batcher::kMaxBytes / 2, 'x')}});
-  CHECK(batcher.take()->calls.size() == Batcher::kMaxCalls);
-  CHECK(batcher.take()->calls.size() == 2);
+TEST_CASE_FIXTURE(Fixture, "a batch is limited in calls, in bytes and in effects") {
+  SUBCASE("calls") {
+    for (std::size_t i = 0; i <= Batcher::kMaxCalls; ++i) save(std::to_string(i));
+    CHECK(take()->calls.size() == Batcher::kMaxCalls);
+  }
+  SUBCASE("bytes") {
+    for (const char* id : {"a", "b", "c"})
+      add(Save{id, {}, 1, Value{"t", std::string(TransactionSize::kMaxBytes / 2 - 1, 'x')}});
+    CHECK(take()->calls.size() == 2);
+  }
+  SUBCASE("effects") {
+    for (const char* id : {"a", "b", "c"}) save(id, TransactionSize::kMaxEffects / 2 - 1);
+    CHECK(take()->calls.size() == 2);
+  }
+  CHECK(take()->calls.size() == 1);
+}
+
+TEST_CASE_FIXTURE(Fixture, "large saves are sent alone, on at most half of the connections") {
+  for (const char* id : {"a", "b", "c"}) save(id, TransactionSize::kMaxEffects);
+  const CallPtr small = save("d");
+  CHECK(take()->calls == std::vector{small});
+  CHECK(fail_next(ErrorCode::state_unavailable).empty());
+  Batch first = *take();
+  CHECK(first.calls.size() == 1);
+  CHECK(take()->calls.size() == 1);
+  CHECK_FALSE(take());
+  succeed(std::move(first));
+  CHECK(take()->calls.size() == 1);
 }
 
 TEST_CASE_FIXTURE(Fixture,
@@ -78,41 +118,71 @@ TEST_CASE_FIXTURE(Fixture,
 TEST_CASE_FIXTURE(Fixture, "a save is repeated for any time, and a load until its timeout") {
   const CallPtr load = add(Load{"a"}), saved = save("b");
   CHECK(fail_next(ErrorCode::state_unavailable).empty());
+  CHECK(fail_next(ErrorCode::state_unavailable).empty());
   now += 1h;
-  CHECK(batcher.waiting_since() == load->submitted);
   CHECK(fail_next(ErrorCode::state_outcome_unknown)
             .at(0)
             .result.error()
             .is(ErrorCode::state_unavailable));
   CHECK(fail_next(ErrorCode::state_unavailable).empty());
-  CHECK(batcher.take()->calls == std::vector{saved});
-  CHECK(batcher.waiting_since() == saved->submitted);
+  CHECK(take()->calls == std::vector{saved});
 }
 
-TEST_CASE_FIXTURE(Fixture, "a load also expires while it waits behind an older request") {
+TEST_CASE_FIXTURE(Fixture, "a load also expires while it waits for a connection") {
   save("a");
+  Batch batch = *take();
   const CallPtr load = add(Load{"b"});
-  now += 1h;
-  const auto finished = fail_next(ErrorCode::state_unavailable);
+  batch.results = fail(ErrorCode::state_unavailable);
+  const auto finished = batcher.finish(std::move(batch), now + 1h);
   REQUIRE(finished.size() == 1);
   CHECK(finished[0].call == load);
 }
 
 TEST_CASE_FIXTURE(Fixture, "a request that the database rejects does not stop the others") {
-  const CallPtr bad = save("a"), good = save("b");
+  const CallPtr good = save("a"), bad = save("b");
   CHECK(fail_next(ErrorCode::internal).empty());
   const auto finished = fail_next(ErrorCode::internal);
   REQUIRE(finished.size() == 1);
   CHECK(finished[0].call == bad);
-  CHECK(batcher.take()->calls == std::vector{good});
+  CHECK(take()->calls == std::vector{good});
 }
 
-TEST_CASE_FIXTURE(Fixture, "a batch that has no response is halved") {
+TEST_CASE_FIXTURE(Fixture, "a batch stays whole during an outage, but not if others succeed") {
   for (const char* id : {"a", "b", "c", "d"}) save(id);
-  CHECK(fail_next(ErrorCode::state_unavailable).empty());
-  CHECK(fail_next(ErrorCode::state_outcome_unknown).empty());
-  CHECK(batcher.take()->calls.size() == 2);
-  CHECK(batcher.take()->calls.size() == 2);
+  for (int attempt = 0; attempt < 3; ++attempt) fail_next(ErrorCode::state_unavailable);
+  SUBCASE("nothing succeeds") {
+    CHECK(take()->calls.size() == 4);
+  }
+  SUBCASE("another request succeeds") {
+    batcher.on_success(now);
+    fail_next(ErrorCode::state_unavailable);
+    CHECK(take()->calls.size() == 1);
+  }
+}
+
+TEST_CASE_FIXTURE(Fixture, "a call that fails its batch delays the others by two more attempts") {
+  ErrorCode code = ErrorCode::request_timeout;
+  SUBCASE("a lock timeout") {}
+  SUBCASE("no response") {
+    code = ErrorCode::state_outcome_unknown;
+  }
+  const CallPtr culprit = save("500");
+  for (std::size_t i = 1; i < Batcher::kMaxCalls; ++i) save("5" + std::to_string(i) + "x");
+  std::size_t saved = 0;
+  int failures = 0;
+  while (saved + 1 < Batcher::kMaxCalls && failures <= 3) {
+    Batch batch = *take();
+    if (std::ranges::count(batch.calls, culprit) == 0) {
+      saved += batch.calls.size();
+      succeed(std::move(batch));
+    } else {
+      ++failures;
+      batch.results = fail(code);
+      CHECK(batcher.finish(std::move(batch), now).empty());
+    }
+  }
+  CHECK(failures <= 3);
+  CHECK(take()->calls == std::vector{culprit});
 }
 
 TEST_CASE_FIXTURE(Fixture, "a request is retried after a lock timeout") {
@@ -121,37 +191,31 @@ TEST_CASE_FIXTURE(Fixture, "a request is retried after a lock timeout") {
     const CallPtr call = add(request);
     for (int attempt = 0; attempt < 3; ++attempt)
       REQUIRE(fail_next(ErrorCode::request_timeout).empty());
-    Batch retry = *batcher.take();
+    Batch retry = *take();
     CHECK(retry.calls == std::vector{call});
     succeed(std::move(retry));
   }
 }
 
-TEST_CASE_FIXTURE(Fixture, "a locked row delays the others by one lock timeout") {
+TEST_CASE_FIXTURE(Fixture, "only the call whose row is locked is retried, alone") {
   const CallPtr locked = save("a");
-  const std::vector<CallPtr> others{save("b"), save("c"), save("d")};
+  for (const char* id : {"b", "c", "d"}) save(id);
+  CHECK(lock_next().size() == 3);
   CHECK(fail_next(ErrorCode::request_timeout).empty());
+  CHECK_FALSE(batcher.take(now));
   const CallPtr later = save("e");
-  now += 2s;
-  CHECK(fail_next(ErrorCode::request_timeout).empty());
-  for (const CallPtr& next : {later, others[0], others[1], others[2], locked}) {
-    Batch batch = *batcher.take();
-    CHECK(batch.calls == std::vector{next});
-    succeed(std::move(batch));
-  }
+  CHECK(take()->calls == std::vector{later});
+  CHECK(take()->calls == std::vector{locked});
 }
 
 TEST_CASE_FIXTURE(Fixture, "blocked calls leave half of the connections to the others") {
   for (int i = 0; i < 20; ++i) save(std::to_string(i));
   CHECK(fail_next(ErrorCode::request_timeout).empty());
-  CHECK(batcher.take()->calls.size() == 1);
-  CHECK(batcher.take()->calls.size() == 1);
-  CHECK_FALSE(batcher.take());
-  now += 1h;
-  CHECK_FALSE(batcher.waiting_since());
+  CHECK(take()->calls.size() == 1);
+  CHECK(take()->calls.size() == 1);
+  CHECK_FALSE(take());
   const CallPtr other = save("other");
-  CHECK(batcher.take()->calls == std::vector{other});
-  CHECK(batcher.waiting_since() == other->submitted);
+  CHECK(take()->calls == std::vector{other});
 }
 
 TEST_CASE_FIXTURE(Fixture, "on one connection, blocked calls and the others take turns") {
@@ -161,7 +225,7 @@ TEST_CASE_FIXTURE(Fixture, "on one connection, blocked calls and the others take
     const CallPtr other = save("other");
     now += 2s;
     CHECK(fail_next(ErrorCode::request_timeout).empty());
-    Batch batch = *batcher.take();
+    Batch batch = *take();
     REQUIRE(batch.calls == std::vector{other});
     succeed(std::move(batch));
   }
@@ -169,12 +233,12 @@ TEST_CASE_FIXTURE(Fixture, "on one connection, blocked calls and the others take
 
 TEST_CASE_FIXTURE(Fixture,
                   "a call is reported from the timeout on, until it is no longer blocked") {
-  save("a");
+  const CallPtr first = save("a");
   CHECK(fail_next(ErrorCode::request_timeout).empty());
   now += 4s;
   CHECK(fail_next(ErrorCode::request_timeout).empty());
   CHECK(batcher.blockage(now).calls == 0);
-  Batch retry = *batcher.take();
+  Batch retry = *take();
   const CallPtr later = save("b");
   CHECK(fail_next(ErrorCode::request_timeout).empty());
   now += 5s;
@@ -183,22 +247,9 @@ TEST_CASE_FIXTURE(Fixture,
   CHECK(blockage.id == "a");
   CHECK(blockage.error == Error(ErrorCode::request_timeout).message());
   succeed(std::move(retry));
+  CHECK(batcher.last_error(first) == nullptr);
   CHECK(batcher.blockage(now).id == "b");
   later->is_abandoned = true;
-  CHECK(batcher.blockage(now).calls == 0);
-}
-
-TEST_CASE_FIXTURE(Fixture,
-                  "a lock looks like an outage only if the save's own commit may hold it") {
-  save("a");
-  CHECK(fail_next(ErrorCode::request_timeout).empty());
-  CHECK_FALSE(batcher.waiting_since());
-  now += 1h;
-  CHECK(fail_next(ErrorCode::state_outcome_unknown).empty());
-  const TimePoint no_response = now;
-  now += 1h;
-  CHECK(fail_next(ErrorCode::request_timeout).empty());
-  CHECK(batcher.waiting_since() == no_response);
   CHECK(batcher.blockage(now).calls == 0);
 }
 
@@ -207,7 +258,9 @@ TEST_CASE_FIXTURE(Fixture, "the load of a locked row expires as in an outage") {
   now += 3s;
   CHECK(fail_next(ErrorCode::request_timeout).empty());
   now += 3s;
-  CHECK(fail_next(ErrorCode::request_timeout).size() == 1);
+  CHECK(
+      fail_next(ErrorCode::request_timeout).at(0).result.error().is(ErrorCode::state_unavailable));
+  CHECK_FALSE(take());
 }
 
 }  // namespace batcher_test

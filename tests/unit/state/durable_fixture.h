@@ -129,6 +129,9 @@ class Database final : public state::Pool {
     for (Job& job : jobs_) std::exchange(job.request, [](state::Connection&) {})(*connection);
   }
 
+  // The requests that wait now never get a response, and keep their connections.
+  void lose_requests() { jobs_.clear(); }
+
   std::unique_ptr<state::Connection> connection;
   Pid server;  // calls serve() for each message
 

@@ -16,6 +16,7 @@
 #include "goakt/base/handler_error.h"
 #include "goakt/base/limits.h"
 #include "goakt/state/message_body.h"
+#include "goakt/state/transaction_size.h"
 
 #include <chrono>
 #include <type_traits>
@@ -28,8 +29,6 @@ namespace {
 
 using state::Effect;
 
-// An actor takes no messages while it has so many steps unconfirmed, or tells set aside.
-constexpr std::size_t kMaxUnconfirmed = 1'024;
 // Two owners of a name fence each other until the registry stops one. The delay lets each work.
 constexpr RetryBackoff kLoadBackoff{std::chrono::milliseconds(5), std::chrono::seconds(2)};
 constexpr auto kAbortWindow = std::chrono::seconds(10);
@@ -133,6 +132,7 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
     co_return unexpected(state_error(ErrorCode::state_unreadable, reason));
   }
   object().durability_ = this;
+  return_stash(cell_);
   activation_.emplace(id_, *row, kind_.reads == Reads::verified);
   keys_ = state::KnownKeys(*row, key_retention(), cell_.system->clock.now());
   advance();
@@ -196,8 +196,7 @@ void Durability::end_activation(const Error& cause) {
   activation_.reset();
   alternation_ = {};
   looked_up_.reset();
-  client_->add_pending_bytes(-static_cast<std::ptrdiff_t>(std::exchange(sent_bytes_, 0) +
-                                                          std::exchange(unsent_bytes_, 0)));
+  count_pending(0);
   cell_.masked &= static_cast<std::uint8_t>(~kMaskUnconfirmed);
 }
 
@@ -222,8 +221,6 @@ void Durability::abort(const Error& cause) {
 void Durability::advance() {
   gate_.release(activation_->confirmed());
   if (auto request = activation_->next_request()) {
-    if (std::holds_alternative<state::Save>(*request))
-      sent_bytes_ = std::exchange(unsent_bytes_, 0);
     const auto done = [pid = pid_of(cell_), id = ++calls_](Result<state::Response> response) {
       post(pid, [id, response = std::move(response)](Cell& cell) mutable {
         Durability* const self = durability_of(cell);
@@ -233,14 +230,22 @@ void Durability::advance() {
     call_ =
         std::visit([&](auto& next) { return client_->submit(std::move(next), done); }, *request);
   }
+  count_pending(activation_->pending_bytes());
   const std::size_t waiting = activation_->unconfirmed() + extension_of(cell_).stash.size();
   // Later messages must not overtake one that waits for a lookup. During an outage they are taken,
   // because asks then fail at once.
-  if (at_limit(Limit::unconfirmed_steps, waiting >= kMaxUnconfirmed) ||
-      (waiting != 0 && client_->is_congested()) || (is_looking_up() && client_->is_available()))
+  if (at_limit(Limit::unconfirmed_steps, waiting >= kMaxWaiting) ||
+      at_limit(Limit::transaction_size, activation_->is_full()) ||
+      (waiting != 0 && client_->is_congested()) || (is_looking_up() && health()))
     cell_.masked |= kMaskUnconfirmed;
   else
     cell_.masked &= static_cast<std::uint8_t>(~kMaskUnconfirmed);
+}
+
+void Durability::count_pending(std::size_t bytes) {
+  if (const std::size_t before = std::exchange(pending_bytes_, bytes); before != bytes)
+    client_->add_pending_bytes(static_cast<std::ptrdiff_t>(bytes) -
+                               static_cast<std::ptrdiff_t>(before));
 }
 
 void Durability::on_response(Result<state::Response> response) {
@@ -250,7 +255,6 @@ void Durability::on_response(Result<state::Response> response) {
     return_stash(cell_);
   }
   const state::CallPtr call = std::exchange(call_, nullptr);
-  client_->add_pending_bytes(-static_cast<std::ptrdiff_t>(std::exchange(sent_bytes_, 0)));
   const bool has_fetched_any = !response->messages.empty();
   activation_->on_success(std::move(response->messages));
   on_request_done(call->request, has_fetched_any);
@@ -271,16 +275,15 @@ Envelope* Durability::begin_message(Envelope* envelope) {
   if (cell_.system->hooks.grains->pass_to_newer_member(cell_, envelope)) return nullptr;
   Message message(envelope);
   alternation_.on_mail();
-  if (origin_kind(envelope->origin) == OriginKind::slot) {
-    if (Status health = client_->health(); !health) {
-      fail_ask(*envelope, std::move(health).error());
-      return nullptr;
-    }
+  Status served = health();
+  if (!served && origin_kind(envelope->origin) == OriginKind::slot) {
+    fail_ask(*envelope, std::move(served).error());
+    return nullptr;
   }
   // While the database is down, tells are set aside, so that the asks behind them can fail at once.
   // Later messages must not overtake them.
   const EnvelopeList& aside = extension_of(cell_).stash;
-  if (!aside.empty() || (!client_->is_available() && !envelope->as<PostStart>())) {
+  if (!aside.empty() || (!served && !envelope->as<PostStart>())) {
     set_aside(std::move(message));
     return nullptr;
   }
@@ -304,7 +307,7 @@ void Durability::await_database() {
 void Durability::check_database() {
   awaits_database_ = false;
   if (!activation_ || extension_of(cell_).stash.empty()) return;  // A restart returns them.
-  if (client_->is_available() && !is_looking_up())
+  if (health() && !is_looking_up())
     return_stash(cell_);
   else
     await_database();
@@ -369,6 +372,13 @@ Result<state::Transaction> Durability::commit(Handling& handling) {
     return unexpected(state_error(ErrorCode::state_too_large,
                                   "the changes have " + std::to_string(changes.size()) +
                                       " bytes, and the limit is " + std::to_string(limit)));
+  if (constexpr std::size_t kLimit = state::TransactionSize::kMaxEffectsOfMessage;
+      changes.effects.size() > kLimit)
+    return unexpected(
+        state_error(ErrorCode::state_too_large,
+                    "the handler has made " + std::to_string(changes.effects.size()) +
+                        " changes to messages, reminders and events, and the limit is " +
+                        std::to_string(kLimit)));
   if (changes.state) encoded_ = changes.state->bytes;
   return changes;
 }
@@ -485,8 +495,6 @@ void Durability::end_step(state::Transaction changes) {
     gate_.seal(0);
     return gate_.discard([](std::uint64_t) { return Error(ErrorCode::state_conflict); });
   }
-  unsent_bytes_ += changes.size();
-  client_->add_pending_bytes(static_cast<std::ptrdiff_t>(changes.size()));
   gate_.seal(activation_->add_step(std::move(changes)));
   advance();
 }

@@ -117,6 +117,9 @@ class Durability final : public Transactions, public Gate {
   // Returns true while a message waits for the reply that may be stored under its key.
   bool is_looking_up() const { return activation_ && activation_->is_looking_up(); }
 
+  // Fails while the database is down, or does not serve the request of this actor.
+  Status health() const { return client_->health(call_); }
+
   Status restore(state::Value stored);
   void on_unreadable_state(std::string reason);
   // Returns an empty message if the grain leaves for a newer member, which is no failed attempt.
@@ -138,6 +141,7 @@ class Durability final : public Transactions, public Gate {
   void note_effect_on_release(std::uint64_t origin);
   void end_step(state::Transaction changes);
   void advance();
+  void count_pending(std::size_t bytes);
   void on_response(Result<state::Response> response);
   void end_activation(const Error& cause);
   void watch_drain();
@@ -162,8 +166,7 @@ class Durability final : public Transactions, public Gate {
   bool awaits_database_ = false;             // check_database() will be called
   state::CallPtr call_;                      // the request in flight
   std::uint64_t calls_ = 0;                  // identifies it
-  std::size_t unsent_bytes_ = 0;             // of the changes after `call_`
-  std::size_t sent_bytes_ = 0;               // of those in it
+  std::size_t pending_bytes_ = 0;            // what the client counts for this actor
   std::optional<TimePoint> drain_deadline_;  // set while a stop waits
   Alternation alternation_;
   std::vector<std::uint64_t> wake_ups_;  // the origins of those that wait for a fetch

@@ -4,6 +4,7 @@
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/lifecycle.h"
+#include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/spawn.h"
 #include "goakt/actor/internal/supervision.h"
@@ -166,9 +167,12 @@ void Grains::take_mailbox(Cell& cell, Envelope* closed_inbox) {
   if (x != nullptr && !cell.has(kDurable))
     while (Envelope* const message = x->stash.pop_front())
       dead_letter(cell, message, why.message());
+  // A tell has just missed an activation that would have waited for the database with it.
+  const bool keeps_tells = cell.has(kDurable) && why.is(ErrorCode::state_unavailable);
   std::vector<Message> mailbox;
   drain_mailbox(cell, closed_inbox, [&](Envelope* message) {
-    if (!is_futile && !is_exempt(*message->type)) {
+    const bool is_tell = origin_kind(message->origin) != OriginKind::slot;
+    if ((!is_futile || (keeps_tells && is_tell)) && !is_exempt(*message->type)) {
       message->next = nullptr;
       return static_cast<void>(mailbox.emplace_back(message));
     }

@@ -55,7 +55,8 @@ struct StartTries {
   std::uint32_t timer = 0;  // id of the timer that starts the next try
   // Set after a move that has failed. Another move takes this snapshot along.
   std::shared_ptr<const Arrival> after_move;
-  bool is_activation = false;  // the first start of a grain
+  bool is_activation = false;   // the first start of a grain
+  bool has_met_outage = false;  // since the last check of the activation timeout
 };
 
 // The part of an actor's state that most actors do not need. Created by the spawn or on first use;

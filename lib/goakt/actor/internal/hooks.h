@@ -151,6 +151,9 @@ class GrainHooks : public Feature {
 // that runs the actor's turn.
 class Transactions {
  public:
+  // An actor takes no messages while it has so many steps unconfirmed, or tells set aside.
+  static constexpr std::size_t kMaxWaiting = 1'024;
+
   virtual ~Transactions() = default;
 
   // Sets the state of the object, before each pre_start. Errors: state_unavailable,

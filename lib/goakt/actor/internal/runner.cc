@@ -649,6 +649,10 @@ void append_local(Cell& cell, Envelope* first, Envelope* last, std::int64_t coun
   count_shared(cell, count);
 }
 
+Envelope* take_next(Cell& cell) {
+  return next_message(cell);
+}
+
 bool has_waiting(const Cell& cell) {
   if (cell.local_head != nullptr) return true;
   if (const Transactions* transactions = transactions_of(cell);

@@ -71,6 +71,8 @@ void prepend_local(Cell& cell, Envelope* first, Envelope* last, std::int64_t cou
 // Appends a chain of `count` messages, linked from the oldest to the newest. They take no places in
 // a bounded mailbox.
 void append_local(Cell& cell, Envelope* first, Envelope* last, std::int64_t count);
+// Removes the message that would be handled next. Returns null if there is none.
+Envelope* take_next(Cell& cell);
 // Returns true if messages have been taken out of the inbox and not been handled yet.
 bool has_waiting(const Cell& cell);
 

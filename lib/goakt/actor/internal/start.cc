@@ -4,9 +4,11 @@
 #include "goakt/actor/internal/admission.h"
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/lifecycle.h"
+#include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
@@ -159,6 +161,36 @@ void abandon_activation(Cell& cell, Error error) {
   abandon_start(cell, std::move(error));
 }
 
+// Does for a durable grain that cannot be loaded what an active one does during an outage: fails
+// its asks, and sets its tells aside. Returns true if there are tells.
+bool set_tells_aside(Cell& cell, const Error& error) {
+  EnvelopeList& aside = extension_of(cell).stash;
+  while (aside.size() < Transactions::kMaxWaiting) {
+    Envelope* const message = take_next(cell);
+    if (message == nullptr) break;
+    if (origin_kind(message->origin) == OriginKind::slot) {
+      fail_ask(*message, error.clone());
+      dead_letter(cell, message, error.message());
+    } else {
+      aside.push_back(message);
+    }
+  }
+  return !aside.empty();
+}
+
+// The time for which an activation waits for the database does not count.
+void watch_activation(Cell& cell) {
+  cell.system->timers.after(grain_options_of(cell).activation_timeout, [grain = pid_of(cell)] {
+    post(grain, [](Cell& late) {
+      std::optional<StartTries>& start = extension_of(late).start;
+      if (!start || !start->is_activation) return;
+      if (std::exchange(start->has_met_outage, false)) return watch_activation(late);
+      abandon_activation(late, Error::join(ErrorCode::grain_activation_failure,
+                                           Error(ErrorCode::internal, "it has not ended in time")));
+    });
+  });
+}
+
 // If the try has failed, a timer starts the next one.
 void end_try(Cell& cell, Status status) {
   System& system = *cell.system;
@@ -169,13 +201,16 @@ void end_try(Cell& cell, Status status) {
     announce_start(cell);
     return finish_start(cell);
   }
-  // Callers should learn of it at once, and grains must not pile up during an outage.
-  if (tries.is_activation && (status.error().is(ErrorCode::state_unavailable) ||
-                              status.error().is(ErrorCode::state_unreadable)))
-    return abandon_activation(cell, std::move(status).error());
-  // The actor is not at fault, so it waits for the database without using up its tries.
-  if (status.error().is(ErrorCode::state_unavailable))
+  if (status.error().is(ErrorCode::state_unavailable)) {
+    // Callers should learn of it at once, and only grains with tells may pile up during an outage.
+    if (tries.is_activation && !(cell.has(kDurable) && set_tells_aside(cell, status.error())))
+      return abandon_activation(cell, std::move(status).error());
+    // The actor is not at fault, so it waits for the database without using up its tries.
+    tries.has_met_outage = true;
     return try_start_after(cell, kStartAfterMoveBackoff.initial);
+  }
+  if (tries.is_activation && status.error().is(ErrorCode::state_unreadable))
+    return abandon_activation(cell, std::move(status).error());
 
   const Duration timeout = init_timeout_of(cell);
   const TimePoint now = system.clock.now();
@@ -272,15 +307,7 @@ void begin_activation(Cell& cell) {
   x.stop_mode = StopMode::restart;
   x.start = StartTries{.after_move = nullptr, .is_activation = true};
   if (!waits) return end_try(cell, std::move(status));
-  const Duration timeout = grain_options_of(cell).activation_timeout;
-  cell.system->timers.after(timeout, [grain = pid_of(cell)] {
-    post(grain, [](Cell& late) {
-      if (const auto& start = extension_of(late).start; start && start->is_activation)
-        abandon_activation(late,
-                           Error::join(ErrorCode::grain_activation_failure,
-                                       Error(ErrorCode::internal, "it has not ended in time")));
-    });
-  });
+  watch_activation(cell);
   try_start(cell);
 }
 

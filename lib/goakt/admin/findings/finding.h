@@ -29,7 +29,7 @@ namespace goakt::admin {
   X(paused, "paused", "restore the connections of that member to the store and the other members") \
   X(state_store, "state-store", "check the database, and the settings state.* of that member")     \
   X(state_blocked, "state-blocked",                                                                \
-    "end the transaction that holds the lock, or raise statement_timeout")                         \
+    "remove the cause in the database, such as a lock or a full disk")                             \
   X(state_poll, "state-poll",                                                                      \
     "remove the cause in the database; calls of durable actors continue")                          \
   X(data_loss, "data-loss",                                                                        \

@@ -369,7 +369,7 @@ void durable_state(Exposition& out, const manage::LocalNode& node) {
   out.gauge("goakt_state_up", "1 if the database of durable actors serves this node.",
             database->is_available() ? 1 : 0);
   out.gauge("goakt_state_blocked_requests",
-            "Requests that locks or statement timeouts have blocked for state.timeout.",
+            "Requests that have kept failing for state.timeout while others succeed.",
             static_cast<double>(seen.blockage.calls));
   out.gauge("goakt_state_poll_up",
             "1 unless the background requests to that database keep failing.",
