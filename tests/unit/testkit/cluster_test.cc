@@ -318,6 +318,43 @@ TEST_CASE("an isolated node loses its actors and grains to the others") {
   CHECK(cluster.node(0).ask(kConcert, number(1)).value() == 3);
 }
 
+TEST_CASE("a node without its database hands its grains over with their tells, until it is back") {
+  goakt::with_seeds(3, {}, box_office, [](TestCluster& cluster) {
+    INFO("seed ", cluster.seed());
+    const GrainOf<Seats> opera("opera"), ballet("ballet");
+    cluster.node(0).ask(kConcert, number(1));
+    cluster.disconnect_database(0);
+    cluster.advance(7s);
+    cluster.node(1).tell(kConcert, number(10));
+    cluster.node(0).ask(opera, number(1));
+    CHECK(cluster.node_of(opera) != 0);
+    cluster.run_until([&] { return cluster.node_of(kConcert).value_or(0) != 0; });
+    cluster.advance(1s);
+    for (std::size_t node = 0; node < cluster.size(); ++node)
+      CHECK(cluster.node(node).ask(kConcert, number(0)).value() == 11);
+    cluster.heal();
+    cluster.advance(2s);
+    cluster.node(0).ask(ballet, number(1));
+    CHECK(cluster.node_of(ballet) == 0);
+  });
+}
+
+TEST_CASE("no grain moves while the database is down for all, even if nodes notice it in turn") {
+  TestCluster cluster(1, {}, box_office);
+  cluster.node(0).ask(kConcert, number(1));
+  for (std::size_t node = 0; node < cluster.size(); ++node) {
+    cluster.disconnect_database(node);
+    cluster.advance(1s);
+  }
+  cluster.node(1).tell(kConcert, number(1));
+  for (int second = 0; second < 40; ++second) {
+    if (second == 30) cluster.heal();
+    cluster.advance(1s);
+    REQUIRE(cluster.node_of(kConcert) == 0);
+  }
+  CHECK(cluster.node(2).ask(kConcert, number(0)).value() == 2);
+}
+
 TEST_CASE("a test cluster can end while a node is isolated") {
   TestCluster cluster(1, {}, box_office);
   cluster.node(0).ask(kConcert, number(1));

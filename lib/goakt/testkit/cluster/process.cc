@@ -128,7 +128,7 @@ Status Process::create_system() {
   options.port = kRemotingPort;
   options.extensions = application_->extensions();
   options.state.engine = site_.servers.engine();
-  options.state.pool = site_.servers.connect_database(to_servers_);
+  options.state.pool = site_.servers.connect_database(machine_, to_servers_);
   const auto make = [this](SystemOptions of_kit) -> Result<std::unique_ptr<ActorSystem>> {
     of_kit.clock = std::make_shared<Clock>(*this);
     of_kit.seed = site_.world.random()();

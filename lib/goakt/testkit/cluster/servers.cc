@@ -87,22 +87,31 @@ class Servers::EtcdClient final : public etcd::Api {
 
 class Servers::DatabasePool final : public state::Pool {
  public:
-  DatabasePool(state::Engine& engine, std::shared_ptr<Channel> channel)
-      : connection_(engine.connect()), channel_(std::move(channel)) {}
+  DatabasePool(Servers& servers, Machine from, std::shared_ptr<Channel> channel)
+      : world_(servers.world_),
+        from_(from),
+        connection_(servers.engine_->connect()),
+        channel_(std::move(channel)) {}
 
   void run(std::function<void(state::Connection&)> request, std::function<void()> done) override {
     if (is_closed_) return;
-    channel_->send([this, request = std::move(request), done = std::move(done)] {
+    World::Task serve = [this, request = std::move(request), done = std::move(done)] {
       request(*connection_);
       channel_->send([this, done] {
         if (!is_closed_) done();
       });
+    };
+    if (world_.are_connected(from_, kDatabaseServer)) return channel_->send(std::move(serve));
+    world_.after_heal([channel = channel_, serve = std::move(serve)]() mutable {
+      channel->send(std::move(serve));
     });
   }
 
   void close() override { is_closed_ = true; }
 
  private:
+  World& world_;
+  const Machine from_;
   const std::unique_ptr<state::Connection> connection_;
   const std::shared_ptr<Channel> channel_;
   bool is_closed_ = false;
@@ -121,8 +130,9 @@ std::shared_ptr<cluster::Store> Servers::connect_store(std::shared_ptr<Channel> 
       std::make_unique<EtcdClient>(*this, std::move(channel)), "", clock_);
 }
 
-std::shared_ptr<state::Pool> Servers::connect_database(std::shared_ptr<Channel> channel) {
-  return std::make_shared<DatabasePool>(*engine_, std::move(channel));
+std::shared_ptr<state::Pool> Servers::connect_database(Machine from,
+                                                       std::shared_ptr<Channel> channel) {
+  return std::make_shared<DatabasePool>(*this, from, std::move(channel));
 }
 
 }  // namespace goakt::testkit

@@ -26,7 +26,7 @@ class Servers {
 
   // The results must not outlive this object.
   std::shared_ptr<cluster::Store> connect_store(std::shared_ptr<Channel> channel);
-  std::shared_ptr<state::Pool> connect_database(std::shared_ptr<Channel> channel);
+  std::shared_ptr<state::Pool> connect_database(Machine from, std::shared_ptr<Channel> channel);
 
  private:
   class EtcdClient;

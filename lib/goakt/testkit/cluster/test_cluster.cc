@@ -167,6 +167,10 @@ void TestCluster::isolate(std::size_t number) {
   impl_->site.world.disconnect(number, testkit::kServers);
 }
 
+void TestCluster::disconnect_database(std::size_t number) {
+  impl_->site.world.disconnect(number, testkit::kDatabaseServer);
+}
+
 void TestCluster::heal() {
   impl_->site.world.heal();
 }

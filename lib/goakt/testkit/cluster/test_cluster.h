@@ -114,6 +114,9 @@ class GOAKT_API TestCluster {
   // Cuts a node off from all others, etcd and the database. It pauses its actors before its lease
   // expires, and the other nodes take them over.
   void isolate(std::size_t number);
+  // Cuts a node off from the database only. It hands its durable grains over if another node still
+  // has the database.
+  void disconnect_database(std::size_t number);
   // Restores all links. Bytes that were sent over open connections meanwhile arrive now.
   void heal();
 

@@ -30,6 +30,8 @@ namespace goakt::testkit {
 using Machine = std::size_t;
 // Has the store of names and the database.
 inline constexpr Machine kServers = std::numeric_limits<Machine>::max();
+// A node that is disconnected from this one still reaches the store of names.
+inline constexpr Machine kDatabaseServer = kServers - 1;
 
 // Decides what goes wrong with the connections between two nodes. This class lets nothing go wrong.
 class ConnectionFaults {
