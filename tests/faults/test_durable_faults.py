@@ -10,14 +10,13 @@ import time
 import pytest
 
 from faults.durable_checker import violations
-from faults.durable_cluster import KINDS, NODES, DurableCluster, rounds
+from faults.durable_cluster import ACCOUNTS, ACTOR_FAULTS, KINDS, NODES, SINK, SOURCE, DurableCluster, locked_account, rounds
 from faults.runs import RECOVERY, announce, keeping_evidence, seed_of, wait_for_none
-from support.ledger import Ledger, Outcome, activate, read_feed
+from support.ledger import Ledger, Outcome, activate, ask_tally, read_feed
 from support.network import Network
 from support.postgres import Postgres
 from support.waiting import eventually
 
-ACCOUNTS = [f"account-{number}" for number in range(6)]
 CLIENTS_PER_NODE = 3
 # The mean time between two calls of a client, and the time after which it gives up a call.
 PAUSE, TIMEOUT = 0.05, 2
@@ -55,18 +54,29 @@ def silent_accounts(cluster, ledger):
             if not (call := ledger.ask(cluster.nodes[number], account, timeout=TIMEOUT)).balance]
 
 
+def check_bystanders(faults, calls):
+    """Without a fault of a node or of the database, only an account whose row is locked may be unavailable."""
+    if all(fault.kind in ACTOR_FAULTS for fault in faults):
+        excused = set(map(locked_account, faults))
+        assert [call for call in calls if call.problem == "state-unavailable" and call.account not in excused] == []
+
+
 def run(cluster, ledger, seed, kinds, seconds):
     """The accounts begin on all nodes. After each round, each must reply through each node."""
     wait_for_none(cluster.obstacles)
     for number, account in enumerate(ACCOUNTS):
         node = cluster.nodes[number % len(NODES)]
         eventually(f"{account} is active", lambda node=node, account=account: activate(node, account) == 200)
+    for tally in (SOURCE, SINK):
+        eventually(f"{tally} has a row", lambda tally=tally: ask_tally(cluster.nodes[0], tally))
     occurred, schedule, end = collections.Counter(), rounds(seed, kinds), time.monotonic() + seconds
     with clients(cluster, ledger, seed):
         while time.monotonic() < end or len(occurred) < len(kinds):
             faults = next(schedule)
             announce(faults)
+            first_call = len(ledger.calls)
             cluster.run_round(faults)
+            check_bystanders(faults, ledger.calls[first_call:])
             occurred.update(fault.kind for fault in faults)
             wait_for_none(lambda: cluster.obstacles() or silent_accounts(cluster, ledger))
     print(f"faults: {dict(occurred)}")
@@ -97,9 +107,14 @@ def test_durable_accounts_apply_each_transfer_once_whatever_fails(folder, pytest
         try:
             run(cluster, ledger, seed, kinds, pytestconfig.getoption("fault_seconds"))
             feed, balances = eventually("all credits arrive", lambda: ledger.final_state(cluster.nodes[0], cluster.primary), RECOVERY)
+            source, sink = (eventually(f"{tally} replies", lambda tally=tally: ask_tally(cluster.nodes[0], tally))
+                            for tally in (SOURCE, SINK))
         finally:
             report(ledger, folder)
         found = violations(ledger.calls, feed, ledger.followed, balances)
+        print(f"credits of large transactions and backlogs: {source.amount}")
+        if sink.count != source.amount:
+            found.append(f"{source.amount} credits were sent to the sink, which has applied {sink.count}")
         applied = {entry.id for entry in feed}
         unknown = [call.transfer.id in applied for call in ledger.calls if call.transfer and call.outcome == Outcome.UNKNOWN]
         print(f"events: {len(feed)}; applied transfers: {len(applied)}, including {sum(unknown)} of the {len(unknown)} with an "
