@@ -121,8 +121,8 @@ constexpr Goal kTable[] = {
     {.row = "R4", .figure = "codec", .anchor = {"hand_codec", 0.25}},
     {.row = "R4", .figure = "codec.tell-1", .anchor = {"codec.pb-tell-1", 5}},
     {.row = "R4", .figure = "codec.ask-1", .anchor = {"codec.pb-ask-1", 5}},
-    {.row = "D1", .figure = "durable-sqlite", .anchor = {"durable-sqlite.bare", 0.5}},
-    {.row = "D1", .figure = "durable-postgres", .anchor = {"durable-postgres.bare", 0.5}},
+    {.row = "D1", .figure = "durable-sqlite", .anchor = {"durable-sqlite.bare", 0.6}},
+    {.row = "D1", .figure = "durable-postgres", .anchor = {"durable-postgres.bare", 0.6}},
     {.row = "D2", .figure = "durable-sqlite.one", .anchor = {"durable-sqlite.bare-one", 1.5}},
     {.row = "D2", .figure = "durable-postgres.one", .anchor = {"durable-postgres.bare-one", 1.5}},
 };
