@@ -270,7 +270,7 @@ paths:
       x-role: viewer
       summary: "Recent events; with follow, or if Accept has text/event-stream, a stream of new ones"
       parameters:
-        - {name: type, in: query, style: form, explode: false, schema: {type: array, items: {enum: [actor.started, actor.stopped, actor.passivated, actor.restarted, actor.suspended, actor.reinstated, actor.child-created, actor.warning, deadletter, node.joined, node.left, node.failed, node.state, node.leader-changed, actor.relocated, actor.quarantined, actor.moved, relocation.started, relocation.finished, relocation.failed, partitions.lost, split-brain.paused, split-brain.down, split-brain.resolved, actor.duplicate, finding.raised, finding.cleared, placement.changed, operation.changed, config.reloaded, dc.changed]}}}
+        - {name: type, in: query, style: form, explode: false, schema: {type: array, items: {enum: [actor.started, actor.stopped, actor.passivated, actor.restarted, actor.suspended, actor.reinstated, actor.child-created, actor.warning, deadletter, node.joined, node.left, node.failed, node.state, node.leader-changed, actor.relocated, actor.quarantined, actor.held-off, actor.moved, relocation.started, relocation.finished, relocation.failed, partitions.lost, split-brain.paused, split-brain.down, split-brain.resolved, actor.duplicate, finding.raised, finding.cleared, placement.changed, operation.changed, config.reloaded, dc.changed]}}}
         - {name: actor, in: query, schema: {type: string}}
         - {name: after, in: query, schema: {type: string}, description: "only events after this one: the value of `last` in the previous response. Several values, joined by commas, are for requests to several nodes"}
         - {$ref: "#/components/parameters/since"}
@@ -356,8 +356,8 @@ paths:
   /v1/cluster/upgrade-order: {get: {tags: [cluster], operationId: upgradeOrder, x-role: viewer, summary: "The members in the order of a rolling update, the leader last", parameters: [{name: appVersion, in: query, schema: {type: string}, description: omit members that have this version}], responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/NodeList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/cluster/down-unreachable:
     post: {tags: [cluster], operationId: downUnreachable, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Marks the unreachable members as down, so that this side of a split continues; they must not be running", responses: {"200": {description: the ids of those members, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {type: object, required: [downed], properties: {downed: {type: array, items: {type: string}}}}}}}, default: {$ref: "#/components/responses/Problem"}}}
-  /v1/quarantine: {get: {tags: [cluster], operationId: listQuarantinedActors, x-role: viewer, summary: "The actors of the cluster that no node starts, because they have crashed two processes", responses: {"200": {description: actors by name, content: {application/json: {schema: {$ref: "#/components/schemas/QuarantinedActorList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/quarantine/{name}/release: {parameters: [{$ref: "#/components/parameters/name"}], post: {tags: [cluster], operationId: releaseQuarantinedActor, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Ends the quarantine of an actor, which the leader then starts if it is relocatable", responses: {"200": {description: "the actor as it was listed, or the plan of a dry run", content: {application/json: {schema: {$ref: "#/components/schemas/QuarantinedActor"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/quarantine: {get: {tags: [cluster], operationId: listQuarantinedActors, x-role: viewer, summary: "The actors, grains and types of messages that are quarantined or held off after crashes", responses: {"200": {description: actors by name, content: {application/json: {schema: {$ref: "#/components/schemas/QuarantinedActorList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/quarantine/{name}/release: {parameters: [{$ref: "#/components/parameters/name"}], post: {tags: [cluster], operationId: releaseQuarantinedActor, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Ends a quarantine or a hold-off, and forgets its crashes; the leader then starts an actor that is relocatable", responses: {"200": {description: "the actor as it was listed, or the plan of a dry run", content: {application/json: {schema: {$ref: "#/components/schemas/QuarantinedActor"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/discovery: {get: {tags: [cluster], operationId: listDiscoveryProviders, x-role: viewer, summary: "The status of this member's discovery providers", responses: {"200": {description: providers, content: {application/json: {schema: {$ref: "#/components/schemas/DiscoveryProviderList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/partitions:
     get:
@@ -672,10 +672,12 @@ components:
     DatacenterList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Datacenter"}}}}
     QuarantinedActor:
       type: object
-      required: [kind, name, actorKind, crashedAt, crashedOn, cause]
+      required: [kind, name, state, actorKind, crashedAt, crashedOn, cause]
       properties:
         kind: {const: QuarantinedActor}
-        name: {type: string}
+        name: {type: string, description: "an actor, grain/KIND/NAME, message/KIND/TYPE, or node/ADDRESS for the actors that this node had just taken over"}
+        state: {enum: [quarantined, held-off]}
+        until: {type: string, format: date-time, description: when a hold-off ends at the latest}
         actorKind: {type: string}
         crashedAt: {type: string, format: date-time, description: the time of the last crash}
         crashedOn: {type: string, description: the remoting address of the node whose log has the stack}

@@ -322,6 +322,15 @@ groups:
           description: Run goaktctl cluster check.
           runbook_url: docs/operations/troubleshooting.md#singleton
 
+      - alert: GoaktQuarantine
+        expr: count by (job) (goakt_findings{check="quarantine"} > 0)
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "An actor or a type of message of {{ $labels.job }} does not run, because it has crashed processes."
+          description: Run goaktctl quarantine list.
+          runbook_url: docs/operations/troubleshooting.md#quarantine
+
       - alert: GoaktDiscoveryFailing
         expr: count by (job) (goakt_findings{check="discovery"} > 0)
         for: 10m

@@ -29,7 +29,8 @@ NOT_SHOWN = {
     "deadletter replay": {3},      # an unknown id is a failed item: 9 or 10
     "node ping": {13},             # nodes that run GoAkt (Go)
     "node weight": {4},
-    "quarantine release": {3, 10},  # needs a cluster: integration/test_crashing_actors.py
+    "quarantine list": {"table"},
+    "quarantine release": {10, "json", "table"},  # needs a crash: integration/test_crashing_actors.py
     "cluster check": {11},
     "grain activate": {4},         # no member of a cluster may run it
     "grain list": {10},            # needs a member that does not respond; the code is that of `actor list`

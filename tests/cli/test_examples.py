@@ -65,6 +65,7 @@ HERE = {"node ping", "debug stacks", "actor spawn", "actor top", "actor get", "a
 # Examples that wait for other nodes: exit code, and a shorter timeout.
 ENDS = {
     "goaktctl wait nodes --for 'members>=3' --for settled --wait-timeout 60s": (8, "60s", "100ms"),
+    "goaktctl quarantine release order-7": (3, "", ""),  # Nothing has crashed.
 }
 STAYS = re.compile(r" (-w|-f)( |$)(?!transfers|-$|/tmp)|^goaktctl top( --by \w+)?$|^goaktctl (actor watch|trace|topic tail) ")
 

@@ -2,40 +2,28 @@
 import contextlib
 import ctypes
 import json
-import os
 import re
-import resource
 import signal
 
 import pytest
 
 from support import build
 from support.actors import actors_of, places, wait_until_relocated
-from support.admin import metric
+from support.admin import create_actor, metric
 from support.certificates import make_certificate, tls_flags
-from support.cluster import NO_DRAIN, Cluster, events, rows, three_nodes, wait_for_members
+from support.cluster import CRASH_DETECTION, NO_DRAIN, events, rows, three_nodes, wait_for_members, wait_for_partitions
+from support.crashes import cluster_that_crashes, crash_environment, is_up, no_core, verdicts
 from support.etcd import SHORT_LEASE
+from support.findings import check_says
 from support.node import Node
-from support.sanitizers import OPTIONS
 from support.waiting import eventually
 
 PLUGIN = f"--plugin={build.plugin('cli_plugin')}"
 
 
-def no_core():
-    resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
-
-
-def crash_environment(folder):
-    """A sanitizer would report the crash after the node has, which fails a test."""
-    return {"PING_CRASHES": str(folder), **{name: f"{os.environ[name]}:handle_segv=0" for name in OPTIONS}}
-
-
 def crashing_cluster(folder, size, *flags):
-    cluster = Cluster(folder, size, PLUGIN, "--demo.kinds=true", "--remoting.insecure=true", *flags)
+    cluster = cluster_that_crashes(folder, size, PLUGIN, "--demo.kinds=true", *flags)
     cluster.seeds = cluster.gossip[:1]
-    cluster.environment = crash_environment(folder)
-    cluster.process = {"preexec_fn": no_core}
     return cluster
 
 
@@ -109,18 +97,25 @@ def test_an_actor_that_crashes_two_nodes_is_quarantined_and_the_others_run_on(fo
         (folder / "poison.soon").touch()
         crash(others[0], "poison", "null")
 
+        others[0].ends(-signal.SIGSEGV)
+        wait_until_relocated(leader, innocent, [cluster.id(number) for number in (0, 2, 3)])
+        eventually("the hold-off", lambda: "held off" in not_started(leader).get("poison", ""))
+        assert verdicts(leader)["poison"] == "held-off" and all(map(is_up, others[1:]))
+
+        # The node returns without the role, so that another one gets the actor.
+        stack.enter_context(cluster.start(1))
         eventually("the quarantine", lambda: set(events(leader, "actor.quarantined")) == {"poison"}, 120)
-        eventually("two nodes have ended", lambda: sum(node.process.poll() is None for node in others) < 2)
-        [survivor] = [node for node in others if node.process.poll() is None]
+        eventually("another node has ended", lambda: not all(map(is_up, others[1:])))
+        [survivor] = filter(is_up, others)
         for node in set(others) - {survivor}:
             node.ends(-signal.SIGSEGV)
             assert [line["actor"] for line in node.lines("goaktd crashed")] == ["poison"]
-        wait_until_relocated(leader, innocent, [cluster.id(0), cluster.id(1 + others.index(survivor))])
+        wait_until_relocated(leader, innocent, [cluster.id(number) for number in (0, 1, 1 + others.index(survivor))])
         assert quarantined(survivor)["poison"]["cause"].startswith("SIGSEGV while handling ")
         for column in rows(survivor, "schema", "QuarantinedActor", "--table")[0]:
             assert quarantined(survivor)["poison"][column["path"]], column
         eventually("the metric", lambda: metric(leader, "goakt_actors_quarantined") == 1)
-        eventually("the report", lambda: "quarantined" in not_started(leader).get("poison", ""))
+        check_says(leader, {"waiting": "poison: actor is quarantined", "quarantine": "poison is quarantined"})
         assert "quarantined" in survivor.ctl("ask", "poison", "--json", "{}", code=4)
         assert "quarantined" in survivor.ctl("spawn", "poison", "--kind", "ping.crasher", code=4)
         assert "quarantined" in survivor.ctl("spawn", "poison", "--kind", "ping.crasher", "--singleton", code=4)
@@ -167,3 +162,26 @@ def test_an_actor_that_waits_for_a_node_with_its_role_can_be_stopped(folder):
             eventually("the other actor runs", lambda: "kept" in actors_of(again))
             eventually("no start is open", lambda: metric(first, "goakt_actors_waiting") == 0)
             assert places(first, ["kept", "removed"]) == [("kept", cluster.id(2))]
+
+
+@pytest.mark.slow
+def test_an_actor_that_ends_each_process_without_a_signal_waits_for_the_node_that_had_taken_it_over(folder):
+    cluster = crashing_cluster(folder, 4)
+    with contextlib.ExitStack() as stack:
+        leader = stack.enter_context(cluster.start(0)).ready()
+        others = [stack.enter_context(cluster.start(number, "--cluster.roles=work")) for number in (1, 2, 3)]
+        for node in others:
+            wait_for_members(node.ready(), [cluster.id(each) for each in range(4)])
+        wait_for_partitions(leader, *others)
+        create_actor(others[0], {"name": "poison", "kind": "ping.crasher", "role": "work"})
+        others[0].ctl("ask", "poison", "--type", "cliping.Ping", "--json", "{}")
+        (folder / "poison.exit").touch()
+        crash(others[0], "poison", "exit")
+
+        eventually("the delay", lambda: "held off" in not_started(leader).get("poison", "") or not any(map(is_up, others)), CRASH_DETECTION)
+        assert sum(map(is_up, others)) == 1
+        [(name, state)] = verdicts(leader).items()
+        assert name.startswith("node/") and state == "held-off"
+        (folder / "poison.exit").unlink()
+        leader.ctl("quarantine", "release", name)
+        eventually("the actor runs", lambda: "poison" in actors_of(next(filter(is_up, others))), CRASH_DETECTION)

@@ -15,6 +15,7 @@ from support.admin import metric, request, status_of
 from support.backlogs import multiply_reminder
 from support.certificates import make_certificate, tls_flags
 from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, start_node, three_nodes, wait_for_members
+from support.crashes import is_up, verdicts
 from support.etcd import SHORT_LEASE
 from support.findings import check_says, check_says_healthy
 from support.network import PORTS, closed_port
@@ -156,40 +157,38 @@ def test_an_actor_with_unreadable_state_does_not_start_and_overwrites_nothing(fo
     assert sql(folder, "SELECT version, type, state FROM actors") == before
 
 
-def test_a_durable_message_that_crashes_a_single_node_twice_is_quarantined(folder):
+def test_a_grain_whose_durable_message_crashes_a_single_node_twice_is_quarantined(folder):
     with alone(folder, **crashing()) as node:
         call(node, "a", "Transfer", to="b", amount=1, then="crash")
         node.ends(-signal.SIGSEGV)
     with Node(folder, PLUGIN, shared(folder), **crashing()) as node:
         node.ends(-signal.SIGSEGV)
     with alone(folder) as node:
+        [entry] = request(node, "GET", "/v1/quarantine")[1]["items"]
+        assert (entry["name"], entry["cause"]) == (f"grain/{KIND}/b", "SIGSEGV while handling durable.Add")
         [message] = request(node, "GET", "/v1/state/messages")[1]["items"]
-        assert message["error"] == "quarantined after repeated crashes: SIGSEGV while handling durable.Add"
-        assert "due" not in message
         ask(node, "a", "Transfer", to="b", amount=5)
+        node.ctl("state", "drop", message["id"], "-y")
+        node.ctl("quarantine", "release", entry["name"])
         wait_for_value(node, "b", 5)
-        eventually("the metric", lambda: metric(node, "goakt_state_messages_failed") == 1)
 
 
 @pytest.mark.slow
-def test_a_durable_message_that_crashes_two_members_is_quarantined(folder, etcd):
+def test_a_grain_whose_durable_message_crashes_two_members_is_quarantined(folder, etcd):
     cluster = cluster_of(folder, 3, *etcd.store_flags, SHORT_LEASE)
     cluster.process = crashing()
     cluster.environment = cluster.process.pop("environment")
-    with three_nodes(cluster) as nodes:
-        def survivors():
-            return [node for node in nodes if node.process.poll() is None]
-
-        call(nodes[0], "a", "Transfer", to="b", amount=1, then="crash")
-        eventually("two crashes", lambda: len(survivors()) == 1, 2 * CRASH_DETECTION)
-        [survivor] = survivors()
-        assert [node.process.returncode for node in nodes if node is not survivor] == [-signal.SIGSEGV] * 2
-        [message] = request(survivor, "GET", "/v1/state/messages")[1]["items"]
-        assert message["to"] == f"{KIND}/b" and "quarantined" in message["error"]
-        for name, reply in (("a", {"value": -1}), ("b", {})):
-            eventually(f"{name} replies", lambda name=name, reply=reply: call(survivor, name, "Get")[1].get("message") == reply,
-                       CRASH_DETECTION)
-        assert not [node for node in nodes if "WakeUp" in node.log()], "a lost wake-up is no dead letter"
+    with three_nodes(cluster) as (first, *others):
+        call(first, "a", "Transfer", to="b", amount=1, then="crash")
+        eventually("the first crash", lambda: not all(map(is_up, (first, *others))))
+        [number] = [number for number, node in enumerate((first, *others)) if not is_up(node)]
+        with cluster.start(number) as again:
+            nodes = [again, *filter(is_up, (first, *others))]
+            eventually("the second crash", lambda: not all(map(is_up, nodes)), CRASH_DETECTION)
+            survivor, _ = filter(is_up, nodes)
+            eventually("the quarantine", lambda: verdicts(survivor).get(f"grain/{KIND}/b") == "quarantined")
+            eventually("a replies", lambda: (call(survivor, "a", "Get")[1] or {}).get("message") == {"value": -1}, CRASH_DETECTION)
+            assert not [node for node in nodes if "WakeUp" in node.log()], "a lost wake-up is no dead letter"
 
 
 def test_a_member_without_the_kind_wakes_its_grains_and_cannot_have_one_spawned(folder):

@@ -112,6 +112,7 @@ tests:
       - {series: 'goakt_findings{job="goakt", instance="a", check="waiting"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="partitions"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="singleton"}', values: 0 1x11 0}
+      - {series: 'goakt_findings{job="goakt", instance="a", check="quarantine"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="discovery"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="datacenter"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="datacenter-link"}', values: 0 1x11 0}
@@ -141,6 +142,7 @@ tests:
           - {value: 1, labels: '{alertname="GoaktActorsWaiting", severity="critical", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktPartitionsLost", severity="critical", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktSingletonSuspended", severity="critical", job="goakt"}'}
+          - {value: 1, labels: '{alertname="GoaktQuarantine", severity="critical", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktDiscoveryFailing", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktDatacenterControlPlaneFailing", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktDatacenterUnreachable", severity="critical", job="goakt"}'}

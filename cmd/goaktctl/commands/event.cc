@@ -46,7 +46,7 @@ std::vector<Flag> with_watch_flags(std::vector<Flag> flags, EventOptions& o) {
       {"--type", &o.types, "only events of this type (actor.started, deadletter, ...); repeatable",
        false,
        "actor.started|actor.stopped|actor.passivated|actor.restarted|actor.suspended|"
-       "actor.quarantined|"
+       "actor.quarantined|actor.held-off|"
        "actor.reinstated|actor.child-created|actor.relocated|actor.moved|deadletter|node.joined|"
        "node.left|node.failed|node.state|node.leader-changed|relocation.started|"
        "relocation.finished|relocation.failed|partitions.lost|placement.changed|operation.changed|"

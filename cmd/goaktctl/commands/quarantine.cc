@@ -17,17 +17,15 @@ Command quarantine_list_command() {
   return {
       .noun = "quarantine",
       .verb = "list",
-      .summary = "List the actors that no node starts, because they have crashed two processes",
+      .summary = "List the actors, grains and types of messages that are quarantined or held off",
       .http = "GET /v1/quarantine",
-      .examples = {"goaktctl quarantine list",
-                   "goaktctl quarantine list -o name | goaktctl kill -y -f -"},
+      .examples = {"goaktctl quarantine list", "goaktctl quarantine list -o json"},
       .run = [](Session& session) -> int {
         int exit = Exit::ok;
         const auto actors = session.get("/v1/quarantine", exit);
         if (actors) session.out().list(schema_of("QuarantinedActor"), actors->items("items"));
         return exit;
       },
-      .exits = {Exit::unsupported},
   };
 }
 
@@ -36,10 +34,12 @@ Command quarantine_release_command() {
   return {
       .noun = "quarantine",
       .verb = "release",
-      .summary = "Let quarantined actors start again; goaktctl kill removes them instead",
+      .summary =
+          "Let what is quarantined or held off run again; goaktctl kill removes an actor instead",
       .http = "POST /v1/quarantine/{name}/release",
       .examples = {"goaktctl quarantine release order-7"},
-      .flags = {{"NAME", names.get(), "names of actors, also in the form actor/NAME", true}},
+      .flags = {{"NAME", names.get(), "names as the list shows them, also in the form actor/NAME",
+                 true}},
       .run = [names](Session& session) -> int {
         return change_each(
             session, *names,
@@ -52,7 +52,7 @@ Command quarantine_release_command() {
              },
              .line = [](const Json& actor) { return "released " + actor.text("name"); }});
       },
-      .exits = {Exit::not_found, Exit::partial, Exit::unsupported},
+      .exits = {Exit::not_found, Exit::partial},
   };
 }
 

@@ -157,7 +157,8 @@ namespace goakt {
   X(ambiguous_name, "actor name is ambiguous", ambiguous_name)                                     \
   X(no_eligible_node, "no node accepts new actors", no_eligible_node)                              \
   X(overloaded, "the node activates no grains now", overloaded)                                    \
-  X(quarantined, "actor is quarantined, because it has crashed two processes", wrong_state)        \
+  X(quarantined, "actor is quarantined, because it has crashed two processes", quarantined)        \
+  X(held_off, "actor or message is held off after a crash", held_off)                              \
   X(state_conflict, "durable state conflict", state_conflict)                                      \
   X(state_unavailable, "durable state is unavailable", state_unavailable)                          \
   X(state_outcome_unknown, "the outcome of the commit is unknown", state_outcome_unknown)          \

@@ -30,6 +30,7 @@
   X(topic_tail, evicted) \
   X(unconfirmed_steps, delayed) \
   X(transaction_size, delayed) \
+  X(lone_attempts, delayed) \
   X(wake_ups, delayed) \
   X(tells_for_node, refused) \
   X(tell_backlogs, refused) \
@@ -58,6 +59,7 @@
   X(known_singletons, refused) \
   X(singleton_reporters, evicted) \
   X(leaving_go_nodes, evicted) \
+  X(crash_notes, evicted) \
   X(member_states, refused) \
   X(voters, refused) \
   X(asked_names, refused) \

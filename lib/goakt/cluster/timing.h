@@ -181,10 +181,6 @@ static_assert(kSlowStartTime < kRelocationStartTimeout);
 // A failure is reported when the starts of an actor have failed for this time, and thus repeatedly.
 inline constexpr Duration kStartFailureReportDelay = std::chrono::milliseconds(1500);
 static_assert(kStartFailureReportDelay > 2 * kMinReadInterval);
-// An actor is quarantined if it crashes a process again within this time.
-inline constexpr Duration kCrashWindow = std::chrono::minutes(10);
-// A process that has crashed waits this long until the record of the actor counts the crash.
-inline constexpr Duration kCrashCountTimeout = std::chrono::seconds(5);
 // A node that stops waits this long until the store has the record of a singleton that it offers.
 inline constexpr Duration kOfferTimeout = std::chrono::seconds(1);
 // For a report of this node's singletons to a member, and the delay before it is repeated. A
@@ -192,6 +188,19 @@ inline constexpr Duration kOfferTimeout = std::chrono::seconds(1);
 inline constexpr Duration kSingletonReportTimeout = std::chrono::seconds(2);
 inline constexpr Duration kSingletonReportInterval = std::chrono::seconds(1);
 inline constexpr int kQuietSingletonReports = 30;
+
+// -- Crashes. The durations of the verdicts are in actor/quarantine/crash_log.h.
+
+// A process that has crashed waits this long until the others know the cause.
+inline constexpr Duration kCrashCountTimeout = std::chrono::seconds(5);
+// For a member to take the crash log, and the delay before a failure is repeated.
+inline constexpr Duration kCrashShareTimeout = std::chrono::seconds(3);
+inline constexpr Duration kCrashShareInterval = std::chrono::seconds(5);
+static_assert(kCrashShareTimeout < kCrashCountTimeout);
+// A process that ends within this time after taking over actors casts suspicion on them.
+inline constexpr Duration kTakeoverProbation = std::chrono::seconds(5);
+// A failover waits at most this long until the others have the note that says so.
+inline constexpr Duration kTakeoverNoteTimeout = std::chrono::seconds(2);
 
 // -- Moves
 

@@ -1,16 +1,13 @@
 #include "goakt/daemon/crash_handler.h"
 
-#include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/inspection/running_actor.h"
+#include "goakt/actor/quarantine/crash_log.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/thread_role.h"
-#include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/daemon/crash_line.h"
 #include "goakt/daemon/exit_codes.h"
-#include "goakt/manage/local_node.h"
-#include "goakt/state/client.h"
-#include "goakt/state/repair.h"
+#include "goakt/node/crash_keeper.h"
 
 #include <climits>
 
@@ -171,24 +168,6 @@ void on_fatal_signal(int signal, siginfo_t* info, void* context) {
   die_of(signal);
 }
 
-void count_crash(const manage::LocalNode& node, const Logger& log) {
-  const RunningActor& actor = the_crash.actor;
-  std::string cause(the_crash.signal_name);
-  if (!actor.parent.empty())
-    cause.append(" in ").append(actor.parent).append("/").append(actor.name);
-  if (!actor.message_type.empty()) cause.append(" while handling ").append(actor.message_type);
-  const auto report = [&](const Status& counted) {
-    if (!counted) log.log(LogLevel::error, "the crash was not counted", counted.error());
-  };
-  if (node.registry() != nullptr && !actor.top_level.empty())
-    report(node.registry()->relocator.count_crash(std::string(actor.top_level), cause));
-  if (actor.durable_id.empty()) return;
-  const auto database =
-      state_client(node.system())->options().engine->connect(node.system().name());
-  report(
-      state::count_crash(*database, std::string(actor.durable_id), actor.durable_message, cause));
-}
-
 }  // namespace
 
 void handle_fatal_signals(LogFormat format, const std::string& log_file) {
@@ -209,13 +188,14 @@ void handle_fatal_signals(LogFormat format, const std::string& log_file) {
                 &the_crash.earlier_actions[static_cast<std::size_t>(signal.number)]);
 }
 
-CrashCounter::CrashCounter(const manage::LocalNode& node, Logger log)
-    : thread_([&node, log = std::move(log)] {
+CrashCounter::CrashCounter(node::CrashKeeper& keeper, Logger log)
+    : thread_([&keeper, log = std::move(log)] {
         name_thread("goakt-crashes", ThreadRole::application);
         while (::sem_wait(&the_crash.wakes_counter) != 0) {
         }
         if (!the_crash.is_described) return;
-        count_crash(node, log);
+        if (!the_crash.actor.root.empty())
+          keeper.note_crash(blame_for(the_crash.actor, the_crash.signal_name));
         log.flush();
         the_crash.is_counted = true;
       }) {}

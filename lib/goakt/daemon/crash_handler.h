@@ -6,8 +6,8 @@
 #include <string>
 #include <thread>
 
-namespace goakt::manage {
-class LocalNode;
+namespace goakt::node {
+class CrashKeeper;
 }
 
 // What the process does when it crashes (docs/design/020-crashing-actors.md).
@@ -21,12 +21,12 @@ namespace goakt::daemon {
 // Call it once, before any actor runs.
 void handle_fatal_signals(LogFormat format, const std::string& log_file);
 
-// A thread that does what the signal handler cannot do safely: it counts the crash in the record of
-// the actor and in the row of its durable message, and flushes the log. At most one may exist.
+// A thread that does what the signal handler cannot do safely: it has the crash noted in the crash
+// log, and flushes the log of the node. At most one may exist.
 class CrashCounter {
  public:
-  // `node` must have started, and must outlive it.
-  CrashCounter(const manage::LocalNode& node, Logger log);
+  // `keeper` must outlive it.
+  CrashCounter(node::CrashKeeper& keeper, Logger log);
   ~CrashCounter();
   CrashCounter(const CrashCounter&) = delete;
   CrashCounter& operator=(const CrashCounter&) = delete;

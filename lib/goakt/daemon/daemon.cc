@@ -23,6 +23,7 @@
 #include "goakt/daemon/signals.h"
 #include "goakt/daemon/token_commands.h"
 #include "goakt/maintenance/maintenance.h"
+#include "goakt/node/crash_keeper.h"
 #include "goakt/node/node.h"
 #include "goakt/observe/audit_log.h"
 #include "goakt/plugin/application.h"
@@ -373,13 +374,13 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
   const auto api = api::Service::listen(settings, **node);
   if (!api) return report_error(start_exit(api.error()), api.error(), &settings);
   if (*api) (*admin)->add_metrics(std::bind_front(&api::Service::write_metrics, api->get()));
+  const CrashCounter crashes((*node)->crashes(), log->logger);
   if (const Status started = (*node)->start(); !started) {
     if (!started.error().is(ErrorCode::system_shutting_down))
       return report_error(start_exit(started.error()), started.error(), &settings);
     log->logger.info("goaktd stopped before it was ready");
     return kOk;
   }
-  const CrashCounter crashes((*node)->local(), log->logger);
   std::optional<EventLogger> events(std::in_place, (*node)->system(), log->logger);
   const Running running{signals, *log, manager, **node, api->get()};
   if (const auto exit = start_actors(running, actors)) return *exit;
@@ -387,6 +388,7 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
   if (*api) (*api)->open();
   announce(**node, **admin, api->get(), settings.text("system.name"), log->logger, begin);
   manager.ready("running");
+  (*node)->crashes().note_ready();
 
   const StopCause cause = serve(running, **admin);
   if ((*node)->health().has_failed()) exit_after_failure(running);

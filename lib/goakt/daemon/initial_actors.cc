@@ -67,10 +67,7 @@ class ActorStarter {
     }
     const auto pid = node_.spawner().spawn(actor);
     if (pid && pid->is_local()) return {};
-    if (!pid && pid.error().is(ErrorCode::quarantined)) {
-      skip(name, "it is quarantined");
-      return {};
-    }
+    if (!pid && skips_after_crash(name, pid.error())) return {};
     // Only top-level actors have names in the whole cluster.
     const auto other = find_other_node(node_.local(), name.substr(0, name.find('/')));
     if (pid || (other && *other)) {
@@ -96,11 +93,20 @@ class ActorStarter {
     const auto active = node_.system().ask(id, ActivateGrain(), timeout);
     if (active) return {};
     const Error& error = active.error();
+    if (skips_after_crash(id.text(), error)) return {};
     if (!is_clustered_ || !node_.system().is_running())
       return unexpected(actor_error(grain, "cannot be started: " + error.message())
                             .with_hint(std::string(error.hint())));
     log_.warn("grain not activated", {{"actor", id.text()}, {"reason", error.message()}});
     return {};
+  }
+
+  // The node must start nevertheless, because operators need it for the repair.
+  bool skips_after_crash(const std::string& name, const Error& error) {
+    const bool is_held_off = error.is(ErrorCode::held_off);
+    if (!is_held_off && !error.is(ErrorCode::quarantined)) return false;
+    skip(name, is_held_off ? "it is held off" : "it is quarantined");
+    return true;
   }
 
   bool has_role(const std::string& role) const {

@@ -31,7 +31,7 @@ namespace goakt::manage {
 // Returns true if the error of a lookup says that no node runs the actor now. It does not block.
 inline bool runs_nowhere(const Error& lookup) {
   return lookup.is(ErrorCode::actor_not_found) || lookup.is(ErrorCode::relocation_in_progress) ||
-         lookup.is(ErrorCode::quarantined);
+         lookup.is(ErrorCode::quarantined) || lookup.is(ErrorCode::held_off);
 }
 
 // Finds an actor to which messages can be sent, on any node if the cluster has an actor registry:

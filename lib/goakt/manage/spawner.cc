@@ -1,5 +1,6 @@
 #include "goakt/manage/spawner.h"
 
+#include "goakt/actor/quarantine/construction.h"
 #include "goakt/actor/remote/prepared_spawn.h"
 #include "goakt/base/address.h"
 #include "goakt/base/errors.h"
@@ -88,8 +89,13 @@ Result<std::optional<Pid>> Spawner::try_spawn(const SpawnRequest& request) const
 }
 
 Result<Pid> Spawner::spawn_here(const SpawnRequest& request) const {
+  const auto prepare = [&] {
+    return plugin::prepare_actor(node_.kinds(), request.kind, choice_of(request));
+  };
+  // The crash of a child counts for its top-level actor.
+  const std::string path = request.full_name();
   GOAKT_TRY(PreparedSpawn spawn,
-            plugin::prepare_actor(node_.kinds(), request.kind, choice_of(request)));
+            construct_actor(node_.system(), path.substr(0, path.find('/')), request.kind, prepare));
   auto& [recipe, options] = spawn;
   if (request.parent.empty())
     return internal::spawn_recipe(node_.system(), request.name, std::move(recipe),

@@ -4,6 +4,7 @@
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/lookup.h"
+#include "goakt/actor/quarantine/construction.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/async/pending_call.h"
@@ -13,6 +14,7 @@
 #include "goakt/cluster/go/io/go_successors.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/io/actor_directory.h"
+#include "goakt/cluster/names/io/crash_check.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
 #include "goakt/cluster/placement/io/actor_placer.h"
 #include "goakt/cluster/placement/io/grain_balancer.h"
@@ -95,7 +97,9 @@ std::shared_ptr<cluster::ActorPlacer> make_placer(ActorSystem& system, const Kin
   return std::make_shared<cluster::ActorPlacer>([&system, &kinds](
                                                     std::string_view name, std::string_view kind,
                                                     const SpawnOnOptions& options) -> Result<Pid> {
-    GOAKT_TRY(PreparedSpawn spawn, plugin::prepare_actor(kinds, std::string(kind), options));
+    GOAKT_TRY(PreparedSpawn spawn, construct_actor(system, name, kind, [&] {
+                return plugin::prepare_actor(kinds, std::string(kind), options);
+              }));
     return internal::spawn_recipe(system, name, std::move(spawn.recipe), std::move(spawn.options));
   });
 }
@@ -240,6 +244,8 @@ void ClusterServices::create_registry() {
   options.ttl = environment_.session_ttl;
   options.node = self_.remoting_address();
   options.birthdate = birthdate_;
+  options.check_restart = cluster::restart_check_of(quarantine_of(system_));
+  options.take_over = environment_.take_over;
   options.members = [members] {
     std::vector<NodeAddress> nodes;
     for (const NodeMeta& peer : members->peers())

@@ -9,6 +9,7 @@
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/node_meta.h"
 #include "goakt/cluster/placement/io/cluster_parts.h"
+#include "goakt/cluster/store/actor_record.h"
 #include "goakt/config/settings.h"
 #include "goakt/observe/event_log.h"
 #include "goakt/plugin/kinds.h"
@@ -85,6 +86,8 @@ class GOAKT_API ClusterServices {
     KeepWaiting keep_waiting = [](const auto&) { return true; };
     // Polled while open() waits for the store. Fails if that is in vain.
     std::function<Status()> check_store = [] { return Status(); };
+    // See cluster::RegistryOptions.
+    std::function<void(const cluster::ActorRecord&, Callback<cluster::Takeovers>)> take_over = {};
   };
 
   // `system` has the cluster_ports(). It and `kinds` must outlive this object.

@@ -3,6 +3,7 @@
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/lookup.h"
+#include "goakt/actor/quarantine/quarantine.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system_options.h"
 #include "goakt/base/async/task_thread.h"
@@ -16,12 +17,14 @@
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/placement/io/actor_placer.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
+#include "goakt/config/data_directory.h"
 #include "goakt/config/remoting.h"
 #include "goakt/datacenter/datacenters.h"
 #include "goakt/discovery/peer_finder.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/maintenance/maintenance.h"
 #include "goakt/node/cluster_services.h"
+#include "goakt/node/crash_keeper.h"
 #include "goakt/node/internal/clustering.h"
 #include "goakt/node/internal/datacenter_setup.h"
 #include "goakt/node/internal/peer_tls.h"
@@ -231,6 +234,24 @@ Node::Node(const config::Settings& settings, NodeOptions options, Foundation fou
       local_, settings, remoting_ ? remoting_->shared_client() : nullptr,
       std::move(foundation.control_plane), services_->placer(), options_.log.named("dc"));
   add_reload_hooks();
+  keep_crash_log(settings);
+}
+
+void Node::keep_crash_log(const config::Settings& settings) {
+  // The port of a node without a cluster may differ from start to start.
+  NodeProcess self{
+      settings.flag("cluster.enabled") ? services_->self().remoting_address().text() : "standalone",
+      birthdate_.time_since_epoch().count()};
+  crashes_ = std::make_unique<CrashKeeper>(
+      quarantine_of(*system_), std::move(self),
+      config::data_directory(settings) + "/crashes-" + std::string(system_->name()) + ".json",
+      options_.log.named("cluster"),
+      [this](std::string_view type, std::string name, std::string reason) {
+        events_.add(type, std::move(name), std::move(reason));
+      },
+      [this] {
+        if (const manage::Registry* const registry = local_.registry()) registry->relocator.wake();
+      });
 }
 
 void Node::add_reload_hooks() {
@@ -277,6 +298,7 @@ Node::~Node() {
   if (datacenters_) datacenters_->stop();
   // The services and the split-brain resolver report to the event log until then.
   services_->close();
+  if (crashes_) crashes_->close();
   if (bulk_) bulk_->stop();
   if (control_) control_->stop();
   if (membership_) membership_->stop();
@@ -317,15 +339,18 @@ Status Node::join() {
                               remoting_->shared_client());
     bulk_ = std::make_unique<TaskThread>("goakt-bulk", ThreadRole::shared);
   }
-  GOAKT_CHECK(services_->open({.members = membership_,
-                               .client = remoting_->shared_client(),
-                               .store = store_->store,
-                               .session_ttl = store_->session_ttl,
-                               .resolver = store_->resolver,
-                               .control = control_->executor(),
-                               .bulk = bulk_ ? bulk_->executor() : Executor(),
-                               .keep_waiting = keep_waiting,
-                               .check_store = [this] { return store_->check_partitions(); }}));
+  GOAKT_CHECK(
+      services_->open({.members = membership_,
+                       .client = remoting_->shared_client(),
+                       .store = store_->store,
+                       .session_ttl = store_->session_ttl,
+                       .resolver = store_->resolver,
+                       .control = control_->executor(),
+                       .bulk = bulk_ ? bulk_->executor() : Executor(),
+                       .keep_waiting = keep_waiting,
+                       .check_store = [this] { return store_->check_partitions(); },
+                       .take_over = std::bind_front(&CrashKeeper::take_over, crashes_.get())}));
+  crashes_->join({membership_, remoting_->shared_client(), store_->store});
   if (store_->store) {
     store_->check_replica_count(settings, options_.log.named("cluster"));
     start_maintenance();
@@ -389,6 +414,7 @@ Status Node::stop() {
   Status stopped = application_->stop(HookTime::before_drain, *system_);
   if (maintenance_) maintenance_->shut_down();
   services_->hand_over();
+  crashes_->note_stop();
   if (maintenance_) maintenance_->drainer().finish_forwarding();
   errors::add(stopped, services_->stop());
   if (datacenters_) datacenters_->stop();

@@ -40,6 +40,7 @@ class Application;
 namespace goakt::node {
 
 class ClusterServices;
+class CrashKeeper;
 class Remoting;
 struct SharedStore;
 
@@ -123,6 +124,9 @@ class GOAKT_API Node {
   // The record of all changes that operators and other nodes have made.
   observe::AuditLog& audit_log() { return *audit_log_; }
 
+  // The program tells it when the node is ready, and when the process crashes.
+  CrashKeeper& crashes() { return *crashes_; }
+
   // Null if tracing is off.
   const observe::TraceExporter* trace_exporter() const { return trace_exporter_.get(); }
 
@@ -135,6 +139,7 @@ class GOAKT_API Node {
 
   Node(const config::Settings& settings, NodeOptions options, Foundation foundation);
 
+  void keep_crash_log(const config::Settings& settings);
   void add_reload_hooks();
   Result<config::PreparedReload> prepare_servers(const config::Settings& fresh);
   Status join();
@@ -166,6 +171,7 @@ class GOAKT_API Node {
   manage::LocalNode local_;
   const manage::Health health_;
   const manage::Spawner spawner_;
+  std::unique_ptr<CrashKeeper> crashes_;
   std::unique_ptr<maintenance::Maintenance> maintenance_;
   maintenance::Operations operations_;  // last: running operations use everything above
 };

@@ -24,6 +24,7 @@ AskOutcome outcome_of(const Error& error) {
     case grain_not_registered:
     case suspended:
     case quarantined:
+    case held_off:
     case mailbox_full:
     case remote_send_backpressure:
     case relocation_in_progress:

@@ -35,6 +35,7 @@ namespace goakt {
   X(already_exists, "already-exists", 409, 4)                 \
   X(ambiguous_name, "ambiguous-name", 409, 4)                 \
   X(wrong_state, "wrong-state", 409, 4)                       \
+  X(quarantined, "quarantined", 409, 4)                       \
   X(system_actor, "system-actor", 409, 4)                     \
   X(drain_in_progress, "drain-in-progress", 409, 4)           \
   X(relocation_in_progress, "relocation-in-progress", 409, 4) \
@@ -60,6 +61,7 @@ namespace goakt {
   X(application_not_ready, "application-not-ready", 503, 6)   \
   X(overloaded, "overloaded", 503, 6)                         \
   X(cluster_unavailable, "cluster-unavailable", 503, 6)       \
+  X(held_off, "held-off", 503, 6)                             \
   X(ask_timeout, "ask-timeout", 504, 7)                       \
   X(node_timeout, "node-timeout", 504, 7)                     \
   X(state_too_large, "state-too-large", 424, 12)              \

@@ -90,6 +90,8 @@ Response ProblemDetails::to_response(const Request& request) const {
   response.body = to_json(request.path, request.request_id).dump() + "\n";
   if (!retry_after_.empty() || response.status == 429)
     response.set_header("Retry-After", retry_after_.empty() ? "1" : retry_after_);
+  else if (code_ == Problem::held_off)
+    response.set_header("Retry-After", "5");
   if (!allow_.empty()) response.set_header("Allow", allow_);
   if (response.status == 401) response.set_header("WWW-Authenticate", "Bearer");
   return response;

@@ -12,10 +12,6 @@ namespace {
 // repeatedly.
 constexpr int kRepairAttempts = 8;
 
-// How the errors of a message begin after its first and second crash.
-constexpr std::string_view kCrashed = "the process has crashed: ";
-constexpr std::string_view kQuarantined = "quarantined after repeated crashes: ";
-
 // Returns true if the actor has a reminder of that name, or any reminder if the name is empty.
 Result<bool> has_reminder(Connection& database, const std::string& id, const std::string& name) {
   MessageQuery query{.id = id, .only_reminders = true, .after_id = id};
@@ -68,18 +64,6 @@ Repair cancel_reminder(const std::string& id, const std::string& name) {
     return name.empty() ? false : has_reminder(database, id, name);
   };
   return {id, is_waiting, {}, {{Effect::Op::forget, name}}};
-}
-
-Status count_crash(Connection& database, const std::string& id, std::int64_t number,
-                   std::string_view cause) {
-  GOAKT_TRY(const auto row, find_message(database, id, number));
-  if (!row) return {};
-  const bool is_repeated = row->error.starts_with(kCrashed) || row->error.starts_with(kQuarantined);
-  Repair repair = drop_message(id, number);
-  repair.effects = {{is_repeated ? Effect::Op::give_up : Effect::Op::fail,
-                     std::string(is_repeated ? kQuarantined : kCrashed).append(cause), number}};
-  GOAKT_CHECK(apply_repair(database, repair));
-  return {};
 }
 
 Result<std::optional<std::int64_t>> apply_repair(Connection& database, const Repair& repair) {

@@ -32,11 +32,6 @@ GOAKT_API Repair drop_message(const std::string& id, std::int64_t number);
 // Removes a reminder by its name, if it is waiting.
 GOAKT_API Repair cancel_reminder(const std::string& id, const std::string& name);
 
-// Records that the handler of a message has crashed the process. The message fails as if it had
-// been rejected; after two crashes in a row it is quarantined. Fences the actor.
-GOAKT_API Status count_crash(Connection& database, const std::string& id, std::int64_t number,
-                             std::string_view cause);
-
 // Returns the version that was saved, or no value if the condition is false. The actor is not
 // fenced if the condition is false from the beginning. Errors: those of Connection, and
 // state_conflict if the actor keeps loading its row before the save.

@@ -34,6 +34,12 @@ bool has_missed_receiver(ErrorCode error) {
   return std::ranges::count(kCodes, error) != 0;
 }
 
+// Returns true if the node of the receiver may have ended, possibly because of its messages.
+bool has_lost_node(ErrorCode error) {
+  using enum ErrorCode;
+  return error == unreachable || error == connection_lost || error == remote_send_failure;
+}
+
 std::string kind_of_receiver(const std::string& id) {
   return std::string(GrainId(id).kind());
 }
@@ -118,7 +124,7 @@ void Waker::refill() {
     const Queued next = std::move(queue_.front());
     queue_.pop_front();
     queued_ids_.erase(next.id);
-    begin({next.id}, direct_, next.failures);
+    begin({next.id, next.is_repeated}, direct_, next.failures);
   }
   poll_if_due(now);
 }
@@ -179,10 +185,11 @@ void Waker::end(const std::string& id, std::optional<ErrorCode> error) {
   ended.window->end(ended.began, host_.clock.now(), !error);
   if (!error || error == ErrorCode::grain_not_registered) set_missing(id, error.has_value());
   if (error && has_missed_receiver(*error) && ended.failures < kWakeUpRetries.size()) {
-    host_.workers(kWakeUpRetries[ended.failures], [this, id, failures = ended.failures + 1] {
-      enqueue({id, failures});
-      refill();
-    });
+    host_.workers(kWakeUpRetries[ended.failures],
+                  [this, again = Queued{id, ended.failures + 1, has_lost_node(*error)}] {
+                    enqueue(again);
+                    refill();
+                  });
   } else if (ended.is_outdated) {
     enqueue({id});
   }

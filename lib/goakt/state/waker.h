@@ -90,6 +90,7 @@ class GOAKT_API Waker {
   struct Queued {
     std::string id;
     unsigned failures = 0;
+    bool is_repeated = false;  // see WakeUp
   };
 
   // A wake-up that has no result yet. An actor has at most one.

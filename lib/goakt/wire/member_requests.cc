@@ -181,6 +181,12 @@ Encoded<void> ForgetNames::encode(const HostPort&) const {
   return expect<goaktd::v1::ForgetNamesResponse>(std::move(query));
 }
 
+Encoded<void> ShareCrashes::encode(const HostPort&) const {
+  goaktd::v1::ShareCrashesRequest query;
+  query.set_log(log);
+  return expect<goaktd::v1::ShareCrashesResponse>(std::move(query));
+}
+
 Encoded<void> ReportSingletons::encode(const HostPort&) const {
   goaktd::v1::SingletonReport query;
   query.ParseFromString(report);

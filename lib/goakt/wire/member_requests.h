@@ -151,6 +151,13 @@ struct GOAKT_API ForgetNames {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
+// Passes an encoded CrashLog to a goaktd.
+struct GOAKT_API ShareCrashes {
+  using Response = void;
+  std::string log;
+  Encoded<Response> encode(const HostPort& node) const;
+};
+
 // Passes an encoded report to KnownSingletons::receive of a goaktd.
 struct GOAKT_API ReportSingletons {
   using Response = void;

@@ -132,7 +132,9 @@ class Ender final : public goakt::Actor {
 };
 
 // Crashes the process as its message says. If the folder $PING_CRASHES has a file NAME.soon, it
-// also does so shortly after each start, and with NAME.at-start in pre_start.
+// also does so shortly after each start, with NAME.at-start in pre_start, and with NAME.at-stop in
+// post_stop. With NAME.exit, it ends the process without a signal after each start. With a file
+// "constructor", all constructors crash.
 class Crasher final : public goakt::Actor {
   __attribute__((no_sanitize("undefined"))) static void write_to_null() {
     volatile int* volatile null = nullptr;
@@ -157,6 +159,7 @@ class Crasher final : public goakt::Actor {
     if (message.text() == "overflow") recurse(&depth);
     if (message.text() == "jump") call(nowhere);
     if (message.text() == "abort") std::abort();
+    if (message.text() == "exit") std::_Exit(137);
     return {};
   }
 
@@ -166,6 +169,7 @@ class Crasher final : public goakt::Actor {
   }
 
   goakt::Task<> started(const goakt::PostStart&, goakt::ReceiveContext& ctx) {
+    if (has_file(ctx.self().name(), ".exit")) std::_Exit(137);
     if (!has_file(ctx.self().name(), ".soon")) co_return;
     static_cast<void>(co_await ctx.sleep(std::chrono::milliseconds(1500)));
     write_to_null();
@@ -174,8 +178,17 @@ class Crasher final : public goakt::Actor {
  public:
   static constexpr auto handles = goakt::handlers(&Crasher::crash, &Crasher::started);
 
+  Crasher() {
+    if (has_file("constructor", "")) write_to_null();
+  }
+
   goakt::Status pre_start(goakt::Context& context) override {
     if (has_file(context.actor_name(), ".at-start")) write_to_null();
+    return {};
+  }
+
+  goakt::Status post_stop(goakt::Context& context) override {
+    if (has_file(context.actor_name(), ".at-stop")) write_to_null();
     return {};
   }
 };
@@ -253,6 +266,7 @@ GOAKT_PLUGIN("ping", plugin) {
   if (std::getenv("PING_DATABASE") != nullptr) plugin.actor<DatabaseClient>("ping.client");
   if (std::getenv("PING_CRASHES") != nullptr) {
     plugin.actor<Crasher>("ping.crasher");
+    plugin.grain<Crasher>("ping.crashing-grain", {});
     plugin.actor<Crasher>("ping.blocking-crasher", {.dispatcher = goakt::DispatcherKind::blocking});
   }
   if (std::getenv("PING_START") != nullptr) plugin.on_start(start);

@@ -6,10 +6,12 @@
 #include <csignal>
 #include <cstddef>
 #include <cstdint>
+#include <cstdlib>
 #include <stdexcept>
 #include <string>
 #include <string_view>
 #include <thread>
+#include <unistd.h>
 
 namespace {
 
@@ -34,6 +36,7 @@ class Counter final : public goakt::Durable<Count> {
     if (order.then() == "throw") throw std::runtime_error("thrown as ordered");
     if (order.then() == "sleep") std::this_thread::sleep_for(std::chrono::milliseconds(50));
     if (order.then() == "crash") std::raise(SIGSEGV);
+    if (order.then() == "exit") std::_Exit(137);
     return state();
   }
 
@@ -79,6 +82,13 @@ class Counter final : public goakt::Durable<Count> {
   static constexpr auto handles =
       goakt::handlers(&Counter::get, &Counter::add, &Counter::transfer, &Counter::set_reminder,
                       &Counter::pad, &Counter::forget);
+
+  // The file NAME.at-start in the working directory's parent makes it abort.
+  goakt::Status pre_start(goakt::Context& context) override {
+    if (::access(("../" + std::string(context.actor_name()) + ".at-start").c_str(), F_OK) == 0)
+      std::abort();
+    return {};
+  }
 };
 
 }  // namespace

@@ -133,6 +133,9 @@ struct World {
 
   FakeClock clock;
   MemoryStore store{clock};
+  // For the options of all nodes.
+  RestartCheck check_restart = always_restart;
+  decltype(RegistryOptions::take_over) take_over;
 };
 
 // A node of the cluster. It records the events of its registry.
@@ -151,6 +154,8 @@ class Node {
     present = std::move(members);
     options.members = [this] { return present; };
     options.trusts_gossip = trusts_gossip;
+    options.check_restart = world.check_restart;
+    options.take_over = world.take_over;
     options.on_deadline = [this](TimePoint time) { deadline = time; };
     options.on_suspended = [this] { events.push_back("suspended"); };
     options.on_resumed = [this] { events.push_back("resumed"); };
@@ -353,26 +358,28 @@ TEST_CASE("the names of a node that has failed become free when its lease has ex
   CHECK(b.resolve("x") == "10.0.0.2:1");
 }
 
-TEST_CASE("the second crash of an actor within ten minutes quarantines its name") {
+TEST_CASE(
+    "an actor of a failed node starts again only if that is allowed, and its record says so") {
   World world;
-  Node observer(world, "10.0.0.9:1");
-  const auto crash_on = [&](const std::string& address) {
-    Node node(world, address);
-    REQUIRE(node.claim("x", true) == "ok");
-    REQUIRE(store_contract::wait<void>([&](auto done) {
-      node.registry->serve(done, &Claims::count_crash, "x", world.clock.wall(), "SIGSEGV");
-    }));
-    pass(world, 10s, {&observer});
+  bool is_allowed = false;
+  world.check_restart = [&](const ActorRecord&) {
+    return is_allowed ? Status() : Status(fail(ErrorCode::quarantined));
   };
-  crash_on("10.0.0.1:1");
-  pass(world, 10min, {&observer});
-  crash_on("10.0.0.2:1");
-  CHECK(observer.resolve("x") == "relocation_in_progress");
-  pass(world, 9min, {&observer});
-  crash_on("10.0.0.3:1");
-  pass(world, 11min, {&observer});
+  world.take_over = [](const ActorRecord& former, const Callback<Takeovers>& done) {
+    done(Takeovers{former.takeovers.count + 1});
+  };
+  Node observer(world, "10.0.0.9:1");
+  {
+    Node failing(world, "10.0.0.1:1");
+    REQUIRE(failing.claim("x", true) == "ok");
+    pass(world, 10s, {&observer});
+  }
   CHECK(observer.resolve("x") == "quarantined");
-  CHECK(observer.claim("x") == "quarantined");
+  CHECK(observer.claim("x", true) == "quarantined");
+  is_allowed = true;
+  CHECK(observer.resolve("x") == "relocation_in_progress");
+  CHECK(observer.claim("x", true) == "ok");
+  CHECK(ActorRecord::decode(world.entry("actors::x").value)->takeovers.count == 1);
 }
 
 TEST_CASE("a node without the store suspends its actors before their names become free") {

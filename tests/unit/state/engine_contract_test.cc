@@ -336,23 +336,6 @@ ON_EACH_ENGINE("a failed message is due again after a growing delay") {
   CHECK(polled(db) == Ids{"a/1"});
 }
 
-ON_EACH_ENGINE("a message that crashes twice in a row waits for an operator") {
-  Writer sender(db, "a/1");
-  sender.commit({send_to("a/2", "x")});
-  const auto row = [&] { return value_of(db.list_messages({})).at(0); };
-  const std::int64_t number = row().message.number;
-  for (const bool is_repeated : {false, true}) {
-    REQUIRE(count_crash(db, "a/2", number, "SIGSEGV"));
-    CHECK(row().error.ends_with("SIGSEGV"));
-    CHECK(row().is_dead_letter == is_repeated);
-    store.pass(24h);
-    CHECK(Writer(db, "a/2").due() == (is_repeated ? "" : "x"));
-  }
-  CHECK(polled(db).empty());
-  CHECK(value_of(db.retry_message("a/2", number)));
-  CHECK(Writer(db, "a/2").due() == "x");
-}
-
 ON_EACH_ENGINE("a reminder is due after its delay") {
   Writer actor(db, "a/1");
   const WallTime begin = store.now();

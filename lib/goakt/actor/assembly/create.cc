@@ -6,6 +6,7 @@
 #include "goakt/actor/grains/grains.h"
 #include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/quarantine/screening.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/actor/remote/remote_cell.h"
 #include "goakt/actor/system.h"
@@ -73,6 +74,7 @@ internal::Hooks features_of(internal::System& system) {
                                                           system.ports.directory);
   hooks.topics = std::make_unique<internal::Topics>(system);
   hooks.durability = std::make_unique<internal::DurableGrains>(system);
+  hooks.quarantine = std::make_unique<internal::Screening>(system);
   return hooks;
 }
 

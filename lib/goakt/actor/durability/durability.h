@@ -51,7 +51,13 @@ class Durability final : public Transactions, public Gate {
   // -- Messages
 
   bool is_busy() const override;
+
+  bool has_state() const override { return !encoded_.empty(); }
+
   void wake(std::uint64_t origin) override;
+
+  // Returns true if it has been woken or has fetched messages, and not all of them are settled.
+  bool owes_messages() const { return owes_messages_; }
 
   bool has_due_message() const override { return activation_ && activation_->has_message(); }
 

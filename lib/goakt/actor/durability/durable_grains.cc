@@ -1,6 +1,7 @@
 #include "goakt/actor/durability/durable_grains.h"
 
 #include "goakt/actor/durability/durability.h"
+#include "goakt/actor/durability/lone_attempts.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
@@ -40,15 +41,6 @@ class SeededPool final : public state::Pool {
   const std::unique_ptr<state::Connection> connection_;
 };
 
-void send_wake_up(System& system, const state::WakeUp& wake_up, Callback<void> done) {
-  if (!system.running()) return done(fail(ErrorCode::system_shutting_down));
-  RemoteAccess(*system.facade)
-      .ask_async(GrainId(wake_up.id), Message::make<WakeUp>(), {}, state::kWakeInterval,
-                 [done = std::move(done)](Result<Message> reply) {
-                   done(std::move(reply).map([](const Message&) {}));
-                 });
-}
-
 std::shared_ptr<state::Client> make_state_client(System& system) {
   state::Options options = system.options.state;
   if (!options.pool) {
@@ -71,10 +63,11 @@ std::shared_ptr<state::Client> make_state_client(System& system) {
     else
       system.timers.after(delay, in_turn);
   };
+  const auto attempts = std::make_shared<LoneAttempts>(system, workers);
   return std::make_shared<state::Client>(
       std::move(options), state::Client::Host{system.clock, system.options.logger, timers},
       state::Waker::Host{system.clock, system.options.logger, workers,
-                         std::bind_front(&send_wake_up, std::ref(system)),
+                         std::bind_front(&LoneAttempts::wake, attempts),
                          [&system] { return system.running() && !system.pause.has_begun(); }});
 }
 

@@ -26,7 +26,7 @@ const GrainOptions* GrainAccess::options_of(std::string_view kind) const {
 
 bool GrainAccess::is_durable(std::string_view kind) const {
   const GrainKind* const found = grains_.find_kind(kind);
-  return found != nullptr && found->recipe.make().durable;
+  return found != nullptr && found->is_durable;
 }
 
 std::optional<std::vector<std::string_view>> GrainAccess::handled_types(

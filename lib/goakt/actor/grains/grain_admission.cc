@@ -3,6 +3,7 @@
 #include "goakt/actor/grain.h"
 #include "goakt/actor/handlers.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/quarantine/screening.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/limits.h"
 #include "goakt/message/type.h"
@@ -23,6 +24,11 @@ tl::unexpected<Error> overloaded(const std::string& why) {
 Status check_type_is_handled(const GrainKind& kind, std::string_view type) {
   if (type.empty() || kind_handles(kind, type)) return {};
   return unexpected(errors::unhandled(kind.recipe.kind, type));
+}
+
+Status check_quarantine(const GrainKind& kind, const GrainId& id) {
+  const Quarantine& quarantine = quarantine_of(*PidAccess::cell(kind.parent)->system);
+  return quarantine.is_empty() ? Status() : quarantine.admit(id.text());
 }
 
 Status check_kind_capacity(const GrainKind& kind) {
@@ -52,10 +58,10 @@ bool kind_handles(const GrainKind& kind, std::string_view type) {
   return known == nullptr || known->codec == nullptr;
 }
 
-Status admit_activation(const GrainKind& kind, const GrainId& /*id*/,
-                        const ActivationCause& cause) {
+Status admit_activation(const GrainKind& kind, const GrainId& id, const ActivationCause& cause) {
   // Reasons that hold on all members come first, so that the others are not asked in vain.
   GOAKT_CHECK(check_type_is_handled(kind, cause.message_type));
+  GOAKT_CHECK(check_quarantine(kind, id));
   Status capacity = check_node_capacity(*PidAccess::cell(kind.parent)->system);
   if (at_limit(Limit::grain_activations, !capacity)) return capacity;
   return check_kind_capacity(kind);

@@ -42,6 +42,11 @@ class GrainDirectory {
   virtual std::optional<RemoteActor> cached(const GrainId& id) = 0;
   virtual void forget(const GrainId& id) = 0;
 
+  // Finds out whether a node has the grain, without activating it. In doubt, the result is false.
+  virtual void is_active(const GrainId& id, std::function<void(bool)> done) {
+    done(cached(id).has_value());
+  }
+
   // Returns true if an active member with a newer version of the application has the kind and,
   // unless `type` is empty, a handler for that type.
   virtual bool has_newer_member(std::string_view /*kind*/, std::string_view /*type*/) {

@@ -24,6 +24,7 @@ struct GrainKind {
   std::unique_ptr<GrainKind> next = {};
   const KindInfo* info = nullptr;        // what the core counts
   const Behaviour* behaviour = nullptr;  // that of each new activation
+  bool is_durable = false;
 
   mutable std::atomic<std::uint64_t> active{0};
   mutable std::atomic<std::uint64_t> activations{0};

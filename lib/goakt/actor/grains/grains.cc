@@ -101,6 +101,7 @@ Status Grains::add_kind(GrainRecipe recipe) {
   info.grain_options = &owned_kinds_->recipe.options;
   owned_kinds_->info = &info;
   owned_kinds_->behaviour = example.behaviour;
+  owned_kinds_->is_durable = static_cast<bool>(example.durable);
   first_kind_.store(owned_kinds_.get(), std::memory_order_release);
   system_.evictor.watch_memory();
   return {};

@@ -2,28 +2,35 @@
 
 #include "goakt/base/export.h"
 
-#include <cstdint>
+#include <string>
 #include <string_view>
 
 namespace goakt {
 
-// The actor whose code a thread is running. The views are valid until that code returns.
+struct Blame;
+struct Envelope;
+
+// The actor whose code a thread is running. The members are valid until that code returns.
 struct RunningActor {
   std::string_view name;
   // Empty for a top-level actor.
   std::string_view parent;
-  // The top-level actor that it is, or descends from. Empty for the actors of the runtime.
-  std::string_view top_level;
+  // The top-level actor or the grain that it is, or descends from, and for a grain the parent in
+  // its path. Both are empty for the actors of the runtime.
+  std::string_view root;
+  std::string_view root_parent;
   std::string_view kind;
   // Empty if it handles no message, as in pre_start.
   std::string_view message_type;
-  // If that is a durable message or a reminder: the actor's id in the database, and its number.
-  std::string_view durable_id;
-  std::int64_t durable_message = 0;
+  // That message, if the actor has no history that could have contributed to a crash.
+  const Envelope* first_message = nullptr;
 };
 
 // Returns the actor of the calling thread; all members are empty if there is none.
 // Async-signal-safe. Threads that run actors have an alternate signal stack.
 GOAKT_API RunningActor running_actor() noexcept;
+
+// Returns what a crash of that actor is blamed on. Requires a `root`, and that the thread is held.
+GOAKT_API Blame blame_for(const RunningActor& actor, std::string_view signal);
 
 }  // namespace goakt

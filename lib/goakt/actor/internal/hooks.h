@@ -165,6 +165,8 @@ class Transactions {
   virtual Gate* gate() = 0;
   // Returns true if messages or their output wait outside the mailbox.
   virtual bool is_busy() const = 0;
+  // Returns true if the state that was last accepted is not empty. Async-signal-safe.
+  virtual bool has_state() const = 0;
 
   // Durable messages and reminders come from the database, and bypass the mailbox. The first
   // function is called for a WakeUp (messages.h) with that origin, and answers it later.
@@ -268,6 +270,18 @@ class MoveHooks : public Feature {
   virtual Status restore(Cell& cell, const Arrival& arrival) = 0;
 };
 
+// -- What must not run after crashes. Errors: quarantined, held_off.
+
+class QuarantineHooks {
+ public:
+  virtual ~QuarantineHooks() = default;
+
+  // A top-level actor is being spawned.
+  virtual Status admit_actor(std::string_view name) const = 0;
+  // Called before each handler while System::screens_messages is set.
+  virtual Status admit_message(const Cell& cell, const Envelope& message) const = 0;
+};
+
 // The features of one actor system: System::hooks. Constant after its creation.
 struct Hooks {
   std::unique_ptr<RemoteHooks> remote;
@@ -277,6 +291,7 @@ struct Hooks {
   std::unique_ptr<ScheduleHooks> schedules;
   std::unique_ptr<Feature> topics;
   std::unique_ptr<DurabilityHooks> durability;
+  std::unique_ptr<QuarantineHooks> quarantine;
 
   // Calls a function of Feature for each of them, in this order.
   template <class... Args>

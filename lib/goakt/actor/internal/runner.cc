@@ -181,12 +181,34 @@ void call_without_entry(Cell& cell, ReceiveContext& ctx, Envelope& message);
   }
 }
 
+// Returns why the handler must not get the message, or null.
+[[gnu::noinline]] std::unique_ptr<Error> screen(const Cell& cell, const Envelope& message) {
+  Status admitted = cell.system->hooks.quarantine->admit_message(cell, message);
+  return admitted ? nullptr : std::make_unique<Error>(std::move(admitted).error());
+}
+
+bool screens_messages(const Cell& cell) {
+  return cell.system->screens_messages.load(std::memory_order_relaxed);
+}
+
+// Returns true if the message has been refused, and has become a dead letter.
+bool drop_if_held_off(Cell& cell, Envelope* message) {
+  const auto refusal = screen(cell, *message);
+  if (!refusal) return false;
+  fail_ask(*message, refusal->clone());
+  dead_letter(cell, message, refusal->message());
+  return true;
+}
+
 // Handles the message of a timer of the actor, unless the timer has been cancelled.
 void handle_timer(Cell& cell, ReceiveContext& ctx, Envelope& fired) {
   const CellExtension* x = extension_or_null(cell);
   if (x == nullptr || !x->timers) return;
   Message message = x->timers->take(cell, *static_cast<TimerFired*>(fired.value()));
   if (!message) return;
+  if (screens_messages(cell))
+    if (const auto refusal = screen(cell, *message.get()))
+      return dead_letter(cell, message.release(), refusal->message());
   note_handling(&message.type());
   // From here on it is as if the actor had received this message.
   delete_envelope(std::exchange(Access::envelope(ctx), message.release()));
@@ -281,7 +303,8 @@ void Runner::handle_durable(Cell& cell, Transactions& transactions, Envelope* me
   transactions.set_context(message->context);
   Access::envelope(ctx_) = message;
   Access::outcome(ctx_) = 0;
-  {
+  if (GOAKT_UNLIKELY(screens_messages(cell))) Access::rejection(ctx_) = screen(cell, *message);
+  if (GOAKT_LIKELY(Access::rejection(ctx_) == nullptr)) {
     const GateScope gated(transactions.gate());
     call_behaviour(cell, ctx_, *message);
   }
@@ -327,6 +350,8 @@ template <bool kPlain>
   Envelope* const message = next_message(cell);
   if (message == nullptr) return false;
   if (drop_if_expired(cell, message)) return true;
+  if (!kPlain && GOAKT_UNLIKELY(screens_messages(cell)) && drop_if_held_off(cell, message))
+    return true;
   if (GOAKT_LIKELY(message->type != kPostStart)) count_processed(cell);
   state_.handling.store(message->type, std::memory_order_release);
   if (!kPlain && is_traced(cell, *message))
@@ -512,8 +537,8 @@ TurnEnd Runner::run(Cell& cell, const std::uint32_t allowance) {
 }
 
 TurnEnd Runner::turn(Cell& cell, std::uint32_t allowance) {
-  const bool plain =
-      !cell.has(kCountPassivation | kAdmission | kDurable) && !cell.system->is_instrumented;
+  const bool plain = !cell.has(kCountPassivation | kAdmission | kDurable) &&
+                     !cell.system->is_instrumented.load(std::memory_order_relaxed);
   return GOAKT_LIKELY(plain) ? run<true>(cell, allowance) : run<false>(cell, allowance);
 }
 
@@ -524,8 +549,10 @@ TurnEnd Runner::turn(Cell& cell) {
 void run_turns(Worker& worker) {
   WorkerPool& pool = *worker.pool;
   Runner runner(worker.turn);
+  this_thread.context = &runner.context();
   while (Cell* const cell = pool.next_turn(worker))
     if (runner.turn(*cell) == TurnEnd::yielded) pool.requeue(worker, *cell);
+  this_thread.context = nullptr;
 }
 
 void release_turn(Cell& cell) {
@@ -545,7 +572,10 @@ void run_borrowed_turn(Cell& cell, Envelope* message, std::chrono::nanoseconds t
   enqueue_received(cell, message);
   TurnState state;
   const std::uint32_t began = state.now_ms = system.now_ms();
-  const TurnEnd end = Runner(state).turn(cell, 1);
+  Runner runner(state);
+  this_thread.context = &runner.context();
+  const TurnEnd end = runner.turn(cell, 1);
+  this_thread.context = nullptr;
   this_thread.gone = false;
   if (end == TurnEnd::yielded) release_turn(cell);
   if (GOAKT_UNLIKELY(state.now_ms != began))
@@ -563,7 +593,10 @@ TurnEnd run_turn(Cell& cell) {
   const MessageType* const outer_handling = this_thread.handling;
   const GateScope ungated(nullptr);
   ensure_signal_stack();
-  const TurnEnd end = Runner(state).turn(cell);
+  Runner runner(state);
+  ReceiveContext* const outer_context = std::exchange(this_thread.context, &runner.context());
+  const TurnEnd end = runner.turn(cell);
+  this_thread.context = outer_context;
   this_thread.running = outer;
   this_thread.gone = outer_gone;
   this_thread.handling = outer_handling;

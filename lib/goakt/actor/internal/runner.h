@@ -33,9 +33,12 @@ class Runner {
   // As above, with the allowance of the system's options.
   TurnEnd turn(Cell& cell);
 
+  // For ThreadState::context.
+  ReceiveContext& context() { return ctx_; }
+
  private:
   // kPlain: the actor is not durable, its mailbox is not bounded, the actor is not passivated after
-  // a number of messages, and turns are neither timed nor traced.
+  // a number of messages, and turns are not System::is_instrumented.
   template <bool kPlain>
   TurnEnd run(Cell& cell, std::uint32_t allowance);
   void handle(Cell& cell, Envelope* message);

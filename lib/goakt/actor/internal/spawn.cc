@@ -249,6 +249,9 @@ Result<Reserved> reserve(System& system, SpawnRequest& request) {
                     ": a restart cannot copy these constructor arguments; pass references as "
                     "std::ref(object), or set SpawnOptions::keep_on_restart");
 
+  if (request.parent == system.user)
+    GOAKT_CHECK(system.hooks.quarantine->admit_actor(request.name));
+
   emit(Immediate());
   Reserved reserved;
   Status claimed = claim_name(system, request, reserved.cell, reserved.existing);

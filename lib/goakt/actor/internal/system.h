@@ -93,7 +93,9 @@ class System {
   ActorSystem* facade = nullptr;
   const std::string name;
   const SystemOptions options;
-  const bool is_instrumented = options.metrics || options.tracer != nullptr;
+  // Turns do more than call handlers: they are timed or traced, or they screen messages.
+  std::atomic<bool> is_instrumented{options.metrics || options.tracer != nullptr};
+  std::atomic<bool> screens_messages{false};  // see QuarantineHooks
   // For the features. The core only keeps them for as long as its cells and timers exist.
   const std::shared_ptr<const ClusterPorts> ports_owner;
   const ClusterPorts& ports = *ports_owner;
@@ -104,6 +106,11 @@ class System {
   const TimePoint started_at;
 
   bool running() const { return state.load(std::memory_order_acquire) == State::running; }
+
+  void screen_messages(bool screens) {
+    screens_messages = screens;
+    is_instrumented = screens || options.metrics || options.tracer != nullptr;
+  }
 
   // Milliseconds since the construction of the system, coarse.
   std::uint32_t now_ms() const {

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/inspection/inspect.h"
+#include "goakt/actor/quarantine/quarantine.h"
 #include "goakt/admin/resources/actor_json.h"
 #include "goakt/admin/resources/members.h"
 #include "goakt/admin/resources/needs.h"
@@ -255,6 +256,12 @@ void inspect_capacity(Inspection& in) {
                " of " + std::to_string(memory.limit >> 20) + " MiB");
 }
 
+void inspect_quarantine(Inspection& in) {
+  const std::vector<Verdict> verdicts = quarantine_of(in.node.system()).verdicts();
+  for (std::size_t i = 0; i < std::min(verdicts.size(), kNamedActors); ++i)
+    in.add(FindingKind::quarantine, verdicts[i].name, verdicts[i].describe());
+}
+
 void inspect_congestion(Inspection& in) {
   constexpr auto kToleratedWait = std::chrono::seconds(5);
   std::vector<std::string> actors = in.node.client()->congested_actors(kToleratedWait);
@@ -358,8 +365,8 @@ Findings run_checks(const manage::LocalNode& node, const manage::Health& health,
   Inspection inspection(node, health, remoting);
   for (const auto check :
        {inspect_readiness, inspect_members, inspect_ports, inspect_resolver, inspect_store,
-        inspect_durable_state, inspect_stored_types, inspect_capacity, inspect_congestion,
-        inspect_discovery, inspect_datacenters})
+        inspect_durable_state, inspect_stored_types, inspect_capacity, inspect_quarantine,
+        inspect_congestion, inspect_discovery, inspect_datacenters})
     check(inspection);
   if (const manage::Registry* const registry = node.registry())
     for (const auto check : {inspect_relocation, inspect_placement_rules, inspect_singletons})

@@ -44,6 +44,8 @@ namespace goakt::admin {
     "give blocking calls timeouts; for the pool blocking, raise system.blocking-threads")          \
   X(memory, "memory",                                                                              \
     "give that member more memory or add members; goaktctl top shows long mailboxes")              \
+  X(quarantine, "quarantine",                                                                      \
+    "read the crash in the log of that node; after a repair: goaktctl quarantine release NAME")    \
   X(messages_failed, "messages-failed", "goaktctl state messages --failed shows the errors")       \
   X(kind_missing, "kind-missing", "start a node with that kind, or drop the messages")             \
   X(messages_delayed, "messages-delayed", "goaktctl state messages shows the receivers")           \

@@ -1,5 +1,6 @@
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/quarantine/quarantine.h"
 #include "goakt/admin/forwarding/remoting_adapter.h"
 #include "goakt/admin/resources/actor_filter.h"
 #include "goakt/admin/resources/actor_json.h"
@@ -173,10 +174,11 @@ PlannedChange remove_waiting_actor(const cluster::WaitingActor& actor,
                                    const manage::LocalNode& node) {
   const std::string name(actor.record.address.name());
   return {"actor.stop", name, "would remove " + name + ", which runs on no node",
-          [actor, &node]() -> HandlerResult {
+          [actor, name, &node]() -> HandlerResult {
             const Status removed = node.registry()->relocator.waiting_actors().remove(actor);
             if (!removed) return problem(removed.error());
             node.registry()->relocator.wake();
+            if (!quarantine_of(node.system()).admit(name)) release_from_quarantine(node, name);
             return no_content();
           }};
 }

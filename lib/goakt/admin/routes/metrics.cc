@@ -1,6 +1,7 @@
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/inspect.h"
+#include "goakt/actor/quarantine/quarantine.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/findings/monitor.h"
@@ -286,11 +287,25 @@ void membership(Exposition& out, const manage::LocalNode& node,
             static_cast<double>(facts.queued));
 }
 
+void quarantine(Exposition& out, const manage::LocalNode& node) {
+  double quarantined = 0, actors = 0, types = 0;
+  for (const Verdict& verdict : quarantine_of(node.system()).verdicts()) {
+    if (verdict.scope == Verdict::Scope::actor)
+      ++(verdict.until ? actors : quarantined);
+    else if (verdict.scope != Verdict::Scope::takeovers)
+      ++types;
+  }
+  out.gauge("goakt_actors_quarantined",
+            "Actors and grains that no node starts because they have crashed two processes.",
+            quarantined);
+  out.gauge("goakt_actors_held_off",
+            "Actors and grains that wait for the return of the node that they have crashed.",
+            actors);
+  out.gauge("goakt_message_types_held_off",
+            "Types of messages that a kind refuses after crashes, wholly or in part.", types);
+}
+
 void relocation(Exposition& out, const cluster::RelocationService& relocator) {
-  out.gauge(
-      "goakt_actors_quarantined",
-      "Actors that no node starts because they have crashed processes; 0 except on the leader.",
-      static_cast<double>(relocator.quarantined()));
   out.counter("goakt_relocated_total",
               "Actors of nodes that have left, started on other nodes by this one as the leader.",
               static_cast<double>(relocator.relocated()));
@@ -559,6 +574,7 @@ std::string metrics_text(const MetricSources& sources, const AdminMetrics& admin
     if (registry->map != nullptr)
       distributed_map(out, node.id(), *registry->map, registry->relocator);
   }
+  quarantine(out, node);
   durable_state(out, node);
   administration(out, sources, admin_metrics);
   limits_reached(out);

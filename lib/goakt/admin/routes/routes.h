@@ -119,6 +119,8 @@ void add_move_routes(Router& router, const manage::LocalNode& node,
                      maintenance::Operations& operations);
 void add_placement_routes(Router& router, const manage::LocalNode& node, observe::EventLog& events);
 void add_quarantine_routes(Router& router, const manage::LocalNode& node);
+// Ends the verdicts of that name, and waits a few seconds until the other members know it.
+void release_from_quarantine(const manage::LocalNode& node, const std::string& name);
 void add_partition_routes(Router& router, const manage::LocalNode& node, std::size_t replica_count);
 void add_datacenter_routes(Router& router, const manage::LocalNode& node);
 void add_discovery_routes(Router& router, const manage::LocalNode& node);

@@ -29,7 +29,6 @@ std::string ownerless(const std::string& value) {
 std::string continuing(const ActorRecord& former, const std::string& value) {
   auto record = ActorRecord::decode(value);
   if (!names::is_same_type(record->kind, former.kind)) return value;
-  record->crashes = former.crashes;
   record->keep_unknown_fields(former);
   return record->encode();
 }
@@ -78,7 +77,7 @@ coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName for
   if (mode == Mode::take_over && expected.version == 0) co_return unexpected(outdated_move());
 
   record.owner = session_.id();
-  record.crashes = former.record.crashes;
+  record.takeovers = {};
   if (mode == Mode::take_over) record.keep_unknown_fields(former.record);
   MutexLock uses(uses_mutex_);
   Name& claim = names_[name];
@@ -155,14 +154,17 @@ coro::Task<Result<Expected>> Claims::displace(const std::string& name, Name& cla
 
   GOAKT_CO_TRY(const bool has_ended, co_await session_.has_ended(record->owner));
   if (has_ended) {
-    if (record->crashes.is_quarantined())
-      co_return unexpected(mode == Mode::spawn ? quarantine_error(name)
-                                               : errors::actor_already_exists(name));
+    if (Status allowed = options_.check_restart(*record); !allowed)
+      co_return mode == Mode::spawn ? unexpected(std::move(allowed).error())
+                                    : unexpected(errors::actor_already_exists(name));
     // The losing side of a split may offer its duplicate of an actor that still runs.
     if (is_store_lossy() && record->owner.number == NodeSession::kNone)
       GOAKT_CO_CHECK(co_await admit(name, claim.last_version, true));
     claim.value = continuing(*record, claim.value);
-    if (mode == Mode::spawn) claim.fallback = ownerless(value);
+    if (mode == Mode::spawn) {
+      co_await note_takeover(claim, *record);
+      claim.fallback = ownerless(value);
+    }
     // The end of a session has invalidated its names in all caches, but an offer has not.
     if (record->owner.number != NodeSession::kNone && value == other.value)
       co_return unchanged(other);
@@ -174,6 +176,17 @@ coro::Task<Result<Expected>> Claims::displace(const std::string& name, Name& cla
     co_return unchanged(other);
   }
   co_return unexpected(errors::actor_already_exists(name));
+}
+
+coro::Task<> Claims::note_takeover(Name& claim, ActorRecord former) {
+  // Other actors do not start by themselves, so they are not carried from node to node.
+  const bool restarts = former.relocatable || former.is_eager;
+  if (!options_.take_over || !restarts || former.owner.number == NodeSession::kNone) co_return;
+  auto request = strand_.call<Takeovers>(std::bind_front(options_.take_over, std::move(former)));
+  const Result<Takeovers> noted = co_await request;
+  ActorRecord record = *ActorRecord::decode(claim.value);
+  record.takeovers = noted ? *noted : Takeovers();
+  claim.value = record.encode();
 }
 
 coro::Task<Result<Expected>> Claims::invalidate(const StoreEntry& entry) {
@@ -310,21 +323,6 @@ coro::Task<Result<std::optional<std::string>>> Claims::offer(std::string name) {
   auto offered = prepare_offer(name);
   GOAKT_CO_CHECK(co_await release(name, Reason::offered));
   co_return offered;
-}
-
-// -- Crashes
-
-coro::Task<Status> Claims::count_crash(std::string name, WallTime time, std::string cause) {
-  while (contains(name) && names_.at(name).state != State::held) co_await session_.next_retry();
-  if (!contains(name)) co_return unexpected(errors::actor_not_found(name));
-  Name& claim = names_.at(name);
-  ActorRecord record = *ActorRecord::decode(claim.value);
-  const bool is_repeated = record.crashes.last > time - kCrashWindow;
-  record.crashes = {is_repeated ? record.crashes.count + 1 : 1, time, std::move(cause)};
-  claim.value = record.encode();
-  co_await register_again(name, claim, std::nullopt);
-  if (!contains(name)) co_return unexpected(errors::actor_not_found(name));
-  co_return Status();
 }
 
 // -- Moves

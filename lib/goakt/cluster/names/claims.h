@@ -64,22 +64,22 @@ class GOAKT_API Claims {
     // See RegistryOptions. These two are called outside the strand.
     std::function<void(const std::string& name)> on_lost;
     std::function<void(const StoreEntry& record)> on_singleton;
+    // See RegistryOptions.
+    RestartCheck check_restart = always_restart;
+    std::function<void(const ActorRecord& former, Callback<Takeovers>)> take_over = {};
   };
 
   Claims(coro::Strand& strand, Store& store, Session& session, Options options);
 
   // Claims the name in the record's address, and sets its `owner`. Errors: actor_already_exists,
-  // quarantined, invalid_argument (the name is too long), cluster_quorum (this node is suspended,
-  // or the store has lost its data), or an error of the store; the name is then released as soon as
-  // possible.
+  // quarantined, held_off, invalid_argument (the name is too long), cluster_quorum (this node is
+  // suspended, or the store has lost its data), or an error of the store; the name is then released
+  // as soon as possible.
   coro::Task<Status> claim(ActorRecord record);
   // Returns the result of the first attempt. A failed one is repeated until it succeeds.
   coro::Task<Status> release(std::string name, Reason reason);
   // Refuses further claims and releases all names. The records of relocatable actors remain.
   coro::Task<> release_all();
-  // Notes in the record of a claimed name that its actor has crashed this process at `time`. Tries
-  // until the store has the record. Error: actor_not_found.
-  coro::Task<Status> count_crash(std::string name, WallTime time, std::string cause);
 
   // Announces offer() for an actor that is about to stop. From now on, lookups ask the store, and
   // do not return this node if the actor is relocatable. Returns the record that will be offered.
@@ -112,6 +112,8 @@ class GOAKT_API Claims {
 
   // Returns the address of the actor if it runs here and is not stopping for an offer.
   std::optional<Address> address_of(const std::string& name) const;
+
+  Status check_restart(const ActorRecord& record) const { return options_.check_restart(record); }
 
   bool contains(const std::string& name) const { return names_.contains(name); }
 
@@ -178,6 +180,8 @@ class GOAKT_API Claims {
   // Decides whether a claim may overwrite `other`, and returns the condition of that write.
   coro::Task<Result<Expected>> displace(const std::string& name, Name& claim, Mode mode,
                                         const StoreEntry& other);
+  // Notes in the claim, if it matters, that it continues the actor of a node that has failed.
+  coro::Task<> note_takeover(Name& claim, ActorRecord former);
   // Returns the condition for overwriting a record that other nodes may have cached.
   coro::Task<Result<Expected>> invalidate(const StoreEntry& entry);
   coro::Task<Status> admit(const std::string& name, Version version, bool asks_all);

@@ -86,12 +86,12 @@ coro::Task<Result<std::optional<NameCache::Entry>>> Lookup::read(const std::stri
     if (claims_.is_leaving(name) && record->relocatable)
       co_return fail(ErrorCode::relocation_in_progress);
   }
-  NameCache::Entry found{std::move(record->address), record->owner.to_string(), strand_.now()};
+  NameCache::Entry found{record->address, record->owner.to_string(), strand_.now()};
   const auto live = live_.find(found.owner);
   if (!record->owner.is_goaktd() || (live != live_.end() && is_fresh(live->second)))
     co_return found;
   GOAKT_CO_TRY(const bool has_ended, co_await session_.has_ended(record->owner));
-  if (has_ended && record->crashes.is_quarantined()) co_return unexpected(quarantine_error(name));
+  if (has_ended) GOAKT_CO_CHECK(claims_.check_restart(*record));
   if (has_ended && record->relocatable) co_return fail(ErrorCode::relocation_in_progress);
   if (has_ended) co_return std::nullopt;
   // No watch will report the end of a departed node's session, so the address would outlast it in

@@ -36,7 +36,7 @@ class GOAKT_API Lookup {
 
   // Returns the address of the actor with that name, on whichever node it runs. Errors:
   // actor_not_found, relocation_in_progress (its node has left or failed, and another one may start
-  // it), quarantined, or an error of the store.
+  // it), quarantined, held_off, or an error of the store.
   coro::Task<Result<Address>> resolve(std::string name);
   // Thread-safe, and the only function that may be called outside the strand.
   std::optional<Address> cached(const std::string& name);

@@ -64,7 +64,9 @@ Claims::Options Registry::claims_options() {
   return {.admit = options_.admit,
           .on_change = [this](const std::string& name) { lookup_.forget_name(name); },
           .on_lost = options_.on_lost,
-          .on_singleton = options_.on_singleton};
+          .on_singleton = options_.on_singleton,
+          .check_restart = options_.check_restart,
+          .take_over = options_.take_over};
 }
 
 void Registry::on_store_change(const StoreChange& change) {

@@ -45,6 +45,11 @@ struct RegistryOptions {
   // then claimed only when it is admitted, and lost only if another member uses it.
   std::function<void(const std::string& name, Version, bool asks_all, Callback<void>)> admit = {};
 
+  RestartCheck check_restart = always_restart;
+  // Is awaited before a claim continues an actor that restarts by itself after the failure of its
+  // node. The result becomes part of the new record. May be empty, and must not block.
+  std::function<void(const ActorRecord& former, Callback<Takeovers>)> take_over = {};
+
   // The lease calls the next three in order. They must not wait, not even for the registry.
 
   // The actors with claimed names may handle messages until that time, which each renewal of the

@@ -48,7 +48,7 @@ class Sessions {
 
 std::map<NodeAddress, std::size_t> Relocation::update(
     const std::vector<StoreEntry>& records, const std::vector<StoreEntry>& session_entries,
-    const std::vector<NodeAddress>& present, TimePoint now) {
+    const std::vector<NodeAddress>& present, TimePoint now, const RestartCheck& check_restart) {
   const Sessions sessions(session_entries);
   const std::unordered_set<NodeAddress> members(present.begin(), present.end());
   std::map<NodeAddress, std::size_t> departed;
@@ -57,13 +57,12 @@ std::map<NodeAddress, std::size_t> Relocation::update(
   // What has not been sent is planned again, and so is what a member that has left was to start.
   due_.clear();
   backlog_.clear();
-  quarantined_.clear();
   std::erase_if(requests_, [&](const auto& item) { return !members.contains(item.second.target); });
   for (const StoreEntry& entry : records) {
     auto record = ActorRecord::decode(entry.value);
     // The nodes of GoAkt have no sessions.
     if (!record || record->owner.birthdate == 0) continue;
-    if (!record->relocatable && !record->crashes.is_quarantined()) continue;
+    if (!record->relocatable) continue;
     const NodeSession& owner = record->owner;
     const bool is_offered = owner.number == NodeSession::kNone;
     if (!is_offered && (sessions.contains(owner) || sessions.has_process_of(owner))) continue;
@@ -89,10 +88,9 @@ std::map<NodeAddress, std::size_t> Relocation::update(
       actor.placed.failed_targets.insert(actor.target_id);
       fail(name, actor, "its start has failed on " + request->second.target.text(), now);
     }
-    if (record->crashes.is_quarantined()) {
-      quarantined_[name] = "it is quarantined after two crashes (" + record->crashes.cause + ")";
+    if (const Status allowed = check_restart(*record); !allowed) {
       actor.placed.failed_targets.clear();
-      fail(name, actor, quarantined_[name], now);
+      fail(name, actor, allowed.error().message(), now);
       continue;
     }
     actor.placed.kind = std::move(record->kind);

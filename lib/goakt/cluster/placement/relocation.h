@@ -32,7 +32,8 @@ namespace goakt::cluster {
 // when update() has found that record again; so the caller's intervals between reads are the
 // back-off, and an actor whose name has been used meanwhile does not return.
 //
-// A quarantined actor is missing and is reported like one that no member can start.
+// An actor that must not start after a crash is missing, and is reported like one that no member
+// can start.
 //
 // Pure: the caller reads the store, asks the members and sends the requests. Not thread-safe.
 class GOAKT_API Relocation {
@@ -74,7 +75,8 @@ class GOAKT_API Relocation {
   // present. Returns the nodes that have left with actors, and their number.
   std::map<NodeAddress, std::size_t> update(const std::vector<StoreEntry>& records,
                                             const std::vector<StoreEntry>& sessions,
-                                            const std::vector<NodeAddress>& present, TimePoint now);
+                                            const std::vector<NodeAddress>& present, TimePoint now,
+                                            const RestartCheck& check_restart = always_restart);
 
   // Returns true while actors are missing, or will be when the session of an absent node ends.
   bool is_busy() const { return is_busy_; }
@@ -84,9 +86,6 @@ class GOAKT_API Relocation {
 
   // Returns true if actors are missing, including those whose failure has been reported.
   bool has_missing() const { return !missing_.empty(); }
-
-  // Returns the missing actors that are quarantined: their reasons by their names.
-  const std::map<std::string, std::string>& quarantined() const { return quarantined_; }
 
   std::size_t missing_count() const { return missing_.size(); }
 
@@ -156,7 +155,6 @@ class GOAKT_API Relocation {
 
   std::size_t max_bytes_ = kMaxBatchBytes;
   std::unordered_map<std::string, Missing> missing_;
-  std::map<std::string, std::string> quarantined_;
   // The names of the missing actors that are in no batch, in the order of their records.
   std::vector<std::string> due_;
   // The batches that have not been sent, by target. No queue is empty.

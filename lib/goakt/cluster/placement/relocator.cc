@@ -65,7 +65,6 @@ RelocatorStatus Relocator::status(std::size_t examples) const {
 coro::Task<> Relocator::run() {
   for (;;) {
     const Duration interval = co_await step();
-    quarantined_ = is_on_duty() ? relocation_.quarantined().size() : 0;
     co_await wakeup_.wait_for(interval);
   }
 }
@@ -201,12 +200,12 @@ coro::Task<Status> Relocator::read_records() {
   GOAKT_CO_CHECK(co_await register_go_actors(records));
   // Again, because an owner's session may have begun after the first list.
   GOAKT_CO_TRY(sessions_, co_await store_.list(kSessionPrefix));
-  const auto were_quarantined = relocation_.quarantined();
   const std::size_t were_missing = relocation_.missing_count();
-  const auto departed = relocation_.update(records, sessions_, present_, strand_->now());
+  const auto departed =
+      relocation_.update(records, sessions_, present_, strand_->now(), options_.check_restart);
   const bool has_stalled = departed.empty() && relocation_.missing_count() == were_missing;
   if (is_on_duty()) {
-    report_missing(departed, were_quarantined);
+    report_missing(departed);
     if (options_.activate_grain && !is_clearing_grains_) strand_->start(clear_grains());
   } else if (!has_stalled) {
     relocation_.postpone();
@@ -216,17 +215,11 @@ coro::Task<Status> Relocator::read_records() {
   co_return Status();
 }
 
-void Relocator::report_missing(const std::map<NodeAddress, std::size_t>& departed,
-                               const std::map<std::string, std::string>& were_quarantined) {
+void Relocator::report_missing(const std::map<NodeAddress, std::size_t>& departed) {
   for (const auto& [node, count] : departed) {
     options_.log.info("the actors of a node that has left are being started on other nodes",
                       {{"node", id_of(node)}, {"actors", count}});
     options_.on_begun(id_of(node), count);
-  }
-  for (const auto& [name, reason] : relocation_.quarantined()) {
-    if (were_quarantined.contains(name)) continue;
-    options_.log.error("an actor is quarantined", {{"actor", name}, {"reason", reason}});
-    options_.on_quarantined(name, reason);
   }
 }
 

@@ -13,7 +13,6 @@
 #include "goakt/cluster/store/store.h"
 #include "goakt/wire/member_requests.h"
 
-#include <atomic>
 #include <cstddef>
 #include <functional>
 #include <map>
@@ -60,14 +59,13 @@ struct RelocatorOptions {
   // Sends a message to an eager grain of a node that has failed. If it is empty, the records of
   // such nodes' grains are not cleared.
   std::function<void(const GrainId&)> activate_grain = {};
+  RestartCheck check_restart = always_restart;
   Logger log = {};
 
   // Nodes are named by their ids.
   std::function<void(const std::string& departed, std::size_t actors)> on_begun =
       [](const std::string&, std::size_t) {};
   std::function<void(const std::string& name, const std::string& target)> on_relocated =
-      [](const std::string&, const std::string&) {};
-  std::function<void(const std::string& name, const std::string& reason)> on_quarantined =
       [](const std::string&, const std::string&) {};
   // So many actors have not started for kStartFailureReportDelay. They are tried again.
   std::function<void(std::size_t actors)> on_failed = [](std::size_t) {};
@@ -110,9 +108,6 @@ class Relocator {
   // Names at most `examples` actors. Waits for the running task.
   RelocatorStatus status(std::size_t examples) const;
 
-  // Returns the number of quarantined actors, or 0 if another member is responsible.
-  std::size_t quarantined() const { return quarantined_; }
-
  private:
   // The outcome of a request to start actors.
   struct Response {
@@ -145,8 +140,7 @@ class Relocator {
   // Removes the sessions that have ended according to gossip.
   coro::Task<> end_sessions(const std::vector<StoreEntry>& sessions);
   coro::Task<Status> read_records();
-  void report_missing(const std::map<NodeAddress, std::size_t>& departed,
-                      const std::map<std::string, std::string>& were_quarantined);
+  void report_missing(const std::map<NodeAddress, std::size_t>& departed);
   // Lets the actors of GoAkt nodes that have left be relocated like all others, and begins to
   // activate their eager grains.
   coro::Task<Status> adopt_go_actors(std::vector<StoreEntry>& records);
@@ -174,7 +168,6 @@ class Relocator {
   SingletonReporter reporter_;
   PartitionRecovery recovery_;
   Relocation relocation_;
-  std::atomic<std::size_t> quarantined_{0};
   // Of the current step.
   ClusterView view_;
   std::optional<Duration> delay_;

@@ -39,6 +39,17 @@ bool is_record_of_grain(std::string_view bytes) {
          bytes[last_of_length + 1] == kFirstField;
 }
 
+template <class Record>
+void write_takeovers(const Takeovers& takeovers, Record& to) {
+  to.set_takeover_count(takeovers.count);
+  to.set_takeover_time(takeovers.last.time_since_epoch().count());
+}
+
+template <class Record>
+Takeovers read_takeovers(const Record& from) {
+  return {from.takeover_count(), WallTime(Duration(from.takeover_time()))};
+}
+
 std::string encode_grain(const ActorRecord& record) {
   internalpb::Grain grain;
   wire::write_grain(record.address, grain);
@@ -49,6 +60,7 @@ std::string encode_grain(const ActorRecord& record) {
     grain.set_incarnation_id(record.address.incarnation().to_string());
     grain.set_owner_birthdate(record.owner.birthdate);
     grain.set_owner_session(record.owner.number);
+    write_takeovers(record.takeovers, grain);
   }
   return grain.SerializeAsString();
 }
@@ -70,6 +82,7 @@ std::optional<ActorRecord> decode_grain(std::string_view bytes) {
     record.address = *std::move(own);
     record.owner.birthdate = from.owner_birthdate();
     record.owner.number = from.owner_session();
+    record.takeovers = read_takeovers(from);
   }
   return record;
 }
@@ -95,12 +108,6 @@ std::optional<NodeSession> NodeSession::parse(std::string_view text) {
   return session;
 }
 
-Error quarantine_error(const std::string& name) {
-  // Other nodes recognise the code by its text, so the name is only in the hint.
-  return Error(ErrorCode::quarantined)
-      .with_hint("goaktctl quarantine release " + name + ", or goaktctl kill " + name);
-}
-
 void ActorRecord::keep_unknown_fields(const ActorRecord& former) {
   internalpb::Actor from, to;
   if (!from.ParseFromString(former.options) || !to.ParseFromString(options)) return;
@@ -122,9 +129,7 @@ std::string ActorRecord::encode() const {
   if (role) record.set_role(*role);
   record.set_owner_birthdate(owner.birthdate);
   record.set_owner_session(owner.number);
-  record.set_crash_count(crashes.count);
-  record.set_crash_time(crashes.last.time_since_epoch().count());
-  record.set_crash_cause(crashes.cause);
+  write_takeovers(takeovers, record);
   return record.SerializeAsString();
 }
 
@@ -144,7 +149,7 @@ std::optional<ActorRecord> ActorRecord::decode(std::string_view bytes) {
   if (from.has_role()) record.role = from.role();
   record.is_singleton = from.has_singleton();
   record.needs_go = from.has_reliable_delivery();
-  record.crashes = {from.crash_count(), WallTime(Duration(from.crash_time())), from.crash_cause()};
+  record.takeovers = read_takeovers(from);
   from.clear_address();
   from.clear_incarnation_id();
   from.clear_type();
@@ -152,9 +157,8 @@ std::optional<ActorRecord> ActorRecord::decode(std::string_view bytes) {
   from.clear_role();
   from.clear_owner_birthdate();
   from.clear_owner_session();
-  from.clear_crash_count();
-  from.clear_crash_time();
-  from.clear_crash_cause();
+  from.clear_takeover_count();
+  from.clear_takeover_time();
   record.options = from.SerializeAsString();
   return record;
 }

@@ -10,6 +10,7 @@
 #include "goakt/cluster/store/node_address.h"
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -43,26 +44,20 @@ struct NodeSession {
   bool operator==(const NodeSession&) const = default;
 };
 
-// The crashes of processes that an actor has caused (docs/design/020-crashing-actors.md).
-struct Crashes {
-  // Restarts at 1 if the previous crash is older than kCrashWindow.
+// How an actor has come to its node after the failure of another one
+// (docs/design/020-crashing-actors.md).
+struct Takeovers {
+  // 0 if it has not. More than 1 if the previous nodes have failed just after taking it over.
   std::uint32_t count = 0;
+  // By the clock of its node.
   WallTime last = {};
-  // Of the last one, for people: "SIGSEGV while handling shop.Order".
-  std::string cause = {};
-
-  // No node starts the actor, or another one with its name.
-  bool is_quarantined() const { return count >= 2; }
 };
-
-// The error for the name of a quarantined actor.
-GOAKT_API Error quarantine_error(const std::string& name);
 
 // What the cluster stores about an actor: GoAkt's message internalpb.Actor. Additional fields,
 // which GoAkt ignores, name the session of the node that runs the actor.
 //
 // For a grain, the message is internalpb.Grain, and the address is that of wire/grain_message.h.
-// It has no options or crashes, and is not relocatable.
+// It has no options, and is not relocatable.
 struct ActorRecord {
   // With the incarnation of the actor.
   Address address;
@@ -80,7 +75,7 @@ struct ActorRecord {
   // passivation strategy, the record says that the actor is long-lived.
   std::string options = {};
   // The registry sets it.
-  Crashes crashes = {};
+  Takeovers takeovers = {};
   // An endpoint of reliable delivery, which only GoAkt (Go) nodes can run. Set by decode() only.
   bool needs_go = false;
   // See GrainOptions::eager.
@@ -108,6 +103,14 @@ struct ActorRecord {
   // Costs less than decode().
   GOAKT_API static bool is_of_singleton(const std::string& bytes);
 };
+
+// Decides whether the actor of a record whose session has ended may start again now. Does not
+// block. Errors: quarantined, held_off.
+using RestartCheck = std::function<Status(const ActorRecord&)>;
+
+inline Status always_restart(const ActorRecord&) {
+  return {};
+}
 
 // Checks that a valid name of an actor may also be registered in a cluster. GoAkt stores its
 // round-robin counters among the records of actors and grains, so Go nodes would overwrite a record

@@ -19,6 +19,8 @@ inline constexpr std::string_view kSessionPrefix = "goaktd.nodes::";
 inline constexpr std::string_view kMarkerPrefix = "goaktd.marker::";
 // The value identifies the store. The entry is missing if the store is new or has lost its data.
 inline constexpr std::string_view kStoreIdentityKey = "goaktd.store";
+// The value is an encoded CrashLog.
+inline constexpr std::string_view kCrashLogKey = "goaktd.crashes";
 // Members create this entry to find out whether the store accepts writes. Its value has no meaning.
 inline constexpr std::string_view kProbeKey = "goaktd.probe";
 

@@ -21,6 +21,10 @@
 //
 // Invariant: an actor that is scheduled, or a message in a lane, always has a worker that is awake
 // or about to be woken.
+namespace goakt {
+class ReceiveContext;
+}
+
 namespace goakt::internal {
 
 class WorkerPool;
@@ -61,6 +65,7 @@ struct ThreadState {
   Lane* lane = nullptr;
   const MessageType* handling = nullptr;  // what `running` is handling; null in control tasks
   bool has_signal_stack = false;
+  ReceiveContext* context = nullptr;  // has that message, for the crash handler
 };
 
 extern constinit thread_local ThreadState this_thread __attribute__((tls_model("initial-exec")));

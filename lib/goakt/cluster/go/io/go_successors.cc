@@ -1,5 +1,6 @@
 #include "goakt/cluster/go/io/go_successors.h"
 
+#include "goakt/actor/quarantine/quarantine.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/members/io/membership.h"
@@ -26,14 +27,15 @@ constexpr std::size_t kReceivers = 3;
 
 // Returns the records of the node's relocatable actors whose kinds are in `kinds`.
 std::vector<std::string> find_records(Store& store, const NodeAddress& node,
-                                      const std::vector<std::string>& kinds) {
+                                      const std::vector<std::string>& kinds,
+                                      const Quarantine& quarantine) {
   auto entries = coro::block_on([&] { return store.list(kActorPrefix); }, kGoHandOverTimeout);
   std::vector<std::string> records;
   if (!entries) return records;
   for (StoreEntry& entry : *entries) {
     const auto record = ActorRecord::decode(entry.value);
     if (record && record->relocatable && record->owner.node == node &&
-        !record->crashes.is_quarantined() &&
+        quarantine.admit(record->name()) &&
         std::any_of(kinds.begin(), kinds.end(), [&](const std::string& kind) {
           return names::is_same_type(kind, record->kind);
         }))
@@ -86,7 +88,9 @@ void hand_over_to_go_members(const MemberList& membership, remoting::Client& cli
       .remoting_port = self->remoting_port,
       .peers_port = self->peers_port,
       .records = fit_into(client.max_batch_bytes(),
-                          find_records(store, self->remoting_address(), *kinds), log)};
+                          find_records(store, self->remoting_address(), *kinds,
+                                       quarantine_of(client.runtime().system())),
+                          log)};
   if (leaving.records.empty()) return;
   for (const NodeMeta* successor : successors)
     if (const Status told =

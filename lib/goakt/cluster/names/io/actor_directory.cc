@@ -356,15 +356,6 @@ void ActorDirectory::offer_when_stopped(std::string name, Offered done) {
   names->add_offer(std::move(name), std::move(done));
 }
 
-void ActorDirectory::count_crash(const std::string& name, std::string cause,
-                                 std::function<void(Status)> done) {
-  const auto names = this->names();
-  if (!names) return done(unexpected(not_joined()));
-  const NameResolver& resolver = names->resolver();
-  resolver.registry().serve(std::move(done), &Claims::count_crash, name,
-                            resolver.runtime().clock().wall(), std::move(cause));
-}
-
 void ActorDirectory::claim_run(Run run, std::function<void(bool)> done) {
   const auto names = this->names();
   if (names && !names->runs) return done(true);

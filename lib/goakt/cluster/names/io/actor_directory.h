@@ -81,9 +81,6 @@ class GOAKT_API ActorDirectory final : public Directory {
   // name.
   void offer_when_stopped(std::string name, Offered done);
 
-  // See Claims::count_crash().
-  void count_crash(const std::string& name, std::string cause, std::function<void(Status)> done);
-
   // Returns the singletons that have started on this node, without looking at its other actors.
   std::vector<Pid> singletons() const;
 

@@ -385,6 +385,14 @@ void GrainPlacer::forget(const GrainId& id) {
   if (const auto open = protocol()) open->cluster.registry->run(&Lookup::forget_name, id.path());
 }
 
+void GrainPlacer::is_active(const GrainId& id, std::function<void(bool)> done) {
+  const auto open = protocol();
+  if (!open) return done(false);
+  open->cluster.registry->resolve(
+      id.path(),
+      [done = std::move(done)](const Result<Address>& found) { done(found.has_value()); });
+}
+
 bool GrainPlacer::has_newer_member(std::string_view kind, std::string_view type) {
   MutexLock lock(mutex_);
   return protocol_ && protocol_->cluster.states->newer_handles(kind, type);

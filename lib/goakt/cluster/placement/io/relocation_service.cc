@@ -10,6 +10,7 @@
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/cluster/names/io/actor_directory.h"
+#include "goakt/cluster/names/io/crash_check.h"
 #include "goakt/cluster/placement/io/known_members.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/relocator.h"
@@ -71,7 +72,7 @@ RelocatorOptions RelocationService::relocator_options() {
   options.on_relocated = [this](const std::string& name, const std::string& target) {
     cluster_.on_event("actor.relocated", name, "to " + target);
   };
-  options.on_quarantined = std::bind_front(cluster_.on_event, "actor.quarantined");
+  options.check_restart = restart_check_of(quarantine_of(system_));
   options.on_failed = [this](std::size_t actors) { failed_ += actors; };
   options.on_finished = [this](const std::string& departed, const Relocation::Summary& summary) {
     const auto& [address, relocated, failures, lost] = summary;
@@ -104,15 +105,6 @@ RelocatorStatus RelocationService::status(std::size_t examples) const {
 
 void RelocationService::stop() {
   relocator_->close();
-}
-
-Status RelocationService::count_crash(const std::string& name, std::string cause) {
-  return await_call<void>(
-      [&](auto done) { cluster_.directory->count_crash(name, cause, std::move(done)); });
-}
-
-std::size_t RelocationService::quarantined() const {
-  return relocator_->quarantined();
 }
 
 void RelocationService::hand_over_singletons() {

@@ -41,14 +41,7 @@ class GOAKT_API RelocationService {
   // other member can run stay. Blocks.
   void hand_over_singletons();
 
-  // Notes in the record of a top-level actor that it has crashed this process. Blocks until the
-  // store has the record. Errors: those of Claims::count_crash().
-  [[nodiscard]] Status count_crash(const std::string& name, std::string cause);
-
   WaitingActors waiting_actors() const { return WaitingActors(cluster_.store); }
-
-  // See Relocator::quarantined().
-  std::size_t quarantined() const;
 
   // See Relocator::status().
   RelocatorStatus status(std::size_t examples) const;

@@ -30,36 +30,15 @@ Result<std::optional<WaitingActor>> WaitingActors::find(const std::string& name)
   GOAKT_TRY(const auto entry, get(actor_key(name)));
   const auto record = entry ? ActorRecord::decode(entry->value) : std::nullopt;
   if (!record || !record->owner.is_goaktd()) return std::nullopt;
-  if (!record->relocatable && !record->crashes.is_quarantined()) return std::nullopt;
+  if (!record->relocatable) return std::nullopt;
   GOAKT_TRY(const bool is_waiting, has_ended(record->owner));
   if (!is_waiting) return std::nullopt;
   return WaitingActor{*record, *entry};
 }
 
-Result<std::vector<WaitingActor>> WaitingActors::quarantined() const {
-  const auto list = [&](auto done) { store_->list(std::string(kActorPrefix), std::move(done)); };
-  GOAKT_TRY(const auto entries, await_store<std::vector<StoreEntry>>(list));
-  std::vector<WaitingActor> actors;
-  for (const StoreEntry& entry : entries) {
-    const auto record = ActorRecord::decode(entry.value);
-    if (!record || !record->crashes.is_quarantined()) continue;
-    GOAKT_TRY(const bool is_waiting, has_ended(record->owner));
-    if (is_waiting) actors.push_back({*record, entry});
-  }
-  return actors;
-}
-
 Status WaitingActors::remove(const WaitingActor& actor) const {
   return await_applied(
       [&](auto done) { store_->remove(actor.entry.key, unchanged(actor.entry), std::move(done)); });
-}
-
-Status WaitingActors::release(const WaitingActor& actor) const {
-  ActorRecord record = actor.record;
-  record.crashes = {};
-  return await_applied([&](auto done) {
-    store_->replace(actor.entry.key, record.encode(), unchanged(actor.entry), std::move(done));
-  });
 }
 
 Result<std::optional<StoreEntry>> WaitingActors::get(const std::string& key) const {

@@ -9,17 +9,17 @@
 #include <optional>
 #include <string>
 #include <utility>
-#include <vector>
 
 namespace goakt::cluster {
 
-// An actor that is registered but runs on no node: it waits for its relocation, or is quarantined.
+// An actor that is registered but runs on no node: it waits for its relocation, which a
+// quarantine may prevent.
 struct WaitingActor {
   ActorRecord record;
   StoreEntry entry;
 };
 
-// Lets operators find and change such actors. No node owns their records, so any member can do
+// Lets operators find and remove such actors. No node owns their records, so any member can do
 // that in the store, where the relocator finds the result. All calls block, and fail with
 // cluster_quorum if the store does not respond. Thread-safe.
 class GOAKT_API WaitingActors {
@@ -28,15 +28,9 @@ class GOAKT_API WaitingActors {
 
   // Returns nothing if the actor runs or does not exist.
   [[nodiscard]] Result<std::optional<WaitingActor>> find(const std::string& name) const;
-  // Returns the quarantined actors, ordered by name. Reads all records.
-  [[nodiscard]] Result<std::vector<WaitingActor>> quarantined() const;
-
-  // These fail with relocation_in_progress if the record has changed since it was read.
-
-  // Removes the record, so that the actor never starts and its name is free.
+  // Removes the record, so that the actor never starts and its name is free. Fails with
+  // relocation_in_progress if the record has changed since it was read.
   [[nodiscard]] Status remove(const WaitingActor& actor) const;
-  // Forgets the crashes of the actor, which ends its quarantine.
-  [[nodiscard]] Status release(const WaitingActor& actor) const;
 
  private:
   Result<std::optional<StoreEntry>> get(const std::string& key) const;

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/cluster/directory.h"
 #include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/quarantine/quarantine.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/type_names.h"
 #include "goakt/remoting/internal/typed_handlers.h"
@@ -57,6 +58,17 @@ void add_member_requests(Handlers& handlers, LocalNode& node) {
         if (const auto& directory = node.runtime.ports().directory)
           for (const std::string& name : query.names()) directory->forget_name(name);
         return goaktd::v1::ForgetNamesResponse();
+      });
+  handle<goaktd::v1::ShareCrashesRequest>(
+      handlers,
+      [&node](const auto& query,
+              const Request&) -> RequestResult<goaktd::v1::ShareCrashesResponse> {
+        if (!node.options.kinds)
+          return reject(RemoteCode::failed_precondition, Error(ErrorCode::cluster_disabled));
+        if (!node.system.is_running())
+          return reject(RemoteCode::unavailable, Error(ErrorCode::actor_system_not_started));
+        quarantine_of(node.system).merge(CrashLog::decode(query.log()));
+        return goaktd::v1::ShareCrashesResponse();
       });
   handle<PersistPeerStateRequest>(
       handlers,

@@ -1,5 +1,6 @@
 #include "goakt/actor/cluster/move.h"
 #include "goakt/actor/extension.h"
+#include "goakt/actor/quarantine/construction.h"
 #include "goakt/actor/remote/prepared_spawn.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/errors.h"
@@ -91,7 +92,10 @@ template <class Q>
 RequestResult<PreparedSpawn> prepare(const LocalNode& node, const Q& query) {
   if (!node.options.make_actor) return spawn_failure(Error(ErrorCode::type_not_registered));
   SpawnOptions kind;
-  auto recipe = node.options.make_actor(query.actor_type(), kind);
+  const auto make = [&] { return node.options.make_actor(query.actor_type(), kind); };
+  auto recipe = std::is_same_v<Q, RemoteSpawnRequest>
+                    ? construct_actor(node.system, query.actor_name(), query.actor_type(), make)
+                    : make();
   if (!recipe) return spawn_failure(recipe.error());
   GOAKT_REQUEST_TRY(const SpawnOnOptions requested, read_options(node, query, kind));
   if (requested.singleton && !node.options.kinds)
@@ -156,10 +160,11 @@ RequestResult<RemoteSpawnChildResponse> spawn_child(const LocalNode& node, const
 }
 
 // Prepares an actor of a node that has left. Returns why this node cannot run it.
-RequestResult<PreparedSpawn> prepare_relocated(const LocalNode& node,
+RequestResult<PreparedSpawn> prepare_relocated(const LocalNode& node, const std::string& name,
                                                const internalpb::Actor& record) {
   SpawnOptions kind;
-  auto recipe = node.options.make_actor(record.type(), kind);
+  auto recipe = construct_actor(node.system, name, record.type(),
+                                [&] { return node.options.make_actor(record.type(), kind); });
   if (!recipe) return spawn_failure(recipe.error());
   if (record.has_reliable_delivery())
     return reject(RemoteCode::failed_precondition, "goaktd does not support reliable delivery");
@@ -199,7 +204,7 @@ RequestResult<RelocateBatchResponse> relocate(const LocalNode& node,
     // A spawn would wait for the end of that start, and the whole batch with it.
     if (node.runtime.find_starting(name))
       return refuse(std::move(name), "an actor of that name is still starting");
-    auto actor = prepare_relocated(node, record);
+    auto actor = prepare_relocated(node, name, record);
     if (!actor) return refuse(std::move(name), actor.error().message);
     actor->recipe.arrival = std::move(arrival);
     names.push_back(std::move(name));

@@ -1,0 +1,127 @@
+#include "goakt/actor/durability/lone_attempts.h"
+
+#include "goakt/actor/durability/durability.h"
+#include "goakt/actor/grains/grains.h"
+#include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/actor/messages.h"
+#include "goakt/actor/quarantine/screening.h"
+#include "goakt/actor/remote/remote.h"
+#include "goakt/base/limits.h"
+
+#include <chrono>
+#include <cstddef>
+#include <string>
+#include <utility>
+
+namespace goakt::internal {
+
+namespace {
+
+// A poll makes up for the wake-ups that are dropped.
+constexpr std::size_t kMaxLoneAttempts = 16'384;
+// An attempt ends when the grain has handled its messages, or between two of them after the first
+// of these times. After the second, it ends in any case.
+constexpr auto kSufficientAttempt = std::chrono::seconds(1);
+constexpr auto kLongestAttempt = std::chrono::seconds(10);
+constexpr auto kFirstAttemptCheck = std::chrono::milliseconds(2);
+
+}  // namespace
+
+void LoneAttempts::wake(const state::WakeUp& wake_up, Callback<void> done) {
+  const GrainId id(wake_up.id);
+  const Quarantine& quarantine = quarantine_of(system_);
+  if (!wake_up.is_repeated || !quarantine.is_kept()) return send(id, std::move(done));
+  if (const TimePoint now = system_.clock.now();
+      now - known_since_ > kCrashWindow || survived_.size() >= kMaxLoneAttempts) {
+    survived_.clear();
+    known_since_ = now;
+  }
+  const Grains& grains = grains_of(system_);
+  // A grain that is active is merely slow, and one that has been tried fails for another reason.
+  if (grains.find(id) || survived_.contains(id) || grains.find_kind(id.kind()) == nullptr)
+    return send(id, std::move(done));
+  if (Status admitted = quarantine.admit(id.text()); !admitted) return done(std::move(admitted));
+  const auto decide = [this, id, done](bool may_be_active) {
+    workers_(Duration::zero(), [this, id, done, may_be_active] {
+      if (may_be_active) return send(id, done);
+      enqueue(id);
+      done(Status());
+    });
+  };
+  if (const auto& directory = system_.ports.grains)
+    directory->is_active(id, decide);
+  else
+    decide(false);
+}
+
+void LoneAttempts::send(const GrainId& id, Callback<void> done) {
+  if (!system_.running()) return done(fail(ErrorCode::system_shutting_down));
+  RemoteAccess(*system_.facade)
+      .ask_async(id, Message::make<WakeUp>(), {}, state::kWakeInterval,
+                 [done = std::move(done)](Result<Message> reply) {
+                   done(std::move(reply).map([](const Message&) {}));
+                 });
+}
+
+void LoneAttempts::enqueue(const GrainId& id) {
+  if (at_limit(Limit::lone_attempts, line_.size() == kMaxLoneAttempts)) return;
+  if (!waiting_.insert(id).second) return;
+  line_.push_back(id);
+  if (line_.size() == 1) begin_next();
+}
+
+std::function<void()> LoneAttempts::in_attempt(std::function<void()> step, Duration delay) {
+  return [this, workers = workers_, attempt = ended_attempts_, step = std::move(step), delay] {
+    workers(delay, [this, attempt, step] {
+      if (attempt == ended_attempts_) step();
+    });
+  };
+}
+
+void LoneAttempts::begin_next() {
+  if (line_.empty()) return quarantine_of(system_).end_attempt();
+  const GrainId id = line_.front();
+  in_attempt([this, id] { end_attempt(id); }, kLongestAttempt)();
+  quarantine_of(system_).begin_attempt(
+      {.actor = id.text(),
+       .kind = std::string(id.kind()),
+       .cause = "an end without a signal while its durable messages were retried"},
+      in_attempt([this, id] { activate(id); }));
+}
+
+// The note is that of this process, so the grain must start here, whatever its placement. If it
+// cannot, the wake-up finds it a place, or the reason why there is none.
+void LoneAttempts::activate(const GrainId& id) {
+  const auto wake_up = in_attempt([this, id] {
+    const auto fetched = in_attempt([this, id] { await_messages(id, system_.clock.now()); });
+    send(id, [fetched](const Status&) { fetched(); });
+  });
+  if (const auto& directory = system_.ports.grains)
+    directory->activate_here(id, {}, [wake_up](const Result<Pid>&) { wake_up(); });
+  else
+    wake_up();
+}
+
+void LoneAttempts::await_messages(const GrainId& id, TimePoint began) {
+  const Pid grain = grains_of(system_).find(id);
+  if (!grain) return end_attempt(id);
+  post(grain, [began, end = in_attempt([this, id] { end_attempt(id); })](Cell& cell) {
+    const Durability* const durability = durability_of(cell);
+    const bool has_more = durability != nullptr && durability->owes_messages() &&
+                          cell.system->clock.now() < began + kSufficientAttempt;
+    if (!has_more && (cell.masked & kMaskAwaiting) == 0) end();
+  });
+  in_attempt([this, id, began] { await_messages(id, began); },
+             kFirstAttemptCheck + (system_.clock.now() - began) / 4)();
+}
+
+void LoneAttempts::end_attempt(const GrainId& id) {
+  ++ended_attempts_;
+  survived_.insert(id);
+  waiting_.erase(id);
+  line_.pop_front();
+  begin_next();
+}
+
+}  // namespace goakt::internal

@@ -1,0 +1,35 @@
+#include "goakt/actor/quarantine/construction.h"
+
+#include "goakt/actor/internal/dispatch/worker_pool.h"
+
+#include <utility>
+
+namespace goakt {
+
+namespace {
+
+// With this model, a signal handler can read it.
+constinit thread_local const Construction* innermost_construction
+    __attribute__((tls_model("initial-exec"))) = nullptr;
+
+}  // namespace
+
+Construction::Construction(std::string_view its_parent, std::string_view its_name,
+                           std::string_view its_kind)
+    : parent(its_parent),
+      name(its_name),
+      kind(its_kind),
+      outer_(std::exchange(innermost_construction, this)),
+      turn_(internal::this_thread.running) {}
+
+Construction::~Construction() {
+  innermost_construction = outer_;
+}
+
+const Construction* Construction::current() noexcept {
+  const Construction* const innermost = innermost_construction;
+  return innermost != nullptr && innermost->turn_ == internal::this_thread.running ? innermost
+                                                                                   : nullptr;
+}
+
+}  // namespace goakt

@@ -1,0 +1,44 @@
+#pragma once
+
+#include "goakt/actor/quarantine/quarantine.h"
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+
+#include <string_view>
+
+namespace goakt {
+
+// While it exists, its thread runs the constructor of a top-level actor or a grain, which has no
+// control block yet that a crash could be blamed on. The texts must outlive it.
+class GOAKT_API Construction {
+ public:
+  // For a grain, `parent` and `name` are the parts of GrainId::path(). Otherwise `parent` is empty.
+  Construction(std::string_view its_parent, std::string_view its_name, std::string_view its_kind);
+  ~Construction();
+  Construction(const Construction&) = delete;
+  Construction& operator=(const Construction&) = delete;
+
+  // Returns null if there is none, or if the constructor has let another actor run.
+  // Async-signal-safe.
+  static const Construction* current() noexcept;
+
+  const std::string_view parent;
+  const std::string_view name;
+  const std::string_view kind;
+
+ private:
+  const Construction* const outer_;
+  const void* const turn_;  // the actor in whose turn it has begun
+};
+
+// Returns the Result of `make`, which runs the constructor of that top-level actor, unless the
+// actor must not start. Further errors: quarantined, held_off.
+template <class Make>
+auto construct_actor(const ActorSystem& system, std::string_view name, std::string_view kind,
+                     const Make& make) -> decltype(make()) {
+  GOAKT_CHECK(quarantine_of(system).admit(name));
+  const Construction blamed({}, name, kind);
+  return make();
+}
+
+}  // namespace goakt

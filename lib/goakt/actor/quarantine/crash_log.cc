@@ -1,0 +1,236 @@
+#include "goakt/actor/quarantine/crash_log.h"
+
+#include "goakt/base/backoff.h"
+#include "goakt/base/formats/json.h"
+#include "goakt/base/limits.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+namespace goakt {
+
+namespace {
+
+// The shortest delay of actors whose last processes have all ended just after taking them over.
+constexpr ExponentialBackoff kTakeoverBackoff{std::chrono::seconds(5), std::chrono::minutes(5)};
+
+// These bound what a peer or a damaged file can cause.
+constexpr std::size_t kMaxNoteText = 400;
+constexpr std::uint64_t kMaxNoteTime = 7'000'000'000'000'000'000;
+constexpr std::uint64_t kMaxNoteTakeovers = 1'000;
+
+std::string type_name_of(const Blame& blame) {
+  return "message/" + blame.kind + "/" + blame.message_type;
+}
+
+std::string node_name_of(const CrashNote& note) {
+  return "node/" + note.process.node;
+}
+
+bool is_crash(const CrashNote& note) {
+  return note.has_ended && note.blame;
+}
+
+bool counts_for_actor(const CrashNote& note) {
+  return is_crash(note) && !note.is_actor_released;
+}
+
+bool counts_for_type(const CrashNote& note) {
+  return is_crash(note) && !note.is_type_released && !note.blame->message_type.empty();
+}
+
+bool is_within_window(const CrashNote& a, const CrashNote& b) {
+  return std::chrono::abs(a.time - b.time) <= kCrashWindow;
+}
+
+WallTime end_of_hold_off(const CrashNote& note, const std::string& here) {
+  return note.is_back || note.process.node == here ? WallTime() : note.time + kHoldOff;
+}
+
+Json note_json(const CrashNote& note) {
+  Json json = {{"node", note.process.node},
+               {"birthdate", note.process.birthdate},
+               {"sequence", note.sequence},
+               {"time", note.time.time_since_epoch().count()},
+               {"takeovers", note.takeovers},
+               {"takeoversSince", note.takeovers_since.time_since_epoch().count()},
+               {"ended", note.has_ended},
+               {"back", note.is_back},
+               {"actorReleased", note.is_actor_released},
+               {"typeReleased", note.is_type_released},
+               {"takeoversReleased", note.are_takeovers_released}};
+  if (const auto& blame = note.blame) {
+    json.set("actor", blame->actor).set("kind", blame->kind).set("type", blame->message_type);
+    json.set("digest", blame->digest).set("cause", blame->cause);
+  }
+  return json;
+}
+
+std::optional<CrashNote> note_of(const Json& json) {
+  const auto text = [&](std::string_view key) { return json.text(key).substr(0, kMaxNoteText); };
+  const auto nanoseconds = [&](std::string_view key) {
+    return static_cast<std::int64_t>(std::min(json.count(key).value_or(0), kMaxNoteTime));
+  };
+  CrashNote note{.process = {text("node"), nanoseconds("birthdate")},
+                 .sequence = json.count("sequence").value_or(0),
+                 .time = WallTime(Duration(nanoseconds("time"))),
+                 .takeovers = static_cast<std::uint32_t>(
+                     std::min(json.count("takeovers").value_or(0), kMaxNoteTakeovers)),
+                 .takeovers_since = WallTime(Duration(nanoseconds("takeoversSince"))),
+                 .has_ended = json.is_true("ended"),
+                 .is_back = json.is_true("back"),
+                 .is_actor_released = json.is_true("actorReleased"),
+                 .is_type_released = json.is_true("typeReleased"),
+                 .are_takeovers_released = json.is_true("takeoversReleased")};
+  if (note.process.node.empty() || note.sequence == 0) return std::nullopt;
+  if (!text("actor").empty())
+    note.blame = Blame{text("actor"), text("kind"), text("type"), text("digest"), text("cause")};
+  return note;
+}
+
+}  // namespace
+
+std::string Verdict::describe() const {
+  const std::string& node = note.process.node;
+  if (scope == Scope::takeovers)
+    return name + " has ended just after it had taken over actors, which are held off";
+  const std::string crash = " (" + note.blame->cause + ", on " + node + ")";
+  if (scope == Scope::type) return name + " is held off after crashes of two actors" + crash;
+  if (scope == Scope::message)
+    return name + " is held off for new actors if it equals the message of a crash" + crash;
+  return name + (until ? " is held off after a crash" : " is quarantined after two crashes") +
+         crash;
+}
+
+Error Verdict::error() const {
+  // Other nodes recognise the code by its text, so the rest is in the hint.
+  const char* const advice = !until                 ? "; after a repair, run"
+                             : scope == Scope::type ? "; try again within 10 minutes, or run"
+                                                    : "; try again when that node is back, or run";
+  return Error(until ? ErrorCode::held_off : ErrorCode::quarantined)
+      .with_hint(describe() + advice + " goaktctl quarantine release " + name);
+}
+
+const CrashNote* CrashLog::find(const NodeProcess& process) const {
+  const auto found = std::ranges::find(notes_, process, &CrashNote::process);
+  return found != notes_.end() ? &*found : nullptr;
+}
+
+void CrashLog::add(const CrashNote& note) {
+  const auto known = std::ranges::lower_bound(notes_, note.process, {}, &CrashNote::process);
+  if (known == notes_.end() || known->process != note.process) {
+    notes_.insert(known, note);
+  } else if (known->sequence < note.sequence) {
+    *known = note;
+  } else if (known->sequence == note.sequence) {
+    for (const auto mark :
+         {&CrashNote::has_ended, &CrashNote::is_back, &CrashNote::is_actor_released,
+          &CrashNote::is_type_released, &CrashNote::are_takeovers_released})
+      (*known).*mark = (*known).*mark || note.*mark;
+  }
+}
+
+void CrashLog::merge(const CrashLog& other) {
+  for (const CrashNote& note : other.notes_) add(note);
+}
+
+void CrashLog::release(std::string_view name) {
+  for (CrashNote& note : notes_) {
+    if (!note.has_ended) continue;
+    if (node_name_of(note) == name) note.are_takeovers_released = true;
+    if (note.blame && note.blame->actor == name) note.is_actor_released = true;
+    if (note.blame && type_name_of(*note.blame) == name) note.is_type_released = true;
+  }
+}
+
+bool CrashLog::is_repeated(const CrashNote& note, bool (*counts)(const CrashNote&)) const {
+  return counts(note) && std::ranges::any_of(notes_, [&](const CrashNote& other) {
+           return other.process != note.process && counts(other) &&
+                  other.blame->actor == note.blame->actor && is_within_window(note, other);
+         });
+}
+
+void CrashLog::prune(WallTime now) {
+  struct Ranked {
+    bool is_quarantine;
+    CrashNote note;
+  };
+
+  // A quarantine that was released stays, too, or an outdated copy would bring it back.
+  std::vector<Ranked> kept;
+  for (const CrashNote& note : notes_)
+    if (note.time > now - 2 * kCrashWindow || is_repeated(note, is_crash))
+      kept.push_back({is_repeated(note, counts_for_actor), note});
+  std::ranges::stable_sort(kept, std::ranges::greater(), [](const Ranked& one) {
+    return std::tuple(one.is_quarantine, one.note.time);
+  });
+  if (at_limit(Limit::crash_notes, kept.size() > kMaxNotes))
+    kept.erase(kept.begin() + kMaxNotes, kept.end());
+  notes_.clear();
+  for (const Ranked& one : kept) add(one.note);
+}
+
+std::vector<Verdict> CrashLog::verdicts(const std::string& here, WallTime now) const {
+  using Scope = Verdict::Scope;
+  std::vector<Verdict> found;
+  const auto add_verdict = [&](Verdict verdict) {
+    if (!verdict.until || *verdict.until > now) found.push_back(std::move(verdict));
+  };
+  for (const CrashNote& note : notes_) {
+    if (note.has_ended && note.takeovers != 0 && !note.are_takeovers_released)
+      add_verdict({Scope::takeovers, node_name_of(note),
+                   end_of_takeover_delay(note, note.takeovers, here), note});
+    if (counts_for_actor(note)) {
+      std::optional<WallTime> until;
+      if (!is_repeated(note, counts_for_actor)) until = end_of_hold_off(note, here);
+      add_verdict({Scope::actor, note.blame->actor, until, note});
+    }
+    if (!counts_for_type(note)) continue;
+    const std::string type = type_name_of(*note.blame);
+    const auto is_of_another_actor = [&](const CrashNote& other) {
+      return counts_for_type(other) && other.time <= note.time && is_within_window(note, other) &&
+             other.blame->actor != note.blame->actor && type_name_of(*other.blame) == type;
+    };
+    if (std::ranges::any_of(notes_, is_of_another_actor))
+      add_verdict({Scope::type, type, note.time + kCrashWindow, note});
+    else if (!note.blame->digest.empty())
+      add_verdict({Scope::message, type, end_of_hold_off(note, here), note});
+  }
+  // Of those with one name, the one that reaches furthest comes first, and covers the others. Only
+  // the verdicts on processes of one node can concern different actors.
+  std::ranges::sort(found, [](const Verdict& a, const Verdict& b) {
+    const WallTime never = WallTime::max();
+    return std::tuple(a.name, a.scope, b.until.value_or(never), b.note.time) <
+           std::tuple(b.name, b.scope, a.until.value_or(never), a.note.time);
+  });
+  const auto covered = std::ranges::unique(found, [](const Verdict& a, const Verdict& b) {
+    return a.name == b.name && (a.scope == Scope::actor || a.scope == Scope::type);
+  });
+  found.erase(covered.begin(), covered.end());
+  return found;
+}
+
+std::string CrashLog::encode() const {
+  Json json = Json::array();
+  for (const CrashNote& note : notes_) json.push_back(note_json(note));
+  return json.dump();
+}
+
+CrashLog CrashLog::decode(std::string_view text) {
+  constexpr std::size_t kMaxBytes = std::size_t{1} << 20;
+  CrashLog log;
+  if (text.size() > kMaxBytes) return log;
+  const Result<Json> json = Json::parse(text);
+  if (!json) return log;
+  for (const Json& item : json->items())
+    if (const auto note = note_of(item); note && log.notes_.size() < kMaxNotes) log.add(*note);
+  return log;
+}
+
+WallTime end_of_takeover_delay(const CrashNote& note, std::uint32_t count,
+                               const std::string& here) {
+  return std::max<WallTime>(note.time + kTakeoverBackoff.after(count), end_of_hold_off(note, here));
+}
+
+}  // namespace goakt

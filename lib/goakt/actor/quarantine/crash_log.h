@@ -1,0 +1,141 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+// What is known about the ends of processes, and what follows from it
+// (docs/design/020-crashing-actors.md).
+namespace goakt {
+
+// Two crashes within this time are a repetition. A type of message is then refused for as long.
+inline constexpr Duration kCrashWindow = std::chrono::minutes(10);
+// After a first crash, the other nodes wait this long for the crashed one to return.
+inline constexpr Duration kHoldOff = std::chrono::minutes(1);
+
+// One run of a node.
+struct NodeProcess {
+  std::string node;            // its remoting address
+  std::int64_t birthdate = 0;  // in nanoseconds since 1970
+
+  auto operator<=>(const NodeProcess&) const = default;
+};
+
+// The code that has ended a process.
+struct Blame {
+  // The top-level actor, or GrainId::text() of the grain, that the code belongs to.
+  std::string actor;
+  // Of the actor whose code it is, which may be a child.
+  std::string kind = {};
+  // Empty outside of handlers, and for the messages of the runtime.
+  std::string message_type = {};
+  // Identifies the message if the actor had no history, so that the message alone may be the cause.
+  std::string digest = {};
+  // For people: "SIGSEGV while handling shop.Order".
+  std::string cause = {};
+
+  bool operator==(const Blame&) const = default;
+};
+
+// What a process has noted about itself. It notes a crash before it dies. It also notes risky work
+// in advance, which it withdraws if it survives, because SIGKILL leaves no time for anything.
+struct CrashNote {
+  NodeProcess process;
+  // Counts its changes, and `time` is that of the last one.
+  std::uint64_t sequence = 0;
+  WallTime time = {};
+  std::optional<Blame> blame = {};
+  // Unless `takeovers` is 0, it has been taking over actors of failed nodes since that time. The
+  // number is the highest Takeovers::count among them.
+  std::uint32_t takeovers = 0;
+  WallTime takeovers_since = {};
+
+  // Any node may set the rest, which applies to this sequence number only.
+
+  // Until then, the note has no consequences.
+  bool has_ended = false;
+  // A later process of the node is ready.
+  bool is_back = false;
+  // An operator has released the actor, the type of message, or the actors that were taken over.
+  bool is_actor_released = false;
+  bool is_type_released = false;
+  bool are_takeovers_released = false;
+
+  bool is_open() const { return !has_ended && (blame || takeovers != 0); }
+
+  bool operator==(const CrashNote&) const = default;
+};
+
+// Something that must not run now.
+struct Verdict {
+  enum class Scope : std::uint8_t {
+    actor,      // It does not start.
+    type,       // No actor of the kind gets a message of the type.
+    message,    // No actor of the kind that has no history gets a message with the digest.
+    takeovers,  // The actors that the process had just taken over do not start.
+  };
+
+  Scope scope = Scope::actor;
+  // By which operators release it: the actor, message/KIND/TYPE, or node/ADDRESS.
+  std::string name;
+  // When it ends at the latest. Nothing stands for a quarantine, which only an operator ends.
+  std::optional<WallTime> until;
+  // Of the last crash.
+  CrashNote note;
+
+  // Returns a sentence that begins with the name.
+  GOAKT_API std::string describe() const;
+  // Returns quarantined or held_off.
+  GOAKT_API Error error() const;
+};
+
+// The notes of all processes of a cluster, as far as they matter. Copies that have been changed
+// independently can be merged in any order. Plain value.
+class GOAKT_API CrashLog {
+ public:
+  static constexpr std::size_t kMaxNotes = 256;
+
+  // Ordered by process.
+  const std::vector<CrashNote>& notes() const { return notes_; }
+
+  // Returns null if the process has no note.
+  const CrashNote* find(const NodeProcess& process) const;
+
+  // Takes the note if it is the latest of its process, or its marks if it is that already.
+  void add(const CrashNote& note);
+  void merge(const CrashLog& other);
+  // Ends the verdicts of that name, and forgets the crashes that have led to them.
+  void release(std::string_view name);
+  // Drops the notes that can no longer matter and, beyond kMaxNotes, those that matter least.
+  void prune(WallTime now);
+
+  // Returns what applies on the node `here`, ordered by name. That node does not wait for itself.
+  std::vector<Verdict> verdicts(const std::string& here, WallTime now) const;
+
+  std::string encode() const;
+  // Leaves out what is invalid.
+  static CrashLog decode(std::string_view text);
+
+  bool operator==(const CrashLog&) const = default;
+
+ private:
+  // Returns true if another note blames the same actor within kCrashWindow. `counts` selects them.
+  bool is_repeated(const CrashNote& note, bool (*counts)(const CrashNote&)) const;
+
+  std::vector<CrashNote> notes_;
+};
+
+// Returns when an actor may start again that the process of `note` had just taken over, for the
+// `count`th time in a row.
+GOAKT_API WallTime end_of_takeover_delay(const CrashNote& note, std::uint32_t count,
+                                         const std::string& here);
+
+}  // namespace goakt

@@ -1,0 +1,110 @@
+#pragma once
+
+#include "goakt/actor/quarantine/crash_log.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace goakt {
+
+class ActorSystem;
+
+// The crash log of a node, and the verdicts that follow from it. The runtime asks it before it runs
+// the code of an actor; the node stores the log and shares it (node/crash_keeper.h).
+// Thread-safe, and no function blocks.
+class GOAKT_API Quarantine {
+ public:
+  using Done = std::function<void()>;
+
+  // What stores the log. No function may block.
+  struct Keeper {
+    std::string here;  // the remoting address of this node
+    // Called after each change of the log.
+    std::function<void()> on_change;
+    // Calls its argument, which may be empty, when all that can be reached have the log.
+    std::function<void(Done)> share;
+    // See the functions of the same names.
+    std::function<void(Blame, Done)> begin_attempt;
+    std::function<void()> end_attempt;
+  };
+
+  // `has_verdicts_on_messages` is called under a lock, after each change of the verdicts.
+  Quarantine(const Clock& clock, std::function<void(bool)> has_verdicts_on_messages);
+
+  // Call it once, before the system starts.
+  void open(Keeper keeper) { keeper_ = std::move(keeper); }
+
+  // Returns false if the log ends with the process, as in programs that embed the library.
+  bool is_kept() const { return keeper_.share != nullptr; }
+
+  // From `done` until the next call of either function, the end of this process counts as a crash
+  // of that actor. `done` is not called while the node stops. Both require is_kept().
+  void begin_attempt(Blame blame, Done done) {
+    keeper_.begin_attempt(std::move(blame), std::move(done));
+  }
+
+  void end_attempt() { keeper_.end_attempt(); }
+
+  // -- The log
+
+  CrashLog log() const;
+  // Applies a change, which must not call this object.
+  void change(const std::function<void(CrashLog&)>& apply);
+  void merge(const CrashLog& other);
+  // Has no effect unless the process has left an open note.
+  void note_end(const NodeProcess& process);
+  // Returns true if the process has ended just after taking over an actor at that time.
+  bool was_taken_over_last(const NodeProcess& process, WallTime time) const;
+  // See CrashLog::release. Returns at once, and calls `done` when other nodes know it, too.
+  void release(std::string_view name, Done done);
+  // Drops the verdicts that have expired. Until then they have no effect, but cost time.
+  void refresh();
+
+  // -- The verdicts. Errors: quarantined, held_off.
+
+  std::vector<Verdict> verdicts() const;
+
+  bool is_empty() const { return !has_verdicts_.load(std::memory_order_acquire); }
+
+  // For a top-level actor or a GrainId::text().
+  [[nodiscard]] Status admit(std::string_view actor) const;
+  // `digest` returns that of the message, or an empty text if its receiver has a history.
+  [[nodiscard]] Status admit_message(std::string_view kind, std::string_view type,
+                                     const std::function<std::string()>& digest) const;
+  // For an actor that `process`, which has ended, took over at `time` for the `count`th time in a
+  // row.
+  [[nodiscard]] Status admit_taken_over(const NodeProcess& process, std::uint32_t count,
+                                        WallTime time) const;
+
+ private:
+  using Verdicts = std::shared_ptr<const std::vector<Verdict>>;
+
+  Verdicts current() const;
+  bool applies(const Verdict& verdict) const;
+  void judge() GOAKT_REQUIRES(mutex_);
+
+  const Clock& clock_;
+  const std::function<void(bool)> has_verdicts_on_messages_;
+  Keeper keeper_;
+  std::atomic<bool> has_verdicts_{false};
+  // Has a bit for each type with a verdict, so that most other messages need no lock.
+  std::atomic<std::uint64_t> types_{0};
+
+  mutable Mutex mutex_;
+  CrashLog log_ GOAKT_GUARDED_BY(mutex_);
+  Verdicts verdicts_ GOAKT_GUARDED_BY(mutex_) = std::make_shared<const std::vector<Verdict>>();
+};
+
+GOAKT_API Quarantine& quarantine_of(const ActorSystem& system);
+
+}  // namespace goakt

@@ -1,0 +1,37 @@
+#pragma once
+
+#include "goakt/actor/internal/hooks.h"
+#include "goakt/actor/quarantine/quarantine.h"
+#include "goakt/base/result.h"
+#include "goakt/message/envelope.h"
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace goakt::internal {
+
+class System;
+
+// Applies the verdicts of the Quarantine to the actors of a system.
+class Screening final : public QuarantineHooks {
+ public:
+  explicit Screening(System& system);
+
+  Status admit_actor(std::string_view name) const override { return quarantine.admit(name); }
+
+  Status admit_message(const Cell& cell, const Envelope& message) const override;
+
+  Quarantine quarantine;
+};
+
+Quarantine& quarantine_of(const System& system);
+
+// Returns false if the actor is like a new one of its kind: it has no stored state or, if it is not
+// durable, has handled no messages besides the last `current` ones. Async-signal-safe.
+bool has_history(const Cell& cell, std::uint64_t current) noexcept;
+
+// Returns a hash of the content, or an empty text if it is no protobuf message.
+std::string digest_of_message(const Envelope& message);
+
+}  // namespace goakt::internal

@@ -1,0 +1,326 @@
+#include "goakt/node/crash_keeper.h"
+
+#include "goakt/base/async/pending_call.h"
+#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/names/io/crash_check.h"
+#include "goakt/cluster/store/keys.h"
+#include "goakt/cluster/store/store.h"
+#include "goakt/cluster/timing.h"
+#include "goakt/wire/member_requests.h"
+
+#include <algorithm>
+#include <chrono>
+#include <filesystem>
+#include <fstream>
+#include <future>
+#include <sstream>
+#include <system_error>
+#include <vector>
+
+namespace goakt::node {
+
+namespace {
+
+WallTime wall_time() {
+  return SystemClock::instance().wall();
+}
+
+std::string read_crash_file(const std::string& path) {
+  std::ostringstream text;
+  if (const std::ifstream file(path); file) text << file.rdbuf();
+  return text.str();
+}
+
+// The file has to outlast the process, not the machine, so it is not synchronized.
+bool replace_crash_file(const std::filesystem::path& path, const std::string& text) {
+  std::error_code error;
+  std::filesystem::create_directories(path.parent_path(), error);
+  const std::string draft = path.string() + ".new";
+  std::ofstream file(draft, std::ios::trunc);
+  file << text;
+  file.close();
+  if (file) std::filesystem::rename(draft, path, error);
+  return file && !error;
+}
+
+}  // namespace
+
+CrashKeeper::CrashKeeper(Quarantine& quarantine, NodeProcess self, std::string file, Logger log,
+                         observe::AddEvent add_event, std::function<void()> on_verdicts)
+    : quarantine_(quarantine),
+      file_(std::move(file)),
+      log_(std::move(log)),
+      add_event_(std::move(add_event)),
+      on_verdicts_(std::move(on_verdicts)),
+      strand_(std::make_shared<coro::Strand>(SystemClock::instance(), thread_.executor())),
+      own_{.process = std::move(self)},
+      in_file_(read_crash_file(file_)) {
+  // The quarantine outlives this object, but a closed strand runs nothing.
+  const auto post = [strand = strand_](Step step) {
+    strand->after(Duration::zero(), std::move(step));
+  };
+  Quarantine::Keeper keeper;
+  keeper.here = own_.process.node;
+  keeper.on_change = [this, post] { post([this] { review(); }); };
+  keeper.share = [this, post](const Step& done) {
+    post([this, done] { share({.on_shared = done}); });
+  };
+  keeper.begin_attempt = [this, post](const Blame& blame, const Step& done) {
+    post([this, blame, done] { begin_attempt(blame, done); });
+  };
+  keeper.end_attempt = [this, post] { post([this] { end_attempt(); }); };
+  quarantine_.open(std::move(keeper));
+  strand_->run([this] {
+    quarantine_.merge(CrashLog::decode(in_file_));
+    review();
+  });
+}
+
+CrashKeeper::~CrashKeeper() {
+  close();
+}
+
+void CrashKeeper::close() {
+  strand_->close();
+  thread_.stop();
+}
+
+void CrashKeeper::await(Duration limit, std::function<void(Step)> begin) {
+  const auto outcome = begin_call<void>([&](auto done) {
+    strand_->after(Duration::zero(), [begin, done] { begin([done] { done(Status()); }); });
+  });
+  static_cast<void>(outcome.wait_for(limit));
+}
+
+// -- The life of the process
+
+void CrashKeeper::join(Cluster cluster) {
+  // The members that are absent may have written to the store just before.
+  const auto catch_up = [this](const Step& done) {
+    share({.on_stored = [this, done] {
+      note_absent_members();
+      review();
+      if (done) done();
+    }});
+  };
+  await(cluster::kCrashCountTimeout, [this, cluster, catch_up](const Step& done) {
+    cluster_ = cluster;
+    catch_up(done);
+  });
+  cluster.members->on_change([strand = strand_, catch_up] {
+    strand->after(Duration::zero(), [catch_up] { catch_up(Step()); });
+  });
+}
+
+void CrashKeeper::note_ready() {
+  strand_->after(Duration::zero(), [this] {
+    is_ready_ = true;
+    review();
+  });
+}
+
+void CrashKeeper::note_crash(Blame blame) {
+  await(cluster::kCrashCountTimeout, [this, blame = std::move(blame)](const Step& done) {
+    // The cause is known, so the actors that were taken over are innocent.
+    own_ = {.process = own_.process, .sequence = own_.sequence, .blame = blame, .has_ended = true};
+    publish_note({.on_shared = done});
+  });
+}
+
+void CrashKeeper::note_stop() {
+  await(std::chrono::seconds(1), [this](const Step& done) {
+    is_stopping_ = true;
+    if (!own_.is_open()) return done();
+    own_.blame.reset();
+    own_.takeovers = 0;
+    publish_note({.on_shared = done});
+  });
+}
+
+// -- Risky work
+
+void CrashKeeper::begin_attempt(const Blame& blame, const Step& done) {
+  if (is_stopping_ || own_.has_ended) return;
+  own_.blame = blame;
+  publish_note({.on_stored = done});
+}
+
+void CrashKeeper::end_attempt() {
+  if (!own_.is_open() || !own_.blame) return;
+  own_.blame.reset();
+  publish_note({});
+}
+
+void CrashKeeper::take_over(cluster::ActorRecord former, Callback<cluster::Takeovers> done) {
+  strand_->after(Duration::zero(), [this, former = std::move(former), done = std::move(done)] {
+    strand_->start(note_takeover(former, done));
+  });
+}
+
+coro::Task<> CrashKeeper::note_takeover(cluster::ActorRecord former,
+                                        Callback<cluster::Takeovers> done) {
+  const bool is_in_a_row =
+      quarantine_.was_taken_over_last(cluster::process_of(former.owner), former.takeovers.last);
+  const cluster::Takeovers next{is_in_a_row ? former.takeovers.count + 1 : 1, wall_time()};
+  if (is_stopping_ || own_.has_ended)
+    co_return strand_->reply<cluster::Takeovers>(std::move(done), next);
+  probation_end_ = strand_->now() + cluster::kTakeoverProbation;
+  if (own_.takeovers == 0) {
+    own_.takeovers_since = next.last;
+    strand_->start(end_probation());
+  }
+  // The delay counts from the time of the note, which a long relocation therefore renews.
+  if (next.count > own_.takeovers || next.last - own_.time > cluster::kTakeoverProbation) {
+    own_.takeovers = std::max(own_.takeovers, next.count);
+    awaited_ = own_.sequence + 1;
+    const Step go_on = [this, sequence = awaited_] {
+      if (awaited_ != sequence) return;
+      awaited_ = 0;
+      stored_.notify(*strand_);
+    };
+    strand_->after(cluster::kTakeoverNoteTimeout, go_on);
+    publish_note({.on_shared = go_on, .failed = former.owner.node});
+  }
+  if (awaited_ != 0) {
+    co_await stored_;
+    probation_end_ = strand_->now() + cluster::kTakeoverProbation;
+  }
+  strand_->reply<cluster::Takeovers>(std::move(done), next);
+}
+
+coro::Task<> CrashKeeper::end_probation() {
+  while (strand_->now() < probation_end_) co_await strand_->sleep(probation_end_ - strand_->now());
+  if (std::exchange(own_.takeovers, 0) != 0) publish_note({});
+}
+
+// -- Sharing
+
+void CrashKeeper::publish_note(Waiting waiting) {
+  ++own_.sequence;
+  own_.time = wall_time();
+  quarantine_.change([this](CrashLog& log) { log.add(own_); });
+  share(std::move(waiting));
+}
+
+void CrashKeeper::share(Waiting waiting) {
+  write_file();
+  if (cluster_) return strand_->start(share_with_cluster(std::move(waiting)));
+  if (waiting.on_stored) waiting.on_stored();
+  if (waiting.on_shared) waiting.on_shared();
+}
+
+coro::Task<> CrashKeeper::share_with_cluster(Waiting waiting) {
+  std::vector<coro::Pending<Status>> responses;
+  if (const CrashLog log = quarantine_.log(); !log.notes().empty()) {
+    const wire::ShareCrashes request{log.encode()};
+    for (const cluster::NodeMeta& peer : cluster_->members->peers()) {
+      if (!peer.goaktd) continue;
+      const cluster::NodeAddress node = peer.remoting_address();
+      auto response =
+          cluster_->peers->call(node, request, cluster::kCrashShareTimeout).on(*strand_);
+      if (node != waiting.failed) responses.push_back(std::move(response));
+    }
+  }
+  const Status stored = co_await merge_with_store();
+  if (waiting.on_stored) waiting.on_stored();
+  bool is_complete = stored.has_value();
+  for (auto& response : responses) {
+    const Status received = co_await response;
+    is_complete = is_complete && received.has_value();
+  }
+  if (waiting.on_shared) waiting.on_shared();
+  if (is_complete || std::exchange(is_retry_due_, true)) co_return;
+  co_await strand_->sleep(cluster::kCrashShareInterval);
+  is_retry_due_ = false;
+  if (!is_stopping_) share({});
+}
+
+coro::Task<Status> CrashKeeper::merge_with_store() {
+  constexpr int kAttempts = 10;
+  if (!cluster_->store) co_return Status();
+  const std::string key(cluster::kCrashLogKey);
+  GOAKT_CO_TRY(const auto found, co_await cluster_->store->get(key));
+  cluster::StoreEntry entry = found.value_or(cluster::StoreEntry());
+  for (int attempt = 0; attempt < kAttempts; ++attempt) {
+    const CrashLog stored = CrashLog::decode(entry.value);
+    quarantine_.merge(stored);
+    const CrashLog log = quarantine_.log();
+    if (log == stored || log.notes().empty()) co_return Status();
+    auto request = cluster_->store->put(key, log.encode(), cluster::Expected(entry.version));
+    GOAKT_CO_TRY(const cluster::StoreWrite written, co_await request);
+    if (written.applied) co_return Status();
+    entry = written.entry;
+  }
+  co_return fail(ErrorCode::request_timeout, "other members keep changing the crash log");
+}
+
+// A process that is only out of reach withdraws its note later, which undoes this.
+void CrashKeeper::note_absent_members() {
+  std::set<std::string> present{own_.process.node};
+  for (const cluster::NodeMeta& peer : cluster_->members->peers())
+    present.insert(peer.remoting_address().text());
+  const CrashLog log = quarantine_.log();
+  for (const CrashNote& note : log.notes())
+    if (!present.contains(note.process.node)) quarantine_.note_end(note.process);
+}
+
+// -- Consequences
+
+void CrashKeeper::review() {
+  bool has_marked = false;
+  quarantine_.change([&](CrashLog& log) {
+    for (CrashNote note : std::vector(log.notes())) {
+      if (note.process.node != own_.process.node || note.process == own_.process) continue;
+      if (!note.is_open() && (!note.has_ended || note.is_back || !is_ready_)) continue;
+      note.has_ended = true;
+      note.is_back = is_ready_;
+      log.add(note);
+      has_marked = true;
+    }
+  });
+  if (has_marked) share({});
+  write_file();
+  report_verdicts();
+}
+
+// Most nodes never need the file, so they do not create it.
+void CrashKeeper::write_file() {
+  const CrashLog log = quarantine_.log();
+  const auto blames = [](const CrashNote& note) { return note.blame.has_value(); };
+  if (in_file_.empty() && std::ranges::none_of(log.notes(), blames)) return;
+  std::string text = log.encode();
+  if (text == in_file_) return;
+  if (!replace_crash_file(file_, text))
+    log_.error("the crash log cannot be written", {{"file", file_}});
+  in_file_ = std::move(text);
+}
+
+void CrashKeeper::report_verdicts() {
+  quarantine_.refresh();
+  const WallTime now = wall_time();
+  std::set<std::pair<std::string, bool>> current;
+  for (const Verdict& verdict : quarantine_.verdicts()) {
+    // The timer follows another clock than the verdicts, so it does not wait for long.
+    const WallTime expiry = std::min(verdict.until.value_or(now), now + kHoldOff);
+    if (verdict.until && (next_expiry_ == WallTime() || expiry < next_expiry_)) {
+      next_expiry_ = expiry;
+      strand_->after(std::max(expiry - now, Duration::zero()), [this, expiry] {
+        if (next_expiry_ != expiry) return;
+        next_expiry_ = {};
+        report_verdicts();
+      });
+    }
+    const std::pair key(verdict.name, !verdict.until);
+    if (!current.insert(key).second || reported_.contains(key)) continue;
+    const std::string reason = verdict.describe();
+    if (verdict.until)
+      log_.warn("work is held off after a crash", {{"name", verdict.name}, {"reason", reason}});
+    else
+      log_.error("an actor is quarantined", {{"actor", verdict.name}, {"reason", reason}});
+    add_event_(verdict.until ? "actor.held-off" : "actor.quarantined", verdict.name, reason);
+  }
+  if (!std::ranges::includes(current, reported_)) on_verdicts_();
+  reported_ = std::move(current);
+}
+
+}  // namespace goakt::node

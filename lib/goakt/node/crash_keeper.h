@@ -1,0 +1,124 @@
+#pragma once
+
+#include "goakt/actor/quarantine/crash_log.h"
+#include "goakt/actor/quarantine/quarantine.h"
+#include "goakt/base/async/strand.h"
+#include "goakt/base/async/task_thread.h"
+#include "goakt/base/export.h"
+#include "goakt/base/log.h"
+#include "goakt/cluster/store/actor_record.h"
+#include "goakt/observe/event_log.h"
+
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+
+namespace goakt::cluster {
+class MemberList;
+class Store;
+}  // namespace goakt::cluster
+
+namespace goakt::wire {
+class Caller;
+}
+
+namespace goakt::node {
+
+// Writes the note of this process, and makes the crash log outlast every process
+// (docs/design/020-crashing-actors.md). It keeps the log in a file and in the store of names, and
+// sends it to the other members. All that follows changes of the log or the members, so a cluster
+// at rest does nothing. Thread-safe.
+class GOAKT_API CrashKeeper {
+ public:
+  // What the log is shared with.
+  struct Cluster {
+    std::shared_ptr<cluster::MemberList> members;
+    std::shared_ptr<wire::Caller> peers;
+    std::shared_ptr<cluster::Store> store;  // null if the members have none
+  };
+
+  // Reads the file. `quarantine` and what `add_event` uses must exist until close().
+  // `on_verdicts` is called when a verdict has ended, and must not block.
+  CrashKeeper(Quarantine& quarantine, NodeProcess self, std::string file, Logger log,
+              observe::AddEvent add_event, std::function<void()> on_verdicts);
+  // Calls close().
+  ~CrashKeeper();
+  CrashKeeper(const CrashKeeper&) = delete;
+  CrashKeeper& operator=(const CrashKeeper&) = delete;
+
+  // Blocks until the log of the store has been read, for a few seconds at most.
+  void join(Cluster cluster);
+  // The node is ready, so nobody need wait for it any more.
+  void note_ready();
+  // The process is about to die. Blocks until all that can be reached know why.
+  void note_crash(Blame blame);
+  // The node stops in order, which must not look like a crash. Blocks for a second at most.
+  void note_stop();
+  void close();
+
+  // See cluster::RegistryOptions::take_over.
+  void take_over(cluster::ActorRecord former, Callback<cluster::Takeovers> done);
+
+ private:
+  using Step = std::function<void()>;
+
+  // Those who wait for the log to be shared. Both functions may be empty.
+  struct Waiting {
+    // Called when the file and the store have the log, or have failed.
+    Step on_stored = {};
+    // Called when the members have responded, too, except for `failed`.
+    Step on_shared = {};
+    cluster::NodeAddress failed = {};
+  };
+
+  // Runs `begin` inside the strand, and waits until it has called its argument.
+  void await(Duration limit, std::function<void(Step)> begin);
+
+  // The rest runs inside the strand.
+
+  void begin_attempt(const Blame& blame, const Step& done);
+  void end_attempt();
+  void publish_note(Waiting waiting);
+  void share(Waiting waiting);
+  coro::Task<> share_with_cluster(Waiting waiting);
+  coro::Task<Status> merge_with_store();
+  void note_absent_members();
+  coro::Task<> note_takeover(cluster::ActorRecord former, Callback<cluster::Takeovers> done);
+  coro::Task<> end_probation();
+
+  // Acts on the current log.
+  void review();
+  void write_file();
+  void report_verdicts();
+
+  Quarantine& quarantine_;
+  const std::string file_;
+  const Logger log_;
+  const observe::AddEvent add_event_;
+  const std::function<void()> on_verdicts_;
+  TaskThread thread_{"goakt-keeper", ThreadRole::application};
+  const std::shared_ptr<coro::Strand> strand_;
+
+  std::optional<Cluster> cluster_;
+  CrashNote own_;
+  bool is_ready_ = false;
+  bool is_stopping_ = false;
+  bool is_retry_due_ = false;
+  // When the note no longer mentions takeovers.
+  TimePoint probation_end_{};
+  // The sequence number of the note for which the takeovers wait, or 0.
+  std::uint64_t awaited_ = 0;
+  coro::Signal stored_;
+
+  // Empty if there is no file.
+  std::string in_file_;
+  // The names of the verdicts, and whether each is a quarantine.
+  std::set<std::pair<std::string, bool>> reported_;
+  WallTime next_expiry_{};
+};
+
+}  // namespace goakt::node
