@@ -69,6 +69,10 @@ Executor grain_executor(const RemoteAccess& runtime) {
   return Executor(post).inlined(ThreadRole::control);
 }
 
+bool follows_crash(const Error& error) {
+  return error.code() == ErrorCode::held_off || error.code() == ErrorCode::quarantined;
+}
+
 bool lacks_kind(const Error& error) {
   return error.code() == ErrorCode::type_not_registered ||
          error.code() == ErrorCode::grain_not_registered;
@@ -184,7 +188,9 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
       GOAKT_CO_CHECK(co_await activate_here(id, cause));
       co_return Owner();
     }
-    if (is_unhandled && !cause.needs_newer) co_return unexpected(std::move(admitted).error());
+    // Other members would refuse it for the same reason.
+    if ((is_unhandled && !cause.needs_newer) || (!admitted && follows_crash(admitted.error())))
+      co_return unexpected(std::move(admitted).error());
     if (known) {
       GOAKT_CO_TRY(std::string removed, co_await remove_go_grain(store_, *known));
       if (!removed.empty()) go_record = std::move(removed);
