@@ -3,6 +3,7 @@
 #include "goakt/base/export.h"
 
 #include <chrono>
+#include <cstddef>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -28,6 +29,10 @@ GOAKT_API std::optional<std::string> base64_decode(std::string_view text);
 // the text is invalid.
 GOAKT_API std::string hex_encode(std::string_view bytes);
 GOAKT_API std::optional<std::string> hex_decode(std::string_view text);
+
+// Returns the length of the valid UTF-8 sequence at the start of a text that is not empty, or 0 if
+// there is none.
+std::size_t utf8_length(std::string_view text);
 
 // The functions below do not depend on the locale of the process, which a plugin may set, unlike
 // printf, strtod and those of <cctype>. Letters are those of ASCII.
