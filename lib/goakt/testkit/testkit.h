@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/durable.h"
 #include "goakt/actor/grain.h"
 #include "goakt/actor/ref.h"
 #include "goakt/actor/system.h"
@@ -14,6 +15,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -173,6 +175,30 @@ class GOAKT_API TestKit {
   // committed, and its open asks fail. Does not run the system.
   void crash(const GrainId& grain, TestLine at = TestLine::current());
 
+  // -- The database. The nodes of a TestCluster share it.
+
+  // Returns the events of type M that a durable grain has recorded and committed, oldest first. By
+  // default, returns those of all types. Does not run the system.
+  template <class M = Message>
+  std::vector<M> events(const GrainId& grain, TestLine at = TestLine::current()) const {
+    return events_of<M>(&grain, at);
+  }
+
+  // The same for all grains, in the order of the feed.
+  template <class M = Message>
+  std::vector<M> events(TestLine at = TestLine::current()) const {
+    return events_of<M>(nullptr, at);
+  }
+
+  // Stores a protobuf message as the state of a durable grain, as if an earlier version had written
+  // it. If it has another type than the state of A, the next activation calls upgrade(). First
+  // deactivates the grain on this node; an activation on another node is fenced.
+  template <class A, internal::ProtobufMessage M>
+  void store_state(const GrainOf<A>& grain, const M& state, TestLine at = TestLine::current()) {
+    static_assert(std::is_base_of_v<internal::DurableActor, A>, "the grain must be durable");
+    replace_state(A::kind, grain, Message::of(state), at);
+  }
+
   // -- Time
 
   // Runs the actors until there is nothing to do without the time advancing.
@@ -233,6 +259,13 @@ class GOAKT_API TestKit {
   // Waits for the reply.
   Result<Message> fetch(internal::OpenAsk& ask, TestLine at, const Ref& may_fail);
   Deadletter expect_dead_letter(const MessageType& type, Duration within, TestLine at);
+  // A null argument selects all.
+  std::vector<Message> recorded_events(const GrainId* grain, const MessageType* type,
+                                       TestLine at) const;
+  template <class M>
+  std::vector<M> events_of(const GrainId* grain, TestLine at) const;
+  void replace_state(std::string_view kind, const GrainId& grain, const Message& value,
+                     TestLine at);
   TimePoint deadline_of(Duration within) const;
   void collect_dead_letters();
 
@@ -251,6 +284,19 @@ class GOAKT_API TestKit {
 // stderr. If the environment variable GOAKT_TEST_SEED is set, runs the test with that seed only.
 GOAKT_API void with_seeds(std::uint64_t count, const std::function<void(TestKit&)>& test,
                           const SystemOptions& options = {});
+
+template <class M>
+std::vector<M> TestKit::events_of(const GrainId* grain, TestLine at) const {
+  if constexpr (std::same_as<M, Message>) {
+    return recorded_events(grain, nullptr, at);
+  } else {
+    static_assert(internal::ProtobufMessage<M>, "an event is a protobuf message");
+    std::vector<M> values;
+    for (Message& event : recorded_events(grain, &message_type<M>(), at))
+      values.push_back(std::move(*event.template as<M>()));
+    return values;
+  }
+}
 
 template <class M>
 void Received<M>::check(bool sent, TestLine at) const {

@@ -1,0 +1,70 @@
+#include "goakt/actor/durability/state_access.h"
+#include "goakt/state/client.h"
+#include "goakt/state/repair.h"
+#include "goakt/testkit/internal/text.h"
+#include "goakt/testkit/testkit.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+// How a test reads and writes the database of its durable grains.
+
+namespace goakt {
+
+namespace {
+
+// It bypasses the simulated network of a TestCluster.
+std::unique_ptr<state::Connection> connect_to_database(const ActorSystem& system) {
+  return state_client(system)->options().engine->connect();
+}
+
+Result<std::vector<Message>> read_events(state::Connection& database, const GrainId* grain,
+                                         const MessageType* type) {
+  constexpr std::size_t kPage = 1'000;
+  std::vector<Message> events;
+  for (std::int64_t after = 0;;) {
+    GOAKT_TRY(const auto rows, database.list_events(after, kPage));
+    if (rows.empty()) return events;
+    after = rows.back().position;
+    for (const state::EventRow& row : rows) {
+      if ((grain && GrainId(row.id) != *grain) || (type && row.event.type != type->name)) continue;
+      GOAKT_TRY(Message event, Message::parse(row.event.type, row.event.bytes));
+      events.push_back(std::move(event));
+    }
+  }
+}
+
+Status write_state(state::Connection& database, const std::string& id, const Message& value) {
+  GOAKT_CHECK(GrainId(id).validate());
+  GOAKT_TRY(std::string bytes, value.serialize());
+  GOAKT_TRY(const auto row, database.get_actor(id));
+  const state::Repair repair = state::put_state(id, row ? row->version : 0,
+                                                {std::string(value.type_name()), std::move(bytes)});
+  GOAKT_CHECK(state::apply_repair(database, repair));
+  return {};
+}
+
+}  // namespace
+
+std::vector<Message> TestKit::recorded_events(const GrainId* grain, const MessageType* type,
+                                              TestLine at) const {
+  auto events = read_events(*connect_to_database(*system_), grain, type);
+  if (!events) fail("cannot read the events: " + events.error().message(), at);
+  return std::move(*events);
+}
+
+void TestKit::replace_state(std::string_view kind, const GrainId& grain, const Message& value,
+                            TestLine at) {
+  deactivate(grain, at);
+  const std::string id = std::string(kind).append("/").append(grain.name());
+  if (const Status stored = write_state(*connect_to_database(*system_), id, value); !stored)
+    fail("cannot store the state of " + internal::quoted_ref(grain) + ": " +
+             stored.error().message(),
+         at);
+}
+
+}  // namespace goakt
