@@ -5,13 +5,13 @@ cmake_policy(VERSION 3.23)
 cmake_path(GET CMAKE_CURRENT_LIST_DIR PARENT_PATH goakt_root)
 
 # Sets `out` to the given headers of lib/ and all that they include, directly or not. The generated
-# goakt/base/build_id.h is left out.
+# ones, goakt/base/build_id.h and those of protoc, are left out.
 function(goakt_header_closure out)
   set(open ${ARGN})
   set(closure "")
   while(open)
     list(POP_FRONT open header)
-    if(header IN_LIST closure OR header STREQUAL "goakt/base/build_id.h")
+    if(header IN_LIST closure OR header MATCHES "^goakt/base/build_id[.]h$|[.]pb[.]h$")
       continue()
     endif()
     list(APPEND closure ${header})
@@ -27,7 +27,8 @@ function(goakt_header_closure out)
 endfunction()
 
 # Plugins include these headers. The build id depends on them alone.
-set(plugin_api goakt/goakt.h goakt/router/router.h goakt/discovery/cancellation.h)
+set(plugin_api goakt/goakt.h goakt/router/router.h goakt/discovery/cancellation.h
+               goakt/state/delivery_failed.h)
 # Tests of actors and programs with a node of their own also include these.
 set(embedding_api goakt/run_node.h goakt/testkit/testkit.h
                   goakt/testkit/cluster/test_cluster.h goakt/state/memory.h

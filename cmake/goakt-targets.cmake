@@ -76,7 +76,7 @@ function(goakt_component)
   target_link_libraries(${target} ${scope} ${depends} ${arg_PUBLIC_EXTERNAL})
   target_include_directories(${target} ${scope} ${PROJECT_SOURCE_DIR}/lib
                                                ${PROJECT_BINARY_DIR}/include)
-  add_dependencies(${target} goakt_build_id)
+  add_dependencies(${target} goakt_generated_headers)
   if(arg_PROTOS)
     goakt_protobuf(${target} ${arg_PROTOS})
     goakt_protobuf_unity(${target})
@@ -133,10 +133,13 @@ function(goakt_library)
     OUTPUT_NAME goakt EXPORT_NAME goakt LINKER_LANGUAGE CXX
     VERSION ${PROJECT_VERSION} SOVERSION ${PROJECT_VERSION_MAJOR})
   set(build_id ${PROJECT_BINARY_DIR}/include/goakt/base/build_id.h)
-  goakt_build_id(${build_id} ${GOAKT_PLUGIN_HEADERS})
+  set(proto goakt/state/delivery_failed.proto)
+  goakt_build_id(${build_id} ${GOAKT_PLUGIN_HEADERS} ${PROJECT_SOURCE_DIR}/lib/${proto})
+  goakt_public_protobuf(proto_header ${proto})
+  add_custom_target(goakt_generated_headers DEPENDS ${build_id} ${proto_header})
   target_sources(goakt_shared PUBLIC
     FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR}/lib ${PROJECT_BINARY_DIR}/include
-    FILES ${GOAKT_LIBRARY_HEADERS} ${build_id})
+    FILES ${GOAKT_LIBRARY_HEADERS} ${build_id} ${proto_header})
   target_compile_features(goakt_shared PUBLIC cxx_std_20)
   target_link_libraries(goakt_shared PUBLIC ${public_external} PRIVATE ${external})
 endfunction()
@@ -161,7 +164,22 @@ function(goakt_build_id output)
             -P ${PROJECT_SOURCE_DIR}/cmake/build-id.cmake
     DEPENDS ${list} ${ARGN} ${PROJECT_SOURCE_DIR}/cmake/build-id.cmake
     COMMENT "build id" VERBATIM)
-  add_custom_target(goakt_build_id DEPENDS ${output})
+endfunction()
+
+# Generates the code of a .proto file of lib/ whose classes libgoakt exports, and sets `out` to its
+# header. A source beside the file includes the .pb.cc.
+function(goakt_public_protobuf out name)
+  find_package(Protobuf REQUIRED)
+  set(folder ${PROJECT_BINARY_DIR}/include)
+  file(MAKE_DIRECTORY ${folder})
+  cmake_path(REMOVE_EXTENSION name OUTPUT_VARIABLE stem)
+  add_custom_command(
+    OUTPUT ${folder}/${stem}.pb.h ${folder}/${stem}.pb.cc
+    COMMAND protobuf::protoc --proto_path=${PROJECT_SOURCE_DIR}/lib
+            --cpp_out=dllexport_decl=GOAKT_API:${folder} ${PROJECT_SOURCE_DIR}/lib/${name}
+    DEPENDS ${PROJECT_SOURCE_DIR}/lib/${name}
+    COMMENT "protoc ${name}" VERBATIM)
+  set(${out} ${folder}/${stem}.pb.h PARENT_SCOPE)
 endfunction()
 
 # goakt_program(NAME goaktd [SOURCES ...] LINK daemon ... [INSTALL])

@@ -243,11 +243,12 @@ paths:
         - {name: to, in: query, schema: {type: string}, description: KIND/NAME of the receiver}
         - {name: failed, in: query, schema: {type: boolean}, description: only those whose last attempt has failed}
         - {name: reminders, in: query, schema: {type: boolean}, description: only reminders}
+        - {name: dead, in: query, schema: {type: boolean}, description: only dead letters}
         - {$ref: "#/components/parameters/limit"}
         - {$ref: "#/components/parameters/statePage"}
       responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/StoredMessageList"}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/state/messages/{id}: {parameters: [{$ref: "#/components/parameters/messageId"}], delete: {tags: [state], operationId: dropStoredMessage, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Deletes a waiting message and fences its receiver, responses: {"200": {$ref: "#/components/responses/Plan"}, "204": {description: dropped}, default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/state/messages/{id}/retry: {parameters: [{$ref: "#/components/parameters/messageId"}], post: {tags: [state], operationId: retryStoredMessage, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Makes a waiting message due and wakes its receiver, responses: {"200": {$ref: "#/components/responses/Plan"}, "204": {description: the message is due}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/state/messages/{id}/retry: {parameters: [{$ref: "#/components/parameters/messageId"}], post: {tags: [state], operationId: retryStoredMessage, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Makes a waiting message or a dead letter due and wakes its receiver, responses: {"200": {$ref: "#/components/responses/Plan"}, "204": {description: the message is due}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/state/events:
     get:
       tags: [state]
@@ -1046,7 +1047,7 @@ components:
     LogList: {type: object, required: [items], properties: {last: {type: string, description: the value of `after` for the next request}, missed: {type: integer, description: lines after `after` that are no longer kept}, items: {type: array, items: {$ref: "#/components/schemas/LogLine"}}}}
     StateStore:
       type: object
-      required: [kind, id, database, actors, emptyRows, messages, reminders, failedMessages, messageDelaySeconds, lastEvent, idempotencyKeys, lostActors]
+      required: [kind, id, database, actors, emptyRows, messages, reminders, failedMessages, messageDelaySeconds, lastEvent, idempotencyKeys, lostActors, deadLetters]
       properties:
         kind: {const: StateStore}
         id: {type: string, description: identifies the database; a backup has the same id}
@@ -1055,7 +1056,8 @@ components:
         emptyRows: {type: integer, minimum: 0, description: rows without a state}
         messages: {type: integer, minimum: 0, description: "waiting messages, without reminders"}
         reminders: {type: integer, minimum: 0}
-        failedMessages: {type: integer, minimum: 0, description: messages and reminders whose last attempt has failed}
+        failedMessages: {type: integer, minimum: 0, description: messages and reminders that have failed and will be retried}
+        deadLetters: {type: integer, minimum: 0, description: messages and reminders that have used up their attempts}
         messageDelaySeconds: {type: number, minimum: 0, description: how long the oldest due message has been due}
         lastEvent: {type: integer, minimum: 0, description: the highest position of the feed}
         idempotencyKeys: {type: integer, minimum: 0, description: the stored keys of all actors}
@@ -1091,9 +1093,11 @@ components:
         kind: {const: StoredMessage}
         id: {type: string, examples: [account/4711/17]}
         to: {type: string}
-        due: {$ref: "#/components/schemas/Time", description: absent if the message is quarantined}
+        due: {$ref: "#/components/schemas/Time", description: absent if the message is a dead letter}
         attempts: {type: integer, minimum: 0, description: attempts that have failed}
-        reminder: {type: string, description: the name of a reminder}
+        maxAttempts: {type: integer, minimum: 1, description: absent if there is no limit}
+        reminder: {type: string, description: the name of a reminder; .expiry is the end of the state's time to live}
+        schedule: {type: string, description: of a recurring reminder, examples: [every 90s, "0 0 8 * * * UTC"]}
         error: {type: string, description: of the last attempt}
         from: {type: string}
         messageType: {type: string}

@@ -260,6 +260,15 @@ groups:
           description: Run goaktctl cluster check, which names the kind.
           runbook_url: docs/operations/troubleshooting.md#kind-missing
 
+      - alert: GoaktDurableMessagesDead
+        expr: max by (job) (goakt_state_messages_dead) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} durable messages or reminders of {{ $labels.job }} wait for an operator."
+          description: Run goaktctl state messages --dead.
+          runbook_url: docs/operations/troubleshooting.md#messages-dead
+
       - alert: GoaktDurableMessagesDelayed
         expr: max by (job) (goakt_state_message_delay_seconds) > 60
         for: 2m

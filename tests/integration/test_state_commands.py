@@ -11,6 +11,7 @@ import yaml
 from support import build
 from support.admin import request
 from support.cluster import Cluster, rows, wait_for_members
+from support.findings import check_says
 from support.node import Node
 from support.waiting import DEADLINE, eventually
 
@@ -73,6 +74,29 @@ def test_a_failed_message_is_listed_and_dropped_and_a_reminder_is_retried(folder
         node.ctl("state", "retry", reminder["id"])
         eventually("the reminder is handled", lambda: stored(node, A)["state"] == {"value": 97})
         assert rows(node, "state", "messages")[0] == []
+
+
+def test_a_dead_letter_is_reported_retried_and_dropped_and_its_sender_is_told_once(folder):
+    def dead_letters():
+        return [(row["to"], row["attempts"], row["maxAttempts"], "due" in row) for row in rows(node, "state", "messages", "--dead")[0]]
+
+    with started(folder) as node:
+        ask(node, "a", "Remind", name="yearly", cron="0 0 0 1 1 ? 2099")
+        ask(node, "a", "Add", amount=10)
+        ask(node, "a", "Transfer", to="b", amount=3, then="reject", maxAttempts=1)
+        eventually("the dead letter", lambda: dead_letters() == [(B, 1, 1, False)])
+        eventually("the sender has its amount back", lambda: ask(node, "a", "Get") == 10)
+        check_says(node, {"messages-dead": "dead letters: 1"})
+        assert json.loads(node.ctl("state", "status", "-o", "json"))["deadLetters"] == 1
+
+        [letter] = rows(node, "state", "messages", "--dead")[0]
+        node.ctl("state", "retry", letter["id"])
+        eventually("it has failed again", lambda: dead_letters() == [(B, 2, 1, False)])
+        node.ctl("state", "drop", letter["id"], "-y")
+        # A second notice would be waiting, or would have been applied.
+        [reminder] = rows(node, "state", "messages")[0]
+        assert ask(node, "a", "Get") == 10
+        assert (reminder["schedule"], reminder["due"][:19]) == ("0 0 0 1 1 ? 2099 UTC", "2099-01-01T00:00:00")
 
 
 def test_a_repair_of_a_busy_actor_loses_no_acknowledged_change(folder):

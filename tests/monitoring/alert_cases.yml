@@ -204,6 +204,7 @@ tests:
       - {series: 'goakt_state_messages_failed{job="goakt", instance="a"}', values: 0 4x9 0}
       - {series: 'goakt_state_messages_failed{job="goakt", instance="b"}', values: 0 4x9 0}
       - {series: 'goakt_state_missing_kinds{job="goakt", instance="a"}', values: 0 1x9 0}
+      - {series: 'goakt_state_messages_dead{job="goakt", instance="a"}', values: 0 2x9 0}
       - {series: 'goakt_state_message_delay_seconds{job="goakt", instance="a"}', values: 60 60 60 61x7 0}
     promql_expr_test:
       - expr: *firing
@@ -219,6 +220,7 @@ tests:
           - {value: 1, labels: '{alertname="GoaktDatabaseDown", severity="critical", job="goakt", instance="a"}'}
           - {value: 1, labels: '{alertname="GoaktDurableMessagesFailed", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktKindMissing", severity="warning", job="goakt"}'}
+          - {value: 1, labels: '{alertname="GoaktDurableMessagesDead", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktDurableMessagesDelayed", severity="warning", job="goakt"}'}
       - expr: *firing
         eval_time: 11m

@@ -226,18 +226,21 @@ Command listing_messages(Command command, const char* target) {
   struct Options {
     std::string actor;
     bool failed = false;
+    bool dead = false;
     Paging paging;
   };
 
   auto o = std::make_shared<Options>();
   command.http = "GET /v1/state/messages";
-  command.flags =
-      with_list_flags({{"ACTOR", &o->actor, "only those for the actor KIND/NAME", false, "@state"},
-                       {"--failed", &o->failed, "only those whose last attempt has failed"}},
-                      o->paging);
+  command.flags = with_list_flags(
+      {{"ACTOR", &o->actor, "only those for the actor KIND/NAME", false, "@state"},
+       {"--failed", &o->failed, "only those whose last attempt has failed"},
+       {"--dead", &o->dead, "only dead letters, which have used up their attempts"}},
+      o->paging);
   command.run = [o, target](Session& session) -> int {
     Query query(target);
     query.add("to", state_id(o->actor)).add_switch("failed", o->failed);
+    query.add_switch("dead", o->dead);
     return print_pages(session, schema_of("message"), query, o->paging);
   };
   return command;
@@ -366,7 +369,7 @@ std::vector<Command> state_commands() {
                                      "goaktctl state messages account/4711 -o wide"}},
                        "/v1/state/messages"),
       changing_messages({.verb = "retry",
-                         .summary = "Make waiting messages or reminders due at once",
+                         .summary = "Make waiting messages, reminders or dead letters due at once",
                          .http = "POST /v1/state/messages/{id}/retry",
                          .examples = {"goaktctl state retry account/4711/17"}},
                         "POST", "/retry", "due", nullptr),

@@ -4,15 +4,18 @@
 #include "goakt/actor/handlers.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
+#include "goakt/base/formats/cron.h"
 #include "goakt/base/result.h"
 #include "goakt/message/envelope.h"
 #include "goakt/message/type.h"
 
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <type_traits>
 #include <utility>
+#include <vector>
 
 namespace goakt {
 
@@ -22,8 +25,35 @@ enum class Reads : std::uint8_t {
   cached,    // it waits only for earlier changes, and may be outdated while a name has two owners
 };
 
+// A reminder that an actor has set; see Durable::reminders.
+struct ReminderInfo {
+  std::string name;             // identifies it among those of its actor
+  Duration due_in{0};           // until its next run or attempt; zero if it is due or a dead letter
+  Duration interval{0};         // zero unless remind_every has set it
+  std::string cron;             // empty unless remind_cron has set it
+  bool is_dead_letter = false;  // It has used up its attempts, and waits for an operator.
+};
+
+class DeliveryFailed;  // goakt/state/delivery_failed.h
+
 template <class State>
 class Durable;
+
+namespace internal {
+class DurableActor;
+}
+
+// How often a durable message or a reminder is tried. By default there is no limit;
+// Durable::max_attempts makes one.
+class AttemptLimit {
+ public:
+  AttemptLimit() = default;
+
+ private:
+  friend class internal::DurableActor;
+
+  int count_ = 0;
+};
 
 namespace internal {
 
@@ -35,6 +65,7 @@ struct DurableKind {
   Reads reads;
   const MessageType* state;
   Duration key_retention;
+  Duration time_to_live;
 };
 
 // The part of Durable that does not depend on the type of the state.
@@ -50,9 +81,17 @@ class GOAKT_API DurableActor : public Actor {
 
   void mark_changed();
   void mark_erased();
-  void add_send(std::string_view kind, std::string_view name, const Message& message);
-  void add_reminder(std::string_view name, Duration delay, const Message& message);
+  static AttemptLimit limit_of(int attempts);
+  void add_send(std::string_view kind, std::string_view name, const Message& message,
+                AttemptLimit limit);
+  void add_reminder(std::string_view name, Duration delay, const Message& message,
+                    AttemptLimit limit);
+  void add_interval_reminder(std::string_view name, Duration interval, const Message& message,
+                             AttemptLimit limit);
+  Status add_cron_reminder(std::string_view name, std::string_view expression, Zone zone,
+                           const Message& message, AttemptLimit limit);
   void remove_reminder(std::string_view name);
+  std::vector<ReminderInfo> list_reminders() const;
   void add_event(const Message& event);
 
   Durability* durability_ = nullptr;
@@ -65,7 +104,7 @@ std::optional<DurableKind> durable_kind_of() {
         requires { std::string_view(A::kind); },
         "a durable actor declares a public member `static constexpr std::string_view kind`");
     return DurableKind{A::kind, A::reads, &message_type<typename A::DurableState>(),
-                       A::key_retention};
+                       A::key_retention, A::time_to_live};
   } else {
     return std::nullopt;
   }
@@ -84,9 +123,9 @@ std::optional<DurableKind> durable_kind_of() {
 // message or fails after a change, its changes and what it has sent are discarded. Other members of
 // the class are neither stored nor rolled back.
 //
-// All protected functions but state() and the upgrades are changes. They throw an Error outside a
-// handler, and so does a co_await after a change. A durable actor has neither reentrancy nor a
-// stash. docs/actors/durable-state.md has the guarantees.
+// All protected functions but state(), reminders(), max_attempts() and the upgrades are changes.
+// They throw an Error outside a handler, and so does a co_await after a change. A durable actor has
+// neither reentrancy nor a stash. docs/actors/durable-state.md has the guarantees.
 template <class State>
 class Durable : public internal::DurableActor {
   static_assert(internal::ProtobufMessage<State>, "durable state is a protobuf message");
@@ -99,6 +138,9 @@ class Durable : public internal::DurableActor {
   // How long an idempotency key (with_key) is kept. Zero stands for the node's setting. A class may
   // declare this member again, too.
   static constexpr Duration key_retention{};
+  // If a class declares this member with a positive value, a state that has not been changed for so
+  // long is erased, as by erase(). An active grain restarts then.
+  static constexpr Duration time_to_live{};
 
  protected:
   // Returns the state. It is empty for a new actor.
@@ -115,20 +157,58 @@ class Durable : public internal::DurableActor {
   // Sends a durable message to the grain of class A with that name, which it activates. It takes
   // effect exactly once: when the handler accepts the message.
   template <class A, internal::ProtobufMessage M>
-  void send(std::string_view name, const M& message) {
+  void send(std::string_view name, const M& message, AttemptLimit limit = {}) {
     static_assert(std::is_base_of_v<internal::DurableActor, A>, "the receiver must be durable");
     internal::check_listed<A, M>();
-    add_send(A::kind, name, Message::of(message));
+    add_send(A::kind, name, Message::of(message), limit);
   }
 
   // Sends a durable message to this actor after `delay`, by the clock of the database. Replaces the
   // reminder of that name, which must not be empty. The first argument is `this`, from which the
   // compiler learns the class and checks that it handles the message.
   template <class A, internal::ProtobufMessage M>
-  void remind(A* /*self*/, const M& message, Duration delay, std::string_view name) {
-    static_assert(std::is_base_of_v<Durable, A>, "the first argument of remind() is `this`");
-    internal::check_listed<A, M>();
-    add_reminder(name, delay, Message::of(message));
+  void remind(A* /*self*/, const M& message, Duration delay, std::string_view name,
+              AttemptLimit limit = {}) {
+    check_reminder<A, M>();
+    add_reminder(name, delay, Message::of(message), limit);
+  }
+
+  // As remind(), but sends the message after each `interval`, until the reminder is cancelled or
+  // replaced. A late run does not shift the following ones, and several that are overdue become
+  // one. Throws invalid_timer_interval if the interval is not positive.
+  template <class A, internal::ProtobufMessage M>
+  void remind_every(A* /*self*/, const M& message, Duration interval, std::string_view name,
+                    AttemptLimit limit = {}) {
+    check_reminder<A, M>();
+    add_interval_reminder(name, interval, Message::of(message), limit);
+  }
+
+  // As remind_every(), at the times of a cron expression (base/formats/cron.h). Zone::local is that
+  // of the node on which the grain runs. Errors, which change nothing: invalid_cron,
+  // trigger_expired.
+  template <class A, internal::ProtobufMessage M>
+  [[nodiscard]] Status remind_cron(A* /*self*/, const M& message, std::string_view expression,
+                                   std::string_view name, Zone zone = Zone::utc,
+                                   AttemptLimit limit = {}) {
+    check_reminder<A, M>();
+    return add_cron_reminder(name, expression, zone, Message::of(message), limit);
+  }
+
+  // Returns the reminders in the order of their names, as they will be if the running handler
+  // succeeds. Throws an Error before pre_start, and if there are more than 10,000.
+  std::vector<ReminderInfo> reminders() const { return list_reminders(); }
+
+  // Returns a limit for send() or a reminder. When that many attempts have failed, the message
+  // becomes a dead letter that an operator can retry, and this actor gets a DeliveryFailed. The
+  // first argument is `this`, so that the compiler checks that the class handles that. Throws an
+  // Error if `count` is not positive.
+  template <class A>
+  static AttemptLimit max_attempts(const A* /*self*/, int count) {
+    static_assert(std::is_base_of_v<Durable, A>, "the first argument of max_attempts() is `this`");
+    if constexpr (internal::HasHandles<A>)
+      static_assert(internal::ListedReply<A, DeliveryFailed>::listed,
+                    "an actor that limits attempts lists a handler for goakt::DeliveryFailed");
+    return limit_of(count);
   }
 
   // Removes a reminder, if it exists. It has no effect afterwards, even if it was due.
@@ -160,6 +240,12 @@ class Durable : public internal::DurableActor {
   }
 
  private:
+  template <class A, class M>
+  static constexpr void check_reminder() {
+    static_assert(std::is_base_of_v<Durable, A>, "the first argument of remind() is `this`");
+    internal::check_listed<A, M>();
+  }
+
   void* state_value() final { return &state_; }
 
   Status convert_state(std::string_view type, std::string_view bytes) final {

@@ -76,7 +76,8 @@ Save Activation::begin_save() {
   Transaction changes = std::exchange(unsent_, {});
   effect_bytes_ = 0;
   for (const Effect& effect : changes.effects)
-    if (effect.op == Effect::Op::done || effect.op == Effect::Op::fail)
+    if (effect.op == Effect::Op::done || effect.op == Effect::Op::fail ||
+        effect.op == Effect::Op::give_up)
       in_flight_->settled.push_back(effect.number);
   return {id_, token_, ++version_, std::move(changes.state), std::move(changes.effects), created_};
 }

@@ -2,13 +2,17 @@
 
 #include "goakt/base/formats/msgpack.h"
 
+#include <climits>
+
+#include <algorithm>
+#include <cstdint>
 #include <utility>
 
 namespace goakt::state {
 
 namespace {
 
-constexpr std::uint32_t kFields = 4;
+constexpr std::uint32_t kFields = 5;
 
 Result<msgpack::Token> read(msgpack::Reader& reader, msgpack::Type type) {
   const auto token = reader.next();
@@ -35,6 +39,7 @@ std::string encode(const MessageBody& body) {
     writer.raw(key);
     writer.raw(value);
   }
+  writer.number(static_cast<std::uint64_t>(body.max_attempts));
   return bytes;
 }
 
@@ -42,7 +47,7 @@ std::string encode(const MessageBody& body) {
 Result<MessageBody> decode_message_body(std::string_view bytes) {
   msgpack::Reader reader(bytes);
   MessageBody body;
-  GOAKT_CHECK(read(reader, msgpack::Type::array));
+  GOAKT_TRY(const msgpack::Token fields, read(reader, msgpack::Type::array));
   GOAKT_TRY(body.message.type, read_text(reader));
   GOAKT_TRY(body.message.bytes, read_text(reader));
   GOAKT_TRY(body.sender, read_text(reader));
@@ -51,6 +56,9 @@ Result<MessageBody> decode_message_body(std::string_view bytes) {
     GOAKT_TRY(std::string key, read_text(reader));
     GOAKT_TRY(body.context[std::move(key)], read_text(reader));
   }
+  if (fields.number < kFields) return body;  // Release 1.2 has stored it.
+  GOAKT_TRY(const msgpack::Token limit, read(reader, msgpack::Type::positive));
+  body.max_attempts = static_cast<int>(std::min<std::uint64_t>(limit.number, INT_MAX));
   return body;
 }
 

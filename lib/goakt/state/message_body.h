@@ -16,9 +16,10 @@ struct MessageBody {
   Value message;
   std::string sender = {};                                       // the id of the actor
   std::map<std::string, std::string, std::less<>> context = {};  // MessageContext::values
+  int max_attempts = 0;                                          // 0 for no limit
 };
 
-// Returns the stored form: a MessagePack array of type, bytes, sender and context.
+// Returns the stored form: a MessagePack array of type, bytes, sender, context and max_attempts.
 GOAKT_API std::string encode(const MessageBody& body);
 // Error: state_unreadable.
 GOAKT_API Result<MessageBody> decode_message_body(std::string_view bytes);

@@ -1,5 +1,7 @@
 #include "goakt/state/repair.h"
 
+#include "goakt/state/expiry.h"
+
 #include <algorithm>
 #include <string_view>
 #include <utility>
@@ -40,7 +42,9 @@ Repair put_state(const std::string& id, std::int64_t version, Value state) {
     GOAKT_TRY(const auto row, database.get_actor(id));
     return (row ? row->version : 0) == version;
   };
-  return {id, has_version, std::move(state)};
+  // The next load begins the time to live again.
+  return {
+      id, has_version, std::move(state), {{Effect::Op::forget, std::string(Expiry::kReminder)}}};
 }
 
 Repair delete_state(const std::string& id) {

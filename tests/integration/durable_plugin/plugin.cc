@@ -1,6 +1,7 @@
 // Durable kinds, in a plugin of their own: a cluster that loads it needs a shared database.
 #include "durable.pb.h"
 #include "goakt/goakt.h"
+#include "goakt/state/delivery_failed.h"
 
 #include <chrono>
 #include <csignal>
@@ -45,21 +46,29 @@ class Counter final : public goakt::Durable<Count> {
     Add credit;
     credit.set_amount(order.amount());
     credit.set_then(order.then());
+    goakt::AttemptLimit limit;
+    if (order.max_attempts() > 0) limit = max_attempts(this, order.max_attempts());
     for (int i = 0; i <= order.further_copies(); ++i) {
       if (order.to() == "nobody")
         send<Missing>(order.to(), credit);
       else
-        send<Counter>(order.to(), credit);
+        send<Counter>(order.to(), credit, limit);
     }
     return state();
   }
 
-  Count set_reminder(const Remind& order) {
+  void take_back(const goakt::DeliveryFailed& notice) {
+    if (Add credit; notice.message().UnpackTo(&credit)) increase(credit.amount());
+  }
+
+  goakt::Result<Count> set_reminder(const Remind& order) {
     Add later;
     later.set_amount(order.amount());
     later.set_then(order.then());
     if (order.cancel())
       cancel_reminder(order.name());
+    else if (!order.cron().empty())
+      GOAKT_CHECK(remind_cron(this, later, order.cron(), order.name()));
     else
       remind(this, later, std::chrono::milliseconds(order.delay_ms()), order.name());
     return state();
@@ -81,7 +90,7 @@ class Counter final : public goakt::Durable<Count> {
   static constexpr std::string_view kind = "durable.counter";
   static constexpr auto handles =
       goakt::handlers(&Counter::get, &Counter::add, &Counter::transfer, &Counter::set_reminder,
-                      &Counter::pad, &Counter::forget);
+                      &Counter::pad, &Counter::forget, &Counter::take_back);
 
   // The file NAME.at-start in the working directory's parent makes it abort.
   goakt::Status pre_start(goakt::Context& context) override {

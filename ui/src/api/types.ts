@@ -145,6 +145,7 @@ export interface StoredMessage {
   due?: string;
   attempts: number;
   reminder?: string;
+  schedule?: string;
   error?: string;
   messageType?: string;
   message?: unknown;

@@ -1,13 +1,19 @@
 #include "goakt/actor/durability/durability.h"
+#include "goakt/actor/grain.h"
 #include "goakt/actor/grains/grain_lifecycle.h"
+#include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
+#include "goakt/base/grain_id.h"
+#include "goakt/state/failed_attempt.h"
 #include "goakt/state/message_body.h"
 
-#include <cstddef>
+#include <algorithm>
 #include <cstdint>
+#include <iterator>
+#include <string>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -64,28 +70,79 @@ bool Durability::has_used_due_slice() const {
 }
 
 Envelope* Durability::begin_due_message() {
-  const state::DueMessage due = activation_->take_message();
+  state::DueMessage due = activation_->take_message();
+  if (due.reminder == state::Expiry::kReminder || expiry_.has_passed(cell_.system->clock)) {
+    reload();  // The message stays in its row.
+    return nullptr;
+  }
   Result<Message> message = state::decode_message_body(due.body).and_then(
       [this](state::MessageBody body) { return read_stored(std::move(body)); });
   if (message && !*message) return nullptr;
   if (!message) {
     state::Transaction changes;
-    settle(due.number, &message.error(), changes);
+    settle(due, &message.error(), changes);
     end_step(std::move(changes));
     return nullptr;
   }
-  handling_ = Handling{.due_message = due.number};
+  handling_ = Handling{.due_message = std::move(due)};
   return message->release();
 }
 
-// Adds the effect that removes a fetched message, or that postpones it after a refusal.
-void Durability::settle(std::int64_t number, const Error* refusal, state::Transaction& changes) {
+// Adds the effects that remove a fetched message, or that postpone it after a refusal.
+void Durability::settle(const state::DueMessage& due, const Error* refusal,
+                        state::Transaction& changes) {
   using Op = state::Effect::Op;
-  constexpr std::size_t kMaxText = 1'024;
-  if (refusal == nullptr)
-    changes.effects.push_back({Op::done, {}, number});
-  else
-    changes.effects.push_back({Op::fail, refusal->message().substr(0, kMaxText), number});
+  const TimePoint now = cell_.system->clock.now();
+  if (refusal == nullptr) {
+    reminders_.settle(due, Op::done, now);
+    changes.effects.push_back({Op::done, {}, due.number});
+    if (auto next = reminders_.next_run(due, changes.effects, now))
+      changes.effects.push_back(std::move(*next));
+    return;
+  }
+  std::vector<state::Effect> effects = state::effects_of_failure(id_, due, *refusal);
+  reminders_.settle(due, effects.front().op, now);
+  if (effects.front().op == Op::give_up)
+    cell_.system->options.logger.log(
+        LogLevel::warn, "a durable message has used up its attempts, and is a dead letter",
+        *refusal,
+        {{"actor", GrainId(id_).text()}, {"message", id_ + "/" + std::to_string(due.number)}});
+  std::ranges::move(effects, std::back_inserter(changes.effects));
+}
+
+// -- Reminders
+
+WallTime Durability::database_time() const {
+  return reminders_.database_time(cell_.system->clock.now());
+}
+
+std::vector<ReminderInfo> Durability::list_reminders() const {
+  const Clock& clock = cell_.system->clock;
+  if (!handling_) return reminders_.list(clock.now());
+  Reminders after = reminders_;
+  if (const auto& due = handling_->due_message) {
+    after.settle(*due, state::Effect::Op::done, clock.now());
+    if (const auto next = after.next_run(*due, handling_->effects, clock.now()))
+      after.apply({&*next, 1}, clock);
+  }
+  after.apply(handling_->effects, clock);
+  return after.list(clock.now());
+}
+
+// -- The time to live
+
+// Restarts the actor before its next message, so that a load decides whether the state has expired.
+void Durability::reload() {
+  request_stop(pid_of(cell_), StopMode::restart, nullptr);
+}
+
+// When a million states expire, their grains must not all stay in memory until they are idle.
+void Durability::deactivate_if_unused() {
+  if (is_busy()) return;
+  has_expired_inactive_ = false;
+  if (cell_.processed.load(std::memory_order_relaxed) == 0 && cell_.depth() == 0 &&
+      grain_options_of(cell_).deactivate_after.count() > 0)
+    cell_.system->hooks.grains->deactivate(cell_);
 }
 
 }  // namespace goakt::internal

@@ -92,7 +92,8 @@ Durability::Durability(Cell& cell, const DurableKind& kind, std::shared_ptr<stat
       client_(std::move(client)),
       kind_(kind),
       id_(std::string(kind.name).append("/").append(grain_id_of(cell).name())),
-      gate_(cell) {}
+      gate_(cell),
+      expiry_(kind.time_to_live) {}
 
 Durability::~Durability() {
   pass_on_wake_ups();
@@ -125,6 +126,7 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
   Result<state::Loaded> row = co_await pending;
   if (!row) co_return unexpected(std::move(row).error());
 
+  state::Transaction expiry = expiry_.on_load(*row, cell_.system->clock.now());
   if (Status restored = restore(row->state); !restored) {
     const std::string reason =
         id_ + " is stored as " + row->state.type + ": " + restored.error().message();
@@ -135,6 +137,9 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
   return_stash(cell_);
   activation_.emplace(id_, *row, kind_.reads == Reads::verified);
   keys_ = state::KnownKeys(*row, key_retention(), cell_.system->clock.now());
+  reminders_ = Reminders(*row, cell_.system->clock.now());
+  has_expired_inactive_ = expiry.state && extension_of(cell_).start->is_activation;
+  if (!expiry.empty()) end_step(std::move(expiry));
   advance();
   co_return Status();
 }
@@ -256,9 +261,12 @@ void Durability::on_response(Result<state::Response> response) {
   }
   const state::CallPtr call = std::exchange(call_, nullptr);
   const bool has_fetched_any = !response->messages.empty();
+  if (has_fetched_any)
+    reminders_.observe_clock(response->messages.front().fetched_at, cell_.system->clock.now());
   activation_->on_success(std::move(response->messages));
   on_request_done(call->request, has_fetched_any);
   advance();
+  if (has_expired_inactive_) deactivate_if_unused();
   if (activation_->unconfirmed() == 0 && std::exchange(drain_deadline_, std::nullopt))
     finish_stop(cell_);
 }
@@ -285,6 +293,11 @@ Envelope* Durability::begin_message(Envelope* envelope) {
   const EnvelopeList& aside = extension_of(cell_).stash;
   if (!aside.empty() || (!served && !envelope->as<PostStart>())) {
     set_aside(std::move(message));
+    return nullptr;
+  }
+  if (expiry_.has_passed(cell_.system->clock) && !envelope->as<PostStart>()) {
+    set_aside(std::move(message));
+    reload();
     return nullptr;
   }
   if (!keys_.empty()) keys_.expire(cell_.system->clock.now());
@@ -495,6 +508,8 @@ void Durability::end_step(state::Transaction changes) {
     gate_.seal(0);
     return gate_.discard([](std::uint64_t) { return Error(ErrorCode::state_conflict); });
   }
+  if (changes.state) expiry_.on_write(changes, cell_.system->clock);
+  reminders_.apply(changes.effects, cell_.system->clock);
   gate_.seal(activation_->add_step(std::move(changes)));
   advance();
 }
@@ -572,10 +587,10 @@ void Durability::add_effect(Effect effect) {
   handling_->effects.push_back(std::move(effect));
 }
 
-std::string Durability::body_of(const Message& message) const {
-  state::MessageBody body{value_of(message), id_};
+state::MessageBody Durability::body_of(const Message& message, int max_attempts) const {
+  state::MessageBody body{value_of(message), id_, {}, max_attempts};
   if (handling_->context) body.context = handling_->context->values;
-  return state::encode(body);
+  return body;
 }
 
 state::Value value_of(const Message& message) {

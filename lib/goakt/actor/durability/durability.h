@@ -2,6 +2,7 @@
 
 #include "goakt/actor/durability/alternation.h"
 #include "goakt/actor/durability/output_gate.h"
+#include "goakt/actor/durability/reminders.h"
 #include "goakt/actor/durability/state_audit.h"
 #include "goakt/actor/durable.h"
 #include "goakt/actor/internal/cell/cell.h"
@@ -12,6 +13,7 @@
 #include "goakt/actor/task.h"
 #include "goakt/state/activation.h"
 #include "goakt/state/client.h"
+#include "goakt/state/expiry.h"
 #include "goakt/state/known_keys.h"
 #include "goakt/state/message_body.h"
 
@@ -79,16 +81,23 @@ class Durability final : public Transactions, public Gate {
 
   // Returns the number of the message that is being handled, if it is a durable one.
   std::optional<std::int64_t> due_message() const {
-    return handling_ ? handling_->due_message : std::nullopt;
+    if (!handling_ || !handling_->due_message) return std::nullopt;
+    return handling_->due_message->number;
   }
+
+  // -- Reminders
+
+  WallTime database_time() const;
+  // Includes the effects of the running handler. Throws if there are too many.
+  std::vector<ReminderInfo> list_reminders() const;
 
   // -- Changes. They throw outside a handler.
 
   static Durability& of_handler(DurableActor& actor);
   void write_state(bool is_erased);
   void add_effect(state::Effect effect);
-  // Returns the stored form of a message that the running handler sends.
-  std::string body_of(const Message& message) const;
+  // Returns what is stored of a message that the running handler sends.
+  state::MessageBody body_of(const Message& message, int max_attempts) const;
 
  private:
   enum class Write : std::uint8_t { none, changed, erased };
@@ -108,10 +117,10 @@ class Durability final : public Transactions, public Gate {
   // What a handler has done so far.
   struct Handling {
     ContextRef context = {};
-    std::optional<std::int64_t> due_message = {};  // its number, if the message is a durable one
-    std::uint64_t origin = 0;                      // of the message
-    std::optional<Key> key = {};                   // until it is stored
-    bool has_replied = false;                      // before a wait
+    std::optional<state::DueMessage> due_message = {};  // if the message is a durable one
+    std::uint64_t origin = 0;                           // of the message
+    std::optional<Key> key = {};                        // until it is stored
+    bool has_replied = false;                           // before a wait
     Write write = Write::none;
     std::vector<state::Effect> effects = {};
 
@@ -133,7 +142,9 @@ class Durability final : public Transactions, public Gate {
   Result<Message> upgrade_stored(const state::Value& stored);
   void on_request_done(const state::Request& request, bool has_fetched_any);
   void pass_on_wake_ups();
-  void settle(std::int64_t number, const Error* refusal, state::Transaction& changes);
+  void settle(const state::DueMessage& due, const Error* refusal, state::Transaction& changes);
+  void reload();
+  void deactivate_if_unused();
   Envelope* begin_keyed(Message message);
   void set_aside(Message message);
   void replay(Message message, Result<Message> result);
@@ -168,6 +179,9 @@ class Durability final : public Transactions, public Gate {
   StateAudit audit_;
   std::optional<Handling> handling_;
   state::KnownKeys keys_;
+  Reminders reminders_;
+  state::Expiry expiry_;
+  bool has_expired_inactive_ = false;  // The load of the activation has let the state expire.
   std::optional<LookedUp> looked_up_;
   bool awaits_database_ = false;             // check_database() will be called
   state::CallPtr call_;                      // the request in flight

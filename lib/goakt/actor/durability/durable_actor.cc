@@ -2,10 +2,14 @@
 #include "goakt/actor/durable.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/names.h"
+#include "goakt/state/message_body.h"
+#include "goakt/state/recurrence.h"
 
 #include <algorithm>
 #include <chrono>
 #include <string>
+#include <utility>
+#include <vector>
 
 namespace goakt::internal {
 
@@ -17,6 +21,12 @@ void check_reminder_name(std::string_view name) {
   if (!names::check_user_actor(name))
     throw Error(ErrorCode::invalid_argument,
                 "\"" + std::string(name) + "\" is not a valid name of a reminder");
+}
+
+// Otherwise all runs of a recurring reminder would extend one trace.
+std::string body_of_runs(state::MessageBody body) {
+  body.context.clear();
+  return encode(body);
 }
 
 }  // namespace
@@ -31,22 +41,63 @@ void DurableActor::mark_erased() {
   durability.add_effect({Op::forget});
 }
 
-void DurableActor::add_send(std::string_view kind, std::string_view name, const Message& message) {
-  Durability& durability = Durability::of_handler(*this);
-  if (Status valid = GrainId(kind, name).validate(); !valid) throw std::move(valid).error();
-  durability.add_effect(
-      {Op::send, std::string(kind).append("/").append(name), 0, durability.body_of(message)});
+AttemptLimit DurableActor::limit_of(int attempts) {
+  if (attempts < 1)
+    throw Error(ErrorCode::invalid_argument,
+                "max_attempts is " + std::to_string(attempts) + ", and must be at least 1");
+  AttemptLimit limit;
+  limit.count_ = attempts;
+  return limit;
 }
 
-void DurableActor::add_reminder(std::string_view name, Duration delay, const Message& message) {
+void DurableActor::add_send(std::string_view kind, std::string_view name, const Message& message,
+                            AttemptLimit limit) {
+  Durability& durability = Durability::of_handler(*this);
+  if (Status valid = GrainId(kind, name).validate(); !valid) throw std::move(valid).error();
+  durability.add_effect({Op::send, std::string(kind).append("/").append(name), 0,
+                         encode(durability.body_of(message, limit.count_))});
+}
+
+void DurableActor::add_reminder(std::string_view name, Duration delay, const Message& message,
+                                AttemptLimit limit) {
   // A longer delay would not fit into a WallTime.
   constexpr Duration kMaxDelay = std::chrono::years(100);
-  remove_reminder(name);
   Durability& durability = Durability::of_handler(*this);
   const auto milliseconds =
       std::chrono::ceil<std::chrono::milliseconds>(std::clamp(delay, Duration::zero(), kMaxDelay));
+  std::string body = encode(durability.body_of(message, limit.count_));
+  remove_reminder(name);
+  durability.add_effect({Op::remind, std::string(name), milliseconds.count(), std::move(body)});
+}
+
+void DurableActor::add_interval_reminder(std::string_view name, Duration interval,
+                                         const Message& message, AttemptLimit limit) {
+  Durability& durability = Durability::of_handler(*this);
+  auto first = state::Recurrence::every(interval, durability.database_time());
+  if (!first) throw std::move(first).error();
+  std::string body = body_of_runs(durability.body_of(message, limit.count_));
+  remove_reminder(name);
+  // By a delay, because database_time() can be too early.
   durability.add_effect(
-      {Op::remind, std::string(name), milliseconds.count(), durability.body_of(message)});
+      {Op::remind, std::string(name), first->interval.count(), std::move(body), first->encode()});
+}
+
+Status DurableActor::add_cron_reminder(std::string_view name, std::string_view expression,
+                                       Zone zone, const Message& message, AttemptLimit limit) {
+  Durability& durability = Durability::of_handler(*this);
+  GOAKT_TRY(const state::Recurrence first,
+            state::Recurrence::of_cron(expression, zone, durability.database_time()));
+  std::string body = body_of_runs(durability.body_of(message, limit.count_));
+  remove_reminder(name);
+  durability.add_effect({Op::remind_at, std::string(name), first.planned.time_since_epoch().count(),
+                         std::move(body), first.encode()});
+  return {};
+}
+
+std::vector<ReminderInfo> DurableActor::list_reminders() const {
+  if (durability_ == nullptr)
+    throw Error(ErrorCode::invalid_argument, "the reminders are not loaded before pre_start");
+  return durability_->list_reminders();
 }
 
 void DurableActor::remove_reminder(std::string_view name) {

@@ -213,6 +213,10 @@ void inspect_durable_state(Inspection& in) {
   for (const std::string& kind : database->waker().metrics().missing_kinds)
     in.add(FindingKind::kind_missing, kind,
            "durable messages wait for the kind " + kind + ", which no member has");
+  if (backlog.dead_letters > 0)
+    in.add(FindingKind::messages_dead, {},
+           "durable messages or reminders wait for an operator as dead letters: " +
+               std::to_string(backlog.dead_letters));
   if (backlog.delay > kToleratedDelay)
     in.add(FindingKind::messages_delayed, {},
            "a durable message or a reminder has been due for more than a minute");

@@ -47,6 +47,8 @@ namespace goakt::admin {
   X(quarantine, "quarantine",                                                                      \
     "read the crash in the log of that node; after a repair: goaktctl quarantine release NAME")    \
   X(messages_failed, "messages-failed", "goaktctl state messages --failed shows the errors")       \
+  X(messages_dead, "messages-dead",                                                                \
+    "goaktctl state messages --dead lists them; goaktctl state retry or drop each one")            \
   X(kind_missing, "kind-missing", "start a node with that kind, or drop the messages")             \
   X(messages_delayed, "messages-delayed", "goaktctl state messages shows the receivers")           \
   X(congested, "congested", "make that actor faster, or its senders slower")                       \

@@ -406,8 +406,11 @@ void durable_state(Exposition& out, const manage::LocalNode& node) {
             "Actors of all nodes that have lost committed changes, until that is acknowledged.",
             static_cast<double>(seen.backlog.lost_actors));
   out.gauge("goakt_state_messages_failed",
-            "Durable messages and reminders of all nodes whose last attempt has failed.",
+            "Durable messages and reminders of all nodes that have failed and will be retried.",
             static_cast<double>(seen.backlog.failed));
+  out.gauge("goakt_state_messages_dead",
+            "Durable messages and reminders of all nodes that have used up their attempts.",
+            static_cast<double>(seen.backlog.dead_letters));
   out.gauge("goakt_state_message_delay_seconds",
             "How long the oldest durable message or reminder of all nodes has been due.",
             std::chrono::duration<double>(seen.backlog.delay).count());

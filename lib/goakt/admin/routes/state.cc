@@ -13,6 +13,7 @@
 #include "goakt/schema/message_json.h"
 #include "goakt/state/client.h"
 #include "goakt/state/message_body.h"
+#include "goakt/state/recurrence.h"
 #include "goakt/state/repair.h"
 
 #include <filesystem>
@@ -82,7 +83,7 @@ HandlerResult get_store(const Request&, const StateStore& store) {
   json.set("reminders", status->reminders).set("failedMessages", backlog->failed);
   json.set("messageDelaySeconds", std::chrono::duration<double>(backlog->delay).count());
   json.set("lastEvent", status->last_event).set("idempotencyKeys", status->keys);
-  json.set("lostActors", backlog->lost_actors);
+  json.set("lostActors", backlog->lost_actors).set("deadLetters", backlog->dead_letters);
   return json_response(json);
 }
 
@@ -282,16 +283,27 @@ ProblemDetails no_message(const std::string& id) {
       .with_hint("ids have the form KIND/NAME/NUMBER; see goaktctl state messages");
 }
 
+// For example "every 90s" or "0 0 8 * * * UTC".
+std::string schedule_text(const state::Recurrence& rule) {
+  if (!rule.cron.empty()) return rule.cron + (rule.zone == Zone::utc ? " UTC" : " local");
+  const auto milliseconds = rule.interval.count();
+  return "every " + (milliseconds % 1000 == 0 ? std::to_string(milliseconds / 1000) + "s"
+                                              : std::to_string(milliseconds) + "ms");
+}
+
 Json stored_message_json(const state::MessageRow& row, const StateStore& store, Role role) {
   Json json;
   json.set("kind", "StoredMessage").set("id", row.id + "/" + std::to_string(row.message.number));
   json.set("to", row.id).set("attempts", row.message.attempts);
   if (!row.is_dead_letter) json.set("due", time_text(row.due));
   if (!row.message.reminder.empty()) json.set("reminder", row.message.reminder);
+  if (const auto rule = state::Recurrence::decode(row.message.schedule))
+    json.set("schedule", schedule_text(*rule));
   if (!row.error.empty()) json.set("error", row.error);
   const auto body = state::decode_message_body(row.message.body);
   if (!body) return json;
   json.set("from", body->sender).set("messageType", body->message.type);
+  if (body->max_attempts > 0) json.set("maxAttempts", body->max_attempts);
   if (role >= Role::operate) json.set_raw("message", store.json_of(body->message));
   return json;
 }
@@ -305,6 +317,7 @@ HandlerResult list_stored_messages(const Request& request, const StateStore& sto
       store.database->list_messages({.id = stored_id(store, request.query_value("to")),
                                      .only_failed = query_flag(request, "failed"),
                                      .only_reminders = query_flag(request, "reminders"),
+                                     .only_dead_letters = query_flag(request, "dead"),
                                      .after_id = after->actor,
                                      .after_number = after->number,
                                      .limit = page->limit});

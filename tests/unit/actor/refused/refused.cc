@@ -77,6 +77,10 @@ class Alarm final : public Durable<google::protobuf::BoolValue> {
 #elif CASE == 30  // expect only: this actor does not list that message in its `handles`
     remind(this, state(), 1s * m.value(), "again");
 #endif
+#if CASE != 50
+#elif CASE == 50  // expect only: an actor that limits attempts lists a handler for
+    send<Alarm>("other", m, max_attempts(this, 3));
+#endif
   }
 
  public:

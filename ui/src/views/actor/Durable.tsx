@@ -23,7 +23,8 @@ const COLUMNS: Column<StoredMessage>[] = [
     cell: (one) => <Message type={one.messageType} contents={one.message} />,
   },
   { title: "Reminder", cell: (one) => one.reminder ?? UNKNOWN },
-  { title: "Due", cell: (one) => (one.due ? <Time at={one.due} /> : <Badge text="quarantined" />) },
+  { title: "Schedule", cell: (one) => one.schedule ?? UNKNOWN },
+  { title: "Due", cell: (one) => (one.due ? <Time at={one.due} /> : <Badge text="dead letter" />) },
   { title: "Failed attempts", kind: "number", cell: (one) => count(one.attempts) },
   { title: "Last error", kind: "prose", cell: (one) => one.error ?? UNKNOWN },
 ];

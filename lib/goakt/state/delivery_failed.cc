@@ -1,0 +1,4 @@
+#include "goakt/state/delivery_failed.h"
+
+// The generated source is compiled here, after the definition of GOAKT_API.
+#include "goakt/state/delivery_failed.pb.cc"

@@ -1,0 +1,73 @@
+#include "goakt/state/expiry.h"
+
+#include "goakt/base/checked_time.h"
+
+#include <algorithm>
+#include <charconv>
+#include <cstdint>
+#include <string>
+
+namespace goakt::state {
+
+namespace {
+
+constexpr std::chrono::milliseconds kLongestTimeToLive = std::chrono::years(100);
+
+// The schedule of the reminder is the time to live with which it was set, in milliseconds.
+std::chrono::milliseconds time_to_live_of(const StoredReminder& reminder) {
+  const std::string& text = reminder.schedule;
+  std::int64_t count = 0;
+  std::from_chars(text.data(), text.data() + text.size(), count);
+  return std::chrono::milliseconds(std::clamp<std::int64_t>(count, 0, kLongestTimeToLive.count()));
+}
+
+Effect forget_expiry() {
+  return {Effect::Op::forget, std::string(Expiry::kReminder)};
+}
+
+}  // namespace
+
+Expiry::Expiry(Duration time_to_live)
+    : time_to_live_(std::chrono::ceil<std::chrono::milliseconds>(
+          std::clamp<Duration>(time_to_live, Duration::zero(), kLongestTimeToLive))) {}
+
+Transaction Expiry::on_load(Loaded& row, TimePoint now) {
+  deadline_ = TimePoint::max();
+  const StoredReminder* const stored =
+      !row.reminders.empty() && row.reminders.front().name == kReminder ? &row.reminders.front()
+                                                                        : nullptr;
+  Transaction changes;
+  if (time_to_live_.count() == 0 || row.state.type.empty()) {
+    if (stored != nullptr) changes.effects.push_back(forget_expiry());
+    return changes;
+  }
+  // Nothing says when a state without the reminder was changed, so its time begins now.
+  const Duration age =
+      stored ? saturated_sum(time_to_live_of(*stored), row.now - stored->due) : Duration::zero();
+  if (age >= time_to_live_) {
+    row.state = {};
+    return {.state = Value(), .effects = {Effect{Effect::Op::forget}}};
+  }
+  const Duration left = saturated_sum(time_to_live_, -age);
+  deadline_ = time_after(now, left);
+  if (stored == nullptr || time_to_live_of(*stored) != time_to_live_) set_reminder(changes, left);
+  return changes;
+}
+
+void Expiry::on_write(Transaction& changes, const Clock& clock) {
+  deadline_ = TimePoint::max();
+  // Whatever erases a state also removes all reminders.
+  if (time_to_live_.count() == 0 || changes.state->type.empty()) return;
+  deadline_ = time_after(clock.now(), time_to_live_);
+  set_reminder(changes, time_to_live_);
+}
+
+void Expiry::set_reminder(Transaction& changes, Duration left) const {
+  changes.effects.push_back(forget_expiry());
+  changes.effects.push_back({.op = Effect::Op::remind,
+                             .key = std::string(kReminder),
+                             .number = std::chrono::ceil<std::chrono::milliseconds>(left).count(),
+                             .schedule = std::to_string(time_to_live_.count())});
+}
+
+}  // namespace goakt::state

@@ -1,0 +1,41 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/formats/cron.h"
+#include "goakt/base/result.h"
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace goakt::state {
+
+// The rule of a recurring reminder, and the time of one of its runs. Each time follows from the
+// previous one, not from when that run took place, so the runs do not drift. All times are by the
+// clock of the database. DueMessage::schedule has the encoded form.
+struct GOAKT_API Recurrence {
+  using Time = std::chrono::sys_time<std::chrono::milliseconds>;
+
+  Time planned;
+  std::chrono::milliseconds interval{0};  // zero for a cron expression
+  std::string cron = {};
+  Zone zone = Zone::utc;
+
+  // Return the first run after `now`. Errors: invalid_timer_interval; invalid_cron, and
+  // trigger_expired if the expression has no further time.
+  static Result<Recurrence> every(Duration interval, WallTime now);
+  static Result<Recurrence> of_cron(std::string_view expression, Zone zone, WallTime now);
+
+  // Returns the first run after both this one and `now`, if there is any. Runs that were missed are
+  // skipped.
+  std::optional<Recurrence> next(WallTime now) const;
+
+  // Returns "PLANNED every INTERVAL", in milliseconds, or "PLANNED ZONE EXPRESSION".
+  std::string encode() const;
+  // Returns nothing for any other text, such as the empty one of a reminder that fires once.
+  static std::optional<Recurrence> decode(std::string_view text);
+};
+
+}  // namespace goakt::state
