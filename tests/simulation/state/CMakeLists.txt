@@ -63,6 +63,15 @@ goakt_planted_fault(reminder-fetched-early ${messages}
 goakt_planted_fault(messages-not-polled ${messages}
   "first != last" "false")
 
+goakt_planted_fault(dead-letter-skipped-for-ever ${activation}
+  "effect.op == Effect::Op::give_up" "false")
+goakt_planted_fault(notice-repeated state/failed_attempt.cc
+  "message.attempts == limit - 1" "true")
+goakt_planted_fault(run-repeated state/recurrence.cc
+  "(after - planned) / interval + 1" "(after - planned) / interval")
+goakt_planted_fault(expired-state-loaded state/expiry.cc
+  "age >= time_to_live_" "age >= 2 * time_to_live_")
+
 set(durability actor/durability/durability.cc)
 goakt_planted_fault(no-rollback ${durability}
   "refusal != nullptr && has_changes" "false")

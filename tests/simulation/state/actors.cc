@@ -4,6 +4,7 @@
 #include "goakt/actor/durable.h"
 #include "goakt/actor/system.h"
 #include "goakt/state/activation.h"
+#include "goakt/state/delivery_failed.h"
 #include "tests/simulation/state/races.h"
 
 #include <google/protobuf/wrappers.pb.h>
@@ -97,8 +98,18 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
     ctx.reject(rejection_by(id, ErrorCode::invalid_argument));
   }
 
+  void handle_notice(const goakt::DeliveryFailed& notice, ReceiveContext& ctx) {
+    Number original;
+    original.ParseFromString(notice.message().value());
+    const Letter& failed = ledger_.letter(original.value());
+    ledger_.require(notice.receiver() == id_of(failed.to), "attempts",
+                    "a notice has the wrong receiver of letter", original.value());
+    act(plan(failed.notice, false), ctx);
+  }
+
  public:
-  static constexpr auto handles = goakt::handlers(&Subject::handle, &Subject::handle_slowly);
+  static constexpr auto handles =
+      goakt::handlers(&Subject::handle, &Subject::handle_slowly, &Subject::handle_notice);
 
   Subject(Scene* scene, Pid observer)
       : scene_(*scene), ledger_(scene->ledger), observer_(observer) {
@@ -173,6 +184,8 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
       run.writes = scene_.chance(run.erases ? 0.2 : 0.85);
       run.records = !run.writes || run.erases || scene_.chance(0.4);
       if (scene_.chance(0.15)) run.cancels = reminder_name();
+      if (ledger_.letter(letter).recurs && !scene_.trouble(0.9))
+        run.cancels = ledger_.letter(letter).reminder;
       if (!is_durable || scene_.trouble(0.4)) plan_letters(run);
     }
     if (scene_.trouble(scene_.failed_handlers)) {
@@ -190,12 +203,23 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
     const std::size_t messages = scene_.trouble(0.0005)
                                      ? db::Activation::kMaxFetched + 20
                                      : scene_.one_of<std::size_t>({0, 0, 0, 1, 3});
-    for (std::size_t i = 0; i < messages; ++i)
-      run.sends.push_back(ledger_.add(Letter{Letter::Kind::message, to, actor_}));
+    for (std::size_t i = 0; i < messages; ++i) run.sends.push_back(plan_message(to));
     if (!scene_.chance(0.3)) return;
     const Duration delay = std::chrono::milliseconds(scene_.one_of({0, 0, 100, 2'000}));
-    run.sends.push_back(
-        ledger_.add(Letter{Letter::Kind::reminder, actor_, actor_, reminder_name(), delay}));
+    Letter reminder{Letter::Kind::reminder, actor_, actor_, reminder_name(), delay};
+    reminder.recurs = delay > 0ms && scene_.trouble(0.5);
+    run.sends.push_back(ledger_.add(std::move(reminder)));
+  }
+
+  Id plan_message(ActorIndex to) {
+    Letter message{Letter::Kind::message, to, actor_};
+    if (scene_.trouble(0.3)) {
+      message.max_attempts = scene_.one_of({1, 1, 2});
+      // A notice has no order among other letters.
+      message.notice = ledger_.add(Letter{
+          .kind = Letter::Kind::message, .to = actor_, .from = kMaxActors, .has_failed = true});
+    }
+    return ledger_.add(std::move(message));
   }
 
   std::string reminder_name() { return scene_.one_of({"first", "second"}); }
@@ -261,14 +285,26 @@ struct CachedSubject final : Subject {
   static constexpr goakt::Reads reads = goakt::Reads::cached;
 };
 
+struct ExpiringSubject final : Subject {
+  using Subject::Subject;
+  static constexpr std::string_view kind = "expiring";
+  static constexpr Duration time_to_live = kTimeToLive;
+};
+
 template <class M>
 void Subject::store(const Letter& letter, const M& message) {
-  if (letter.kind == Letter::Kind::reminder)
+  goakt::AttemptLimit limit;
+  if (letter.max_attempts > 0) limit = max_attempts(this, letter.max_attempts);
+  if (letter.recurs)
+    remind_every(this, message, letter.delay, letter.reminder);
+  else if (letter.kind == Letter::Kind::reminder)
     remind(this, message, letter.delay, letter.reminder);
   else if (has_cached_reads(letter.to))
-    send<CachedSubject>(name_of(letter.to), message);
+    send<CachedSubject>(name_of(letter.to), message, limit);
+  else if (has_time_to_live(letter.to))
+    send<ExpiringSubject>(name_of(letter.to), message, limit);
   else
-    send<VerifiedSubject>(name_of(letter.to), message);
+    send<VerifiedSubject>(name_of(letter.to), message, limit);
 }
 
 }  // namespace
@@ -277,10 +313,13 @@ Pid spawn_observer(goakt::ActorSystem& system, Scene& scene) {
   return *system.spawn<Observer>(kObserver, {}, &scene);
 }
 
-Status register_durable(goakt::ActorSystem& system, Scene& scene, bool has_cached_reads,
-                        Pid observer, const goakt::GrainOptions& options) {
-  return has_cached_reads ? system.register_grain<CachedSubject>(options, &scene, observer)
-                          : system.register_grain<VerifiedSubject>(options, &scene, observer);
+Status register_durable(goakt::ActorSystem& system, Scene& scene, ActorIndex actor, Pid observer,
+                        const goakt::GrainOptions& options) {
+  if (has_cached_reads(actor))
+    return system.register_grain<CachedSubject>(options, &scene, observer);
+  if (has_time_to_live(actor))
+    return system.register_grain<ExpiringSubject>(options, &scene, observer);
+  return system.register_grain<VerifiedSubject>(options, &scene, observer);
 }
 
 goakt::Message message_of(Scene& scene, Id letter) {

@@ -12,8 +12,11 @@ namespace sim::state {
 // Spawns the actor that gets the tells, asks and publications of the durable ones.
 goakt::Pid spawn_observer(goakt::ActorSystem& system, Scene& scene);
 
-// Registers the kind with cached reads, or the other one. The seed decides what each handler does.
-Status register_durable(goakt::ActorSystem& system, Scene& scene, bool has_cached_reads,
+// The first actors each have another kind.
+inline constexpr ActorIndex kKinds = 3;
+
+// Registers the kind of that actor. The seed decides what each handler does.
+Status register_durable(goakt::ActorSystem& system, Scene& scene, ActorIndex actor,
                         goakt::Pid observer, const goakt::GrainOptions& options);
 
 // Returns the message for a letter. The handler of some of them waits first.

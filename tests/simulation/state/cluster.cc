@@ -44,6 +44,7 @@ void Cluster::run() {
   for (const MachineId machine : machines_) world.start(machine);
   repeat(scene.one_of<Duration>({200ms, 600ms}), &Cluster::send_letters);
   repeat(scene.one_of<Duration>({1s, 4s, 20s}), &Cluster::disturb);
+  repeat(6s, &Cluster::retry_dead_letters);
   for (const TimePoint end = world.now() + kTimeWithFaults;
        world.now() < end && !scene.ledger.violation(); world.run_for(world.up_to(400ms)))
     manage();
@@ -192,6 +193,7 @@ void Cluster::settle() {
   // No asks are made yet, so that messages and their activations depend on wake-ups and polls
   // alone.
   wait_until("asks or durable messages remain", [&] {
+    retry_dead_letters();
     bool is_settled = true;
     for (ActorIndex actor = 0; actor < scene.actors; ++actor) is_settled &= has_no_rival(actor);
     return is_settled && is_idle();

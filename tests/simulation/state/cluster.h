@@ -14,7 +14,7 @@ namespace sim::state {
 // Two or three actor systems with durable actors and one database. Their registry makes mistakes,
 // so an actor may be active on several. Nodes freeze, crash and stop; actors restart, stop and are
 // deactivated; the database fails, for all nodes, for one node or for one row; wake-ups are lost;
-// operators replace states.
+// operators replace states and retry dead letters.
 //
 // ledger.h lists most invariants. The others:
 //
@@ -47,6 +47,9 @@ class Cluster {
   void repeat(Duration longest_interval, void (Cluster::*action)());
   void send_letters();
   void disturb();
+
+  void retry_dead_letters() { scene.ledger.retry_dead_letters(); }
+
   void manage();
   void settle();
   bool has_no_rival(ActorIndex actor);

@@ -278,6 +278,8 @@ std::vector<db::Saved> Database::save_unlocked(std::span<const db::Save* const> 
 }
 
 void Database::put(ActorIndex actor, bool is_readable) {
+  // The ledger could not tell when the time of such a state begins.
+  if (has_time_to_live(actor)) return;
   const std::string id = id_of(actor);
   const std::string_view ids[] = {id};
   const db::Loaded row = load(ids).front();

@@ -1,11 +1,15 @@
 #include "tests/simulation/state/ledger.h"
 
+#include "goakt/state/delivery_failed.h"
+#include "goakt/state/expiry.h"
 #include "goakt/state/message_body.h"
+#include "goakt/state/recurrence.h"
 #include "tests/simulation/state/races.h"
 
 #include <google/protobuf/wrappers.pb.h>
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <cstdlib>
 #include <functional>
@@ -25,6 +29,11 @@ constexpr std::size_t kAllRows = std::numeric_limits<std::size_t>::max();
 Id number_in(const db::Value& value) {
   google::protobuf::UInt64Value number;
   return number.ParseFromString(value.bytes) ? number.value() : 0;
+}
+
+// The clock of the database is that of the world; see MachineClock.
+TimePoint time_in_world(goakt::WallTime time) {
+  return TimePoint(time - goakt::WallTime(1'700'000'000s));
 }
 
 std::string describe(const Run& run) {
@@ -187,6 +196,10 @@ Id Ledger::add(Run run) {
   Life& life = lives_[run.life - 1];
   log(name_of(life.actor) + " run " + std::to_string(id) + ": " + describe(run));
   require(run.saw == life.state, "rollback", "the accepted state is not seen by run", id);
+  if (run.before != 0 && run.saw != 0 && has_time_to_live(life.actor))
+    require(
+        runs_[run.saw - 1].life != run.life || world_.now() < runs_[run.saw - 1].time + kTimeToLive,
+        "expiry", "an expired state is seen by run", id);
   if (run.letter != 0) {
     letters_[run.letter - 1].run = id;
     if (const Id key = letter(run.letter).key; key != 0) keys_[key].last_run = id;
@@ -218,7 +231,19 @@ void Ledger::on_loads(std::span<const std::string_view> ids, const std::vector<d
     actor.token = rows[i].token;
     actor.version = rows[i].version;
     actor.loaded = world_.now();
+    if (actor.expiry && *actor.expiry <= world_.now()) expire(index_of(ids[i]));
   }
+}
+
+// The load has fenced all who could renew the state, and no later one may return it to an actor.
+void Ledger::expire(ActorIndex index) {
+  log("the state of " + name_of(index) + " has expired");
+  count(Race::expiry);
+  Actor& actor = actors_[index];
+  actor.expiry.reset();
+  actor.expired = actor.history.back();
+  actor.history.push_back(0);
+  cancel_reminders(index, {});
 }
 
 void Ledger::check_fence(const db::Save& save, bool is_saved, TimePoint sent) {
@@ -248,7 +273,8 @@ void Ledger::on_saves(std::span<const db::Save* const> saves, const std::vector<
     const std::string& id = saves[i]->id;
     check_fence(*saves[i], saved[i].has_value(), sent);
     const auto row = *connection_->get_actor(id);
-    const Id state = row ? run_in(row->state) : 0;
+    if (saved[i]) actor_of(id).expired = 0;
+    const Id state = row && actor_of(id).expired == 0 ? run_in(row->state) : 0;
     std::vector<Id> stored, expected;
     for (const db::EventRow& event : events)
       if (event.id == id) stored.push_back(number_in(event.event));
@@ -257,8 +283,9 @@ void Ledger::on_saves(std::span<const db::Save* const> saves, const std::vector<
     require(state == actor_of(id).history.back(), "atomicity", "wrong state", state);
     require(stored == expected, "atomicity", "wrong events were added");
   }
-  const std::set<Id> expected(waiting_.begin(), waiting_.end());
-  require(read_messages() == expected, "atomicity", "wrong messages are waiting");
+  const std::set<Id> stored = read_messages();
+  require(stored == std::set<Id>(waiting_.begin(), waiting_.end()), "atomicity",
+          "wrong messages are waiting");
 }
 
 void Ledger::commit_up_to(Id newest, std::vector<Id>& events) {
@@ -282,21 +309,24 @@ void Ledger::commit(Id id) {
   if (run.letter != 0) consume(run.letter, run);
   if (run.letter != 0 && letter(run.letter).key != 0) use_key(letter(run.letter).key, id);
 
-  const auto cancel = [&](const std::string& name) {
-    std::erase_if(waiting_, [&](Id waiting) {
-      const Letter& other = letter(waiting);
-      return other.to == actor && other.kind == Letter::Kind::reminder &&
-             (name.empty() || other.reminder == name);
-    });
-  };
-  if (run.erases) cancel({});
-  if (!run.cancels.empty()) cancel(run.cancels);
+  if (run.erases) actors_[actor].expiry.reset();
+  if (run.writes && has_time_to_live(actor)) actors_[actor].expiry = world_.now() + kTimeToLive;
+  if (run.erases) cancel_reminders(actor, {});
+  if (!run.cancels.empty()) cancel_reminders(actor, run.cancels);
   for (const Id sent : run.sends) {
     Letter& added = letters_[sent - 1];
-    if (added.kind == Letter::Kind::reminder) cancel(added.reminder);
+    if (added.kind == Letter::Kind::reminder) cancel_reminders(actor, added.reminder);
     added.due = world_.now() + added.delay;
     waiting_.push_back(sent);
   }
+}
+
+void Ledger::cancel_reminders(ActorIndex actor, const std::string& name) {
+  std::erase_if(waiting_, [&](Id waiting) {
+    const Letter& other = letter(waiting);
+    return other.to == actor && other.kind == Letter::Kind::reminder &&
+           (name.empty() || other.reminder == name);
+  });
 }
 
 void Ledger::consume(Id id, const RunRecord& run) {
@@ -316,7 +346,7 @@ void Ledger::consume(Id id, const RunRecord& run) {
   };
   require(std::none_of(waiting_.begin(), place, is_overtaken), "messages",
           "an earlier one was overtaken by letter", id);
-  waiting_.erase(place);
+  if (!handled.recurs) waiting_.erase(place);
 }
 
 std::vector<db::EventRow> Ledger::read_events() {
@@ -326,15 +356,75 @@ std::vector<db::EventRow> Ledger::read_events() {
   return events;
 }
 
+// Also notes the next runs and the notices that the save has added.
 std::set<Id> Ledger::read_messages() {
   std::set<Id> stored;
+  std::array<std::optional<TimePoint>, kMaxActors> expiries;
   const auto rows = *connection_->list_messages({.limit = kAllRows});
   for (const db::MessageRow& row : rows) {
-    const Id id = number_in(db::decode_message_body(row.message.body)->message);
+    if (actor_of(row.id).expired != 0 && !row.message.reminder.empty()) continue;
+    if (row.message.reminder == db::Expiry::kReminder) {
+      require(!std::exchange(expiries[index_of(row.id)], time_in_world(row.due)), "expiry",
+              "a state has two expiries");
+      continue;
+    }
+    const Id id = letter_in(row);
     require(stored.insert(id).second, "messages", "two rows have letter", id);
     require(index_of(row.id) == letter(id).to, "messages", "wrong receiver of letter", id);
+    if (letter(id).recurs) check_recurrence(id, row);
+    check_attempts(id, row);
   }
+  for (ActorIndex actor = 0; actor < kMaxActors; ++actor)
+    require(expiries[actor] == actors_[actor].expiry, "expiry", "a state has the wrong expiry");
   return stored;
+}
+
+Id Ledger::letter_in(const db::MessageRow& row) const {
+  const db::Value message = db::decode_message_body(row.message.body)->message;
+  goakt::DeliveryFailed notice;
+  if (message.type != notice.GetTypeName()) return number_in(message);
+  notice.ParseFromString(message.bytes);
+  return letter(number_in({{}, notice.message().value()})).notice;
+}
+
+// From here on, the letter stands for the run that is stored.
+void Ledger::check_recurrence(Id id, const db::MessageRow& row) {
+  Letter& reminder = letters_[id - 1];
+  const TimePoint planned = time_in_world(db::Recurrence::decode(row.message.schedule)->planned);
+  const TimePoint previous = std::exchange(reminder.planned, planned).value_or(planned);
+  if (!std::exchange(reminder.is_applied, false))
+    return require(planned == previous, "recurrence", "a run was lost of letter", id);
+  require(planned > previous && (planned - previous) % reminder.delay == 0s &&
+              planned <= world_.now() + reminder.delay && time_in_world(row.due) == planned,
+          "recurrence", "the next run has the wrong time for letter", id);
+  if (planned > previous + reminder.delay) count(Race::missed_runs);
+  reminder.due = std::max(planned, world_.now());
+}
+
+void Ledger::check_attempts(Id id, const db::MessageRow& row) {
+  const Letter& message = letter(id);
+  const bool is_given_up =
+      message.max_attempts > 0 && row.message.attempts >= message.max_attempts + message.retries;
+  require(row.is_dead_letter == is_given_up, "attempts", "wrong number of attempts of letter", id);
+  if (!is_given_up) return;
+  if (!notices_.insert(message.notice).second) {
+    if (message.retries > 0) count(Race::dead_letter_fails_again);
+    return;
+  }
+  log("letter " + std::to_string(id) + " is a dead letter");
+  letters_[message.notice - 1].due = world_.now();
+  waiting_.push_back(message.notice);
+}
+
+void Ledger::retry_dead_letters() {
+  const auto rows = *connection_->list_messages({.only_dead_letters = true, .limit = kAllRows});
+  for (const db::MessageRow& row : rows) {
+    const Id id = letter_in(row);
+    log("an operator retries letter " + std::to_string(id));
+    ++letters_[id - 1].retries;
+    require(*connection_->retry_message(row.id, row.message.number), "attempts",
+            "there is no row for letter", id);
+  }
 }
 
 void Ledger::on_verify(const db::Verify& verify, bool is_verified) {
@@ -346,7 +436,7 @@ void Ledger::on_verify(const db::Verify& verify, bool is_verified) {
 void Ledger::on_prune() {
   log("prune");
   for (Actor& actor : actors_)
-    if (actor.history.back() == 0) actor.token.reset();
+    if (actor.history.back() == 0 && actor.expired == 0) actor.token.reset();
 }
 
 // -- The end

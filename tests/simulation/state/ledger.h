@@ -6,6 +6,7 @@
 #include "goakt/state/engine.h"
 #include "tests/simulation/world.h"
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -36,11 +37,18 @@ inline bool has_cached_reads(ActorIndex actor) {
   return actor == 1;
 }
 
+inline constexpr Duration kTimeToLive = std::chrono::milliseconds(1'500);
+
+inline bool has_time_to_live(ActorIndex actor) {
+  return actor == 2;
+}
+
 inline std::string name_of(ActorIndex actor) {
   return {'a', static_cast<char>('0' + actor)};
 }
 
 inline std::string id_of(ActorIndex actor) {
+  if (has_time_to_live(actor)) return "expiring/" + name_of(actor);
   return (has_cached_reads(actor) ? "cached/" : "verified/") + name_of(actor);
 }
 
@@ -68,6 +76,9 @@ struct Letter {
   Duration delay{};           // of a reminder
   Id key = 0;                 // the first letter with the same idempotency key; 0 if it has none
   Script script = {};
+  bool recurs = false;   // a reminder whose delay is its interval
+  int max_attempts = 0;  // of a durable message
+  Id notice = 0;         // the letter that its sender gets after the last one
 
   // For the Ledger.
   Id run = 0;  // the last one
@@ -78,6 +89,8 @@ struct Letter {
   bool has_failed = false;
   bool has_expired = false;
   bool is_dead_letter = false;
+  std::optional<TimePoint> planned = {};  // the run of a recurring reminder that is stored
+  int retries = 0;                        // by an operator
 
   bool is_durable() const { return kind == Kind::message || kind == Kind::reminder; }
 };
@@ -128,6 +141,13 @@ Id run_in(const db::Value& state);
 //   messages       A durable message takes effect once, and overtakes only those of its sender that
 //                  have failed.
 //   reminders      The same, not early, and not after it was cancelled or replaced.
+//   recurrence     Each run of a recurring reminder takes effect once, and stores the next one.
+//   That
+//                  is a multiple of the interval later, and at most one interval ahead.
+//   attempts       A message is a dead letter exactly if it has used up its attempts. Its sender
+//                  gets one notice, which the same save stores.
+//   expiry         A state ends with its reminders at the first load after its time to live, and
+//                  never earlier. The life that has written it handles nothing after that time.
 //   punctual       Without faults, both take effect within a second, unless they are a backlog.
 //   keys           Of the letters with one idempotency key, at most one takes effect, and all get
 //                  the reply or rejection of the same run.
@@ -183,6 +203,8 @@ class Ledger {
                 TimePoint sent);
   void on_verify(const db::Verify& verify, bool is_verified);
   void on_prune();
+  // Retries the dead letters, as an operator does.
+  void retry_dead_letters();
 
   // -- The end
 
@@ -224,6 +246,8 @@ class Ledger {
     TimePoint loaded{};
     std::map<Id, Id> last_handled = {};  // the ask or tell, by process
     std::vector<Id> keys = {};
+    std::optional<TimePoint> expiry = {};  // of the state
+    Id expired = 0;  // the state that a load has let expire, until a save removes it from the row
   };
 
   struct Key {
@@ -236,11 +260,16 @@ class Ledger {
   void check_fence(const db::Save& save, bool is_saved, TimePoint sent);
   void commit_up_to(Id newest, std::vector<Id>& events);
   void commit(Id id);
+  void cancel_reminders(ActorIndex actor, const std::string& name);
+  void expire(ActorIndex actor);
   void use_key(Id key, Id run);
   void check_replay(Id letter, const Status& result, Id author);
   void consume(Id letter, const RunRecord& run);
   std::vector<db::EventRow> read_events();
   std::set<Id> read_messages();
+  Id letter_in(const db::MessageRow& row) const;
+  void check_recurrence(Id letter, const db::MessageRow& row);
+  void check_attempts(Id letter, const db::MessageRow& row);
 
   const World& world_;
   const std::unique_ptr<db::Connection> connection_;
@@ -250,6 +279,7 @@ class Ledger {
   std::vector<Actor> actors_{kMaxActors};
   std::map<Id, Id> process_of_;  // by letter
   std::map<Id, Key> keys_;
+  std::set<Id> notices_;     // that are stored, or have been
   std::vector<Id> waiting_;  // durable letters, in the order of their commits
   std::int64_t last_event_ = 0;
   bool is_idle_ = false;

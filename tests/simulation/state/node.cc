@@ -154,11 +154,10 @@ void Node::start(TimePoint now) {
 }
 
 void Node::register_kinds() {
-  for (const bool has_cached_reads : {false, true}) {
+  for (ActorIndex actor = 0; actor < kKinds; ++actor) {
     const goakt::GrainOptions options = random_options(scene_);
-    scene_.ledger.require(
-        register_durable(*system_, scene_, has_cached_reads, observer_, options).has_value(),
-        "lifecycle", "a kind is refused");
+    scene_.ledger.require(register_durable(*system_, scene_, actor, observer_, options).has_value(),
+                          "lifecycle", "a kind is refused");
   }
 }
 

@@ -23,9 +23,12 @@ enum class Race : std::uint8_t {
   retry_before_commit,
   replay_after_load,
   locked_row_in_batch,
+  missed_runs,
+  dead_letter_fails_again,
+  expiry,
 };
 
-inline constexpr std::array<std::string_view, 13> kRaceNames{
+inline constexpr std::array<std::string_view, 16> kRaceNames{
     "a request of an earlier activation is refused",
     "a load overtakes a save",
     "a node is frozen during a load",
@@ -39,6 +42,9 @@ inline constexpr std::array<std::string_view, 13> kRaceNames{
     "a retry is sent before the first attempt is committed",
     "a later activation replays a result",
     "a batch commits without its locked row",
+    "a recurring reminder skips missed runs",
+    "a dead letter fails again",
+    "a state expires",
 };
 
 inline std::array<std::uint64_t, kRaceNames.size()> race_counts{};
