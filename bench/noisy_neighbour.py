@@ -118,6 +118,8 @@ def parse_options():
     add("--json", metavar="FILE", type=pathlib.Path, help="also writes the results to this file")
     add("--keep", action="store_true", help="keeps the logs of the nodes")
     options = parser.parse_args()
+    if "crash" in (options.only or WORKLOADS) and (options.limit or options.duration + 20) > 50:
+        parser.error("the second round of crash must end within 50 seconds, because no supervisor restarts the node")
     if os.geteuid() != 0:
         parser.error("run this as root, because PostgreSQL and the clients use network namespaces")
     return options
