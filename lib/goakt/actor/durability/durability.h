@@ -79,12 +79,6 @@ class Durability final : public Transactions, public Gate {
   // KIND/NAME, with the kind as the class spells it and the name without escapes.
   const std::string& id() const { return id_; }
 
-  // Returns the number of the message that is being handled, if it is a durable one.
-  std::optional<std::int64_t> due_message() const {
-    if (!handling_ || !handling_->due_message) return std::nullopt;
-    return handling_->due_message->number;
-  }
-
   // -- Reminders
 
   WallTime database_time() const;
