@@ -1,5 +1,6 @@
 #include "goakt/actor/quarantine/quarantine.h"
 
+#include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/quarantine/crash_log.h"
 #include "goakt/testkit/testkit.h"
 
@@ -196,6 +197,9 @@ TEST_CASE("a type that is held off does not reach the actors of the kind that ar
   note_crash(kit, "b", {"y", "parrot", "google.protobuf.StringValue"});
   CHECK(kit.ask_error(grain, StringValue()).is(ErrorCode::held_off));
   kit.ask(grain, Int64Value());
+  const GrainOf<Parrot> inactive("inactive");
+  CHECK(kit.ask_error(inactive, StringValue()).is(ErrorCode::held_off));
+  CHECK_FALSE(goakt::GrainAccess(kit.system()).find(goakt::GrainId("parrot", "inactive")));
   kit.advance(10min);
   kit.ask(grain, StringValue());
 }

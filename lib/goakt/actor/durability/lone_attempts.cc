@@ -1,6 +1,8 @@
 #include "goakt/actor/durability/lone_attempts.h"
 
 #include "goakt/actor/durability/durability.h"
+#include "goakt/actor/durability/state_access.h"
+#include "goakt/actor/grains/grain_admission.h"
 #include "goakt/actor/grains/grains.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/system.h"
@@ -8,6 +10,7 @@
 #include "goakt/actor/quarantine/screening.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/base/limits.h"
+#include "goakt/state/client.h"
 
 #include <chrono>
 #include <cstddef>
@@ -26,12 +29,18 @@ constexpr auto kSufficientAttempt = std::chrono::seconds(1);
 constexpr auto kLongestAttempt = std::chrono::seconds(10);
 constexpr auto kFirstAttemptCheck = std::chrono::milliseconds(2);
 
+// An attempt in vain would only get an innocent grain blamed if the process ends for another
+// reason.
+Status admit_attempt(const System& system, const GrainId& id) {
+  GOAKT_CHECK(state_client(*system.facade)->health());
+  return admit_activation(*grains_of(system).find_kind(id.kind()), id, {});
+}
+
 }  // namespace
 
 void LoneAttempts::wake(const state::WakeUp& wake_up, Callback<void> done) {
   const GrainId id(wake_up.id);
-  const Quarantine& quarantine = quarantine_of(system_);
-  if (!wake_up.is_repeated || !quarantine.is_kept()) return send(id, std::move(done));
+  if (!wake_up.is_repeated || !quarantine_of(system_).is_kept()) return send(id, std::move(done));
   if (const TimePoint now = system_.clock.now();
       now - known_since_ > kCrashWindow || survived_.size() >= kMaxLoneAttempts) {
     survived_.clear();
@@ -41,7 +50,7 @@ void LoneAttempts::wake(const state::WakeUp& wake_up, Callback<void> done) {
   // A grain that is active is merely slow, and one that has been tried fails for another reason.
   if (grains.find(id) || survived_.contains(id) || grains.find_kind(id.kind()) == nullptr)
     return send(id, std::move(done));
-  if (Status admitted = quarantine.admit(id.text()); !admitted) return done(std::move(admitted));
+  if (Status admitted = admit_attempt(system_, id); !admitted) return done(std::move(admitted));
   const auto decide = [this, id, done](bool may_be_active) {
     workers_(Duration::zero(), [this, id, done, may_be_active] {
       if (may_be_active) return send(id, done);
@@ -80,6 +89,9 @@ std::function<void()> LoneAttempts::in_attempt(std::function<void()> step, Durat
 }
 
 void LoneAttempts::begin_next() {
+  // A later poll returns those that cannot be tried now.
+  for (; !line_.empty() && !admit_attempt(system_, line_.front()); line_.pop_front())
+    waiting_.erase(line_.front());
   if (line_.empty()) return quarantine_of(system_).end_attempt();
   const GrainId id = line_.front();
   in_attempt([this, id] { end_attempt(id); }, kLongestAttempt)();

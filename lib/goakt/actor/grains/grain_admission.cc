@@ -26,9 +26,12 @@ Status check_type_is_handled(const GrainKind& kind, std::string_view type) {
   return unexpected(errors::unhandled(kind.recipe.kind, type));
 }
 
-Status check_quarantine(const GrainKind& kind, const GrainId& id) {
+Status check_quarantine(const GrainKind& kind, const GrainId& id, std::string_view type) {
   const Quarantine& quarantine = quarantine_of(*PidAccess::cell(kind.parent)->system);
-  return quarantine.is_empty() ? Status() : quarantine.admit(id.text());
+  if (quarantine.is_empty()) return {};
+  GOAKT_CHECK(quarantine.admit(id.text()));
+  // Whether the grain has a history is known only after its activation.
+  return quarantine.admit_message(kind.recipe.kind, type, [] { return std::string(); });
 }
 
 Status check_kind_capacity(const GrainKind& kind) {
@@ -61,14 +64,14 @@ bool kind_handles(const GrainKind& kind, std::string_view type) {
 Status admit_activation(const GrainKind& kind, const GrainId& id, const ActivationCause& cause) {
   // Reasons that hold on all members come first, so that the others are not asked in vain.
   GOAKT_CHECK(check_type_is_handled(kind, cause.message_type));
-  GOAKT_CHECK(check_quarantine(kind, id));
+  GOAKT_CHECK(check_quarantine(kind, id, cause.message_type));
   Status capacity = check_node_capacity(*PidAccess::cell(kind.parent)->system);
   if (at_limit(Limit::grain_activations, !capacity)) return capacity;
   return check_kind_capacity(kind);
 }
 
 bool is_refusal_of_message(const Error& error) {
-  return error.code() == ErrorCode::unhandled;
+  return error.code() == ErrorCode::unhandled || error.code() == ErrorCode::held_off;
 }
 
 Status check_node_capacity(const System& system) {

@@ -9,7 +9,6 @@
 #include "goakt/actor/internal/spawn.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
-#include "goakt/actor/quarantine/construction.h"
 #include "goakt/base/checked_time.h"
 
 #include <algorithm>
@@ -106,12 +105,8 @@ const GrainKind& grain_kind_of(const Cell& cell) {
 Result<Pid> create_grain(const GrainKind& kind, const GrainId& id) {
   Cell& parent = *PidAccess::cell(kind.parent);
   if (!parent.system->running()) return fail(ErrorCode::system_shutting_down);
-  const auto construct = [&] {
-    const Construction blamed(parent.name(), id.escaped_name(), kind.recipe.kind);
-    return kind.recipe.make();
-  };
   // Lanes keep the order for each cell only, and the next activation has another one.
-  SpawnRequest request{&parent, id.escaped_name(), construct(), kind.spawn_options,
+  SpawnRequest request{&parent, id.escaped_name(), kind.recipe.make(), kind.spawn_options,
                        kGrain | kDirectTell};
   request.recipe.kind = kind.recipe.kind;
   GOAKT_TRY(const Pid grain, create_unstarted(*parent.system, std::move(request)));

@@ -33,7 +33,6 @@ RunningActor running_actor() noexcept {
   RunningActor actor;
   if (const Construction* const construction = Construction::current()) {
     actor.root = actor.name = construction->name;
-    actor.root_parent = construction->parent;
     actor.kind = construction->kind;
     return actor;
   }

@@ -14,10 +14,8 @@ constinit thread_local const Construction* innermost_construction
 
 }  // namespace
 
-Construction::Construction(std::string_view its_parent, std::string_view its_name,
-                           std::string_view its_kind)
-    : parent(its_parent),
-      name(its_name),
+Construction::Construction(std::string_view its_name, std::string_view its_kind)
+    : name(its_name),
       kind(its_kind),
       outer_(std::exchange(innermost_construction, this)),
       turn_(internal::this_thread.running) {}

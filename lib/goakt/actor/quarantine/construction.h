@@ -8,12 +8,11 @@
 
 namespace goakt {
 
-// While it exists, its thread runs the constructor of a top-level actor or a grain, which has no
+// While it exists, its thread runs the constructor of a top-level actor, which has no
 // control block yet that a crash could be blamed on. The texts must outlive it.
 class GOAKT_API Construction {
  public:
-  // For a grain, `parent` and `name` are the parts of GrainId::path(). Otherwise `parent` is empty.
-  Construction(std::string_view its_parent, std::string_view its_name, std::string_view its_kind);
+  Construction(std::string_view its_name, std::string_view its_kind);
   ~Construction();
   Construction(const Construction&) = delete;
   Construction& operator=(const Construction&) = delete;
@@ -22,7 +21,6 @@ class GOAKT_API Construction {
   // Async-signal-safe.
   static const Construction* current() noexcept;
 
-  const std::string_view parent;
   const std::string_view name;
   const std::string_view kind;
 
@@ -37,7 +35,7 @@ template <class Make>
 auto construct_actor(const ActorSystem& system, std::string_view name, std::string_view kind,
                      const Make& make) -> decltype(make()) {
   GOAKT_CHECK(quarantine_of(system).admit(name));
-  const Construction blamed({}, name, kind);
+  const Construction blamed(name, kind);
   return make();
 }
 

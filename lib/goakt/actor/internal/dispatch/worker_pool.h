@@ -17,14 +17,14 @@
 #include <thread>
 #include <vector>
 
-// The threads that run actors.
-//
-// Invariant: an actor that is scheduled, or a message in a lane, always has a worker that is awake
-// or about to be woken.
 namespace goakt {
 class ReceiveContext;
 }
 
+// The threads that run actors.
+//
+// Invariant: an actor that is scheduled, or a message in a lane, always has a worker that is awake
+// or about to be woken.
 namespace goakt::internal {
 
 class WorkerPool;
