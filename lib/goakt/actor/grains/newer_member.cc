@@ -21,7 +21,7 @@ namespace goakt::internal {
 
 namespace {
 
-// The number of a field that has been removed is reserved, so that field does not count.
+// Includes enumerators. The number of one that has been removed is reserved, and does not count.
 bool has_new_fields(const google::protobuf::Message& message) {
   const google::protobuf::Reflection& reflection = *message.GetReflection();
   const google::protobuf::UnknownFieldSet& unknown = reflection.GetUnknownFields(message);
@@ -30,13 +30,19 @@ bool has_new_fields(const google::protobuf::Message& message) {
   std::vector<const google::protobuf::FieldDescriptor*> fields;
   reflection.ListFields(message, &fields);
   for (const google::protobuf::FieldDescriptor* const field : fields) {
-    if (field->message_type() == nullptr) continue;
-    if (!field->is_repeated()) {
-      if (has_new_fields(reflection.GetMessage(message, field))) return true;
-      continue;
+    if (field->message_type() == nullptr && field->enum_type() == nullptr) continue;
+    const bool is_list = field->is_repeated();
+    for (int i = 0; i < (is_list ? reflection.FieldSize(message, field) : 1); ++i) {
+      if (const auto* const names = field->enum_type()) {
+        const int number = is_list ? reflection.GetRepeatedEnumValue(message, field, i)
+                                   : reflection.GetEnumValue(message, field);
+        if (names->FindValueByNumber(number) == nullptr && !names->IsReservedNumber(number))
+          return true;
+      } else if (has_new_fields(is_list ? reflection.GetRepeatedMessage(message, field, i)
+                                        : reflection.GetMessage(message, field))) {
+        return true;
+      }
     }
-    for (int i = 0; i < reflection.FieldSize(message, field); ++i)
-      if (has_new_fields(reflection.GetRepeatedMessage(message, field, i))) return true;
   }
   return false;
 }

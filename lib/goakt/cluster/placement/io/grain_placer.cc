@@ -364,6 +364,8 @@ GrainPlacer::~GrainPlacer() = default;
 void GrainPlacer::open(ClusterParts cluster) {
   auto opened = std::make_shared<Protocol>(std::move(cluster));
   MutexLock lock(mutex_);
+  owned_states_ = opened->cluster.states;
+  states_ = owned_states_.get();
   protocol_ = std::move(opened);
 }
 
@@ -400,8 +402,8 @@ void GrainPlacer::is_active(const GrainId& id, std::function<void(bool)> done) {
 }
 
 bool GrainPlacer::has_newer_member(std::string_view kind, std::string_view type) {
-  MutexLock lock(mutex_);
-  return protocol_ && protocol_->cluster.states->newer_handles(kind, type);
+  const MemberStates* const states = states_;
+  return states != nullptr && states->newer_handles(kind, type);
 }
 
 void GrainPlacer::locate(const GrainId& id, const ActivationCause& cause,

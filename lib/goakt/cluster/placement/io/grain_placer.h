@@ -5,6 +5,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/placement/io/cluster_parts.h"
 
+#include <atomic>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -23,6 +24,7 @@ class GOAKT_API GrainPlacer final : public GrainDirectory {
   ~GrainPlacer() override;
 
   // Blocks until the gossip thread responds. The system of the client must exist until close().
+  // Call it once.
   void open(ClusterParts cluster);
   // Lets open calls fail with system_shutting_down.
   void close();
@@ -44,6 +46,9 @@ class GOAKT_API GrainPlacer final : public GrainDirectory {
 
   Mutex mutex_;
   std::shared_ptr<Protocol> protocol_ GOAKT_GUARDED_BY(mutex_);
+  // Each message of a durable grain reads the states, so that takes no lock. They outlast close().
+  std::shared_ptr<const MemberStates> owned_states_ GOAKT_GUARDED_BY(mutex_);
+  std::atomic<const MemberStates*> states_{nullptr};
 };
 
 }  // namespace goakt::cluster
