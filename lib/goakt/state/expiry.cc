@@ -37,7 +37,7 @@ Transaction Expiry::on_load(Loaded& row, TimePoint now) {
       !row.reminders.empty() && row.reminders.front().name == kReminder ? &row.reminders.front()
                                                                         : nullptr;
   Transaction changes;
-  if (time_to_live_.count() == 0 || row.state.type.empty()) {
+  if (!applies_to(row.state)) {
     if (stored != nullptr) changes.effects.push_back(forget_expiry());
     return changes;
   }
@@ -50,24 +50,26 @@ Transaction Expiry::on_load(Loaded& row, TimePoint now) {
   }
   const Duration left = saturated_sum(time_to_live_, -age);
   deadline_ = time_after(now, left);
-  if (stored == nullptr || time_to_live_of(*stored) != time_to_live_) set_reminder(changes, left);
+  if (stored == nullptr || time_to_live_of(*stored) != time_to_live_)
+    set_reminder(changes.effects, left);
   return changes;
 }
 
-void Expiry::on_write(Transaction& changes, const Clock& clock) {
-  deadline_ = TimePoint::max();
-  // Whatever erases a state also removes all reminders.
-  if (time_to_live_.count() == 0 || changes.state->type.empty()) return;
-  deadline_ = time_after(clock.now(), time_to_live_);
-  set_reminder(changes, time_to_live_);
+void Expiry::on_write(const Value& state, const Clock& clock) {
+  deadline_ = applies_to(state) ? time_after(clock.now(), time_to_live_) : TimePoint::max();
 }
 
-void Expiry::set_reminder(Transaction& changes, Duration left) const {
-  changes.effects.push_back(forget_expiry());
-  changes.effects.push_back({.op = Effect::Op::remind,
-                             .key = std::string(kReminder),
-                             .number = std::chrono::ceil<std::chrono::milliseconds>(left).count(),
-                             .schedule = std::to_string(time_to_live_.count())});
+// Whatever erases a state also removes all reminders.
+void Expiry::renew(Save& save) const {
+  if (save.state && applies_to(*save.state)) set_reminder(save.effects, time_to_live_);
+}
+
+void Expiry::set_reminder(std::vector<Effect>& effects, Duration left) const {
+  effects.push_back(forget_expiry());
+  effects.push_back({.op = Effect::Op::remind,
+                     .key = std::string(kReminder),
+                     .number = std::chrono::ceil<std::chrono::milliseconds>(left).count(),
+                     .schedule = std::to_string(time_to_live_.count())});
 }
 
 }  // namespace goakt::state

@@ -6,6 +6,7 @@
 
 #include <chrono>
 #include <string_view>
+#include <vector>
 
 namespace goakt::state {
 
@@ -25,8 +26,10 @@ class Expiry {
   // Returns the first changes of an activation. If the state has expired, they erase it, and it is
   // removed from `row`. Otherwise they adapt the reminder to a kind whose time has changed.
   Transaction on_load(Loaded& row, TimePoint now);
-  // Adds to the changes of a step that has written the state.
-  void on_write(Transaction& changes, const Clock& clock);
+  // A step has written that state.
+  void on_write(const Value& state, const Clock& clock);
+  // Sets the reminder again if the save has a state, once for all the steps that it covers.
+  void renew(Save& save) const;
 
   // Returns true if the actor must load its state again before it handles a message.
   bool has_passed(const Clock& clock) const {
@@ -34,7 +37,11 @@ class Expiry {
   }
 
  private:
-  void set_reminder(Transaction& changes, Duration left) const;
+  bool applies_to(const Value& state) const {
+    return time_to_live_.count() != 0 && !state.type.empty();
+  }
+
+  void set_reminder(std::vector<Effect>& effects, Duration left) const;
 
   const std::chrono::milliseconds time_to_live_;
   TimePoint deadline_ = TimePoint::max();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <cstddef>
 #include <cstdint>
 #include <utility>
 
@@ -40,6 +41,11 @@ Result<Recurrence> Recurrence::every(Duration interval, WallTime now) {
 }
 
 Result<Recurrence> Recurrence::of_cron(std::string_view expression, Zone zone, WallTime now) {
+  // Each load of the actor reads it.
+  if (constexpr std::size_t kMaxLength = 1'024; expression.size() > kMaxLength)
+    return fail(ErrorCode::invalid_cron,
+                "the cron expression has " + std::to_string(expression.size()) +
+                    " characters, and the limit is " + std::to_string(kMaxLength));
   GOAKT_TRY(const CronExpression parsed, CronExpression::parse(expression));
   std::optional<Recurrence> first = Recurrence{Time(), {}, parsed.text(), zone}.next(now);
   if (!first) return fail(ErrorCode::trigger_expired);

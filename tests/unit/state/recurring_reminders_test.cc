@@ -106,6 +106,7 @@ TEST_CASE_FIXTURE(Recurring, "an invalid schedule is an error, and replaces noth
       return self.remind_cron(&self, text_of("y"), expression, "tick").error().code();
     };
     CHECK(code_of("every day") == ErrorCode::invalid_cron);
+    CHECK(code_of((std::string(1'024, ' ') + "@daily").c_str()) == ErrorCode::invalid_cron);
     CHECK(code_of("0 0 0 1 1 ? 2020") == ErrorCode::trigger_expired);
     CHECK(code_of("0 0 0 1 1 ? 3000") == ErrorCode::trigger_expired);
     CHECK_THROWS_AS(self.remind_every(&self, text_of("y"), 0s, "tick"), Error);

@@ -27,10 +27,10 @@ struct Expiring : ClerkFixture {
   void store_with(Duration time_to_live,
                   state::Value value = {"google.protobuf.StringValue",
                                         text_of("old").SerializeAsString()}) {
-    state::Transaction changes{.state = value};
-    state::Expiry(time_to_live).on_write(changes, kit.clock());
+    state::Save save{.id = "clerk/a", .token = {}, .state = value};
+    state::Expiry(time_to_live).renew(save);
     state::Repair repair = state::put_state("clerk/a", 0, value);
-    repair.effects = changes.effects;
+    repair.effects = save.effects;
     REQUIRE(*state::apply_repair(*database->connection, repair));
   }
 
@@ -82,6 +82,16 @@ TEST_CASE_FIXTURE(Expiring, "a grain that stays active loses its state, too") {
   CHECK(in_database() == "(none)");
   CHECK(kit.is_active(clerk));
   CHECK(messages().empty());
+}
+
+TEST_CASE_FIXTURE(Expiring, "changes that share a save set the expiry only once") {
+  start<Session>();
+  database->hold();
+  for (int i = 0; i < 100; ++i) kit.tell(clerk, text_of("x"));
+  kit.run();
+  database->resume();
+  CHECK(text().size() == 100);
+  CHECK(messages().at(0).message.number <= 2);
 }
 
 TEST_CASE_FIXTURE(Expiring, "an erased state has no time to live") {

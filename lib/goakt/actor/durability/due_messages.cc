@@ -118,7 +118,8 @@ WallTime Durability::database_time() const {
 
 std::vector<ReminderInfo> Durability::list_reminders() const {
   const Clock& clock = cell_.system->clock;
-  if (!handling_) return reminders_.list(clock.now());
+  if (!handling_ || (!handling_->due_message && handling_->effects.empty()))
+    return reminders_.list(clock.now());
   Reminders after = reminders_;
   if (const auto& due = handling_->due_message) {
     after.settle(*due, state::Effect::Op::done, clock.now());

@@ -226,6 +226,7 @@ void Durability::abort(const Error& cause) {
 void Durability::advance() {
   gate_.release(activation_->confirmed());
   if (auto request = activation_->next_request()) {
+    if (auto* const save = std::get_if<state::Save>(&*request)) expiry_.renew(*save);
     const auto done = [pid = pid_of(cell_), id = ++calls_](Result<state::Response> response) {
       post(pid, [id, response = std::move(response)](Cell& cell) mutable {
         Durability* const self = durability_of(cell);
@@ -508,7 +509,7 @@ void Durability::end_step(state::Transaction changes) {
     gate_.seal(0);
     return gate_.discard([](std::uint64_t) { return Error(ErrorCode::state_conflict); });
   }
-  if (changes.state) expiry_.on_write(changes, cell_.system->clock);
+  if (changes.state) expiry_.on_write(*changes.state, cell_.system->clock);
   reminders_.apply(changes.effects, cell_.system->clock);
   gate_.seal(activation_->add_step(std::move(changes)));
   advance();

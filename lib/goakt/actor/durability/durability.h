@@ -45,7 +45,7 @@ class Durability final : public Transactions, public Gate {
 
   // -- Output
 
-  // The state that pre_start and post_stop of an activation see is committed.
+  // The state that pre_start and post_stop of an activation see is committed, or has expired.
   Gate* gate() override { return handling_ || !activation_ ? this : nullptr; }
 
   void hold(Output output) override;
