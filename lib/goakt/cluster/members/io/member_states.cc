@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <chrono>
 #include <future>
+#include <iterator>
 #include <set>
 
 namespace goakt::cluster {
@@ -18,6 +19,8 @@ namespace {
 // These limit the memory that peers can occupy.
 constexpr std::size_t kMaxStatusBytes = 65'536;
 constexpr std::size_t kMaxStatuses = 4'096;
+// About five seconds.
+constexpr int kUnlistedGrace = 10;
 
 std::optional<MemberStatus> read_status(const std::string& encoded) {
   return encoded.size() > kMaxStatusBytes ? std::nullopt : MemberStatus::decode(encoded);
@@ -92,20 +95,20 @@ void MemberStates::compare_with_others() {
   is_outdated_ = is_outdated;
 }
 
-void MemberStates::remember(const MemberStatus& status, std::uint64_t acknowledged) {
+void MemberStates::remember(const MemberStatus& status, std::uint64_t acknowledged, int grace) {
   MutexLock lock(mutex_);
   if (at_limit(Limit::member_states,
                others_.size() >= kMaxStatuses && !others_.contains(status.id)))
     return;
   Other& other = others_[status.id];
-  if (other.status.birthdate != status.birthdate) other = {};
+  if (other.status.birthdate != status.birthdate) other = {.status = {}, .grace = grace};
   other.acknowledged = std::max(other.acknowledged, acknowledged);
   if (status.sequence > other.status.sequence) other.status = status;
   compare_with_others();
 }
 
 void MemberStates::receive(const std::string& encoded) {
-  if (const auto status = read_status(encoded)) remember(*status, 0);
+  if (const auto status = read_status(encoded)) remember(*status, 0, kUnlistedGrace);
 }
 
 std::vector<const MemberInfo*> MemberStates::find_uninformed(const std::vector<MemberInfo>& members,
@@ -119,7 +122,11 @@ std::vector<const MemberInfo*> MemberStates::find_uninformed(const std::vector<M
     if (const Other* const other = find(member); !other || other->acknowledged < sequence)
       uninformed.push_back(&member);
   }
-  std::erase_if(others_, [&](const auto& other) { return !present.contains(other.first); });
+  for (auto other = others_.begin(); other != others_.end();) {
+    const bool is_present = present.contains(other->first);
+    if (is_present) other->second.grace = 0;
+    other = is_present || other->second.grace-- > 0 ? std::next(other) : others_.erase(other);
+  }
   compare_with_others();
   return uninformed;
 }

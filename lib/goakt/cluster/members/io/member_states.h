@@ -56,13 +56,16 @@ class GOAKT_API MemberStates : public std::enable_shared_from_this<MemberStates>
     MemberStatus status;
     // The sequence number of this node's status that the member has.
     std::uint64_t acknowledged = 0;
+    // The status of a new member can arrive before gossip lists it, and is kept for so many further
+    // announcements. Zero once it has been listed.
+    int grace = 0;
   };
 
   const Other* find(const MemberInfo& member) const GOAKT_REQUIRES(mutex_);
   // Forgets the absent members, and returns those that have not acknowledged that sequence number.
   std::vector<const MemberInfo*> find_uninformed(const std::vector<MemberInfo>& members,
                                                  std::uint64_t sequence);
-  void remember(const MemberStatus& status, std::uint64_t acknowledged);
+  void remember(const MemberStatus& status, std::uint64_t acknowledged, int grace = 0);
   void compare_with_others() GOAKT_REQUIRES(mutex_);
 
   mutable Mutex mutex_;

@@ -1,0 +1,31 @@
+#include "goakt/cluster/members/io/member_states.h"
+
+#include "goakt/actor/system.h"
+#include "goakt/cluster/members/io/membership.h"
+#include "goakt/remoting/client.h"
+#include "tests/unit/remoting/cable.h"
+
+#include <doctest/doctest.h>
+
+#include <memory>
+
+namespace member_states_test {
+
+using namespace goakt;
+using namespace goakt::cluster;
+
+TEST_CASE("the status of a node that gossip does not list yet is kept for a while") {
+  const auto system = ActorSystem::create("sys", SystemOptions());
+  REQUIRE(system);
+  const auto client =
+      std::make_shared<remoting::Client>(**system, std::make_shared<remoting::Cable>());
+  const auto states = std::make_shared<MemberStates>();
+  const auto is_known = [&] { return states->any_other([](const MemberStatus&) { return true; }); };
+  states->receive(MemberStatus{.id = "a:1", .birthdate = 1, .sequence = 1}.encode());
+  states->begin_announcing({}, *client);
+  CHECK(is_known());
+  for (int i = 0; i < 20; ++i) states->begin_announcing({}, *client);
+  CHECK_FALSE(is_known());
+}
+
+}  // namespace member_states_test
