@@ -205,7 +205,7 @@ class Shoppers:
 
     def __init__(self, size):
         self.carts = [f"{shop.CART}/user-{number}" for number in range(size)]
-        self.wishlists = [f"{shop.WISHLIST}/user-{number}" for number in range(size // 2)]
+        self.wishlists = [f"{shop.WISHLIST}/user-{number}" for number in range(size)]
         self.totals, self.labeled = collections.Counter(), set()
         self.chance, self.keys = random.Random(1), itertools.count()
         # Set when the first node with the second version is ready.
@@ -302,7 +302,7 @@ def test_a_rolling_update_with_new_types_fails_no_call_and_ends_with_even_shares
                 shoppers.totals[grain], 2, grain if grain in shoppers.labeled else ""), grain
 
         run("spreading", lambda phase: shoppers.shop_during(phase, lambda: wait_for_none(
-            lambda: [] if shop.is_even([sum(counts) for counts in zip(*shares().values())]) else [f"the grains are {shares()}"])))
+            lambda: [] if all(map(shop.is_even, shares().values())) else [f"the grains are {shares()}"])))
         print(f"the grains are {shares()}")
         run("final reads", lambda phase: shoppers.for_each(shoppers.carts + shoppers.wishlists, functools.partial(check, phase)))
 

@@ -1,6 +1,7 @@
 """The two versions of the application in tests/integration/shop_plugin."""
 from support import build
 from support.admin import admin_of, request
+from support.waiting import eventually
 
 CART = "shop.cart"
 # Only the second version has this kind.
@@ -29,7 +30,8 @@ def is_even(counts):
 def read_events(node, events):
     """Appends the events of the feed that follow the last one."""
     while True:
-        status, page = request(node, "GET", f"/v1/state/events?after={events[-1]['position'] if events else 0}&limit=500")
+        path = f"/v1/state/events?after={events[-1]['position'] if events else 0}&limit=500"
+        status, page = eventually("a page of the feed", lambda path=path: (got := request(node, "GET", path))[0] != 503 and got)
         assert status == 200, page
         if not page["items"]:
             return

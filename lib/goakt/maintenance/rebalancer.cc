@@ -29,6 +29,7 @@ namespace {
 constexpr std::chrono::minutes kJoinRebalanceTimeout{2};
 // A GoAkt (Go) leader reports partitions as moving for up to a minute after they have moved.
 constexpr std::chrono::seconds kMapSettleTimeout{10};
+constexpr std::chrono::milliseconds kBusyGrainsDelay{100};
 // An actor with more waiting messages is too busy to be paused for a move.
 constexpr std::uint64_t kBusyMailboxDepth = 1'000;
 
@@ -215,7 +216,7 @@ Status Rebalancer::move_grains(Operation& operation, const RebalanceOptions& opt
   for (cluster::GrainTransfer transfer : plan.moves) {
     std::uint64_t open = transfer.request.count;
     std::uint64_t failed = 0;
-    while (open != 0 && ended && !operation.is_cancelled()) {
+    for (int fruitless = 0; open != 0 && ended && !operation.is_cancelled();) {
       wire::HandOverGrains batch = transfer.request;
       batch.count = std::min<std::uint64_t>(open, options.concurrency);
       ended = renew_claim(options.max_moves - of_actors.done - all_moved - batch.count);
@@ -227,9 +228,13 @@ Status Rebalancer::move_grains(Operation& operation, const RebalanceOptions& opt
             {batch.kind, "grain", problem_of(moved.error().code()), transfer.reason});
         failed = 1;
       }
-      if (moved && *moved == 0)
+      if (!moved) break;
+      fruitless = *moved == 0 ? fruitless + 1 : 0;
+      if (fruitless == cluster::MoveProgress::kAttempts) {
         transfer.reason = "the rest are busy, have timers or the like, or are no longer active";
-      if (!moved || *moved == 0) break;
+        break;
+      }
+      operation.wait_for_cancel(fruitless * kBusyGrainsDelay);
       operation.item_done(*moved);
       open -= *moved;
       all_moved += *moved;

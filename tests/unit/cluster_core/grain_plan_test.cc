@@ -66,6 +66,16 @@ TEST_CASE_FIXTURE(Fleet, "a small imbalance of grains is left as it is") {
   CHECK(after({.max_moves = 3, .tolerance = 5}) == Counts{99, 100, 101});
 }
 
+TEST_CASE_FIXTURE(Fleet, "many small kinds of grains add up to a plan") {
+  set({0, 0, 6});
+  CHECK(plan_grains(hosts, rules, {}, 8).total() == 0);
+  for (GrainHost& host : hosts) {
+    host.host.status.grain_kinds.emplace_back("list");
+    host.loads.push_back({.kind = "list", .active = host.loads[0].active, .is_durable = true});
+  }
+  CHECK(plan_grains(hosts, rules, {}, 8).total() == 8);
+}
+
 TEST_CASE_FIXTURE(Fleet, "the shares of grains follow weights, rules and the states of members") {
   set({0, 0, 300});
   SUBCASE("weight") {

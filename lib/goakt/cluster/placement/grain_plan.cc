@@ -120,11 +120,7 @@ GrainPlan plan_grains(const std::vector<GrainHost>& hosts, const PlacementRules&
   for (const std::string& kind : kinds) {
     std::vector<GrainShare> shares = find_shares(kind, hosts, rules);
     if (is_even(shares, options.tolerance)) continue;
-    const auto moves = level_shares(shares);
-    std::uint64_t total = 0;
-    for (const auto& move : moves) total += move.second;
-    if (total < min_moves) continue;
-    for (const auto& [ends, count] : moves) {
+    for (const auto& [ends, count] : level_shares(shares)) {
       const GrainShare& from = shares[ends.first];
       const GrainShare& to = shares[ends.second];
       GrainTransfer transfer{from.host->status, {kind, to.host->id(), count, from.low}};
@@ -141,6 +137,7 @@ GrainPlan plan_grains(const std::vector<GrainHost>& hosts, const PlacementRules&
       }
     }
   }
+  if (plan.total() < min_moves) plan.moves.clear();
   return plan;
 }
 

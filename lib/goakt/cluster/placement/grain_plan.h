@@ -41,9 +41,10 @@ struct GOAKT_API GrainPlan {
 };
 
 // Plans the moves after which each member has its share of each kind, according to its weight. A
-// kind is left as it is if its loads are within the tolerance, or if fewer than `min_moves` of its
-// grains would move. Members that are out of service or impaired take no part, and no grain moves
-// to an older version. Of `options`, it reads the kind, the tolerance and max_moves. Pure.
+// kind is left as it is if its loads are within the tolerance, and all are if fewer than
+// `min_moves` grains would move. Members that are out of service or impaired take no part, and no
+// grain moves to an older version. Of `options`, it reads the kind, the tolerance and max_moves.
+// Pure.
 GOAKT_API GrainPlan plan_grains(const std::vector<GrainHost>& hosts, const PlacementRules& rules,
                                 const RebalanceOptions& options, std::uint64_t min_moves = 1);
 

@@ -17,7 +17,7 @@ namespace goakt::cluster {
 
 namespace {
 
-// A smaller imbalance of a kind is not worth a deactivation that no operator has asked for.
+// A smaller imbalance is not worth a deactivation that no operator has asked for.
 constexpr std::uint64_t kMinUnaskedMoves = 8;
 // Later plans make up for grains that were busy. Their number is limited, because `local` placement
 // can cause a new imbalance as fast as the old one is removed.
@@ -50,8 +50,7 @@ void GrainBalancer::consider_spreading() {
   std::vector<Participant> current;
   for (const KnownMember& member : members_)
     if (shares_grains(member))
-      current.emplace_back(member.host.id(), member.birthdate,
-                           member.host.status.is_impaired(/*for_durable=*/true));
+      current.emplace_back(member.host.id(), member.birthdate, member.host.status.lacks_database);
   const bool has_changed = std::exchange(participants_, current) != current;
   if (has_changed || ((spread_at_ || is_spreading_) && is_operator_at_work()))
     spread_at_ = time_after(strand_->now(), options_.delay);

@@ -48,7 +48,8 @@ class GOAKT_API GrainBalancer {
   void close() { strand_->close(); }
 
  private:
-  // The id, the birthdate, and whether it is impaired for durable grains.
+  // The id, the birthdate, and whether it lacks its database. The end of an overload is no change,
+  // because refilling the member would cause the next one.
   using Participant = std::tuple<std::string, WallTime, bool>;
 
   void consider_spreading();
