@@ -26,7 +26,7 @@ constexpr auto kLeaveTimeout = 5s;
 // The change spreads in any case; nobody waits for it.
 constexpr auto kUpdateTimeout = 5s;
 // For the entries of the distributed map, before and after the leave broadcast.
-constexpr auto kHandOverTimeout = 10s;
+constexpr auto kMapHandOverTimeout = 10s;
 constexpr auto kCancelPollInterval = 100ms;
 // A start that takes longer is reported, then again and again at longer intervals.
 constexpr Duration kQuietStart = 2s;
@@ -528,7 +528,7 @@ void Membership::Impl::leave(Duration timeout) {
   }
   search_.stop();
   if (options_.resolver) options_.resolver->leave();
-  if (options_.map) options_.map->leave(kHandOverTimeout);
+  if (options_.map) options_.map->leave(kMapHandOverTimeout);
   const auto is_done = std::make_shared<bool>(false);
   service_->leave(timeout, [this, is_done](const gossip::CallDone& done) {
     if (!done.error.empty())
@@ -546,7 +546,7 @@ void Membership::Impl::leave(Duration timeout) {
     changed_.wait_for(lock, timeout + 5s, [&] { return *is_done; });
   }
   // Gossip still reports members that leave at the same time.
-  if (options_.map) options_.map->hand_over(kHandOverTimeout);
+  if (options_.map) options_.map->hand_over(kMapHandOverTimeout);
   stop();
 }
 
