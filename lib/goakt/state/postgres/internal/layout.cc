@@ -67,7 +67,8 @@ CREATE INDEX dead_letters ON messages (id, n) WHERE dead;
 -- `id` alone is not unique, so that no transaction waits for another; see the function `rewake`.
 CREATE TABLE wake_ups (id text COLLATE "C", n bigint GENERATED ALWAYS AS IDENTITY,
   kind text COLLATE "C" NOT NULL, at timestamptz NOT NULL, is_reminder bool NOT NULL DEFAULT false,
-  was_taken bool NOT NULL DEFAULT false, PRIMARY KEY (id, n));
+  was_taken bool NOT NULL DEFAULT false, PRIMARY KEY (id, n))
+  WITH (autovacuum_vacuum_scale_factor = 0.02);
 INSERT INTO wake_ups (id, kind, at, is_reminder)
   SELECT DISTINCT ON (id) id, lower(split_part(id, '/', 1)), due, name IS NOT NULL AND attempts = 0
   FROM messages WHERE NOT dead ORDER BY id, due;

@@ -42,8 +42,7 @@ CREATE INDEX tombstones_by_expiry ON tombstones (expires);
 CREATE TABLE losses (id TEXT PRIMARY KEY, version INTEGER NOT NULL, at INTEGER NOT NULL);
 )",
     // A quarantined message was due after 36,500 days, and becomes a dead letter. The indexes of
-    // the
-    // three queues end with the rowid `n`, as every index does.
+    // the three queues end with the rowid `n`, as every index does.
     R"(
 DROP INDEX messages_by_wake;
 DROP INDEX failed_messages;
