@@ -86,7 +86,7 @@ Ids sorted(Ids ids) {
 
 Ids polled(Connection& db, const Poll& poll = {{"a", "b"}, 100}) {
   Ids ids;
-  for (const WakeUp& wake_up : value_of(db.poll(poll))) ids.push_back(wake_up.id);
+  for (const state::WakeUp& wake_up : value_of(db.poll(poll))) ids.push_back(wake_up.id);
   return sorted(ids);
 }
 
@@ -530,7 +530,7 @@ ON_EACH_ENGINE("a receiver has one wake-up, which a poll repeats at intervals") 
   for (int i = 0; i < 3; ++i) sender.commit(std::vector(100, send_to("b/1", "x")));
   for (const bool is_repeated : {false, true}) {
     const WallTime begin = store.now();
-    const std::vector<WakeUp> wake_ups = value_of(db.poll({{"b"}, 100}));
+    const std::vector<state::WakeUp> wake_ups = value_of(db.poll({{"b"}, 100}));
     REQUIRE(wake_ups.size() == 1);
     CHECK(wake_ups[0].id == "b/1");
     CHECK(wake_ups[0].is_repeated == is_repeated);
