@@ -247,8 +247,9 @@ def test_messages_for_a_kind_that_no_member_has_are_reported_and_cause_no_writes
         ask(node, "a", "Transfer", to="nobody", amount=1, furtherCopies=999)
         sql(folder, "CREATE TABLE updated (id)")
         sql(folder, "CREATE TRIGGER noted AFTER UPDATE ON messages BEGIN INSERT INTO updated VALUES (old.id); END")
-        # By then, a poll would have repeated the wake-ups.
-        ask(node, "a", "Remind", name="r", delayMs=5_500, amount=8)
+        sql(folder, "CREATE TRIGGER woken AFTER INSERT ON wake_ups BEGIN INSERT INTO updated VALUES (new.id); END")
+        # The poll that takes this reminder finds the other wake-up due as well.
+        ask(node, "a", "Remind", name="r", delayMs=100, amount=8)
         wait_for_value(node, "a", 7)
         assert sql(folder, "SELECT count(*) FROM updated WHERE id = 'durable.missing/nobody'") == [(0,)]
         check_says(node, {"kind-missing": "durable.missing"})

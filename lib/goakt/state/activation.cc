@@ -3,7 +3,7 @@
 #include "goakt/base/assert.h"
 
 #include <algorithm>
-#include <iterator>
+#include <cstddef>
 #include <utility>
 
 namespace goakt::state {
@@ -39,7 +39,7 @@ std::size_t Activation::pending_bytes() const {
 }
 
 bool Activation::has_messages_left() const {
-  return may_have_messages_ || !unsettled_.empty();
+  return may_have_messages_ || may_have_retries_ || !unsettled_.empty();
 }
 
 DueMessage Activation::take_message() {
@@ -59,10 +59,16 @@ bool Activation::is_forgotten(const DueMessage& message) const {
                              [&](const Effect& effect) { return forgets(effect, message); });
 }
 
+// Returns true if the database may have something that goes before all fetched messages.
+bool Activation::needs_fetch() const {
+  if (fetched_.empty()) return may_have_messages_ || may_have_retries_;
+  if (fetched_[0].attempts > 0) return may_have_messages_;
+  return may_have_reminders_ && fetched_[0].reminder.empty();
+}
+
 std::optional<Activation::Request> Activation::next_request() {
   if (in_flight_) return {};
-  const bool wants_fetch =
-      fetched_.empty() ? may_have_messages_ : may_have_reminders_ && fetched_[0].reminder.empty();
+  const bool wants_fetch = needs_fetch();
   // Saves and fetches take turns, so that neither keeps the other waiting.
   if (!unsent_.empty() && (has_just_fetched_ || !wants_fetch)) return begin_save();
   if (lookup_ && unsent_.empty()) return begin_lookup();
@@ -84,13 +90,11 @@ Save Activation::begin_save() {
 
 Verify Activation::begin_verify(bool fetches) {
   has_just_fetched_ = fetches;
-  const bool only_reminders = fetches && !fetched_.empty();
-  if (fetches) {
-    may_have_reminders_ = false;
-    may_have_messages_ = may_have_messages_ && only_reminders;
-  }
+  const bool only_reminders = fetches && !fetched_.empty() && fetched_[0].attempts == 0;
+  if (fetches) may_have_reminders_ = false;
+  if (fetches && !only_reminders) may_have_messages_ = may_have_retries_ = false;
   in_flight_ = InFlight{.covers = unsent_.empty() ? last_step_ : first_unsent_ - 1};
-  return {id_, token_, version_, fetches ? kMaxFetched : 0, created_, only_reminders};
+  return {id_, token_, version_, fetches ? fetch_limit_ : 0, created_, only_reminders};
 }
 
 // It does not check the token, so it confirms nothing.
@@ -104,14 +108,22 @@ void Activation::on_success(std::vector<DueMessage> fetched) {
   confirmed_ = std::max(confirmed_, in_flight_->covers);
   for (const std::int64_t number : in_flight_->settled) unsettled_.erase(number);
   in_flight_.reset();
-  std::size_t bytes = 0;
-  for (const DueMessage& message : fetched) bytes += message.body.size();
-  if (fetched.size() >= kMaxFetched || bytes >= kMaxFetchedBytes) may_have_messages_ = true;
-  // Messages remain only if this has been a fetch of reminders.
-  auto place = std::inserter(fetched_, fetched_.begin());
-  for (DueMessage& message : fetched)
-    if (!is_forgotten(message) && unsettled_.insert(message.number).second)
-      place = std::move(message);
+  std::size_t bytes = 0, retries = 0;
+  for (const DueMessage& message : fetched) {
+    bytes += message.body.size();
+    if (message.attempts > 0) ++retries;
+  }
+  const bool is_cut_off = bytes >= kMaxFetchedBytes;
+  may_have_messages_ |= fetched.size() - retries >= fetch_limit_ || (is_cut_off && retries == 0);
+  may_have_retries_ |= retries >= fetch_limit_ || is_cut_off;
+  if (fetched.size() >= fetch_limit_) fetch_limit_ = std::min(4 * fetch_limit_, kMaxFetched);
+  std::ptrdiff_t new_ones = 0;
+  for (DueMessage& message : fetched) {
+    if (!is_forgotten(message) && unsettled_.insert(message.number).second) {
+      const auto place = message.attempts > 0 ? fetched_.end() : fetched_.begin() + new_ones++;
+      fetched_.insert(place, std::move(message));
+    }
+  }
 }
 
 ErrorCode Activation::error_of(Step step, ErrorCode cause) const {

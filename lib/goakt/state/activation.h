@@ -38,6 +38,8 @@ class Activation {
   using Step = std::uint64_t;
   using Request = std::variant<Save, Verify, Lookup>;
 
+  // The limit of a fetch begins small, because a restart discards what was fetched.
+  static constexpr std::size_t kFirstFetched = 16;
   static constexpr std::size_t kMaxFetched = 256;
 
   // Unless `verifies_reads` is set, a step without changes waits only for earlier changes.
@@ -57,8 +59,8 @@ class Activation {
   // Returns the size of the changes that are not committed. Of several states, a save has the last.
   std::size_t pending_bytes() const;
 
-  // Makes one of the next requests fetch the due messages. Reminders are fetched at once, and
-  // overtake the messages that were fetched before.
+  // Makes one of the next requests fetch the due messages. Reminders overtake the messages that
+  // were fetched before, and new messages overtake retries.
   void wake() { may_have_messages_ = may_have_reminders_ = true; }
 
   // Returns true if a message is known or suspected to be due, and no save has settled it.
@@ -97,6 +99,7 @@ class Activation {
 
   void forget_reminders(const Effect& effect);
   bool is_forgotten(const DueMessage& message) const;
+  bool needs_fetch() const;
   Save begin_save();
   Verify begin_verify(bool fetches);
   Lookup begin_lookup();
@@ -116,10 +119,13 @@ class Activation {
   std::optional<InFlight> in_flight_;
   std::optional<std::string> lookup_;  // the key, until its request is sent
 
+  // What is due in the database and has not been fetched. The first includes new reminders.
   bool may_have_messages_ = true;
   bool may_have_reminders_ = false;
+  bool may_have_retries_ = false;
+  std::size_t fetch_limit_ = kFirstFetched;
   bool has_just_fetched_ = false;
-  std::deque<DueMessage> fetched_;
+  std::deque<DueMessage> fetched_;  // reminders, then new messages, then retries
   // A fetch returns a message again until the save that settles it has been committed.
   std::unordered_set<std::int64_t> unsettled_;
 };

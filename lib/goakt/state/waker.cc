@@ -79,7 +79,7 @@ void Waker::on_commit(const Save& save) {
   }
   if (receivers.empty()) return;
   post([this, receivers = std::move(receivers)] {
-    has_more_ |= receivers.size() == kMaxPerCommit;
+    if (receivers.size() == kMaxPerCommit) has_more_ = has_progress_ = true;
     for (const std::string& id : receivers)
       if (!is_missing(id)) enqueue({id});
     refill();
@@ -132,12 +132,12 @@ void Waker::refill() {
 // A regular poll is sent even without room, because it also maintains the feed and the tables.
 void Waker::poll_if_due(TimePoint now) {
   const bool is_regular = now >= next_poll_;
-  if (!is_regular && (!has_more_ || next_poll_ == TimePoint::max())) return;
+  if (!is_regular && (!has_more_ || !has_progress_ || next_poll_ == TimePoint::max())) return;
   const std::size_t limit = is_retired_ || !host_.can_run() ? 0 : polled_.room(now);
   // Each poll is a transaction, so it should not take the wake-ups one by one.
   if (!is_regular && limit < polled_.size() / 2) return;
   next_poll_ = TimePoint::max();
-  if (limit > 0) has_more_ = false;
+  if (limit > 0) has_more_ = has_progress_ = false;
   // Each kind is the first in turn, in case they are more than the limit.
   if (!kinds_.empty()) std::ranges::rotate(kinds_, kinds_.begin() + 1);
   send_poll_({kinds_, limit}, [this, limit, now](Result<std::vector<WakeUp>> polled) {
@@ -183,6 +183,7 @@ void Waker::begin(const WakeUp& wake_up, WakeWindow& window, unsigned failures) 
 void Waker::end(const std::string& id, std::optional<ErrorCode> error) {
   const Open ended = open_.extract(id).mapped();
   ended.window->end(ended.began, host_.clock.now(), !error);
+  has_progress_ |= !error && ended.window == &polled_;
   if (!error || error == ErrorCode::grain_not_registered) set_missing(id, error.has_value());
   if (error && has_missed_receiver(*error) && ended.failures < kWakeUpRetries.size()) {
     host_.workers(kWakeUpRetries[ended.failures],
@@ -191,7 +192,7 @@ void Waker::end(const std::string& id, std::optional<ErrorCode> error) {
                     refill();
                   });
   } else if (ended.is_outdated) {
-    enqueue({id});
+    enqueue({.id = id, .is_repeated = error.has_value()});
   }
   refill();
 }

@@ -36,9 +36,8 @@ struct WakerMetrics {
 //
 // Wake-ups have two sources, each with a window of its own, so that neither starves the other:
 //
-//   polled   They are taken from the database when their window has room. All others stay there,
-//   for
-//            this node or another one.
+//   polled   They are taken from the database when their window has room. All others stay
+//            there, for this node or another one.
 //   direct   They spare the receivers of a commit the wait for a poll, and repeat what has failed.
 //
 // Thread-safe. Its state belongs to the tasks of Host::workers.
@@ -119,6 +118,9 @@ class GOAKT_API Waker {
   std::vector<std::string> kinds_;
   TimePoint next_poll_ = TimePoint::max();  // the maximum before the start, and during a poll
   bool has_more_ = false;                   // The database has wake-ups that are due.
+  // Only a success earns a poll before the next regular one. Otherwise receivers that fail at once
+  // would keep the node and the database busy.
+  bool has_progress_ = false;
   Duration shortest_poll_ = Duration::max();
   WakeWindow polled_;
   WakeWindow direct_;

@@ -25,7 +25,7 @@ goakt_planted_fault(save-in-flight-denied ${activation}
 goakt_planted_fault(lookup-overtakes-save ${activation}
   "lookup_ && unsent_.empty()" "lookup_.has_value()")
 goakt_planted_fault(deactivation-loses-wake-up ${activation}
-  "may_have_messages_ || !unsettled_.empty()" "false")
+  "may_have_messages_ || may_have_retries_ || !unsettled_.empty()" "false")
 goakt_planted_fault(reminder-behind-backlog ${activation}
   "may_have_reminders_ && fetched_[0].reminder.empty()" "false")
 

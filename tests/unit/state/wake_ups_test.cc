@@ -18,6 +18,7 @@
 #include <string>
 #include <string_view>
 #include <utility>
+#include <variant>
 #include <vector>
 
 namespace wake_ups_test {
@@ -94,6 +95,18 @@ TEST_CASE("a mailbox that is never empty leaves durable messages their share") {
     if (activation.next_request()) activation.on_success({});
   }
   CHECK(due == 100);
+}
+
+TEST_CASE("a new message overtakes the retries that were fetched before it") {
+  state::Activation activation("k/a", {}, true);
+  const state::DueMessage first{.number = 1, .attempts = 1}, second{.number = 2, .attempts = 1};
+  REQUIRE(activation.next_request());
+  activation.on_success({first, second});
+  activation.wake();
+  CHECK_FALSE(std::get<state::Verify>(activation.next_request().value()).only_reminders);
+  activation.on_success({{.number = 3}, first, second});
+  for (const int number : {3, 1, 2}) CHECK(activation.take_message().number == number);
+  CHECK_FALSE(activation.has_message());
 }
 
 TEST_CASE_FIXTURE(Workers, "messages that throw use up no restarts, and cause no back-off") {
@@ -214,6 +227,14 @@ TEST_CASE_FIXTURE(EndlessBacklog, "wake-ups that hang hold their places only for
   CHECK(open.size() == WakeWindow::kMinSize);
   pass(2 * Waker::kPollInterval);
   CHECK(open.size() == 2 * WakeWindow::kMinSize);
+}
+
+TEST_CASE_FIXTURE(EndlessBacklog, "receivers that fail at once do not speed up the polls") {
+  for (int i = 0; i < 99; ++i) {
+    finish(open.size(), fail(ErrorCode::state_unreadable));
+    pass(10ms);
+  }
+  CHECK(last_id == 4 * WakeWindow::kMinSize);
 }
 
 TEST_CASE_FIXTURE(EndlessBacklog, "a node that is paused or leaves takes no wake-ups") {
