@@ -1,2 +1,3 @@
 # Durable state without I/O of its own. The engines for databases are in the subfolders.
-goakt_component(NAME state DEPENDS base)
+find_package(Protobuf REQUIRED)
+goakt_component(NAME state DEPENDS base EXTERNAL protobuf::libprotobuf)
