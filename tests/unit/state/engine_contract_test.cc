@@ -666,7 +666,7 @@ TEST_CASE("PostgreSQL: a sender waits for no row of its receiver") {
   sender.commit({send_to("b/1", "x")});
   // This is what a save of the receiver has done before its commit.
   store.sql(
-      "BEGIN; SELECT FROM goakt.actors WHERE id = 'b/1' FOR UPDATE; "
+      "BEGIN; SELECT id FROM goakt.actors WHERE id = 'b/1' FOR UPDATE; "
       "DELETE FROM goakt.messages; DELETE FROM goakt.wake_ups");
   sender.commit({send_to("b/1", "y")});
   sender.commit({send_to("b/1", "z")});
@@ -681,7 +681,7 @@ TEST_CASE("PostgreSQL: a locked row is left out of its batch, but a single reque
   PostgresStore store;
   const auto db = store.connect();
   Writer locked(*db, "a/1"), other(*db, "a/2");
-  store.sql("BEGIN; SELECT FROM goakt.actors WHERE id = 'a/1' FOR UPDATE");
+  store.sql("BEGIN; SELECT id FROM goakt.actors WHERE id = 'a/1' FOR UPDATE");
   const Save first = locked.next({send_to("b/1", "x"), event("x")});
   const Save second = other.next({send_to("b/1", "y")});
   const Save* const saves[] = {&first, &second};
