@@ -221,13 +221,17 @@ struct Hanging final : Speaker {
 struct Quitter final : Actor {
   void start(const PostStart&, ReceiveContext& ctx) { ctx.shutdown(); }
 
-  static constexpr auto handles = handlers(&Quitter::start);
+  void say(const Say&) {}
+
+  static constexpr auto handles = handlers(&Quitter::start, &Quitter::say);
 };
 
 struct Thrower final : Actor {
   void start(const PostStart&) { throw std::runtime_error("thrown"); }
 
-  static constexpr auto handles = handlers(&Thrower::start);
+  void say(const Say&) {}
+
+  static constexpr auto handles = handlers(&Thrower::start, &Thrower::say);
 };
 
 TEST_CASE("an activation that fails, hangs or ends at once fails its messages and leaves nothing") {
