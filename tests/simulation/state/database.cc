@@ -257,6 +257,7 @@ TimePoint Database::healthy_from() const {
 std::vector<db::Loaded> Database::load_unlocked(std::span<const std::string_view> ids) {
   std::vector<std::string_view> unlocked(ids.begin(), ids.end());
   std::erase_if(unlocked, [this](std::string_view id) { return lock_of(id) != nullptr; });
+  if (!unlocked.empty() && unlocked.size() < ids.size()) count(Race::locked_row_in_batch);
   std::vector<db::Loaded> rows = load(unlocked);
   for (std::size_t i = 0; i < ids.size(); ++i)
     if (lock_of(ids[i]) != nullptr)
