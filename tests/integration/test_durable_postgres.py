@@ -234,13 +234,15 @@ def is_active_on(node, account):
     return any(grain["id"] == f"{KIND}/{account}" for grain in request(node, "GET", f"/v1/grains?node=self&kind={KIND}")[1]["items"])
 
 
+@pytest.mark.slow
 def test_a_node_without_its_database_hands_its_grains_over_and_takes_them_again(folder, database, bank):
     cluster = Cluster(folder, 3, *PATIENT_MAP, "--state.timeout=3s")
     with PostgresProxy(database) as proxy, three_nodes(cluster, node_flags(proxy.url), *2 * [node_flags(database.url)]) as nodes:
         cut_off, other = nodes[:2]
 
         def activate_on_first(account):
-            request(cut_off, "POST", f"/v1/grains/{KIND}/{account}/deactivate", {"dryRun": False})
+            for node in nodes:
+                request(node, "POST", f"/v1/grains/{KIND}/{account}/deactivate?node=self", {"dryRun": False})
             return activate(cut_off, account) == 200 and is_active_on(cut_off, account)
 
         for number, fault in enumerate((proxy.refusing, proxy.holding_responses)):
@@ -508,6 +510,8 @@ def test_a_promoted_standby_that_lacks_commits_is_reported_as_data_loss(folder, 
             check_says(node, {"data-loss": f"{KIND}/a"})
             assert bank.ask(node, "a").balance == (1, -1)
 
+        # The credits for a kind that no member has would be a finding of their own.
+        standby.sql("DELETE FROM goakt.messages", "DELETE FROM goakt.wake_ups")
         with member_with("", folder / "second", url, LONG_TIMEOUT) as node:
             check_says(node, {"data-loss": f"{KIND}/a and 1 more"})
             assert metric(node, "goakt_state_lost_actors") == 2
