@@ -80,7 +80,8 @@ def test_a_dead_letter_is_reported_retried_and_dropped_and_its_sender_is_told_on
     def dead_letters():
         return [(row["to"], row["attempts"], row["maxAttempts"], "due" in row) for row in rows(node, "state", "messages", "--dead")[0]]
 
-    with started(folder) as node:
+    with Cluster(folder, 1, *durable_flags(folder), "--remoting.insecure=true").start(0) as node:
+        node.ready()
         ask(node, "a", "Remind", name="yearly", cron="0 0 0 1 1 ? 2099")
         ask(node, "a", "Add", amount=10)
         ask(node, "a", "Transfer", to="b", amount=3, then="reject", maxAttempts=1)
@@ -193,7 +194,7 @@ def test_the_objects_have_their_documented_schemas_and_fill_all_columns(folder):
     components = yaml.safe_load((build.SOURCE / "docs/openapi.yaml").read_text(encoding="utf-8"))["components"]
     with started(folder) as node:
         ask(node, "a", "Add", amount=1, then="record")
-        ask(node, "a", "Remind", name="later", delayMs=3_600_000)
+        ask(node, "a", "Remind", name="later", cron="0 0 0 1 1 ? 2099")
         ask(node, "a", "Transfer", to="a", amount=1, then="reject")
         eventually("a failed message", lambda: rows(node, "state", "messages", "--failed")[0])
         shown = {"StateStore": [json.loads(node.ctl("state", "status", "-o", "json"))],
