@@ -42,16 +42,18 @@ Transaction Expiry::on_load(Loaded& row, TimePoint now) {
     return changes;
   }
   // Nothing says when a state without the reminder was changed, so its time begins now.
-  const Duration age =
-      stored ? saturated_sum(time_to_live_of(*stored), row.now - stored->due) : Duration::zero();
-  if (age >= time_to_live_) {
+  const std::chrono::milliseconds promised =
+      stored ? time_to_live_of(*stored) : std::chrono::milliseconds::zero();
+  const Duration age = stored ? saturated_sum(promised, row.now - stored->due) : Duration::zero();
+  // During an update, a longer time may be that of a newer version, and an erasure is final.
+  const Duration lifetime = std::max(time_to_live_, promised);
+  if (age >= lifetime) {
     row.state = {};
     return {.state = Value(), .effects = {Effect{Effect::Op::forget}}};
   }
-  const Duration left = saturated_sum(time_to_live_, -age);
+  const Duration left = saturated_sum(lifetime, -age);
   deadline_ = time_after(now, left);
-  if (stored == nullptr || time_to_live_of(*stored) != time_to_live_)
-    set_reminder(changes.effects, left);
+  if (promised < time_to_live_) set_reminder(changes.effects, left);
   return changes;
 }
 

@@ -70,7 +70,7 @@ goakt_planted_fault(notice-repeated state/failed_attempt.cc
 goakt_planted_fault(run-repeated state/recurrence.cc
   "(after - planned) / interval + 1" "(after - planned) / interval")
 goakt_planted_fault(expired-state-loaded state/expiry.cc
-  "age >= time_to_live_" "age >= 2 * time_to_live_")
+  "age >= lifetime" "age >= 2 * lifetime")
 
 set(durability actor/durability/durability.cc)
 goakt_planted_fault(no-rollback ${durability}

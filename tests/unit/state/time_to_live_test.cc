@@ -117,20 +117,28 @@ TEST_CASE_FIXTURE(Expiring, "a state from before the time to live gets it at its
   CHECK(in_database() == "(none)");
 }
 
-TEST_CASE_FIXTURE(Expiring, "a new time to live counts from the last change") {
+TEST_CASE_FIXTURE(Expiring, "a longer time to live counts from the last change") {
   kit.register_grain<Session>();
-  SUBCASE("it is longer") {
-    store_with(5s);
-    kit.advance(10s);
-  }
-  SUBCASE("it is shorter") {
-    store_with(1h);
-    kit.advance(10s);
-    CHECK(text() == "old");
-    kit.deactivate(clerk);
-  }
-  kit.advance(9s);
+  store_with(5s);
+  kit.advance(19s);
   CHECK(in_database() == "old");
+  kit.advance(2s);
+  CHECK(in_database() == "(none)");
+}
+
+TEST_CASE_FIXTURE(Expiring, "a shorter time to live applies only from the next change") {
+  kit.register_grain<Session>();
+  store_with(1min);
+  kit.advance(30s);
+  CHECK(text() == "old");
+  SUBCASE("the state is only read") {
+    kit.advance(29s);
+  }
+  SUBCASE("it is changed") {
+    append("er");
+    kit.advance(19s);
+  }
+  CHECK(in_database().starts_with("old"));
   kit.advance(2s);
   CHECK(in_database() == "(none)");
 }
