@@ -39,6 +39,7 @@ class Cart final : public goakt::Durable<Number> {
 
   goakt::Task<Text> obey(const Text& m, goakt::ReceiveContext& ctx) {
     if (m.value() == "timer") ctx.schedule(Alarm{}, 1h, "alarm");
+    if (m.value() == "become") ctx.become(closed);
     if (m.value() != "wait") co_return m;
     const goakt::Status woken = co_await ctx.sleep(1min);
     if (!woken) co_return text("interrupted");
@@ -50,6 +51,7 @@ class Cart final : public goakt::Durable<Number> {
  public:
   static constexpr std::string_view kind = "cart";
   static constexpr auto handles = goakt::handlers(&Cart::add, &Cart::obey, &Cart::ring);
+  static constexpr auto closed = goakt::handlers(&Cart::add);
 };
 
 // It is not durable.
@@ -156,7 +158,7 @@ TEST_CASE("only grains that lose nothing are moved without a request") {
   for (const char* kind : {"cart", "tally", "cache"}) activate(cluster, 0, 20, kind);
   std::vector<goakt::TestAsk<Text>> waiting;
   for (std::size_t i = 0; i < 8; ++i) {
-    cluster.node(0).ask<Text>(grain(i), text("timer"));
+    cluster.node(0).ask<Text>(grain(i), text(i % 2 == 0 ? "timer" : "become"));
     waiting.push_back(cluster.node(0).begin_ask<Text>(grain(8 + i), text("wait"), 2min));
   }
   cluster.advance(30s);

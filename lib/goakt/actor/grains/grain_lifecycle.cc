@@ -59,6 +59,7 @@ void begin_deactivation(Cell& cell, Duration grace, bool activates_again) {
 
 // Returns true if the grain has something that ends with its activation. Call it in its turn.
 bool has_attachments(Cell& cell) {
+  if (cell.behaviour != grain_kind_of(cell).behaviour) return true;
   const CellExtension* const x = extension_or_null(cell);
   if (x != nullptr && ((x->timers && !x->timers->empty()) || x->subscriptions ||
                        !x->watched.empty() || x->named_watches))
