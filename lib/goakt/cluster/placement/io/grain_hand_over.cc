@@ -10,8 +10,8 @@ namespace goakt::cluster {
 void GrainHandOver::evacuate_some(std::string_view kind, Duration grace) const {
   // Deactivations that are faster than the store would fill its queues, so that the claims of the
   // next activations time out.
-  constexpr long kMaxReleasing = 128;
-  if (release_token_.use_count() <= kMaxReleasing) grains_.evacuate_some(kind, grace);
+  constexpr int kMaxReleasing = 128;
+  if (releasing_ <= kMaxReleasing) grains_.evacuate_some(kind, grace);
 }
 
 void GrainHandOver::transfer(const wire::HandOverGrains& request, Done done) {

@@ -61,13 +61,15 @@ class GOAKT_API GrainHandOver : public std::enable_shared_from_this<GrainHandOve
   // Returns the batch of a grain that has just been deactivated for it, and otherwise null.
   std::shared_ptr<Batch> take_batch(const GrainId& id);
 
-  // The release of a name holds the result until the store has responded.
-  std::shared_ptr<void> track_release() const { return release_token_; }
+  // The release of a grain's name has begun, or the store has responded to it.
+  void begin_release() { ++releasing_; }
+
+  void end_release() { --releasing_; }
 
  private:
   const RemoteAccess runtime_;
   const GrainAccess grains_;
-  const std::shared_ptr<void> release_token_ = std::make_shared<char>();
+  std::atomic<int> releasing_{0};
   Mutex mutex_;
   std::unordered_map<GrainId, std::shared_ptr<Batch>> leaving_ GOAKT_GUARDED_BY(mutex_);
 };

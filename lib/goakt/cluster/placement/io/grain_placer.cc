@@ -431,7 +431,9 @@ void GrainPlacer::activate_here(const GrainId& id, const ActivationCause& cause,
 void GrainPlacer::release(const GrainId& id) {
   const auto open = protocol();
   if (!open) return;
-  const auto on_released = [token = open->cluster.hand_over->track_release()](const Status&) {};
+  const std::shared_ptr<GrainHandOver>& hand_over = open->cluster.hand_over;
+  hand_over->begin_release();
+  const auto on_released = [hand_over](const Status&) { hand_over->end_release(); };
   open->cluster.registry->serve(on_released, &Claims::release, id.path(), Claims::Reason::stopped);
 }
 
