@@ -13,6 +13,8 @@ namespace goakt::state {
 namespace {
 
 constexpr auto kDelayAfterFailedPoll = std::chrono::seconds(1);
+// While messages wait for a missing kind, polls or probes are refused more often than this.
+constexpr auto kMissingKindTime = 2 * kWakeInterval;
 // The delays of a wake-up that fails on its way. Afterwards, a poll repeats it.
 constexpr std::array kWakeUpRetries{std::chrono::milliseconds(25), std::chrono::milliseconds(100),
                                     std::chrono::milliseconds(400),
@@ -38,6 +40,11 @@ bool has_missed_receiver(ErrorCode error) {
 bool has_lost_node(ErrorCode error) {
   using enum ErrorCode;
   return error == unreachable || error == connection_lost || error == remote_send_failure;
+}
+
+// Returns true if no member has the kind of the receiver, or the role that it requires.
+bool finds_no_member(ErrorCode error) {
+  return error == ErrorCode::grain_not_registered || error == ErrorCode::peer_not_found;
 }
 
 std::string kind_of_receiver(const std::string& id) {
@@ -89,18 +96,16 @@ void Waker::on_commit(const Save& save) {
 // Placement knows best which members have a kind, so one of the receivers is woken as a probe.
 void Waker::on_backlog(std::vector<Backlog::Kind> kinds) {
   post([this, kinds = std::move(kinds)] {
-    std::set<std::string> foreign;
     for (const Backlog::Kind& waiting : kinds) {
-      std::string kind = kind_of_receiver(waiting.first_id);
-      if (std::ranges::count(kinds_, kind) != 0) continue;
-      foreign.insert(std::move(kind));
-      if (waiting.delay > 2 * kPollInterval && !is_retired_) enqueue({waiting.first_id});
+      const bool is_own = std::ranges::count(kinds_, kind_of_receiver(waiting.first_id)) != 0;
+      if (!is_own && waiting.delay > 2 * kPollInterval && !is_retired_) enqueue({waiting.first_id});
     }
-    {
+    std::erase_if(last_refusals_, [this](const auto& refusal) {
+      if (host_.clock.now() - refusal.second < kMissingKindTime) return false;
       MutexLock lock(mutex_);
-      std::erase_if(metrics_.missing_kinds,
-                    [&](const std::string& kind) { return !foreign.contains(kind); });
-    }
+      metrics_.missing_kinds.erase(refusal.first);
+      return true;
+    });
     refill();
   });
 }
@@ -171,7 +176,7 @@ void Waker::on_polled(const Result<std::vector<WakeUp>>& polled, std::size_t lim
 void Waker::begin(const WakeUp& wake_up, WakeWindow& window, unsigned failures) {
   const TimePoint now = host_.clock.now();
   const auto [open, is_new] = open_.try_emplace(wake_up.id, Open{&window, now, failures});
-  open->second.is_outdated = !is_new;
+  open->second.needs_another = !is_new;
   if (!is_new) return;
   window.begin(now);
   host_.wake(wake_up, [this, id = wake_up.id](const Status& result) {
@@ -184,14 +189,14 @@ void Waker::end(const std::string& id, std::optional<ErrorCode> error) {
   const Open ended = open_.extract(id).mapped();
   ended.window->end(ended.began, host_.clock.now(), !error);
   has_progress_ |= !error && ended.window == &polled_;
-  if (!error || error == ErrorCode::grain_not_registered) set_missing(id, error.has_value());
+  if (!error || finds_no_member(*error)) set_missing(id, error.has_value());
   if (error && has_missed_receiver(*error) && ended.failures < kWakeUpRetries.size()) {
     host_.workers(kWakeUpRetries[ended.failures],
                   [this, again = Queued{id, ended.failures + 1, has_lost_node(*error)}] {
                     enqueue(again);
                     refill();
                   });
-  } else if (ended.is_outdated) {
+  } else if (ended.needs_another) {
     enqueue({.id = id, .is_repeated = error.has_value()});
   }
   refill();
@@ -205,6 +210,7 @@ bool Waker::is_missing(const std::string& id) const {
 }
 
 void Waker::set_missing(const std::string& id, bool is_now_missing) {
+  if (is_now_missing) last_refusals_[kind_of_receiver(id)] = host_.clock.now();
   if (is_now_missing == is_missing(id)) return;
   const std::string kind = kind_of_receiver(id);
   if (is_now_missing)

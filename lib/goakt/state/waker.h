@@ -28,7 +28,7 @@ namespace goakt::state {
 // What a Waker has observed.
 struct WakerMetrics {
   std::uint64_t polled = 0;             // the wake-ups that polls have taken since the start
-  std::set<std::string> missing_kinds;  // Messages wait for them, and no member has them.
+  std::set<std::string> missing_kinds;  // Messages wait for them, and no member can run them.
 };
 
 // Wakes the receivers of due messages, as fast as they can be activated and no faster
@@ -97,7 +97,7 @@ class GOAKT_API Waker {
     WakeWindow* window;
     TimePoint began;
     unsigned failures;
-    bool is_outdated = false;  // The actor has got more messages since, and needs another one.
+    bool needs_another = false;  // The actor has got more messages since it began.
   };
 
   void post(std::function<void()> task) { host_.workers(Duration::zero(), std::move(task)); }
@@ -127,6 +127,7 @@ class GOAKT_API Waker {
   std::deque<Queued> queue_;
   std::unordered_set<std::string> queued_ids_;
   std::unordered_map<std::string, Open> open_;
+  std::unordered_map<std::string, TimePoint> last_refusals_;  // by missing kind
 
   mutable Mutex mutex_;
   WakerMetrics metrics_ GOAKT_GUARDED_BY(mutex_);

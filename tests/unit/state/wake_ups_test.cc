@@ -237,6 +237,17 @@ TEST_CASE_FIXTURE(EndlessBacklog, "receivers that fail at once do not speed up t
   CHECK(last_id == 4 * WakeWindow::kMinSize);
 }
 
+TEST_CASE_FIXTURE(EndlessBacklog, "a kind whose role no member has is missing while that shows") {
+  has_backlog = false;
+  finish(open.size(), fail(ErrorCode::peer_not_found));
+  for (const bool is_missing : {true, true, false}) {
+    pass(4s);
+    waker.on_backlog({});
+    pass({});
+    CHECK(waker.metrics().missing_kinds.contains("k") == is_missing);
+  }
+}
+
 TEST_CASE_FIXTURE(EndlessBacklog, "a node that is paused or leaves takes no wake-ups") {
   SUBCASE("paused") {
     can_run = false;
