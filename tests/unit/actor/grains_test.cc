@@ -481,6 +481,20 @@ TEST_CASE("a message that the kind does not handle reaches a grain that is activ
   CHECK(cluster->seen.read() == "other.Type");
 }
 
+TEST_CASE("one refusal fails all waiting messages of its type") {
+  const auto cluster = std::make_shared<FakeCluster>();
+  Stage stage({}, {}, {.grains = cluster});
+  for (const char* type : {"other.A", "other.B", "other.A", "other.B"})
+    REQUIRE(stage.system->tell(GrainId("speaker/a"), UnknownMessage{type, ""}));
+  stage.system.run();
+  cluster->answer(fail(ErrorCode::unhandled));
+  stage.system.run();
+  CHECK(stage.system.dead_letters().size() == 2);
+  cluster->answer(cluster->elsewhere());
+  stage.system.run();
+  CHECK(cluster->seen.read() == "other.B other.B");
+}
+
 TEST_CASE("a flood of new names does not delay the lookups of another kind") {
   const auto cluster = std::make_shared<FakeCluster>();
   Stage stage({}, {}, {.grains = cluster});

@@ -21,10 +21,10 @@ ActivationCause cause_of_activation(const Message& message);
 // Returns true if a new activation has a handler for the type with that Message::type_name().
 bool kind_handles(const GrainKind& kind, std::string_view type);
 
-// Errors: unhandled, overloaded.
+// Errors: unhandled, quarantined, held_off, overloaded.
 Status admit_activation(const GrainKind& kind, const GrainId& id, const ActivationCause& cause);
 
-// Returns true if the error is about the type in the cause, so that another message may still
+// Returns true if the error may be about the type in the cause, so that another message may still
 // activate the grain.
 bool is_refusal_of_message(const Error& error);
 

@@ -175,7 +175,7 @@ Status Grains::route(const GrainId& id, Message message) {
       if (const auto owner = directory->cached(id))
         return route_or_dead_letter(system_, *owner->route, owner->address, message.release(),
                                     false);
-    } else if (at_limit(Limit::grain_messages, !has_room_to_wait(id))) {
+    } else if (at_limit(Limit::grain_messages, !has_room_to_wait(shard, id))) {
       lock.unlock();
       return reject(id, std::move(message),
                     Error(ErrorCode::mailbox_full).with_hint("too many messages wait for grains"));
@@ -205,17 +205,16 @@ std::vector<Message> Grains::take_waiting(Shard& shard, const GrainId& id) {
   return messages;
 }
 
-std::vector<Message> Grains::take_leading(Shard& shard, const GrainId& id,
-                                          const ActivationCause& cause) {
-  std::vector<Message> leading = take_waiting(shard, id);
-  const auto rest = std::ranges::find_if(
-      leading, [&](const Message& message) { return cause_of_activation(message) != cause; });
-  if (rest == leading.end()) return leading;
-  std::vector<Message>& queue = shard.queues.at(id).messages;
-  std::move(rest, leading.end(), std::back_inserter(queue));
-  leading.erase(rest, leading.end());
-  waiting_ += queue.size();
-  return leading;
+std::vector<Message> Grains::take_with_cause(Shard& shard, const GrainId& id,
+                                             const ActivationCause& cause) {
+  std::vector<Message> taken, kept;
+  for (Message& message : take_waiting(shard, id)) {
+    std::vector<Message>& list = cause_of_activation(message) == cause ? taken : kept;
+    list.push_back(std::move(message));
+  }
+  waiting_ += kept.size();
+  if (!kept.empty()) shard.queues.at(id).messages = std::move(kept);
+  return taken;
 }
 
 void Grains::take_back(const GrainId& id, std::vector<Message> mailbox) {
@@ -272,10 +271,12 @@ LookupBacklog& Grains::backlog_of(const GrainId& id) {
   return kind != nullptr ? kind->backlog : foreign_backlog_;
 }
 
-bool Grains::has_room_to_wait(const GrainId& id) {
+bool Grains::has_room_to_wait(Shard& shard, const GrainId& id) {
   const std::size_t waiting = waiting_;
-  return waiting < kMaxWaiting ||
-         (waiting < kMaxWaiting + kReservedWaiting && backlog_of(id).empty());
+  if (waiting < kMaxWaiting) return true;
+  const auto queue = shard.queues.find(id);
+  const bool is_short = queue == shard.queues.end() || queue->second.messages.size() < kShortQueue;
+  return is_short && waiting < kMaxWaiting + kReservedWaiting && backlog_of(id).empty();
 }
 
 void Grains::begin_to_locate(const GrainId& id, LookupBacklog& backlog) {
@@ -325,7 +326,7 @@ void Grains::on_located(const GrainId& id, LookupBacklog& backlog, const Activat
   MutexLock lock(shard.mutex);
   for (int rounds = !owner ? 1 : *owner ? kRounds : 0; rounds > 0; --rounds) {
     std::vector<Message> messages = !owner && is_refusal_of_message(owner.error())
-                                        ? take_leading(shard, id, cause)
+                                        ? take_with_cause(shard, id, cause)
                                         : take_waiting(shard, id);
     if (messages.empty()) break;
     lock.unlock();

@@ -77,8 +77,10 @@ class Grains final : public GrainHooks {
  private:
   // Further messages are refused with mailbox_full.
   static constexpr std::size_t kMaxWaiting = 1'000'000;
-  // Only for kinds without a backlog of lookups, so that a flood does not take all room from them.
+  // Only for short queues of kinds without a backlog of lookups, so that a flood to one grain or
+  // one kind leaves room for the others.
   static constexpr std::size_t kReservedWaiting = 100'000;
+  static constexpr std::size_t kShortQueue = 100;
 
   struct Queue {
     std::vector<Message> messages;
@@ -95,14 +97,14 @@ class Grains final : public GrainHooks {
 
   // Returns the waiting messages of the grain, without the asks that are over.
   std::vector<Message> take_waiting(Shard& shard, const GrainId& id) GOAKT_REQUIRES(shard.mutex);
-  // As above, but leaves the first message with another cause in the queue, and all after it.
-  std::vector<Message> take_leading(Shard& shard, const GrainId& id, const ActivationCause& cause)
-      GOAKT_REQUIRES(shard.mutex);
+  // As above, but leaves the messages with another cause in the queue, in their order.
+  std::vector<Message> take_with_cause(Shard& shard, const GrainId& id,
+                                       const ActivationCause& cause) GOAKT_REQUIRES(shard.mutex);
   // The end of an activation calls these before and after its cell leaves the table of names.
   void take_back(const GrainId& id, std::vector<Message> mailbox);
   void resume(const GrainId& id);
   LookupBacklog& backlog_of(const GrainId& id);
-  bool has_room_to_wait(const GrainId& id);
+  bool has_room_to_wait(Shard& shard, const GrainId& id) GOAKT_REQUIRES(shard.mutex);
   // Requires a place in the backlog, which it passes on when the lookup has ended. A kind may be
   // registered meanwhile, so backlog_of() could return another one.
   void begin_to_locate(const GrainId& id, LookupBacklog& backlog);
