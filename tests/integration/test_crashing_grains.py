@@ -98,8 +98,9 @@ def test_a_type_that_crashes_two_grains_is_refused_until_it_is_released(folder):
         assert call_counter(node, "c", "Get")[0] == 200
         assert call_counter(node, "c", "Add", amount=1) == HELD_OFF
         assert call_counter(node, "c", "Transfer", to="d", amount=1)[0] == 200
-        eventually("the durable message waits", lambda: any(
-            "held off" in one.get("error", "") for one in request(node, "GET", "/v1/state/messages")[1]["items"]))
+        # Each activation begins with a fetch, and a durable message goes before the second call.
+        assert [call_counter(node, "d", "Get")[0] for _ in range(2)] == [200, 200]
+        assert [one["attempts"] for one in request(node, "GET", "/v1/state/messages")[1]["items"]] == [0]
         assert metric(node, "goakt_message_types_held_off") == 1
         node.ctl("quarantine", "release", ADD)
         assert call_counter(node, "c", "Add", amount=1)[0] == 200

@@ -47,7 +47,7 @@ struct Crash {
   LogFormat format;
   std::array<char, PATH_MAX> log_file;
   std::array<struct sigaction, NSIG> earlier_actions;
-  sem_t wakes_counter;
+  sem_t wakes_reporter;
 
   // The first thread that crashes, which alone writes the following members.
   std::atomic<pid_t> thread;
@@ -59,8 +59,8 @@ struct Crash {
   std::atomic<bool> is_unwinding;
   CrashLine line;
 
-  // Set by the CrashCounter.
-  std::atomic<bool> is_counted;
+  // Set by the CrashReporter.
+  std::atomic<bool> is_reported;
 };
 
 Crash the_crash{};
@@ -150,10 +150,10 @@ void on_fatal_signal(int signal, siginfo_t* info, void* context) {
   the_crash.signal_name = std::ranges::find(kFatalSignals, signal, &FatalSignal::number)->name;
   if (is_own_signal(*info)) the_crash.actor = running_actor();
   the_crash.is_described = true;
-  ::sem_post(&the_crash.wakes_counter);
+  ::sem_post(&the_crash.wakes_reporter);
   log_crash(crashed_frames(*info, static_cast<ucontext_t*>(context)->uc_mcontext,
                            __builtin_return_address(0)));
-  while (!the_crash.is_counted && std::chrono::steady_clock::now() < deadline)
+  while (!the_crash.is_reported && std::chrono::steady_clock::now() < deadline)
     ::poll(nullptr, 0, 1);
 
   ::alarm(0);
@@ -173,7 +173,7 @@ void on_fatal_signal(int signal, siginfo_t* info, void* context) {
 void handle_fatal_signals(LogFormat format, const std::string& log_file) {
   the_crash.format = format;
   log_file.copy(the_crash.log_file.data(), the_crash.log_file.size() - 1);
-  ::sem_init(&the_crash.wakes_counter, 0, 0);
+  ::sem_init(&the_crash.wakes_reporter, 0, 0);
   // The first call loads libgcc, which must not happen in a signal handler.
   void* unused[1];
   ::backtrace(unused, 1);
@@ -188,20 +188,20 @@ void handle_fatal_signals(LogFormat format, const std::string& log_file) {
                 &the_crash.earlier_actions[static_cast<std::size_t>(signal.number)]);
 }
 
-CrashCounter::CrashCounter(node::CrashKeeper& keeper, Logger log)
+CrashReporter::CrashReporter(node::CrashKeeper& keeper, Logger log)
     : thread_([&keeper, log = std::move(log)] {
         name_thread("goakt-crashes", ThreadRole::application);
-        while (::sem_wait(&the_crash.wakes_counter) != 0) {
+        while (::sem_wait(&the_crash.wakes_reporter) != 0) {
         }
         if (!the_crash.is_described) return;
         if (!the_crash.actor.root.empty())
           keeper.note_crash(blame_for(the_crash.actor, the_crash.signal_name));
         log.flush();
-        the_crash.is_counted = true;
+        the_crash.is_reported = true;
       }) {}
 
-CrashCounter::~CrashCounter() {
-  ::sem_post(&the_crash.wakes_counter);
+CrashReporter::~CrashReporter() {
+  ::sem_post(&the_crash.wakes_reporter);
   thread_.join();
 }
 

@@ -14,7 +14,7 @@ class CrashKeeper;
 namespace goakt::daemon {
 
 // From now on, a fatal signal logs the running actor and the stack to `log_file`, or to standard
-// error if that is empty, and waits for the CrashCounter. Then an earlier handler is called, such
+// error if that is empty, and waits for the CrashReporter. Then an earlier handler is called, such
 // as that of a sanitizer, and the process dies of the signal. After a SIGABRT outside of actors,
 // which a violated invariant raises, it exits with code 70 instead, unless core dumps are enabled.
 //
@@ -23,13 +23,13 @@ void handle_fatal_signals(LogFormat format, const std::string& log_file);
 
 // A thread that does what the signal handler cannot do safely: it has the crash noted in the crash
 // log, and flushes the log of the node. At most one may exist.
-class CrashCounter {
+class CrashReporter {
  public:
   // `keeper` must outlive it.
-  CrashCounter(node::CrashKeeper& keeper, Logger log);
-  ~CrashCounter();
-  CrashCounter(const CrashCounter&) = delete;
-  CrashCounter& operator=(const CrashCounter&) = delete;
+  CrashReporter(node::CrashKeeper& keeper, Logger log);
+  ~CrashReporter();
+  CrashReporter(const CrashReporter&) = delete;
+  CrashReporter& operator=(const CrashReporter&) = delete;
 
  private:
   std::thread thread_;

@@ -374,7 +374,7 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
   const auto api = api::Service::listen(settings, **node);
   if (!api) return report_error(start_exit(api.error()), api.error(), &settings);
   if (*api) (*admin)->add_metrics(std::bind_front(&api::Service::write_metrics, api->get()));
-  const CrashCounter crashes((*node)->crashes(), log->logger);
+  const CrashReporter crashes((*node)->crashes(), log->logger);
   if (const Status started = (*node)->start(); !started) {
     if (!started.error().is(ErrorCode::system_shutting_down))
       return report_error(start_exit(started.error()), started.error(), &settings);

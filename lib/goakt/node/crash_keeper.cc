@@ -46,12 +46,12 @@ bool replace_crash_file(const std::filesystem::path& path, const std::string& te
 }  // namespace
 
 CrashKeeper::CrashKeeper(Quarantine& quarantine, NodeProcess self, std::string file, Logger log,
-                         observe::AddEvent add_event, std::function<void()> on_verdicts)
+                         observe::AddEvent add_event, std::function<void()> on_verdict_ended)
     : quarantine_(quarantine),
       file_(std::move(file)),
       log_(std::move(log)),
       add_event_(std::move(add_event)),
-      on_verdicts_(std::move(on_verdicts)),
+      on_verdict_ended_(std::move(on_verdict_ended)),
       strand_(std::make_shared<coro::Strand>(SystemClock::instance(), thread_.executor())),
       own_{.process = std::move(self)},
       in_file_(read_crash_file(file_)) {
@@ -176,13 +176,13 @@ coro::Task<> CrashKeeper::note_takeover(cluster::ActorRecord former,
     const Step go_on = [this, sequence = awaited_] {
       if (awaited_ != sequence) return;
       awaited_ = 0;
-      stored_.notify(*strand_);
+      shared_.notify(*strand_);
     };
     strand_->after(cluster::kTakeoverNoteTimeout, go_on);
     publish_note({.on_shared = go_on, .failed = former.owner.node});
   }
   if (awaited_ != 0) {
-    co_await stored_;
+    co_await shared_;
     probation_end_ = strand_->now() + cluster::kTakeoverProbation;
   }
   strand_->reply<cluster::Takeovers>(std::move(done), next);
@@ -319,7 +319,7 @@ void CrashKeeper::report_verdicts() {
       log_.error("an actor is quarantined", {{"actor", verdict.name}, {"reason", reason}});
     add_event_(verdict.until ? "actor.held-off" : "actor.quarantined", verdict.name, reason);
   }
-  if (!std::ranges::includes(current, reported_)) on_verdicts_();
+  if (!std::ranges::includes(current, reported_)) on_verdict_ended_();
   reported_ = std::move(current);
 }
 

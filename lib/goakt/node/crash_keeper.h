@@ -42,9 +42,9 @@ class GOAKT_API CrashKeeper {
   };
 
   // Reads the file. `quarantine` and what `add_event` uses must exist until close().
-  // `on_verdicts` is called when a verdict has ended, and must not block.
+  // `on_verdict_ended` is called when a verdict has ended, and must not block.
   CrashKeeper(Quarantine& quarantine, NodeProcess self, std::string file, Logger log,
-              observe::AddEvent add_event, std::function<void()> on_verdicts);
+              observe::AddEvent add_event, std::function<void()> on_verdict_ended);
   // Calls close().
   ~CrashKeeper();
   CrashKeeper(const CrashKeeper&) = delete;
@@ -99,7 +99,7 @@ class GOAKT_API CrashKeeper {
   const std::string file_;
   const Logger log_;
   const observe::AddEvent add_event_;
-  const std::function<void()> on_verdicts_;
+  const std::function<void()> on_verdict_ended_;
   TaskThread thread_{"goakt-keeper", ThreadRole::application};
   const std::shared_ptr<coro::Strand> strand_;
 
@@ -112,7 +112,7 @@ class GOAKT_API CrashKeeper {
   TimePoint probation_end_{};
   // The sequence number of the note for which the takeovers wait, or 0.
   std::uint64_t awaited_ = 0;
-  coro::Signal stored_;
+  coro::Signal shared_;
 
   // Empty if there is no file.
   std::string in_file_;

@@ -71,6 +71,9 @@ class Activation {
   // The step that handles the message must have the effect `done` or `fail` for it.
   DueMessage take_message();
 
+  // Undoes take_message().
+  void put_back(DueMessage message) { fetched_.push_front(std::move(message)); }
+
   // Makes a request read the reply of an idempotency key, after the saves of all earlier steps.
   void look_up(std::string key) { lookup_ = std::move(key); }
 

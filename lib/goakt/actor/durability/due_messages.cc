@@ -11,6 +11,7 @@
 #include "goakt/state/message_body.h"
 
 #include <algorithm>
+#include <chrono>
 #include <cstdint>
 #include <iterator>
 #include <string>
@@ -82,6 +83,15 @@ Envelope* Durability::begin_due_message() {
     state::Transaction changes;
     settle(due, &message.error(), changes);
     end_step(std::move(changes));
+    return nullptr;
+  }
+  // A refusal would count as an attempt, although the message may be innocent.
+  if (System& system = *cell_.system;
+      system.screens_messages && !system.hooks.quarantine->admit_message(cell_, *message->get())) {
+    constexpr auto kCheckInterval = std::chrono::milliseconds(500);
+    activation_->put_back(std::move(due));
+    is_held_off_ = true;
+    call_at(system.clock.now() + kCheckInterval, &Durability::end_hold_off);
     return nullptr;
   }
   handling_ = Handling{.due_message = std::move(due)};

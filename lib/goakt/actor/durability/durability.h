@@ -61,7 +61,9 @@ class Durability final : public Transactions, public Gate {
   // Returns true if it has been woken or has fetched messages, and not all of them are settled.
   bool owes_messages() const { return owes_messages_; }
 
-  bool has_due_message() const override { return activation_ && activation_->has_message(); }
+  bool has_due_message() const override {
+    return activation_ && activation_->has_message() && !is_held_off_;
+  }
 
   bool is_due_message_next(bool may_have_mail) override;
   bool has_used_due_slice() const override;
@@ -159,6 +161,9 @@ class Durability final : public Transactions, public Gate {
   void check_drain();
   void await_database();
   void check_database();
+
+  void end_hold_off() { is_held_off_ = false; }
+
   void call_at(TimePoint time, void (Durability::*function)());
   Duration delay_of_load();
 
@@ -186,6 +191,8 @@ class Durability final : public Transactions, public Gate {
   std::vector<std::uint64_t> wake_ups_;  // the origins of those that wait for a fetch
   // The actor has been woken or has fetched messages, and may not have settled all of them.
   bool owes_messages_ = false;
+  // The first fetched message must not run now, because of crashes, and the others wait behind it.
+  bool is_held_off_ = false;
   unsigned recent_aborts_ = 0;
   TimePoint last_abort_{};
 };

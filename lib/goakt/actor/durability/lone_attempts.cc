@@ -42,20 +42,18 @@ void LoneAttempts::wake(const state::WakeUp& wake_up, Callback<void> done) {
   const GrainId id(wake_up.id);
   if (!wake_up.is_repeated || !quarantine_of(system_).is_kept()) return send(id, std::move(done));
   if (const TimePoint now = system_.clock.now();
-      now - known_since_ > kCrashWindow || survived_.size() >= kMaxLoneAttempts) {
-    survived_.clear();
+      now - known_since_ > kCrashWindow || exempt_.size() >= kMaxLoneAttempts) {
+    exempt_.clear();
     known_since_ = now;
   }
   const Grains& grains = grains_of(system_);
   // A grain that is active is merely slow, and one that has been tried fails for another reason.
-  if (grains.find(id) || survived_.contains(id) || grains.find_kind(id.kind()) == nullptr)
+  if (grains.find(id) || exempt_.contains(id) || grains.find_kind(id.kind()) == nullptr)
     return send(id, std::move(done));
-  if (Status admitted = admit_attempt(system_, id); !admitted) return done(std::move(admitted));
   const auto decide = [this, id, done](bool may_be_active) {
     workers_(Duration::zero(), [this, id, done, may_be_active] {
       if (may_be_active) return send(id, done);
-      enqueue(id);
-      done(Status());
+      done(enqueue(id));
     });
   };
   if (const auto& directory = system_.ports.grains)
@@ -73,11 +71,18 @@ void LoneAttempts::send(const GrainId& id, Callback<void> done) {
                  });
 }
 
-void LoneAttempts::enqueue(const GrainId& id) {
-  if (at_limit(Limit::lone_attempts, line_.size() == kMaxLoneAttempts)) return;
-  if (!waiting_.insert(id).second) return;
+Status LoneAttempts::enqueue(const GrainId& id) {
+  GOAKT_CHECK(admit_attempt(system_, id));
+  if (const auto& directory = system_.ports.grains; directory && !directory->is_eligible(id)) {
+    // The poll of another member should take it. If it comes back, placement has to decide.
+    exempt_.insert(id);
+    return fail(ErrorCode::no_eligible_node);
+  }
+  if (at_limit(Limit::lone_attempts, line_.size() == kMaxLoneAttempts)) return {};
+  if (!waiting_.insert(id).second) return {};
   line_.push_back(id);
   if (line_.size() == 1) begin_next();
+  return {};
 }
 
 std::function<void()> LoneAttempts::in_attempt(std::function<void()> step, Duration delay) {
@@ -130,7 +135,7 @@ void LoneAttempts::await_messages(const GrainId& id, TimePoint began) {
 
 void LoneAttempts::end_attempt(const GrainId& id) {
   ++ended_attempts_;
-  survived_.insert(id);
+  exempt_.insert(id);
   waiting_.erase(id);
   line_.pop_front();
   begin_next();

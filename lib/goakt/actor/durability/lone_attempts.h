@@ -32,7 +32,7 @@ class LoneAttempts {
 
  private:
   void send(const GrainId& id, Callback<void> done);
-  void enqueue(const GrainId& id);
+  Status enqueue(const GrainId& id);
   void begin_next();
   void activate(const GrainId& id);
   void await_messages(const GrainId& id, TimePoint began);
@@ -45,9 +45,9 @@ class LoneAttempts {
   const Executor workers_;
   // The first is being tried.
   std::deque<GrainId> line_;
-  // Those in the line, and those whose attempt this process has survived since `known_since_`.
-  std::unordered_set<GrainId> waiting_;
-  std::unordered_set<GrainId> survived_;
+  std::unordered_set<GrainId> waiting_;  // those in the line
+  // Since `known_since_`, this process has survived their attempt, or has left it to other members.
+  std::unordered_set<GrainId> exempt_;
   TimePoint known_since_{};
   std::uint64_t ended_attempts_ = 0;
 };

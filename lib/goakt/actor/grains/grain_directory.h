@@ -42,6 +42,9 @@ class GrainDirectory {
   virtual std::optional<RemoteActor> cached(const GrainId& id) = 0;
   virtual void forget(const GrainId& id) = 0;
 
+  // Returns false if the state, the weight or a policy of this node keeps such grains from it.
+  virtual bool is_eligible(const GrainId& /*id*/) { return true; }
+
   // Finds out whether a node has the grain, without activating it. In doubt, the result is false.
   virtual void is_active(const GrainId& id, std::function<void(bool)> done) {
     done(cached(id).has_value());

@@ -98,9 +98,16 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
   const ClusterParts cluster;
   const std::shared_ptr<coro::Strand> strand;
 
-  // These two are thread-safe.
+  // These three are thread-safe.
   bool is_here(const Address& grain) const {
     return grain.host_port() == self_.status.remoting.text();
+  }
+
+  bool is_eligible(const GrainId& id) const {
+    Host self = self_;
+    self.status = cluster.states->own();
+    return self.is_active() &&
+           self.is_allowed_by(cluster.rules->cached()->policy_of(std::string(id.kind())));
   }
 
   Result<RemoteActor> remote_grain(const Address& grain) const {
@@ -391,6 +398,11 @@ std::optional<RemoteActor> GrainPlacer::cached(const GrainId& id) {
 
 void GrainPlacer::forget(const GrainId& id) {
   if (const auto open = protocol()) open->cluster.registry->run(&Lookup::forget_name, id.path());
+}
+
+bool GrainPlacer::is_eligible(const GrainId& id) {
+  const auto open = protocol();
+  return open && open->is_eligible(id);
 }
 
 void GrainPlacer::is_active(const GrainId& id, std::function<void(bool)> done) {

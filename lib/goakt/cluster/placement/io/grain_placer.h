@@ -31,6 +31,7 @@ class GOAKT_API GrainPlacer final : public GrainDirectory {
 
   std::optional<RemoteActor> cached(const GrainId& id) override;
   void forget(const GrainId& id) override;
+  bool is_eligible(const GrainId& id) override;
   void is_active(const GrainId& id, std::function<void(bool)> done) override;
   bool has_newer_member(std::string_view kind, std::string_view type) override;
   void locate(const GrainId& id, const ActivationCause& cause,
