@@ -137,9 +137,9 @@ TEST_CASE_FIXTURE(Fleet, "a grain avoids the versions that are too old for it, a
   actor.message_type = "shop.New";
   CHECK(choose() == "c");
   actor.message_type = "";
-  actor.too_old = "1";
+  actor.newer_than = "1";
   CHECK(choose() == "c");
-  actor.too_old = "2";
+  actor.newer_than = "2";
   CHECK(choose() == "no member with a newer version of the application can take the grain");
 }
 

@@ -191,6 +191,22 @@ TEST_CASE("a durable message of a new type moves its receiver without a failed a
   });
 }
 
+TEST_CASE("a grain stays and serves its other messages while the newer member cannot take it") {
+  with_canary([](TestCluster& cluster) {
+    CHECK(append(cluster, 0, kDiary, "a") == "a");
+    cluster.disconnect_database(kNew);
+    cluster.advance(15s);
+    auto refused = cluster.node(0).begin_ask<Word>(kDiary, wrap<Digit>(1));
+    cluster.node(0).tell(kDiary, wrap<Word>("b"));
+    CHECK(refused.error().is(ErrorCode::overloaded));
+    CHECK(append(cluster, 0, kDiary, "c") == "abc");
+    CHECK(cluster.node_of(kDiary) == 0);
+    cluster.heal();
+    cluster.advance(15s);
+    CHECK(cluster.node(0).ask<Word>(kDiary, wrap<Digit>(2)).value() == "abc2");
+  });
+}
+
 TEST_CASE("a reminder of an earlier version is upgraded") {
   with_canary([](TestCluster& cluster) {
     cluster.node(0).tell(kDiary, wrap<Delay>(5));

@@ -27,7 +27,7 @@ bool has_handler_for(const Cell& grain, const Message& message) {
 }  // namespace
 
 void Durability::on_unreadable_state(std::string reason) {
-  if (has_newer_member(cell_, {})) return leave_for_newer_member(cell_, {});
+  if (check_newer_member_is_ready(cell_, {})) return leave_for_newer_member(cell_, {});
   System& system = *cell_.system;
   static_cast<DurableGrains&>(*system.hooks.durability)
       .last_unreadable.set({system.clock.now(), std::move(reason)});
@@ -37,6 +37,7 @@ Result<Message> Durability::read_stored(state::MessageBody body) {
   const auto& [type, bytes] = body.message;
   Result<Message> message = Message::parse(type, bytes);
   if (message ? is_for_newer_member(cell_, *message) : has_newer_member(cell_, type)) {
+    GOAKT_CHECK(check_newer_member_is_ready(cell_, type));
     leave_for_newer_member(cell_, type);
     return Message();
   }

@@ -56,6 +56,12 @@ class GrainDirectory {
     return false;
   }
 
+  // The same for a member that is not overloaded and, for a durable grain, has its database.
+  virtual bool has_ready_newer_member(std::string_view /*kind*/, std::string_view /*type*/,
+                                      bool /*is_durable*/) {
+    return false;
+  }
+
   // Finds the grain, and has it activated if no node has it. Errors: grain_not_registered,
   // no_eligible_node, grain_activation_barrier_timeout, cluster_quorum, and those of
   // GrainAccess::activate.

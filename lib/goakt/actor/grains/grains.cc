@@ -209,7 +209,8 @@ std::vector<Message> Grains::take_with_cause(Shard& shard, const GrainId& id,
                                              const ActivationCause& cause) {
   std::vector<Message> taken, kept;
   for (Message& message : take_waiting(shard, id)) {
-    std::vector<Message>& list = cause_of_activation(message) == cause ? taken : kept;
+    std::vector<Message>& list =
+        cause_of_activation(message).message_type == cause.message_type ? taken : kept;
     list.push_back(std::move(message));
   }
   waiting_ += kept.size();
@@ -322,12 +323,18 @@ void Grains::on_located(const GrainId& id, LookupBacklog& backlog, const Activat
   // Messages that arrive meanwhile join the queue, because they must not overtake these. A sender
   // that is faster than this loop must not keep it for ever, so the rest is located again.
   constexpr int kRounds = 8;
+  // If only a newer member could have taken the first message, this node can still serve the rest.
+  const GrainKind* const kind =
+      owner || cause.message_type.empty() ? nullptr : find_kind(id.kind());
+  const bool fails_one_type =
+      !owner &&
+      (is_refusal_of_message(owner.error()) ||
+       (kind != nullptr && (cause.needs_newer || !kind_handles(*kind, cause.message_type))));
   Shard& shard = shard_of(id);
   MutexLock lock(shard.mutex);
   for (int rounds = !owner ? 1 : *owner ? kRounds : 0; rounds > 0; --rounds) {
-    std::vector<Message> messages = !owner && is_refusal_of_message(owner.error())
-                                        ? take_with_cause(shard, id, cause)
-                                        : take_waiting(shard, id);
+    std::vector<Message> messages =
+        fails_one_type ? take_with_cause(shard, id, cause) : take_waiting(shard, id);
     if (messages.empty()) break;
     lock.unlock();
     for (Message& message : messages) {

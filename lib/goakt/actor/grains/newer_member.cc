@@ -6,8 +6,10 @@
 #include "goakt/actor/grains/grains.h"
 #include "goakt/actor/handlers.h"
 #include "goakt/actor/internal/admission.h"
+#include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/runner.h"
+#include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 
 #include <google/protobuf/descriptor.h>
@@ -69,6 +71,16 @@ bool is_for_newer_member(const Cell& grain, const Message& message) {
       *static_cast<const google::protobuf::Message*>(codec->as_protobuf(message.value())));
 }
 
+Status check_newer_member_is_ready(const Cell& grain, std::string_view type) {
+  GrainDirectory* const directory = grain.system->ports.grains.get();
+  if (directory != nullptr && directory->has_ready_newer_member(grain_kind_of(grain).recipe.kind,
+                                                                type, grain.has(kDurable)))
+    return {};
+  return fail(ErrorCode::overloaded, std::string(error_text(ErrorCode::overloaded)) +
+                                         ": only newer members can read " + std::string(type) +
+                                         ", and they are overloaded or lack their database");
+}
+
 void leave_for_newer_member(Cell& grain, std::string_view type) {
   System& system = *grain.system;
   const GrainId id = grain_id_of(grain);
@@ -91,6 +103,11 @@ bool Grains::pass_to_newer_member(Cell& cell, Envelope* envelope) {
   const std::string_view type = message.type_name();
   static_cast<void>(message.release());
   if (!leaves) return false;
+  if (const Status ready = check_newer_member_is_ready(cell, type); !ready) {
+    fail_ask(*envelope, ready.error().clone());
+    dead_letter(cell, envelope, ready.error().message());
+    return true;
+  }
   // In a bounded mailbox, it has freed its place.
   if (CellExtension* const x = extension_or_null(cell); x != nullptr && x->admission != nullptr)
     x->admission->room.fetch_sub(1, std::memory_order_acq_rel);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/internal/cell/cell.h"
+#include "goakt/base/result.h"
 #include "goakt/message/envelope.h"
 
 #include <string_view>
@@ -18,6 +19,9 @@ bool has_newer_member(const Cell& grain, std::string_view type);
 // of its fields.
 bool is_for_newer_member(const Cell& grain, const Message& message);
 
+// Error: overloaded, if the newer members that handle the type cannot take the grain now. It must
+// then stay, because it would be refused there or handed back.
+Status check_newer_member_is_ready(const Cell& grain, std::string_view type);
 // Deactivates the grain, and has it activated on a newer member that handles the type. The grain
 // takes no further message, and its mailbox follows it.
 void leave_for_newer_member(Cell& grain, std::string_view type);

@@ -136,8 +136,8 @@ class GrainHooks : public Feature {
 
   // The grain has got a PoisonPill.
   virtual void deactivate(Cell& cell) = 0;
-  // The grain is about to handle the message. Returns true if it moves to a member with a newer
-  // version of the application instead; the message is then at the front of its mailbox again.
+  // The grain is about to handle the message. Returns true if only a member with a newer version of
+  // the application should. The message then moves there with the grain, or has failed.
   virtual bool pass_to_newer_member(Cell& cell, Envelope* message) = 0;
   // The activation ends. Its mailbox, and the chain `closed_inbox`, are for the next one.
   virtual void take_mailbox(Cell& cell, Envelope* closed_inbox) = 0;

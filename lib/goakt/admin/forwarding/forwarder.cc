@@ -12,6 +12,7 @@
 #include "goakt/manage/local_node.h"
 #include "goakt/manage/lookup.h"
 #include "goakt/net/endpoint.h"
+#include "goakt/remoting/admin_request.h"
 #include "goakt/rest/query.h"
 
 #include <optional>
@@ -294,11 +295,11 @@ HandlerResult Forwarder::ask_target_node(const Request& request) const {
   if (!member)
     return route.by_remoting ? route.by_remoting(request) : problem(cannot_forward(request, node_));
 
-  if (request.body.size() > kMaxForwardedBody)
+  if (request.body.size() > remoting::AdminRequest::kMaxBody)
     return problem(ProblemDetails(Problem::body_too_large,
                                   "the body has " + std::to_string(request.body.size()) +
                                       " bytes; the limit for another node is " +
-                                      std::to_string(kMaxForwardedBody))
+                                      std::to_string(remoting::AdminRequest::kMaxBody))
                        .with_hint("use the admin API of that node: goaktctl --endpoint"));
   // Asks that wait for a stuck actor must not keep out the command that stops it.
   const bool is_command = !request.is_safe() && route.by_remoting;

@@ -195,7 +195,7 @@ std::optional<cluster::MemberInfo> find_goaktd(const manage::LocalNode& node,
 MemberResponse ask_member(const Request& request, const cluster::MemberInfo& member,
                           const manage::LocalNode& node) {
   const Request copy = without_target(request);
-  return wait_for(send_to(member, forwarded(copy, kMaxForwardedBody),
+  return wait_for(send_to(member, forwarded(copy, remoting::AdminRequest::kMaxBody),
                           timeout_of(copy, member, kReadTimeout), node),
                   member, copy);
 }
@@ -204,8 +204,9 @@ MemberResponses::MemberResponses(Request request, std::vector<cluster::MemberInf
                                  const Router& here, const manage::LocalNode& node,
                                  Duration read_timeout)
     : request_(without_target(std::move(request))), members_(std::move(members)) {
-  const auto copy = forwarded(
-      request_, std::min(kMaxForwardedBody, kMaxTotal / std::max<std::size_t>(members_.size(), 1)));
+  const auto copy =
+      forwarded(request_, std::min(remoting::AdminRequest::kMaxBody,
+                                   kMaxTotal / std::max<std::size_t>(members_.size(), 1)));
   for (const cluster::MemberInfo& member : members_)
     pending_.push_back(
         member.self ? Pending()

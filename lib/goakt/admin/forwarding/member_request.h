@@ -40,8 +40,6 @@ std::optional<cluster::MemberInfo> find_goaktd(const manage::LocalNode& node,
 // the request measures. A member that gossip suspects to have failed has only a second.
 inline constexpr std::chrono::seconds kReadTimeout{5};
 
-inline constexpr std::size_t kMaxForwardedBody = remoting::AdminRequest::kMaxBody;
-
 struct MemberResponse : Response {
   bool is_declined = false;  // as in remoting::AdminResponse
 };

@@ -20,6 +20,7 @@
 #include <functional>
 #include <future>
 #include <memory>
+#include <optional>
 #include <utility>
 
 // The rows of durable actors: their state, and the messages and reminders that wait for them.
@@ -291,7 +292,8 @@ std::string schedule_text(const state::Recurrence& rule) {
                                               : std::to_string(milliseconds) + "ms");
 }
 
-Json stored_message_json(const state::MessageRow& row, const StateStore& store, Role role) {
+// Returns all but the message itself, which becomes `content` unless the row is corrupt.
+Json stored_message_json(const state::MessageRow& row, std::optional<state::Value>& content) {
   Json json;
   json.set("kind", "StoredMessage").set("id", row.id + "/" + std::to_string(row.message.number));
   json.set("to", row.id).set("attempts", row.message.attempts);
@@ -300,11 +302,11 @@ Json stored_message_json(const state::MessageRow& row, const StateStore& store, 
   if (const auto rule = state::Recurrence::decode(row.message.schedule))
     json.set("schedule", schedule_text(*rule));
   if (!row.error.empty()) json.set("error", row.error);
-  const auto body = state::decode_message_body(row.message.body);
+  auto body = state::decode_message_body(row.message.body);
   if (!body) return json;
   json.set("from", body->sender).set("messageType", body->message.type);
   if (body->max_attempts > 0) json.set("maxAttempts", body->max_attempts);
-  if (role >= Role::operate) json.set_raw("message", store.json_of(body->message));
+  content = std::move(body->message);
   return json;
 }
 
@@ -323,8 +325,21 @@ HandlerResult list_stored_messages(const Request& request, const StateStore& sto
                                      .limit = page->limit});
   if (!rows) return read_problem(rows.error());
   std::vector<Json> items;
-  for (const state::MessageRow& row : *rows)
-    items.push_back(stored_message_json(row, store, request.role));
+  std::vector<std::size_t> shown;  // the indexes of the items that get `contents`
+  std::vector<Message> contents;
+  for (const state::MessageRow& row : *rows) {
+    std::optional<state::Value> content;
+    items.push_back(stored_message_json(row, content));
+    if (!content || request.role < Role::operate) continue;
+    shown.push_back(items.size() - 1);
+    contents.push_back(
+        Message::make<UnknownMessage>(std::move(content->type), std::move(content->bytes)));
+  }
+  // All at once, so that a newer member that does not respond delays the page only once.
+  const auto texts =
+      Converter(store.node, store.types.get()).await_all(contents, {.is_lossless = true});
+  for (std::size_t i = 0; i < shown.size(); ++i)
+    items[shown[i]].set_raw("message", texts ? (*texts)[i] : schema::raw_json(contents[i]));
   return page->respond(std::move(items));
 }
 

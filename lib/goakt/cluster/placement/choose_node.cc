@@ -24,10 +24,10 @@ const MemberStatus* newest_with_handler(const PlacedActor& grain, const std::vec
 
 bool is_too_old(const MemberStatus& host, const PlacedActor& grain, const MemberStatus* newest) {
   const bool has_handler = host.handles(grain.kind, grain.message_type);
-  if (grain.too_old.empty())
+  if (grain.newer_than.empty())
     return !has_handler && newest != nullptr && host.is_outdated_by(*newest);
   return !has_handler || host.app_version.empty() ||
-         compare_versions(host.app_version, grain.too_old) <= 0;
+         compare_versions(host.app_version, grain.newer_than) <= 0;
 }
 
 }  // namespace
@@ -74,7 +74,7 @@ NodeChoice choose_node(const PlacedActor& actor, const std::vector<Host>& hosts,
     if (!prefer([&](const Host& host) { return !is_too_old(host.status, actor, able); }))
       return {"no member with a newer version of the application can take the grain"};
   }
-  const bool needs_newer = preferred.size() != of_any_age || !actor.too_old.empty();
+  const bool needs_newer = preferred.size() != of_any_age || !actor.newer_than.empty();
   if (options.use_excluded == UseExcluded::never && !prefer(is_allowed) && !needs_newer)
     return {"all targets have the weight 0, or the policy excludes them"};
   if (options.use_excluded == UseExcluded::if_no_other) prefer(is_allowed);

@@ -31,7 +31,7 @@ struct PlacedActor {
   // The type of the message for which a grain is activated; may be empty.
   std::string message_type = {};
   // A version of the application that cannot read that message or the grain's state; may be empty.
-  std::string too_old = {};
+  std::string newer_than = {};
 };
 
 // Whether a host that has the weight 0, or that the policy excludes, can be chosen.
@@ -62,7 +62,7 @@ struct NodeChoice {
 // Chooses the node on which an actor starts. `hosts` accept actors and begin with the oldest. Pure.
 //
 // 1. The host has the kind and the role, supports the actor's options, and is not its node. It is
-//    not too old for a grain: newer than `too_old`, and no newer host has a handler that it lacks.
+//    not too old for a grain: it meets `newer_than`, and no newer host has a handler that it lacks.
 // 2. Its weight and the policy allow it, or the actor is pinned to it; see UseExcluded. A grain for
 //    which the allowed hosts are too old may use the others.
 // 3. Hosts on which the actor has not failed are preferred.

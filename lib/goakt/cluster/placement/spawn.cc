@@ -116,7 +116,7 @@ class Spawn {
     for (const KnownMember& member : candidates)
       hosts.emplace_back(member.host).kinds.assign(1, actor_.kind);
     const NodeChoice nodes = choose_node(actor_, hosts, *rules);
-    if (nodes.eligible.empty() && !actor_.too_old.empty())
+    if (nodes.eligible.empty() && !actor_.newer_than.empty())
       co_return fail(ErrorCode::no_eligible_node, nodes.reason);
     if (nodes.eligible.empty())
       co_return unexpected(Error(ErrorCode::no_eligible_node,

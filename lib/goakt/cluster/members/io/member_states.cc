@@ -79,13 +79,10 @@ std::vector<MemberStatus> MemberStates::newer() const {
 bool MemberStates::newer_handles(std::string_view kind, std::string_view type) const {
   if (!is_outdated_) return false;
   MutexLock lock(mutex_);
-  for (const auto& [id, other] : others_) {
-    // It could not load the state, and would hand the grain back.
-    if (type.empty() && other.status.lacks_database) continue;
+  for (const auto& [id, other] : others_)
     if (other.status.state == NodeState::active && own_.is_outdated_by(other.status) &&
         other.status.handles(kind, type))
       return true;
-  }
   return false;
 }
 

@@ -233,7 +233,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     grain.is_durable = true;  // A kind that this node lacks may be.
     grain.destination = destination;
     grain.message_type = cause.message_type;
-    if (cause.needs_newer) grain.too_old = self_.status.app_version;
+    if (cause.needs_newer) grain.newer_than = self_.status.app_version;
     grain.placement = Strategy::random;
     if (const GrainOptions* const options = grains_.options_of(id.kind())) {
       grain.is_durable = grains_.is_durable(id.kind());
@@ -416,6 +416,15 @@ void GrainPlacer::is_active(const GrainId& id, std::function<void(bool)> done) {
 bool GrainPlacer::has_newer_member(std::string_view kind, std::string_view type) {
   const MemberStates* const states = states_;
   return states != nullptr && states->newer_handles(kind, type);
+}
+
+bool GrainPlacer::has_ready_newer_member(std::string_view kind, std::string_view type,
+                                         bool is_durable) {
+  const MemberStates* const states = states_;
+  return states != nullptr && std::ranges::any_of(states->newer(), [&](const MemberStatus& newer) {
+           return newer.state == NodeState::active && !newer.is_impaired(is_durable) &&
+                  newer.handles(kind, type);
+         });
 }
 
 void GrainPlacer::locate(const GrainId& id, const ActivationCause& cause,

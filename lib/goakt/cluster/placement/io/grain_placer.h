@@ -34,6 +34,8 @@ class GOAKT_API GrainPlacer final : public GrainDirectory {
   bool is_eligible(const GrainId& id) override;
   void is_active(const GrainId& id, std::function<void(bool)> done) override;
   bool has_newer_member(std::string_view kind, std::string_view type) override;
+  bool has_ready_newer_member(std::string_view kind, std::string_view type,
+                              bool is_durable) override;
   void locate(const GrainId& id, const ActivationCause& cause,
               std::function<void(Result<Owner>)> done) override;
   void activate_here(const GrainId& id, const ActivationCause& cause,
