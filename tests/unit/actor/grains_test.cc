@@ -326,6 +326,15 @@ TEST_CASE("while memory is short, the idle grains of all kinds go, the least rec
   }
 }
 
+TEST_CASE("the deactivation of a plain grain leaves nothing but its cell") {
+  Stage stage({.deactivate_after = 1s});
+  stage.ask("a");
+  const internal::Cell* const cell = internal::PidAccess::cell(stage.grains().find(SpeakerId("a")));
+  stage.pass(2s);
+  REQUIRE(stage.grains().count() == 0);
+  CHECK(internal::extension_or_null(*cell) == nullptr);
+}
+
 TEST_CASE("while memory is exhausted, active grains work and no others are activated") {
   int usage = 0;
   Stage stage({.deactivate_after = 0s}, {.memory_usage_percent = [&usage] { return usage; }});

@@ -22,6 +22,8 @@ constexpr Duration kCloseMemoryInterval = std::chrono::milliseconds(100);
 // waits this many times as long, up to a maximum.
 constexpr int kMemoryPauseFactor = 10;
 constexpr Duration kMaxMemoryInterval = std::chrono::seconds(3);
+// From this percentage of the kernel's limit on, all resident memory counts.
+constexpr std::uint64_t kFatalPercent = 95;
 
 }  // namespace
 
@@ -92,8 +94,10 @@ std::uint64_t Evictor::measure_memory(std::uint64_t limit) {
   memory::trim();
   resident = memory::anonymous();
   // What the allocators keep for reuse does not count, or the node would evict and refuse for ever
-  // after one peak. But while the process grows, that memory is evidently of no use to it.
-  if (resident >= settled_size_ + limit / 100) return settled_size_ = resident;
+  // after one peak. But while the process grows, that memory is evidently of no use to it, and
+  // just below the limit that the kernel enforces, there is no room to find that out.
+  if (resident >= settled_size_ + limit / 100 || resident >= memory::limit() / 100 * kFatalPercent)
+    return settled_size_ = resident;
   settled_size_ = std::min(settled_size_, resident);
   const std::uint64_t allocated = memory::allocated();
   const std::uint64_t pooled = pool::free_bytes() + system_.cells.free_bytes(sizeof(CellExtension));

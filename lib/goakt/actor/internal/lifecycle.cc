@@ -207,7 +207,10 @@ void end_life(Cell& cell) {
 void begin_stop(Cell& cell, StopMode mode, CompletionPtr completion) {
   if (cell.has(kMoved)) return cell.system->hooks.moves->stop(cell, mode, std::move(completion));
   if ((cell.masked & kMaskStopping) != 0) return change_stop(cell, mode, std::move(completion));
-  if (completion || mode != StopMode::stop || extension_or_null(cell) != nullptr) {
+  // A passivation differs from a stop only by its flag. It must not create an extension, which
+  // would stay with the released cell and take more memory than a small actor frees.
+  const bool runs_again = mode == StopMode::restart || mode == StopMode::move;
+  if (completion || runs_again || extension_or_null(cell) != nullptr) {
     CellExtension& x = extension_of(cell);
     x.stop_mode = mode;
     if (completion) x.completions.push_back(std::move(completion));
