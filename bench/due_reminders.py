@@ -86,13 +86,13 @@ def measure(stack, folder, options):
     began, ended, seen = time.monotonic(), threading.Event(), {"calls": [], "lateness": [], "errors": []}
     bystander = threading.Thread(target=watch, args=(nodes, ended, seen))
     bystander.start()
-    backlog = f"FROM {messages} WHERE id >= '{KIND}/many' AND id < '{KIND}/manz'"
+    backlog = f"FROM {messages} WHERE id > '{KIND}/many' AND id < '{KIND}/manz'"
     while run(f"SELECT 1 {backlog} LIMIT 1") and time.monotonic() - began < options.limit:
         time.sleep(0.25)
     took, left = time.monotonic() - began, int(run(f"SELECT count(*) {backlog}")[0][0])
     ended.set()
     bystander.join()
-    print(f"{options.count - max(left - 1, 0)} of {options.count} reminders in {took:.1f} s")
+    print(f"{options.count - left} of {options.count} reminders in {took:.1f} s")
     print("active grains of each node:", *(int(metric(node, f'goakt_grains{{kind="{KIND}"}}')) for node in nodes))
     print(f"bystander: {len(seen['calls'])} first calls, the slowest in {max(seen['calls'], default=0):.2f} s; {len(seen['errors'])} errors; "
           f"reminders at most {max(seen['lateness'], default=0):.2f} s late")

@@ -2,7 +2,7 @@
 
 
 def multiply_reminder(run, original, count, on_postgres=False):
-    """Gives the grains ORIGINAL1 to ORIGINALcount a copy of the one reminder of `original`, and makes all of them due now.
+    """Gives the grains ORIGINAL1 to ORIGINALcount a copy of the one reminder of `original`. The copies are due now.
 
     `run` executes a statement, and returns its result as rows. Works with each layout of the tables.
     """
@@ -13,8 +13,7 @@ def multiply_reminder(run, original, count, on_postgres=False):
             if on_postgres else f"SELECT name FROM pragma_table_info('{table}')") if row[0] != "n"]
         if not columns:
             continue
-        for time in {"due", "wake", "at"}.intersection(columns):
-            run(f"UPDATE {schema}{table} SET {time} = {now} WHERE id = '{original}'")
-        values = ", ".join("id || i" if column == "id" else column for column in columns)
+        changed = {"id": "id || i", "due": now, "wake": now, "at": now}
+        values = ", ".join(changed.get(column, column) for column in columns)
         run(f"WITH RECURSIVE numbers (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM numbers WHERE i < {count}) "
             f"INSERT INTO {schema}{table} ({', '.join(columns)}) SELECT {values} FROM {schema}{table}, numbers WHERE id = '{original}'")
