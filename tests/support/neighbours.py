@@ -77,7 +77,7 @@ async def reminders(cluster, load, tally):
     tally["reminders due"] = count
     yield
     yield
-    tally["reminders left"] = await count_waiting(cluster, "reminded")
+    tally["reminders left"] = await count_waiting(cluster, "reminded_")  # any character, so not the original
 
 
 async def backlog(cluster, load, tally):
