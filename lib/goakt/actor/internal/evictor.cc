@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <tuple>
 
 namespace goakt::internal {
@@ -19,11 +20,23 @@ namespace {
 constexpr Duration kRelaxedMemoryInterval = std::chrono::seconds(1);
 constexpr Duration kCloseMemoryInterval = std::chrono::milliseconds(100);
 // A round in a large heap takes time, in which it holds locks that others need. So the next one
-// waits this many times as long, up to a maximum.
+// waits this many times as long, up to a maximum, unless the process grows.
 constexpr int kMemoryPauseFactor = 10;
-constexpr Duration kMaxMemoryInterval = std::chrono::seconds(3);
+constexpr Duration kMaxMemoryPause = std::chrono::seconds(3);
 // From this percentage of the kernel's limit on, all resident memory counts.
 constexpr std::uint64_t kFatalPercent = 95;
+
+// Reads the resident size after each `step`, which is cheap. Calls `round` when that has reached
+// `size`, or when `latest` has passed.
+void await_growth(System& system, Duration step, TimePoint latest, std::uint64_t size,
+                  const std::function<void()>& round) {
+  system.timers.after(step, [&system, step, latest, size, round] {
+    system.dispatcher.submit(ThreadPool::eviction, [&system, step, latest, size, round] {
+      if (system.clock.now() >= latest || memory::anonymous() >= size) return round();
+      await_growth(system, step, latest, size, round);
+    });
+  });
+}
 
 }  // namespace
 
@@ -80,10 +93,12 @@ void Evictor::check_memory() {
     options.logger.info("grains are activated again", {{"bytes", in_use}, {"limit", limit}});
   if (level != MemoryLevel::ample && options.memory.evict_percent != 0)
     system_.hooks.grains->evict_idle();
-  const Duration usual = in_use < limit / 2 ? kRelaxedMemoryInterval : kCloseMemoryInterval;
-  run_after(std::clamp<Duration>(kMemoryPauseFactor * (system_.clock.now() - begin), usual,
-                                 kMaxMemoryInterval),
-            &Evictor::check_memory);
+  const TimePoint end = system_.clock.now();
+  const Duration pause = std::min<Duration>(kMemoryPauseFactor * (end - begin), kMaxMemoryPause);
+  const Duration step = in_use < limit / 2 ? kRelaxedMemoryInterval : kCloseMemoryInterval;
+  await_growth(system_, step, end + pause, settled_size_ + limit / 100, [this] {
+    if (is_running_) check_memory();
+  });
 }
 
 std::uint64_t Evictor::measure_memory(std::uint64_t limit) {
