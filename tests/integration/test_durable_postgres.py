@@ -231,7 +231,8 @@ def test_large_and_slow_transactions_are_not_combined_and_fail_no_other_grain(fo
 
 
 def is_active_on(node, account):
-    return any(grain["id"] == f"{KIND}/{account}" for grain in request(node, "GET", f"/v1/grains?node=self&kind={KIND}")[1]["items"])
+    status, page = request(node, "GET", f"/v1/grains?node=self&kind={KIND}")
+    return status == 200 and any(grain["id"] == f"{KIND}/{account}" for grain in page["items"])
 
 
 @pytest.mark.slow
