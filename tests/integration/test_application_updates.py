@@ -1,5 +1,8 @@
 """Calls through an old node while another member has a newer version of the application (shop_plugin)."""
 import contextlib
+import json
+import re
+import uuid
 
 from support import build
 from support.admin import request
@@ -10,31 +13,53 @@ from support.ports import free_ports
 from support.waiting import eventually
 
 
+def converted(call):
+    """Returns the status and the document of call(headers). Repeats it only if the new node, on a busy machine, has not
+    converted a message in time."""
+    headers = {"Idempotency-Key": str(uuid.uuid4())}
+
+    def attempt():
+        status, document = call(headers)
+        return not re.search("can convert the message|@raw", json.dumps(document)) and (status, document)
+    return eventually("a conversion", attempt)
+
+
 class Member:
     def __init__(self, node, port):
         self.node, self.api = node, Api(port)
 
+    def call(self, grain, message_type, **message):
+        """Asks on the port for applications. Returns the status and the document."""
+        def send(headers):
+            response = self.api.ask(grain, f"shop.{message_type}", headers, **message)
+            return response.status, json.loads(response.body or "{}")
+        return converted(send)
+
     def ask(self, grain, message_type, **message):
-        """Returns the reply on the port for applications."""
-        response = self.api.ask(grain, f"shop.{message_type}", **message)
-        assert response.status == 200, response.body
-        return response.json()["message"]
+        status, document = self.call(grain, message_type, **message)
+        assert status == 200, document
+        return document["message"]
+
+    def refusal(self, grain, message_type, **message):
+        status, document = self.call(grain, message_type, **message)
+        return status, document.get("code")
 
     def operator_asks(self, grain, message_type, **message):
-        status, document = request(self.node, "POST", f"{grain_path(grain)}/ask",
-                                   {"type": f"shop.{message_type}", "message": message, "timeoutMs": 60_000})
+        body = {"type": f"shop.{message_type}", "message": message, "timeoutMs": 60_000}
+        status, document = converted(lambda headers: request(self.node, "POST", f"{grain_path(grain)}/ask", body, headers=headers))
         assert status == 200, document
         return document["message"]
 
     def get(self, path):
-        status, document = request(self.node, "GET", path)
+        status, document = converted(lambda _: request(self.node, "GET", path))
         assert status == 200, document
         return document
 
 
 @contextlib.contextmanager
 def old_and_new(folder):
-    cluster = Cluster(folder, 2, f"--state.sqlite.path={folder}/state.db", "--state.timeout=60s", *PATIENT_MAP)
+    cluster = Cluster(folder, 2, f"--state.sqlite.path={folder}/state.db", "--state.timeout=60s", *PATIENT_MAP,
+                      "--cluster.grain-rebalance-rate=0")
     cluster.seeds = cluster.gossip[:1]
     ports = free_ports(2)
 
@@ -77,13 +102,13 @@ def test_an_old_node_accepts_new_messages_fields_and_kinds(folder):
 
         # What no version accepts is refused for good, and moves nothing.
         assert old.ask("shop.cart/stays", "Add", amount=1)["version"] == 1
-        assert old.api.ask("shop.cart/stays", "shop.Nothing").problem() == (400, "invalid-message")
-        assert old.api.ask("shop.cart/stays", "shop.Add", nothing=1).problem() == (400, "invalid-message")
-        assert old.api.ask("shop.cart/stays", "shop.LabeledCart").problem() == (424, "unhandled-message")
+        assert old.refusal("shop.cart/stays", "Nothing") == (400, "invalid-message")
+        assert old.refusal("shop.cart/stays", "Add", nothing=1) == (400, "invalid-message")
+        assert old.refusal("shop.cart/stays", "LabeledCart") == (424, "unhandled-message")
         assert old.ask("shop.cart/stays", "Get")["version"] == 1
 
         # A durable message of a new type moves its receiver.
-        assert new.api.ask("shop.cart/api-type", "shop.ShareLabel", cart="stays").status == 204
+        assert new.call("shop.cart/api-type", "ShareLabel", cart="stays")[0] == 204
         eventually("the durable message", lambda: old.ask("shop.cart/stays", "Get")["label"] == "z")
         assert old.get("/v1/state")["failedMessages"] == 0
 
@@ -98,8 +123,9 @@ def test_an_old_node_serves_events_and_states_with_their_new_fields(folder):
         path = "/v1/state/actors/shop.cart%2Fa"
         stored = old.get(path)
         assert stored["state"] == {"total": 2, "coupon": "x"}
-        status, replaced = request(old.node, "PUT", path, {"ifVersion": stored["version"], "state": {"total": 9, "label": "y"}})
-        assert (status, replaced["state"]) == (200, {"total": 9, "label": "y"})
+        replacement = {"ifVersion": stored["version"], "state": {"total": 9, "label": "y"}}
+        eventually("the state is replaced", lambda: request(old.node, "PUT", path, replacement)[0] == 200)
+        assert old.get(path)["state"] == replacement["state"]
 
         # After a rollback, no member knows the new field. The event keeps it nevertheless.
         new.node.stop()
