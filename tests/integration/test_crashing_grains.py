@@ -40,7 +40,7 @@ def test_a_request_that_crashes_its_grain_and_is_retried_everywhere_never_takes_
         return call_counter(node, name, "Add", then="crash")
 
     with three_nodes(cluster) as (first, second, third):
-        poison(third)
+        eventually("the first crash", lambda: poison(third)[0] != 503)
         third.ends(-signal.SIGSEGV)
         for node in (first, second):
             eventually("the grain is held off", lambda node=node: poison(node) == HELD_OFF or not is_up(node))
@@ -129,8 +129,9 @@ def test_a_durable_message_that_ends_the_process_without_a_signal_is_found_and_i
             call_counter(node, f"good{number}", "Remind", name="soon", delayMs=1000, amount=1)
         call_counter(node, "sender", "Transfer", to="bad", amount=1, then="exit")
         node.ends(137)
-    # The first end has no attempt, and neither has the second if no poll has returned the grain before.
-    for _ in range(4):
+    # The first end has no attempt, and neither has the second if no poll has returned the grain before. On a node that
+    # stands still, an attempt can also expire before its handler has run.
+    for _ in range(6):
         with alone(folder) as node:
             eventually("the end of the process, or the quarantine", lambda node=node: verdicts(node) or not is_up(node))
             if is_up(node):

@@ -33,7 +33,8 @@ def cluster_of_counters(folder, *flags):
 
 def call_counter(node, name, kind, /, **message):
     """Returns the status of one ask and, if it has failed, the code of its problem."""
-    status, document = request(node, "POST", f"/v1/grains/{COUNTER}/{name}/ask", {"type": f"durable.{kind}", "message": message})
+    body = {"type": f"durable.{kind}", "message": message, "timeoutMs": 30_000}
+    status, document = request(node, "POST", f"/v1/grains/{COUNTER}/{name}/ask", body)
     return status, (document or {}).get("code")
 
 
