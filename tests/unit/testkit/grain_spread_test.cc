@@ -196,6 +196,22 @@ TEST_CASE("a single node with a newer version does not get all new grains") {
   CHECK(counts(cluster) == Counts{10, 10, 10});
 }
 
+TEST_CASE("a call finds its grain although its own slow claim has lost against another") {
+  const auto plugin = [](goakt::Plugin& kinds) { kinds.grain<Tally>("tally", {}); };
+  TestCluster cluster(1, {.nodes = 2, .settings = {{"cluster.etcd.ttl", "60s"}}}, plugin);
+  // Some of these delays end between the lookup and the claim.
+  for (std::size_t i = 0; i < 24; ++i) {
+    auto slow = cluster.node(0).begin_ask<Number>(grain(i, "tally"), number(1), 1min);
+    cluster.advance(250us * static_cast<int>(i));
+    cluster.isolate(0);
+    auto fast = cluster.node(1).begin_ask<Number>(grain(i, "tally"), number(0), 1min);
+    cluster.advance(3500ms);
+    cluster.heal();
+    CHECK(slow.get().value() == 1);
+    cluster.advance(1s);
+  }
+}
+
 TEST_CASE("least_load spreads a burst of activations") {
   const goakt::TestPlugin plugin = carts({.placement = goakt::Placement::least_load});
   goakt::with_seeds(3, {}, plugin, [](TestCluster& cluster) {

@@ -20,13 +20,19 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <utility>
 
 namespace goakt::cluster {
 
 namespace {
+
+// After a claim has lost against another one, the grain is about to run, and a lookup will find it.
+// A slow store may have used up kGrainWait by then, and may still be writing the other claim.
+constexpr Duration kContestedGrainWait = std::chrono::seconds(10);
 
 Error grains_not_joined() {
   return Error(ErrorCode::cluster_quorum, "this node has not joined the cluster");
@@ -118,11 +124,15 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
   // `destination` is empty unless the grain is being handed over to the member with that id.
   coro::Task<Result<Owner>> locate(GrainId id, ActivationCause cause, std::string destination) {
     const TimePoint deadline = strand->now() + kGrainWait;
+    std::optional<TimePoint> first_contest;
     std::string go_record;
     for (Duration delay = kMinLookupInterval;; delay = std::min(2 * delay, kMaxLookupInterval)) {
       Result<Owner> owner = co_await find_or_activate(id, cause, destination, go_record);
       if (owner || !is_transient(owner.error())) co_return std::move(owner);
-      if (strand->now() >= deadline) co_return unexpected(explain(std::move(owner).error()));
+      const bool is_contested = owner.error().code() == ErrorCode::actor_already_exists;
+      if (is_contested && !first_contest) first_contest = strand->now();
+      if (strand->now() >= (is_contested ? *first_contest + kContestedGrainWait : deadline))
+        co_return unexpected(explain(std::move(owner).error()));
       co_await strand->sleep(delay);
     }
   }
