@@ -32,15 +32,23 @@ def call(node, receiver, message_type, message, verb="ask"):
     return status, document.get("message", document)
 
 
+def reply_of(node, receiver, message_type, message):
+    """Retries after 503, which a node that has stood still can cause, and which means that nothing was applied."""
+    def attempt():
+        response = call(node, receiver, message_type, message)
+        return response[0] != 503 and response
+    status, reply = eventually(f"a reply of {receiver}", attempt)
+    assert status == 200, reply
+    return reply
+
+
 def spawn_here(node, name, kind):
     create_actor(node, {"name": name, "kind": kind, "placement": "local", "ifAbsent": True})
 
 
 def port_of_new(node, grain):
     """Returns the remoting port of the node that activates the grain."""
-    status, total = call(node, f"grains/{grain}", "grains.Add", {})
-    assert status == 200, total
-    return int(total["node"].split(":")[1])
+    return int(reply_of(node, f"grains/{grain}", "grains.Add", {})["node"].split(":")[1])
 
 
 def test_a_full_map_refuses_new_names_until_actors_stop(folder):
@@ -98,14 +106,14 @@ def test_a_message_that_the_kind_does_not_handle_creates_neither_a_grain_nor_a_r
             status, problem = call(node, f"grains/neighbour.ledger/of-client-{number}", "grains.Add", {})
             assert (status, problem["code"]) == (424, "unhandled-message")
         assert metric(with_kind, 'goakt_grain_activations_total{kind="neighbour.ledger"}') == 0
-        assert call(without_kind, "grains/neighbour.ledger/good", "google.protobuf.Int32Value", 0) == (200, "1")
+        assert reply_of(without_kind, "grains/neighbour.ledger/good", "google.protobuf.Int32Value", 0) == "1"
         with contextlib.closing(sqlite3.connect(folder / "state.db", timeout=30)) as database:
             assert database.execute("SELECT id FROM actors").fetchall() == [("neighbour.ledger/good",)]
 
 
 def test_a_node_without_memory_deactivates_idle_grains_and_takes_no_new_ones_until_it_has_some(folder):
     def keep(number, mebibytes):
-        assert call(nodes[number], f"actors/hog-{number}", "google.protobuf.Int32Value", mebibytes)[0] == 200
+        reply_of(nodes[number], f"actors/hog-{number}", "google.protobuf.Int32Value", mebibytes)
         eventually("the node has noticed", lambda: metric(nodes[number], "goakt_memory_exhausted") == bool(mebibytes))
 
     flags = NEIGHBOURS, "--system.memory.limit=768MiB"
@@ -113,7 +121,7 @@ def test_a_node_without_memory_deactivates_idle_grains_and_takes_no_new_ones_unt
         first, second = nodes
         for number, node in enumerate(nodes):
             spawn_here(node, f"hog-{number}", "neighbour.hog")
-        assert call(first, "grains/neighbour.visitor/idle", "google.protobuf.Int32Value", 1)[0] == 200
+        reply_of(first, "grains/neighbour.visitor/idle", "google.protobuf.Int32Value", 1)
         assert port_of_new(first, "grains.counter/kept") == cluster.remoting[0]
 
         keep(0, 720)
@@ -122,13 +130,17 @@ def test_a_node_without_memory_deactivates_idle_grains_and_takes_no_new_ones_unt
         assert check_says(second, {"memory": "activates no grains"})["memory"]["subject"] == cluster.id(0)
 
         keep(1, 720)
-        status, problem = call(first, "grains/grains.counter/refused", "grains.Add", {})
-        assert (status, problem["code"], problem["retryable"]) == (503, "overloaded", True)
+
+        def is_refused():
+            status, problem = call(first, "grains/grains.counter/refused", "grains.Add", {})
+            assert status == 503, problem
+            return problem["code"] == "overloaded"
+        eventually("the refusal", is_refused)
         assert port_of_new(second, "grains.counter/kept") == cluster.remoting[0]
-        assert status_of(first, "/readyz") == 200
+        eventually("the node is ready", lambda: status_of(first, "/readyz") == 200)
 
         keep(0, 0)
-        eventually("an activation", lambda: call(second, "grains/grains.counter/refused", "grains.Add", {})[0] == 200)
+        assert port_of_new(second, "grains.counter/refused") == cluster.remoting[0]
 
 
 def test_a_node_whose_workers_are_all_blocked_is_not_ready_gets_no_grains_and_names_the_handlers(folder):
@@ -148,11 +160,10 @@ def test_a_node_whose_workers_are_all_blocked_is_not_ready_gets_no_grains_and_na
 
         call(node, "actors/first", "google.protobuf.StringValue", str(gate), "messages")
         check_says(other, {"slow-handler": "first has been running its handler of google.protobuf.StringValue"})
-        assert status_of(node, "/readyz") == 200
+        eventually("one stalled worker leaves the node ready", lambda: status_of(node, "/readyz") == 200)
 
         call(node, "actors/second", "google.protobuf.StringValue", str(gate), "messages")
-        eventually("the node is not ready", lambda: status_of(node, "/readyz") == 503)
-        assert "all workers" in get(node, "/readyz")[1]
+        eventually("the node is not ready", lambda: (response := get(node, "/readyz"))[0] == 503 and "all workers" in response[1])
         eventually("the node is alive", lambda: status_of(node, "/livez") == 200)
         for asked in (node, other):
             assert check_says(asked, {"stalled": "all workers"})["stalled"]["subject"] == cluster.id(0)

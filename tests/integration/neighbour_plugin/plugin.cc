@@ -22,6 +22,7 @@
 #include <thread>
 #include <unistd.h>
 #include <utility>
+#include <vector>
 
 namespace {
 
@@ -245,17 +246,19 @@ class Namer final : public goakt::Actor {
 // not return what is freed.
 class Hog final : public goakt::Actor {
   goakt::Status keep(const Int32Value& mebibytes) {
-    memory_.reset();
-    const std::size_t size = static_cast<std::size_t>(mebibytes.value()) << 20;
-    if (size == 0) return {};
-    void* const mapped = ::mmap(nullptr, size, PROT_READ | PROT_WRITE,
-                                MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE, -1, 0);
-    if (mapped == MAP_FAILED) return goakt::fail("neighbour.NoMemory", "mmap has failed");
-    memory_.reset(mapped, [size](void* begin) { ::munmap(begin, size); });
+    // One large mapping would keep all other threads of the node from allocating meanwhile.
+    static constexpr std::size_t kSize = 1 << 20;
+    blocks_.clear();
+    for (int i = 0; i < mebibytes.value(); ++i) {
+      void* const mapped = ::mmap(nullptr, kSize, PROT_READ | PROT_WRITE,
+                                  MAP_PRIVATE | MAP_ANONYMOUS | MAP_POPULATE, -1, 0);
+      if (mapped == MAP_FAILED) return goakt::fail("neighbour.NoMemory", "mmap has failed");
+      blocks_.emplace_back(mapped, [](void* begin) { ::munmap(begin, kSize); });
+    }
     return {};
   }
 
-  std::shared_ptr<void> memory_;
+  std::vector<std::shared_ptr<void>> blocks_;
 
  public:
   static constexpr auto handles = goakt::handlers(&Hog::keep);
