@@ -16,6 +16,7 @@
 #include <future>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace goakt::maintenance {
 
@@ -49,6 +50,19 @@ Result<std::uint64_t> await_hand_over(const Operation& operation, remoting::Clie
   while (moved.wait_for(cluster::kMoveCancelInterval) != std::future_status::ready)
     if (operation.is_cancelled()) return fail(ErrorCode::request_canceled);
   return moved.get().map([&](std::uint64_t count) { return std::min(count, batch.count); });
+}
+
+// Grains are planned only once, so a member that stands still for a moment must not miss its share.
+std::vector<cluster::GrainHost> survey_patiently(const Operation& operation, const Parts& parts) {
+  constexpr int kSurveys = 5;
+  for (int survey = 1;; ++survey) {
+    const auto expected = std::ranges::count_if(
+        cluster::known_members(parts.membership, parts.placement.states().get()),
+        cluster::shares_grains);
+    std::vector<cluster::GrainHost> hosts = parts.placement.survey_grains();
+    if (std::ssize(hosts) >= expected || survey == kSurveys || operation.is_cancelled())
+      return hosts;
+  }
 }
 
 Json transfer_json(const cluster::GrainTransfer& transfer, std::uint64_t moved) {
@@ -199,7 +213,10 @@ Status Rebalancer::run(Operation& operation, const RebalanceOptions& options) {
 
 Status Rebalancer::move_grains(Operation& operation, const RebalanceOptions& options) {
   const OperationStatus of_actors = operation.status();
-  const cluster::GrainPlan plan = plan_grains(options, of_actors.done);
+  RebalanceOptions rest = options;
+  rest.max_moves -= std::min(of_actors.done, rest.max_moves);
+  const cluster::GrainPlan plan =
+      cluster::plan_grains(survey_patiently(operation, parts_), *parts_.rules.cached(), rest);
   if (plan.moves.empty() && plan.staying.empty()) return {};
   operation.set_phase("moving-grains");
   std::uint64_t total = of_actors.total + plan.total();
