@@ -242,7 +242,7 @@ def test_a_good_durable_message_passes_those_that_throw(folder):
 
 
 def test_messages_for_a_kind_that_no_member_has_are_reported_and_cause_no_writes(folder):
-    cluster = cluster_of(folder, 1)
+    cluster = cluster_of(folder, 1, *PATIENT_MAP)
     with running(cluster.start(0)) as node:
         ask(node, "a", "Transfer", to="nobody", amount=1, furtherCopies=999)
         sql(folder, "CREATE TABLE updated (id)")
@@ -253,7 +253,7 @@ def test_messages_for_a_kind_that_no_member_has_are_reported_and_cause_no_writes
         wait_for_value(node, "a", 7)
         assert sql(folder, "SELECT count(*) FROM updated WHERE id = 'durable.missing/nobody'") == [(0,)]
         check_says(node, {"kind-missing": "durable.missing"})
-        assert metric(node, "goakt_state_missing_kinds") == 1
+        eventually("the metric", lambda: metric(node, "goakt_state_missing_kinds") == 1)
         eventually("the warning", lambda: "durable.missing" in node.log())
 
 

@@ -23,6 +23,7 @@ namespace {
 
 // A poll makes up for the wake-ups that are dropped.
 constexpr std::size_t kMaxLoneAttempts = 16'384;
+constexpr std::size_t kShortLine = 64;
 // An attempt ends when the grain has handled its messages, or between two of them after the first
 // of these times. After the second, it ends in any case.
 constexpr auto kSufficientAttempt = std::chrono::seconds(1);
@@ -78,10 +79,13 @@ Status LoneAttempts::enqueue(const GrainId& id) {
     exempt_.insert(id);
     return fail(ErrorCode::no_eligible_node);
   }
-  if (at_limit(Limit::lone_attempts, line_.size() == kMaxLoneAttempts)) return {};
-  if (!waiting_.insert(id).second) return {};
+  if (at_limit(Limit::lone_attempts, line_.size() == kMaxLoneAttempts) ||
+      !waiting_.insert(id).second)
+    return fail(ErrorCode::held_off);
   line_.push_back(id);
   if (line_.size() == 1) begin_next();
+  // A success makes the node poll again at once, which is of no use while the line is long.
+  if (line_.size() > kShortLine) return fail(ErrorCode::held_off);
   return {};
 }
 

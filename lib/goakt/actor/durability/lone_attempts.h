@@ -27,7 +27,7 @@ class LoneAttempts {
   // `workers` must not run tasks after the end of this object.
   LoneAttempts(System& system, Executor workers) : system_(system), workers_(std::move(workers)) {}
 
-  // See state::Waker::Host::wake. A wake-up that joins the line counts as done.
+  // See state::Waker::Host::wake. A wake-up that joins a short line counts as done.
   void wake(const state::WakeUp& wake_up, Callback<void> done);
 
  private:
