@@ -77,11 +77,12 @@ TEST_CASE("the second crash within ten minutes quarantines an actor until it is 
 
 TEST_CASE("crashes before a release do not count afterwards") {
   CrashLog log;
-  log.add(crash("a", 0s, {"x"}));
-  log.add(crash("b", 1s, {"x"}));
+  log.add(crash("a", 0s, {"x", "cart", "Add"}));
+  log.add(crash("b", 1s, {"x", "cart", "Add"}));
   log.release("x");
   log.add(crash("c", 2s, {"x"}));
-  CHECK(verdicts(log, 3s) == "x");
+  log.add(crash("d", 2s, {"y", "cart", "Add"}));
+  CHECK(verdicts(log, 3s) == "x y");
 }
 
 TEST_CASE("a type that crashes two actors of a kind is held off for ten minutes") {

@@ -139,7 +139,9 @@ void CrashLog::release(std::string_view name) {
   for (CrashNote& note : notes_) {
     if (!note.has_ended) continue;
     if (node_name_of(note) == name) note.are_takeovers_released = true;
-    if (note.blame && note.blame->actor == name) note.is_actor_released = true;
+    // Its cause has been removed, so the crash no longer counts against the type either.
+    if (note.blame && note.blame->actor == name)
+      note.is_actor_released = note.is_type_released = true;
     if (note.blame && type_name_of(*note.blame) == name) note.is_type_released = true;
   }
 }
