@@ -168,6 +168,8 @@ def test_a_node_whose_workers_are_all_blocked_is_not_ready_gets_no_grains_and_na
         for asked in (node, other):
             assert check_says(asked, {"stalled": "all workers"})["stalled"]["subject"] == cluster.id(0)
         assert {port_of_new(other, f"grains.spread/{number}") for number in range(4)} == {cluster.remoting[1]}
+        status, problem = call(node, "grains/grains.counter/through-the-stalled", "grains.Add", {})
+        assert (status, problem["code"]) == (503, "overloaded")
 
         gate.touch()
         eventually("the node is ready", lambda: status_of(node, "/readyz") == 200)

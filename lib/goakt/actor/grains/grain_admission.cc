@@ -2,6 +2,7 @@
 
 #include "goakt/actor/grain.h"
 #include "goakt/actor/handlers.h"
+#include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/quarantine/screening.h"
 #include "goakt/base/errors.h"
@@ -32,6 +33,11 @@ Status check_quarantine(const GrainKind& kind, const GrainId& id, std::string_vi
   GOAKT_CHECK(quarantine.admit(id.text()));
   // Whether the grain has a history is known only after its activation.
   return quarantine.admit_message(kind.recipe.kind, type, [] { return std::string(); });
+}
+
+Status check_workers(const System& system) {
+  if (system.watchdog.are_all_stalled()) return overloaded("all its workers are stalled");
+  return {};
 }
 
 Status check_kind_capacity(const GrainKind& kind) {
@@ -74,10 +80,14 @@ bool is_refusal_of_message(const Error& error) {
   return error.code() == ErrorCode::unhandled || error.code() == ErrorCode::held_off;
 }
 
+Status admit_lookup(const System& system, const GrainKind* kind, const Message& message) {
+  if (kind == nullptr || origin_kind(message.get()->origin) != OriginKind::slot) return {};
+  return check_workers(system);
+}
+
 Status check_node_capacity(const System& system) {
   if (system.evictor.is_memory_exhausted()) return overloaded("its memory is exhausted");
-  if (system.watchdog.are_all_stalled()) return overloaded("all its workers are stalled");
-  return {};
+  return check_workers(system);
 }
 
 }  // namespace goakt::internal

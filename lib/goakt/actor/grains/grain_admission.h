@@ -28,6 +28,11 @@ Status admit_activation(const GrainKind& kind, const GrainId& id, const Activati
 // activate the grain.
 bool is_refusal_of_message(const Error& error);
 
+// The lookups of a kind that this node has need a worker. While all are stalled, an ask therefore
+// fails with `overloaded`, so that its caller can retry elsewhere. A tell waits. `kind` may be
+// null.
+Status admit_lookup(const System& system, const GrainKind* kind, const Message& message);
+
 // Returns an error `overloaded` while this node activates no grain of any kind.
 Status check_node_capacity(const System& system);
 

@@ -175,6 +175,9 @@ Status Grains::route(const GrainId& id, Message message) {
       if (const auto owner = directory->cached(id))
         return route_or_dead_letter(system_, *owner->route, owner->address, message.release(),
                                     false);
+    } else if (Status admitted = admit_lookup(system_, find_kind(id.kind()), message); !admitted) {
+      lock.unlock();
+      return reject(id, std::move(message), std::move(admitted).error());
     } else if (at_limit(Limit::grain_messages, !has_room_to_wait(shard, id))) {
       lock.unlock();
       return reject(id, std::move(message),
