@@ -30,8 +30,10 @@ class WakeWindow {
   // Returns how many wake-ups may begin now.
   std::size_t room(TimePoint now) {
     while (!successes_.empty() && successes_.front() < now - horizon_) successes_.pop_front();
-    // Receivers that hang must not keep the others waiting.
-    open_.erase(open_.begin(), open_.lower_bound(now - 4 * horizon_));
+    // Receivers that hang must not keep the others waiting. But while wake-ups succeed late, the
+    // open ones are merely in line, and more would make that line longer.
+    if (const TimePoint overdue = now - 4 * horizon_; last_late_success_ < overdue)
+      open_.erase(open_.begin(), open_.lower_bound(overdue));
     return size() - std::min(size(), open_.size());
   }
 
@@ -43,11 +45,13 @@ class WakeWindow {
   void end(TimePoint began, TimePoint now, bool has_succeeded) {
     if (const auto found = open_.find(began); found != open_.end()) open_.erase(found);
     if (has_succeeded) successes_.push_back(now);
+    if (has_succeeded && now - began > 2 * horizon_) last_late_success_ = now;
     if (size() > kMaxSize) successes_.pop_front();
   }
 
  private:
   Duration horizon_ = kMinHorizon;
+  TimePoint last_late_success_ = TimePoint::min();
   std::multiset<TimePoint> open_;    // when they began
   std::deque<TimePoint> successes_;  // when they ended
 };

@@ -223,6 +223,14 @@ TEST_CASE_FIXTURE(EndlessBacklog, "polls keep a node busy, with about 100 ms of 
   }
 }
 
+TEST_CASE_FIXTURE(EndlessBacklog, "wake-ups do not pile up in front of slow handlers") {
+  for (int i = 0; i < 100; ++i) {
+    pass(100ms);
+    finish(1);
+    REQUIRE(open.size() <= 2 * WakeWindow::kMinSize);
+  }
+}
+
 TEST_CASE_FIXTURE(EndlessBacklog, "wake-ups that hang hold their places only for a moment") {
   CHECK(open.size() == WakeWindow::kMinSize);
   pass(2 * Waker::kPollInterval);

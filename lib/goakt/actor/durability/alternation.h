@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <utility>
 
 namespace goakt::internal {
@@ -33,12 +34,24 @@ class Alternation {
       phase_ = Phase::replies;
       awaited_ = std::exchange(has_had_mail_, false) ? activation.last_step() : 0;
     }
-    if (phase_ == Phase::replies && activation.confirmed() >= awaited_)
+    if (phase_ == Phase::replies && activation.confirmed() >= awaited_ && now >= rest_end_)
       enter(Phase::due, now + kDueSlice);
     return phase_ == Phase::due;
   }
 
   bool has_used_due_slice(TimePoint now) const { return phase_ == Phase::due && now >= slice_end_; }
+
+  // A handler gives up its thread.
+  void on_wait() { has_waited_ = true; }
+
+  // Returns for how long due messages have occupied a thread, if they have used their slice so.
+  std::optional<Duration> busy_slice(TimePoint now) const {
+    if (has_waited_ || !has_used_due_slice(now)) return std::nullopt;
+    return now - slice_end_ + kDueSlice;
+  }
+
+  // The second phase lasts at least until then, so that other actors get the workers.
+  void rest_until(TimePoint time) { rest_end_ = time; }
 
  private:
   enum class Phase : std::uint8_t { mailbox, replies, due };
@@ -46,10 +59,13 @@ class Alternation {
   void enter(Phase phase, TimePoint end) {
     phase_ = phase;
     slice_end_ = end;
+    has_waited_ = false;
   }
 
   Phase phase_ = Phase::due;
   bool has_had_mail_ = false;
+  bool has_waited_ = false;  // in this slice
+  TimePoint rest_end_ = TimePoint::min();
   TimePoint slice_end_ = TimePoint::min();
   state::Activation::Step awaited_ = 0;
 };

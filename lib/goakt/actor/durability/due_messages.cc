@@ -1,6 +1,8 @@
 #include "goakt/actor/durability/durability.h"
+#include "goakt/actor/durability/durable_grains.h"
 #include "goakt/actor/grain.h"
 #include "goakt/actor/grains/grain_lifecycle.h"
+#include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/reply_slot.h"
@@ -11,9 +13,11 @@
 #include "goakt/state/message_body.h"
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <iterator>
+#include <optional>
 #include <string>
 #include <utility>
 #include <variant>
@@ -64,6 +68,26 @@ void Durability::pass_on_wake_ups() {
 bool Durability::is_due_message_next(bool may_have_mail) {
   return has_due_message() &&
          alternation_.is_due_message_next(*activation_, may_have_mail, cell_.system->clock.now());
+}
+
+// All actors with a backlog together get all workers but one, and take turns. Otherwise each of
+// them would have a slow message in front of every other actor.
+void Durability::rest_after_slice() {
+  if (!has_due_message()) return;
+  System& system = *cell_.system;
+  const TimePoint now = system.clock.now();
+  const std::optional<Duration> busy = alternation_.busy_slice(now);
+  if (!busy) return;
+  const auto workers = static_cast<Duration::rep>(system.dispatcher.normal().size());
+  const Duration cost = *busy / std::max<Duration::rep>(workers - 1, 1);
+  auto& used_until = static_cast<DurableGrains&>(*system.hooks.durability).share_used_until;
+  TimePoint before = used_until.load(), end;
+  do {
+    end = std::max(before, now - *busy) + cost;
+  } while (!used_until.compare_exchange_weak(before, end));
+  if (end <= now) return;
+  alternation_.rest_until(end);
+  system.timers.at(end, [self = pid_of(cell_)] { post(self, [](Cell&) {}); });
 }
 
 bool Durability::has_used_due_slice() const {

@@ -348,6 +348,7 @@ void Durability::note_effect_on_release(std::uint64_t origin) {
 
 void Durability::before_wait() {
   if (!handling_) return;
+  alternation_.on_wait();
   if (handling_->has_changes())
     throw Error(ErrorCode::invalid_argument, "a durable actor must not co_await after a change");
   if (gate_.has_staged() && !audit_.is_behind() &&
@@ -501,6 +502,7 @@ bool Durability::end_message(ReceiveContext& ctx) {
                                    rejection ? std::optional(rejection->message()) : std::nullopt});
   }
   end_step(std::move(changes));
+  if (handling.due_message) rest_after_slice();
   return true;
 }
 

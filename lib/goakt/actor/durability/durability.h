@@ -138,6 +138,7 @@ class Durability final : public Transactions, public Gate {
   Result<Message> upgrade_stored(const state::Value& stored);
   void on_request_done(const state::Request& request, bool has_fetched_any);
   void pass_on_wake_ups();
+  void rest_after_slice();
   void settle(const state::DueMessage& due, const Error* refusal, state::Transaction& changes);
   void reload();
   void deactivate_if_unused();

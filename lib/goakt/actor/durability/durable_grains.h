@@ -5,6 +5,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 
+#include <atomic>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -33,6 +34,9 @@ class DurableGrains final : public DurabilityHooks {
   };
 
   Guarded<Unreadable> last_unreadable{Unreadable()};
+
+  // Until when the actors with backlogs have used up their common share of the workers.
+  std::atomic<TimePoint> share_used_until{TimePoint::min()};
 
   void on_start() override;
   void on_stopped() override;
