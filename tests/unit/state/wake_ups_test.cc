@@ -97,6 +97,22 @@ TEST_CASE("a mailbox that is never empty leaves durable messages their share") {
   CHECK(due == 100);
 }
 
+TEST_CASE("an actor rests after a slice in which it has occupied its thread") {
+  using internal::Alternation;
+  const state::Activation activation("k/a", {}, true);
+  Alternation alternation;
+  const TimePoint began = FakeClock().now();
+  REQUIRE(alternation.is_due_message_next(activation, false, began));
+  CHECK_FALSE(alternation.busy_slice(began + 1ms));
+  CHECK(alternation.busy_slice(began + 200ms) == Duration(200ms));
+
+  alternation.rest_until(began + 1s);
+  CHECK_FALSE(alternation.is_due_message_next(activation, false, began + 200ms));
+  CHECK(alternation.is_due_message_next(activation, false, began + 1s));
+  alternation.on_wait();
+  CHECK_FALSE(alternation.busy_slice(began + 2s));
+}
+
 TEST_CASE("a new message overtakes the retries that were fetched before it") {
   state::Activation activation("k/a", {}, true);
   const state::DueMessage first{.number = 1, .attempts = 1}, second{.number = 2, .attempts = 1};
