@@ -1,1 +1,2 @@
-goakt_component(NAME message DEPENDS base)
+find_package(Protobuf REQUIRED)
+goakt_component(NAME message DEPENDS base EXTERNAL protobuf::libprotobuf)

@@ -4,11 +4,8 @@
 #include "goakt/base/formats/msgpack.h"
 #include "goakt/base/hash.h"
 #include "goakt/message/context.h"
+#include "goakt/message/deterministic_bytes.h"
 #include "goakt/problem/problem.h"
-
-#include <google/protobuf/io/coded_stream.h>
-#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
-#include <google/protobuf/message.h>
 
 #include <algorithm>
 #include <utility>
@@ -24,21 +21,6 @@ namespace {
 
 // Errors are copied and destroyed recursively.
 constexpr std::uint64_t kMaxStoredErrors = 32;
-
-// The ordinary encoding has the entries of a map in an order that differs between equal messages.
-Result<std::string> deterministic_bytes(const Message& message) {
-  const WireCodec* const codec = message.type().codec;
-  if (codec == nullptr) return message.serialize();
-  std::string bytes;
-  {
-    google::protobuf::io::StringOutputStream stream(&bytes);
-    google::protobuf::io::CodedOutputStream coded(&stream);
-    coded.SetSerializationDeterministic(true);
-    static_cast<const google::protobuf::Message*>(codec->as_protobuf(message.value()))
-        ->SerializePartialToCodedStream(&coded);
-  }
-  return bytes;
-}
 
 std::string encode_fields(std::uint64_t digest, std::string_view type, std::string_view bytes,
                           const Error* error) {
@@ -106,7 +88,8 @@ Error next_error(msgpack::Reader& reader) {
 
 Result<std::uint64_t> digest_of_keyed(const Message& request) {
   GOAKT_CHECK(check_idempotency_key(request.idempotency_key()));
-  const Result<std::string> bytes = deterministic_bytes(request);
+  auto known = deterministic_bytes(*request.get());
+  const Result<std::string> bytes = known ? *std::move(known) : request.serialize();
   if (!bytes)
     return fail(ErrorCode::invalid_message,
                 "invalid message: only protobuf messages have idempotency keys");

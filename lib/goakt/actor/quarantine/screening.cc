@@ -4,11 +4,10 @@
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/base/hash.h"
+#include "goakt/message/deterministic_bytes.h"
 #include "goakt/message/type.h"
 
-#include <google/protobuf/io/coded_stream.h>
-#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
-#include <google/protobuf/message.h>
+#include <optional>
 
 namespace goakt::internal {
 
@@ -32,17 +31,8 @@ bool has_history(const Cell& cell, std::uint64_t current) noexcept {
 }
 
 std::string digest_of_message(const Envelope& message) {
-  const WireCodec* const codec = message.type->codec;
-  if (codec == nullptr) return {};
-  std::string bytes;
-  {
-    google::protobuf::io::StringOutputStream stream(&bytes);
-    google::protobuf::io::CodedOutputStream coded(&stream);
-    coded.SetSerializationDeterministic(true);
-    static_cast<const google::protobuf::Message*>(codec->as_protobuf(message.value()))
-        ->SerializePartialToCodedStream(&coded);
-  }
-  return stable_hash_text(bytes, 16);
+  const std::optional<std::string> bytes = deterministic_bytes(message);
+  return bytes ? stable_hash_text(*bytes, 16) : std::string();
 }
 
 }  // namespace goakt::internal

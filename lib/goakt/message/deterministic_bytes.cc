@@ -1,0 +1,25 @@
+#include "goakt/message/deterministic_bytes.h"
+
+#include "goakt/message/type.h"
+
+#include <google/protobuf/io/coded_stream.h>
+#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
+#include <google/protobuf/message.h>
+
+namespace goakt::internal {
+
+std::optional<std::string> deterministic_bytes(const Envelope& message) {
+  const WireCodec* const codec = message.type->codec;
+  if (codec == nullptr) return std::nullopt;
+  std::string bytes;
+  {
+    google::protobuf::io::StringOutputStream stream(&bytes);
+    google::protobuf::io::CodedOutputStream coded(&stream);
+    coded.SetSerializationDeterministic(true);
+    static_cast<const google::protobuf::Message*>(codec->as_protobuf(message.value()))
+        ->SerializePartialToCodedStream(&coded);
+  }
+  return bytes;
+}
+
+}  // namespace goakt::internal
