@@ -1,7 +1,9 @@
 # cmake -DHEADERS=list-file -DCOMPILER=g++ -DSALT=text -DOUTPUT=build_id.h -P build-id.cmake
 file(STRINGS ${HEADERS} headers)
+# g++ forgets the language after each file with the suffix .h, and would then skip a .proto file.
+list(TRANSFORM headers PREPEND "-x;c++;")
 # Only removes comments and superfluous blanks: no directive is carried out, no macro expanded.
-execute_process(COMMAND ${COMPILER} -fpreprocessed -dD -E -P -w -x c++ ${headers}
+execute_process(COMMAND ${COMPILER} -fpreprocessed -dD -E -P -w ${headers}
                 OUTPUT_VARIABLE declarations COMMAND_ERROR_IS_FATAL ANY)
 string(SHA256 sum "${SALT}${declarations}")
 string(SUBSTRING ${sum} 0 16 sum)
