@@ -175,6 +175,9 @@ OrProblem<std::string> find_current_node(const Request& request, const manage::L
 }
 
 ProblemDetails cannot_forward(const Request& request, const manage::LocalNode& node) {
+  // The member may have failed since the request was located.
+  if (const auto failed = find_failed(request.target_node, node))
+    return {Problem::node_unreachable, *failed + " has failed"};
   return ProblemDetails(Problem::peer_unsupported, "remoting, the only connection to " +
                                                        request.target_node +
                                                        ", does not support this request")
