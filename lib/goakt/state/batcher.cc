@@ -161,6 +161,24 @@ void Batcher::send_apart(CallPtr call, TimePoint not_before) {
   apart_.push_back({.calls = {std::move(call)}, .is_apart = true, .not_before = not_before});
 }
 
+// One batch for all of them waits once, however many rows are locked.
+void Batcher::retry_locked(CallPtr call, TimePoint not_before) {
+  for (Batch& batch : apart_) {
+    if (!batch.locked || batch.calls.empty() || batch.calls.size() == kMaxCalls ||
+        batch.calls.front()->request.index() != call->request.index() ||
+        (*batch.locked + call->size).is_full())
+      continue;
+    const auto place = std::ranges::lower_bound(batch.calls, call->id(), {}, id_of);
+    if (place != batch.calls.end() && id_of(*place) == call->id()) continue;
+    batch.locked = *batch.locked + call->size;
+    batch.calls.insert(place, std::move(call));
+    return;
+  }
+  const TransactionSize size = call->size;
+  send_apart(std::move(call), not_before);
+  apart_.back().locked = size;
+}
+
 void Batcher::requeue(std::vector<CallPtr> calls) {
   if (calls.empty()) return;
   Queue& queue = queues_[calls.front()->request.index()];
@@ -182,14 +200,16 @@ std::vector<Batcher::Finished> Batcher::finish(Batch batch, TimePoint now) {
   if (batch.is_apart) --apart_in_flight_;
   std::vector<Finished> finished;
   if (batch.results)
-    on_verdicts(std::move(batch), finished);
+    on_verdicts(std::move(batch), now, finished);
   else
     on_failure(std::move(batch), now, finished);
   for (const Finished& one : finished) last_errors_.erase(one.call);
   return finished;
 }
 
-void Batcher::on_verdicts(Batch batch, std::vector<Finished>& finished) {
+void Batcher::on_verdicts(Batch batch, TimePoint now, std::vector<Finished>& finished) {
+  constexpr const char* kLocked = "another transaction holds a lock that the request needs";
+  bool has_locked = false;
   finished.reserve(batch.calls.size());
   for (std::size_t i = 0; i < batch.calls.size(); ++i) {
     CallPtr& call = batch.calls[i];
@@ -201,10 +221,13 @@ void Batcher::on_verdicts(Batch batch, std::vector<Finished>& finished) {
                                      ? "the database has lost committed changes of the actor"
                                      : "another activation has loaded the actor"));
     } else {
-      // Alone, it waits for the lock, which is usually that of a passing commit.
-      apart_.push_front({.calls = {std::move(call)}, .is_apart = true});
+      has_locked = true;
+      last_errors_[call] = kLocked;
+      // At first, the lock is usually that of a passing commit.
+      retry_locked(std::move(call), batch.locked ? now + kRetryDelay : now);
     }
   }
+  if (has_locked) expire_loads(kLocked, now, finished);
 }
 
 void Batcher::on_failure(Batch batch, TimePoint now, std::vector<Finished>& finished) {
@@ -225,10 +248,16 @@ void Batcher::on_failure(Batch batch, TimePoint now, std::vector<Finished>& fini
     split(batch.calls);
   else if (is_rejection(error))
     finished.push_back(give_up(batch.calls.front(), ErrorCode::state_unavailable, reason));
+  else if (error.is(ErrorCode::request_timeout))
+    retry_locked(batch.calls.front(), now + kRetryDelay);
   else
     send_apart(batch.calls.front(), now + kRetryDelay);
+  expire_loads(reason, now, finished);
+}
 
-  // Also loads that were never sent, because other requests may occupy all connections.
+// Also those that were never sent, because other requests may occupy all connections.
+void Batcher::expire_loads(const std::string& reason, TimePoint now,
+                           std::vector<Finished>& finished) {
   const auto expire = [&](const CallPtr& call) {
     if (!std::holds_alternative<Load>(call->request) || now - call->submitted < timeout_)
       return false;

@@ -78,6 +78,7 @@ struct Batch {
 
   // For the Batcher.
   bool is_apart = false;
+  std::optional<TransactionSize> locked = {};  // the size, if all its calls have met a lock
   TimePoint not_before = TimePoint::min();
 };
 
@@ -92,9 +93,9 @@ struct Blockage {
 // meanwhile. Retries requests until they have a result; only loads expire. Not thread-safe.
 //
 // Requests that could hold up others are sent apart, on at most half of the connections: large
-// saves, calls whose row is locked, and the parts of a batch whose failure one of its calls may
-// have caused. The types of requests and those that are apart take turns. So any number of them
-// delays a later batch by at most one lock timeout or one transaction.
+// saves, the calls that have met a lock, which share a batch, and the parts of a batch whose
+// failure one of its calls may have caused. The types of requests and those that are apart take
+// turns. So any number of them delays a later batch by at most one lock timeout or one transaction.
 class Batcher {
  public:
   static constexpr std::size_t kMaxCalls = 1'000;
@@ -133,10 +134,12 @@ class Batcher {
   std::optional<Batch> take_apart(TimePoint now);
   bool drop_if_abandoned(const CallPtr& call);
   void send_apart(CallPtr call, TimePoint not_before);
+  void retry_locked(CallPtr call, TimePoint not_before);
   void requeue(std::vector<CallPtr> calls);
   void split(const std::vector<CallPtr>& calls);
-  void on_verdicts(Batch batch, std::vector<Finished>& finished);
+  void on_verdicts(Batch batch, TimePoint now, std::vector<Finished>& finished);
   void on_failure(Batch batch, TimePoint now, std::vector<Finished>& finished);
+  void expire_loads(const std::string& reason, TimePoint now, std::vector<Finished>& finished);
 
   const Duration timeout_;
   const std::size_t max_apart_;

@@ -49,6 +49,7 @@ void Client::close() {
 }
 
 CallPtr Client::submit(Request request, Call::Done done) {
+  if (auto* save = std::get_if<Save>(&request)) waker_.take_receivers(*save);
   auto call = std::make_shared<Call>(std::move(request), std::move(done));
   MutexLock lock(mutex_);
   const TimePoint now = host_.clock.now();

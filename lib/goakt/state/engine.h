@@ -37,7 +37,8 @@ struct Value {
 struct Effect {
   // Each operation says which of the other members it uses.
   enum class Op : std::uint8_t {
-    send,       // Adds the message `body` for the actor `key`. It is due at once.
+    send,       // Adds the message `body` for the actor `key`. It is due at once. If `number` is
+                // not 0, the sender takes its wake-up for that many milliseconds, as a poll would.
     done,       // Removes the actor's message `number`.
     fail,       // Keeps the error `key` with the message `number`, which is due again after
                 // retry_delay().
@@ -114,8 +115,9 @@ enum class Refusal : std::uint8_t {
   // The row is below the version that the request builds on, or is missing without a tombstone. The
   // database keeps a record of this; see Backlog::lost_actors.
   lost,
-  // Another transaction holds the row, so nothing of this request was applied. A Verify is never
-  // refused for this, nor is a request that is alone in its batch: that one waits for the row.
+  // Another transaction holds a lock that this request needs, so nothing of it was applied. A
+  // Verify
+  // is never refused for this, nor is a request that is alone in its batch: that one waits.
   locked,
 };
 
@@ -196,7 +198,7 @@ struct Poll {
 // An actor that has a due message.
 struct WakeUp {
   std::string id;  // KIND/NAME
-  // An earlier poll has returned the actor, which has had due messages ever since.
+  // A poll or a sender has taken its wake-up before, and it has had due messages ever since.
   bool is_repeated = false;
 };
 

@@ -66,7 +66,7 @@ std::optional<MessageRow> MemoryMessages::extract(const std::string& id, std::in
 
 void MemoryMessages::send(const Effect& effect, WallTime now) {
   add({effect.key, {++last_number_, {}, effect.body}, now});
-  wake_now(effect.key, {now});
+  wake_now(effect.key, wake_up_of_send(effect, now));
 }
 
 void MemoryMessages::remind(const std::string& id, const Effect& effect, WallTime now) {

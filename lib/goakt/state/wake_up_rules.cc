@@ -3,12 +3,17 @@
 #include "goakt/base/text.h"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 namespace goakt::state {
 
 std::string wake_up_kind(std::string_view id) {
   return lower_case(id.substr(0, id.find('/')));
+}
+
+StoredWakeUp wake_up_of_send(const Effect& effect, WallTime now) {
+  return {.at = now + std::chrono::milliseconds(effect.number), .was_taken = effect.number != 0};
 }
 
 StoredWakeUp merge(const std::optional<StoredWakeUp>& stored, StoredWakeUp added) {

@@ -27,6 +27,9 @@ struct StoredWakeUp {
   bool operator==(const StoredWakeUp&) const = default;
 };
 
+// Returns the wake-up that an Effect::Op::send adds.
+GOAKT_API StoredWakeUp wake_up_of_send(const Effect& effect, WallTime now);
+
 // Returns the earlier one, which was taken if either was.
 GOAKT_API StoredWakeUp merge(const std::optional<StoredWakeUp>& stored, StoredWakeUp added);
 

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <array>
 #include <memory>
+#include <string_view>
 #include <utility>
 
 namespace goakt::state {
@@ -77,18 +78,33 @@ void Waker::wake(std::string id) {
   });
 }
 
+void Waker::take_receivers(Save& save) const {
+  if (is_retired_ || is_behind_) return;
+  std::vector<std::string_view> taken;
+  for (Effect& effect : save.effects) {
+    if (effect.op != Effect::Op::send) continue;
+    if (std::ranges::count(taken, effect.key) == 0) {
+      if (taken.size() == kMaxPerCommit || is_missing(effect.key)) continue;
+      taken.push_back(effect.key);
+    }
+    effect.number = std::chrono::milliseconds(kWakeInterval).count();
+  }
+}
+
 void Waker::on_commit(const Save& save) {
   std::vector<std::string> receivers;
+  bool has_others = false;
   for (const Effect& effect : save.effects) {
-    if (effect.op != Effect::Op::send || std::ranges::count(receivers, effect.key) != 0) continue;
-    receivers.push_back(effect.key);
-    if (receivers.size() == kMaxPerCommit) break;
+    if (effect.op != Effect::Op::send) continue;
+    if (effect.number == 0)
+      has_others = has_others || !is_missing(effect.key);
+    else if (std::ranges::count(receivers, effect.key) == 0)
+      receivers.push_back(effect.key);
   }
-  if (receivers.empty()) return;
-  post([this, receivers = std::move(receivers)] {
-    if (receivers.size() == kMaxPerCommit) has_more_ = has_progress_ = true;
-    for (const std::string& id : receivers)
-      if (!is_missing(id)) enqueue({id});
+  if (receivers.empty() && !has_others) return;
+  post([this, has_others, receivers = std::move(receivers)] {
+    if (has_others) has_more_ = has_progress_ = true;
+    for (const std::string& id : receivers) enqueue({id});
     refill();
   });
 }
@@ -131,6 +147,7 @@ void Waker::refill() {
     queued_ids_.erase(next.id);
     begin({next.id, next.is_repeated}, direct_, next.failures);
   }
+  is_behind_ = queue_.size() > kMaxPerCommit + direct_.size();
   poll_if_due(now);
 }
 

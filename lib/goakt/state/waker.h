@@ -72,12 +72,15 @@ class GOAKT_API Waker {
   void add_kind(std::string kind);
   void start_polling();
 
-  // Later polls take no wake-ups, which would be late if the process ended with them.
+  // Later polls and saves take no wake-ups, which would be late if the process ended with them.
   void retire() { is_retired_ = true; }
 
   // Wakes the actor with the id KIND/NAME soon.
   void wake(std::string id);
-  // Wakes the receivers of the save's messages.
+  // Lets a save take the wake-ups of as many of its receivers as this node can wake directly. If
+  // the node ends because of one of them, the next poll then knows that it makes a second attempt.
+  void take_receivers(Save& save) const;
+  // Wakes the receivers that the save has taken.
   void on_commit(const Save& save);
   // Finds out which of the kinds that no poll serves no member has.
   void on_backlog(std::vector<Backlog::Kind> kinds);
@@ -114,6 +117,7 @@ class GOAKT_API Waker {
   const Host host_;
   const SendPoll send_poll_;
   std::atomic<bool> is_retired_{false};
+  std::atomic<bool> is_behind_{false};  // Direct wake-ups wait for more than one window.
 
   std::vector<std::string> kinds_;
   TimePoint next_poll_ = TimePoint::max();  // the maximum before the start, and during a poll

@@ -208,6 +208,27 @@ TEST_CASE_FIXTURE(Fixture, "only the call whose row is locked is retried, alone"
   CHECK(take()->calls == std::vector{locked});
 }
 
+TEST_CASE_FIXTURE(Fixture, "any number of locked rows are one batch in front of a large save") {
+  const auto lock_all = [&](Batch batch) {
+    batch.results = std::vector(batch.calls.size(), Verdict(tl::unexpect, Refusal::locked));
+    CHECK(batcher.finish(std::move(batch), now).empty());
+  };
+  std::vector<Batch> batches;
+  for (int i = 0; i < 50; ++i) {
+    for (const char* prefix : {"b", "a"}) save(prefix + std::to_string(i));
+    batches.push_back(*take());
+  }
+  for (Batch& batch : batches) lock_all(std::move(batch));
+  const CallPtr large = save("large", TransactionSize::kMaxEffects);
+  Batch retry = *take();
+  CHECK(retry.calls.size() == 100);
+  CHECK(std::ranges::is_sorted(retry.calls, {}, &Call::id));
+  CHECK(take()->calls == std::vector{large});
+  lock_all(std::move(retry));
+  CHECK_FALSE(batcher.take(now));
+  CHECK(batcher.blockage(now + 5s).calls == 100);
+}
+
 TEST_CASE_FIXTURE(Fixture, "blocked calls leave half of the connections to the others") {
   for (int i = 0; i < 20; ++i) save(std::to_string(i));
   CHECK(fail_next(ErrorCode::request_timeout).empty());

@@ -502,6 +502,24 @@ ON_EACH_ENGINE("keys remain when the state of their actor is deleted") {
   CHECK(Writer(db, "a/1").row.keys == Ids{"k"});
 }
 
+TEST_CASE("PostgreSQL: a lock on any table or row refuses only the saves that need it") {
+  if (!PostgresStore::is_installed()) return;
+  PostgresStore store;
+  const auto db = store.connect();
+  Writer records(*db, "a/1"), handles(*db, "a/2"), bystander(*db, "a/3");
+  bystander.commit({send_to("a/2", "x")});
+  const Save saves[] = {records.next({{Op::event, "type", 0, "x"}}),
+                        handles.next({{Op::done, {}, handles.fetch().at(0).number}}),
+                        bystander.next({send_to("a/3", "y")})};
+  const Save* const requests[] = {&saves[0], &saves[1], &saves[2]};
+  store.sql("BEGIN; LOCK goakt.events; SELECT FROM goakt.messages FOR UPDATE");
+  const Saved locked = tl::unexpected(Refusal::locked);
+  CHECK(value_of(db->save(requests)) == std::vector{locked, locked, Saved()});
+  store.sql("COMMIT");
+  CHECK(value_of(db->save(requests)) == std::vector<Saved>(3));
+  CHECK(value_of(db->status()).messages == 1);
+}
+
 TEST_CASE("PostgreSQL: a load returns the keys of the save that it has waited for") {
   if (!PostgresStore::is_installed()) return;
   PostgresStore store;
@@ -546,6 +564,19 @@ ON_EACH_ENGINE("a receiver has one wake-up, which a poll repeats at intervals") 
   CHECK(value_of(db.backlog()).kinds.empty());
   sender.commit({send_to("b/1", "x")});
   CHECK(!value_of(db.poll({{"b"}, 1})).at(0).is_repeated);
+}
+
+ON_EACH_ENGINE("a wake-up that its sender has taken is repeated by the first poll") {
+  Writer sender(db, "a/1");
+  Effect taken = send_to("b/1", "x");
+  taken.number = std::chrono::milliseconds(kWakeInterval).count();
+  const WallTime begin = store.now();
+  sender.commit({taken, taken, send_to("c/1", "x")});
+  CHECK(!value_of(db.poll({{"c"}, 1})).at(0).is_repeated);
+  const std::vector<state::WakeUp> early = value_of(db.poll({{"b"}, 1}));
+  CHECK((early.empty() || store.now() >= begin + kWakeInterval));
+  store.pass(kWakeInterval);
+  CHECK(value_of(db.poll({{"b"}, 1})).at(0).is_repeated);
 }
 
 ON_EACH_ENGINE("a wake-up that was taken is due again as soon as another message is") {

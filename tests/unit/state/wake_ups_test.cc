@@ -1,6 +1,7 @@
 #include "goakt/actor/durability/alternation.h"
 #include "goakt/state/activation.h"
 #include "goakt/state/client.h"
+#include "goakt/state/wake_up_rules.h"
 #include "goakt/state/wake_window.h"
 #include "goakt/state/waker.h"
 #include "tests/unit/state/durable_fixture.h"
@@ -78,6 +79,20 @@ TEST_CASE_FIXTURE(Workers, "an ask waits for one slow durable message at most") 
   CHECK(done().size() < 150);
   kit.advance(1min);
   CHECK(done().size() == 150);
+}
+
+TEST_CASE_FIXTURE(Workers, "a poll knows that the wake-up after a commit was the first attempt") {
+  kit.register_grain<Worker>({}, &kit.clock());
+  state::Save save;
+  for (std::size_t i = 0; i <= Waker::kMaxPerCommit; ++i)
+    save.effects.push_back({state::Effect::Op::send, "worker/" + std::to_string(i)});
+  Waker& waker = state_client(kit.system())->waker();
+  waker.take_receivers(save);
+  const auto is_taken = [&](std::size_t i) {
+    return state::wake_up_of_send(save.effects.at(i), {}).was_taken;
+  };
+  CHECK(is_taken(Waker::kMaxPerCommit - 1));
+  CHECK_FALSE(is_taken(Waker::kMaxPerCommit));
 }
 
 TEST_CASE("a mailbox that is never empty leaves durable messages their share") {

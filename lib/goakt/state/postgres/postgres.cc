@@ -152,14 +152,19 @@ class ServerConnection final : public Connection {
   }
 
   Result<std::vector<Saved>> save(std::span<const Save* const> saves) override {
-    SaveColumns columns;
-    for (const Save* request : saves) columns.add(*request);
-    GOAKT_TRY(const Table rows,
-              execute("SELECT * FROM {schema}.save($1, $2, $3, $4, $5, $6, $7, $8)",
-                      std::move(columns.ids).finish(), std::move(columns.tokens).finish(),
-                      std::move(columns.ops).finish(), std::move(columns.keys).finish(),
-                      std::move(columns.numbers).finish(), std::move(columns.bodies).finish(),
-                      std::move(columns.creations).finish()));
+    const auto send = [&, end = deadline()](const char* sql) {
+      SaveColumns columns;
+      for (const Save* request : saves) columns.add(*request);
+      return execute_until(end, sql, std::move(columns.ids).finish(),
+                           std::move(columns.tokens).finish(), std::move(columns.ops).finish(),
+                           std::move(columns.keys).finish(), std::move(columns.numbers).finish(),
+                           std::move(columns.bodies).finish(),
+                           std::move(columns.creations).finish());
+    };
+    Result<Table> result = send("SELECT * FROM {schema}.save($1, $2, $3, $4, $5, $6, $7, $8)");
+    if (!result && is_lock_timeout(result.error()) && saves.size() > 1)
+      result = send("SELECT * FROM {schema}.save_each($1, $2, $3, $4, $5, $6, $7, $8)");
+    GOAKT_TRY(const Table rows, std::move(result));
     GOAKT_CHECK(check_rows(rows, saves.size()));
     std::vector<Saved> saved;
     for (int i = 0; i < rows.rows(); ++i)

@@ -109,7 +109,7 @@ END $$ LANGUAGE plpgsql;
 
 -- Replaces the wake-ups of these actors with one each, by the rules of wake_up_rules.h. `times` says
 -- when their due messages need one, or is NULL if the present one serves, which it does not in a poll.
--- Returns the actors that have due messages.
+-- A later time means that the caller takes the wake-up. Returns the actors that have due messages.
 --
 -- Every transaction that changes messages ends with this. It skips the wake-ups that others hold,
 -- so an actor has several until the next call. None is lost: a wake-up commits together with the
@@ -123,7 +123,8 @@ RETURNS TABLE (woken text, is_repeated bool) AS $$ BEGIN
   merged AS (
     SELECT i, coalesce(min(at), now()) AS at, min(at) FILTER (WHERE is_reminder) AS reminder_at,
       bool_or(was_taken) AS was_taken
-    FROM (TABLE removed UNION ALL SELECT *, false FROM unnest(ids, times, are_reminders)) w GROUP BY i),
+    FROM (TABLE removed UNION ALL SELECT *, (t > now()) IS TRUE AND NOT is_poll
+      FROM unnest(ids, times, are_reminders) u (i, t, r)) w GROUP BY i),
   outlook AS MATERIALIZED (
     SELECT *, coalesce(
         (SELECT true FROM messages WHERE id = i COLLATE "POSIX" AND name IS NULL AND attempts = 0
@@ -148,10 +149,11 @@ END $$ LANGUAGE plpgsql;
 -- Each actor has one 'save' row, followed by its effects. Returns for each NULL or its Refusal. The
 -- effects 'remind' and 'remind_at' follow one 'schedule' if they have one.
 CREATE FUNCTION save(caller text[], ids text[], tokens uuid[], ops text[], keys text[], nums bigint[],
-  bodies bytea[], creations bigint[]) RETURNS SETOF text AS $$
+  bodies bytea[], creations bigint[], waits bool = true) RETURNS SETOF text AS $$
 DECLARE i text; t uuid; op text; k text; x bigint; b bytea; c bigint; fresh bool; s text; d timestamptz;
-  unapplied text[]; receivers text[]; changed text[]; reminded text[]; BEGIN
+  unapplied text[]; receivers text[]; times timestamptz[]; changed text[]; reminded text[]; BEGIN
   PERFORM guard(caller);
+  IF NOT waits THEN SET LOCAL lock_timeout = '1ms'; END IF;
   FOR i, t, op, k, x, b, c IN SELECT * FROM unnest(ids, tokens, ops, keys, nums, bodies, creations)
       u (id, token, what) WHERE what <> 'send' LOOP
     IF op = 'save' THEN
@@ -203,18 +205,34 @@ DECLARE i text; t uuid; op text; k text; x bigint; b bytea; c bigint; fresh bool
     END CASE; END IF;
   END LOOP;
   IF 'send' = ANY (ops) THEN
-    WITH sent AS (INSERT INTO messages (id, body, due)
-      SELECT receiver, message, now() FROM unnest(ids, ops, keys, bodies)
-        WITH ORDINALITY u (sender, what, receiver, message, o)
-      WHERE what = 'send' AND (sender = ANY (unapplied)) IS NOT TRUE ORDER BY o RETURNING id)
-    SELECT array_agg(id) INTO receivers FROM (SELECT DISTINCT id FROM sent) s;
+    WITH sends AS (SELECT * FROM unnest(ids, ops, keys, nums, bodies)
+        WITH ORDINALITY u (sender, what, receiver, taken_for, message, o)
+      WHERE what = 'send' AND (sender = ANY (unapplied)) IS NOT TRUE),
+    sent AS (INSERT INTO messages (id, body, due) SELECT receiver, message, now() FROM sends ORDER BY o)
+    SELECT array_agg(receiver), array_agg(after(taken_for)) INTO receivers, times
+      FROM (SELECT DISTINCT receiver, taken_for FROM sends) s;
   END IF;
   IF coalesce(reminded, receivers, changed) IS NOT NULL THEN
     -- The shorter arrays continue with NULL.
     PERFORM rewake(reminded || receivers || changed,
-      array_fill(now(), ARRAY[coalesce(cardinality(reminded || receivers), 0)]),
+      array_fill(now(), ARRAY[coalesce(cardinality(reminded), 0)]) || times,
       array_fill(true, ARRAY[coalesce(cardinality(reminded), 0)]), false);
   END IF;
+END $$ LANGUAGE plpgsql;
+
+-- Like `save`, for a batch that has waited for a lock in vain. Only a subtransaction for each actor
+-- finds all those that need it, whatever table or row it is on. That is too slow for every batch.
+CREATE FUNCTION save_each(caller text[], ids text[], tokens uuid[], ops text[], keys text[], nums bigint[],
+  bodies bytea[], creations bigint[]) RETURNS SETOF text AS $$ DECLARE a int; z int; BEGIN
+  FOR a, z IN SELECT o, lead(o - 1, 1, cardinality(ops)::bigint) OVER (ORDER BY o)
+      FROM unnest(ops) WITH ORDINALITY u (op, o) WHERE op = 'save' ORDER BY o LOOP
+    BEGIN
+      RETURN NEXT (SELECT * FROM save(caller, ids[a:z], tokens[a:z], ops[a:z], keys[a:z], nums[a:z],
+        bodies[a:z], creations[a:z], false));
+    EXCEPTION WHEN lock_not_available THEN
+      RETURN NEXT 'locked';
+    END;
+  END LOOP;
 END $$ LANGUAGE plpgsql;
 
 CREATE FUNCTION retry_message(caller text[], i text, x bigint) RETURNS bool AS $$ BEGIN
@@ -352,7 +370,7 @@ END $$ LANGUAGE plpgsql;
 
 -- A background request gives up early, so that it does not keep a connection from the actors. Unlike
 -- a bitmap scan, an index scan marks the entries of deleted rows, and later ones skip them.
-FOREACH f IN ARRAY '{fence, read, save, retry_message, verify, look_up, poll, backlog}'::text[] LOOP
+FOREACH f IN ARRAY '{fence, read, save, save_each, retry_message, verify, look_up, poll, backlog}'::text[] LOOP
   EXECUTE format('ALTER FUNCTION {schema}.%I SET search_path = {schema}, pg_temp SET enable_seqscan = off '
     'SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan '
     'SET lock_timeout = %L', f, CASE WHEN f IN ('poll', 'backlog') THEN '250ms' ELSE '500ms' END);
@@ -361,7 +379,7 @@ END LOOP;
 
 // The names of the functions of this layout and of all earlier ones, as an array of PostgreSQL.
 inline constexpr const char* kFunctionNames =
-    "{after, retry, guard, refuse, is_free, lock_row, fence, read, rewake, save, retry_message, "
-    "verify, look_up, take, poll, backlog}";
+    "{after, retry, guard, refuse, is_free, lock_row, fence, read, rewake, save, save_each, "
+    "retry_message, verify, look_up, take, poll, backlog}";
 
 }  // namespace goakt::state::postgres

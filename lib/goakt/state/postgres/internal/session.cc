@@ -80,6 +80,10 @@ std::string describe(const PGresult* error) {
 
 }  // namespace
 
+bool is_lock_timeout(const Error& error) {
+  return error.message().find("(SQLSTATE 55P03)") != std::string::npos;
+}
+
 void Session::Finish::operator()(pg_conn* connection) const {
   PQfinish(connection);
 }

@@ -54,4 +54,7 @@ class Session {
   Handle handle_;
 };
 
+// Returns true if a statement of a Session has waited for a lock in vain.
+bool is_lock_timeout(const Error& error);
+
 }  // namespace goakt::state::postgres

@@ -28,7 +28,7 @@ DueMessage message_in(const Database::Rows& row) {
 void Messages::send(const Effect& effect) {
   db_.run("INSERT INTO messages (id, name, due, body) VALUES (?, '', ?, ?)", effect.key,
           ticks_of(now_), Blob{effect.body});
-  wake_now(effect.key, false);
+  wake_now(effect.key, wake_up_of_send(effect, now_));
 }
 
 void Messages::remind(const std::string& id, const Effect& effect) {
@@ -37,7 +37,7 @@ void Messages::remind(const std::string& id, const Effect& effect) {
   db_.run("INSERT INTO messages (id, name, due, body, schedule) VALUES (?, ?, ?, ?, ?)", id,
           effect.key, ticks_of(due), Blob{effect.body}, effect.schedule);
   changed_.try_emplace(id);
-  if (due <= now_) wake_now(id, true);
+  if (due <= now_) wake_now(id, {.at = now_, .is_reminder = true});
 }
 
 void Messages::forget(const std::string& id, const Effect& effect) {
@@ -68,13 +68,13 @@ bool Messages::retry(const std::string& id, std::int64_t number) {
   if (db_.run("UPDATE messages SET due = ?, dead = 0 WHERE id = ? AND n = ?", ticks_of(now_), id,
               number) == 0)
     return false;
-  wake_now(id, false);
+  wake_now(id, {now_});
   return true;
 }
 
-void Messages::wake_now(const std::string& id, bool is_reminder) {
+void Messages::wake_now(const std::string& id, StoredWakeUp wake_up) {
   std::optional<StoredWakeUp>& added = changed_[id];
-  added = merge(added, {now_, is_reminder});
+  added = merge(added, wake_up);
 }
 
 void Messages::update_wake_ups() {

@@ -44,7 +44,7 @@ class Messages final : public DueWakeUps {
   std::vector<WakeUp> find(const std::string& kind, Order order, std::size_t limit) override;
   bool postpone(const std::string& id) override;
 
-  void wake_now(const std::string& id, bool is_reminder);
+  void wake_now(const std::string& id, StoredWakeUp wake_up);
   Outlook outlook_of(const std::string& id);
   void store(const std::string& id, const std::optional<StoredWakeUp>& wake_up);
 
