@@ -512,11 +512,14 @@ TEST_CASE("PostgreSQL: a lock on any table or row refuses only the saves that ne
                         handles.next({{Op::done, {}, handles.fetch().at(0).number}}),
                         bystander.next({send_to("a/3", "y")})};
   const Save* const requests[] = {&saves[0], &saves[1], &saves[2]};
-  store.sql("BEGIN; LOCK goakt.events; SELECT FROM goakt.messages FOR UPDATE");
-  const Saved locked = tl::unexpected(Refusal::locked);
-  CHECK(value_of(db->save(requests)) == std::vector{locked, locked, Saved()});
-  store.sql("COMMIT");
-  CHECK(value_of(db->save(requests)) == std::vector<Saved>(3));
+  store.sql("BEGIN; LOCK goakt.events; SELECT n FROM goakt.messages FOR UPDATE");
+  for (const bool is_locked : {true, false}) {
+    const std::vector<Saved> saved = value_of(db->save(requests));
+    for (const std::size_t i : {0U, 1U})
+      CHECK((is_locked ? !saved.at(i) && saved[i].error() == Refusal::locked : bool(saved.at(i))));
+    CHECK(saved.at(2));
+    if (is_locked) store.sql("COMMIT");
+  }
   CHECK(value_of(db->status()).messages == 1);
 }
 
