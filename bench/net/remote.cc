@@ -3,10 +3,9 @@
 
 #include "bench/local/support.h"
 #include "bench/net/second_process.h"
+#include "goakt/node/node.h"
+#include "goakt/node/remoting.h"
 #include "goakt/remoting/client.h"
-#include "goakt/remoting/server.h"
-#include "goakt/remoting/service.h"
-#include "goakt/remoting/socket_dialer.h"
 
 #include <google/protobuf/wrappers.pb.h>
 
@@ -25,60 +24,38 @@ constexpr std::uint64_t kTells = 1'000'000;
 constexpr std::uint64_t kAsks = 20'000;
 constexpr std::chrono::seconds kTimeout{30};
 
+// The values of remoting.compression and remoting.protocol.
 struct Link {
-  net::Compression compression = net::Compression::none;
-  remoting::Protocol protocol = remoting::Protocol::automatic;
+  const char* compression = "none";
+  const char* protocol = "auto";
 };
 
-constexpr auto kLegacy = remoting::Protocol::legacy;
+constexpr const char* kLegacy = "legacy";
 
-// A system that others reach at the port that its addresses say.
+// A node with remoting, but without a cluster.
 class Node {
  public:
-  Node(const std::string& name, const Link& link)
-      : loops_(1),
-        server_(must(remoting::Server::open(loops_, {.compression = link.compression}))),
-        system_(start(name, server_.local().port())),
-        client_(std::make_shared<remoting::Client>(
-            *system_,
-            std::make_shared<remoting::SocketDialer>(
-                loops_, remoting::SocketDialerOptions{.compression = link.compression}),
-            remoting::ClientOptions{.protocols = {link.protocol}})) {
-    server_.serve(std::make_shared<remoting::Service>(
-        *system_, remoting::ServiceOptions{.client = client_, .protocols = {link.protocol}}));
+  Node(const std::string& name, const Link& link) {
+    const config::Settings::KeyValues flags = {{"system.name", name},
+                                               {"remoting.enabled", "true"},
+                                               {"remoting.port", "0"},
+                                               {"remoting.compression", link.compression},
+                                               {"remoting.protocol", link.protocol}};
+    node_ = must(node::Node::create(must(config::Settings::load(flags, {})), Kinds()));
+    must(node_->start());
   }
 
-  ~Node() {
-    server_.close();
-    client_->close(Duration::zero());
-    loops_.stop();
-  }
+  ActorSystem& system() { return node_->system(); }
 
-  Node(const Node&) = delete;
-  Node& operator=(const Node&) = delete;
-
-  ActorSystem& system() { return *system_; }
-
-  std::uint16_t port() const { return server_.local().port(); }
+  std::uint16_t port() const { return node_->remoting()->port(); }
 
   Pid pid(const std::string& node, std::uint16_t port, const std::string& actor) {
-    return must(client_->pid_of(must(
+    return must(node_->remoting()->client().pid_of(must(
         Address::parse("goakt://" + node + "@127.0.0.1:" + std::to_string(port) + "/" + actor))));
   }
 
  private:
-  static std::unique_ptr<ActorSystem> start(const std::string& name, std::uint16_t port) {
-    SystemOptions options;
-    options.port = port;
-    auto system = must(ActorSystem::create(name, std::move(options)));
-    if (Status started = system->start(); !started) give_up(started.error());
-    return system;
-  }
-
-  net::Loops loops_;
-  remoting::Server server_;
-  std::unique_ptr<ActorSystem> system_;
-  std::shared_ptr<remoting::Client> client_;
+  std::unique_ptr<node::Node> node_;
 };
 
 // The other process: says its port, then, for each count that it is sent, the nanoseconds between
@@ -338,7 +315,7 @@ GOAKT_BENCHMARK("remote-tell-4", "R1 with four threads") {
 }
 
 GOAKT_BENCHMARK("remote-tell-zstd", "R1 with zstd") {
-  remote_tell(run, 1, {.compression = net::Compression::zstd});
+  remote_tell(run, 1, {.compression = "zstd"});
 }
 
 GOAKT_BENCHMARK("remote-ask", "R2: one thread asks an actor in another process, 64 bytes") {
