@@ -13,11 +13,11 @@ add_custom_target(goakt_bench_revision
 
 find_package(Protobuf REQUIRED)
 find_package(zstd CONFIG REQUIRED)
-file(GLOB sources CONFIGURE_DEPENDS harness/*.cc anchors/*.cc local/*.cc net/*.cc gossip/*.cc)
+file(GLOB sources CONFIGURE_DEPENDS harness/*.cc anchors/*.cc counts/*.cc local/*.cc net/*.cc gossip/*.cc)
 add_executable(goakt_bench ${sources})
 add_dependencies(goakt_bench goakt_bench_revision)
 if(NOT CMAKE_BUILD_TYPE STREQUAL Release)
-  # `scripts/test full` only checks that it compiles.
+  # Only `scripts/test counts` needs it.
   set_target_properties(goakt_bench PROPERTIES EXCLUDE_FROM_ALL ON)
   target_precompile_headers(goakt_bench REUSE_FROM goakt_pch)
 endif()

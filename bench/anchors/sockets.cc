@@ -92,7 +92,7 @@ double tcp_64k(std::uint64_t divisor) {
 }
 
 double tcp_1by1(std::uint64_t divisor) {
-  return stream((64ULL << 20) / divisor, kMessage);
+  return stream((4ULL << 20) / divisor, kMessage);
 }
 
 }  // namespace goakt::bench

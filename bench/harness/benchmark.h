@@ -23,6 +23,11 @@ inline double seconds_since(Clock::time_point start) {
   return std::chrono::duration<double>(Clock::now() - start).count();
 }
 
+// A sample for percentiles, which is correct up to four seconds.
+inline std::uint32_t nanoseconds_since(Clock::time_point start) {
+  return static_cast<std::uint32_t>(std::chrono::nanoseconds(Clock::now() - start).count());
+}
+
 // One number of one repetition: "tell-1-1" 27e6 "msg/s", "ask.p99" 350 "ns".
 struct Figure {
   std::string name;
@@ -30,7 +35,10 @@ struct Figure {
   std::string unit;
 };
 
-// Sizes and times; everything else is a rate or a count where more is better.
+// The unit of what an operation costs in allocations, system calls and the like.
+inline constexpr std::string_view kCountUnit = "per-op";
+
+// Sizes, times and costs; everything else is a rate or a number where more is better.
 bool lower_is_better(std::string_view unit);
 
 class Run {

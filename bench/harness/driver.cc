@@ -4,7 +4,9 @@
 #include "bench/harness/report.h"
 
 #include <cstdio>
+#include <map>
 #include <regex>
+#include <utility>
 
 namespace goakt::bench {
 
@@ -29,6 +31,9 @@ class Driver {
       for (Program& peer : peers_)
         if (peer.offers(workload)) run(peer.name(), workload, peer, workload);
     }
+    std::fprintf(stderr, "\n  seconds:");
+    for (const auto& [program, seconds] : std::exchange(seconds_, {}))
+      std::fprintf(stderr, " %s %.0f", program.c_str(), seconds);
     std::fprintf(stderr, "\n");
   }
 
@@ -44,7 +49,9 @@ class Driver {
  private:
   void run(const std::string& as, const std::string& workload, const Program& program,
            const std::string& argument) {
+    const auto start = Clock::now();
     const Output output = program.run(argument, options_.quick);
+    seconds_[as] += seconds_since(start);
     if (!output.trouble.empty()) {
       std::fprintf(stderr, "\n%s: %s: %s\n", as.c_str(), workload.c_str(), output.trouble.c_str());
       measured_.has_failures = true;
@@ -65,6 +72,7 @@ class Driver {
   Program ours_;
   std::vector<Program> peers_;
   std::vector<std::string> workloads_;
+  std::map<std::string, double> seconds_;  // of each program in this repetition
   Measured measured_;
 };
 

@@ -70,9 +70,17 @@ std::string_view verdict_name(Verdict verdict) {
 
 std::optional<double> ratio_to(std::string_view peer, std::string_view figure,
                                std::string_view peer_figure, const Results& results) {
+  if (peer == kEveryPeer) {
+    std::optional<double> lowest;
+    for (const std::string& each : results.peers())
+      if (const auto ratio = ratio_to(each, figure, peer_figure, results))
+        lowest = std::min(*ratio, lowest.value_or(*ratio));
+    return lowest;
+  }
   const Series* ours = results.find(kOurs, figure);
   const Series* theirs = results.find(peer, peer_figure);
   if (ours == nullptr || theirs == nullptr) return std::nullopt;
+  if (ours->summary().median <= 0 || theirs->summary().median <= 0) return std::nullopt;
   return rate(ours->summary().median, ours->unit) / rate(theirs->summary().median, theirs->unit);
 }
 

@@ -13,6 +13,9 @@
 // the peer's value is divided by ours. Only peers of the same run are compared.
 namespace goakt::bench {
 
+// As the peer of a goal, this stands for the best of those that were measured.
+inline constexpr const char* kEveryPeer = "every peer";
+
 struct PeerGoal {
   const char* peer = nullptr;
   double times_better = 0;
@@ -31,7 +34,7 @@ struct Goal {
   PeerGoal second_peer = {};
   double goakt = 0;  // times better than GoAkt; 0: no such goal
   AnchorGoal anchor = {};
-  double absolute = 0;  // on the reference host only
+  double absolute = 0;  // for times and rates, on the reference host only
   // The peers' figure that ours is compared with, if it has another name there.
   const char* peer_figure = nullptr;
 };
@@ -65,7 +68,8 @@ struct Judgement {
 // One for each goal whose figure was measured.
 std::vector<Judgement> judge(std::span<const Goal> goals, const Results& results);
 
-// How many times better our `figure` is than the peer's `peer_figure`; empty if one is missing.
+// How many times better our `figure` is than the peer's `peer_figure`; empty if one is missing or
+// zero.
 std::optional<double> ratio_to(std::string_view peer, std::string_view figure,
                                std::string_view peer_figure, const Results& results);
 

@@ -2,6 +2,7 @@
 
 #include "bench/anchors/anchors.h"
 #include "bench/harness/baseline.h"
+#include "bench/harness/budget.h"
 #include "bench/harness/driver.h"
 #include "bench/harness/machine.h"
 #include "bench/harness/options.h"
@@ -17,7 +18,7 @@ namespace {
 
 using namespace goakt::bench;
 
-enum Exit : int { kFine = 0, kFailed = 1, kUsageError = 2, kBusy = 3, kSlower = 4 };
+enum Exit : int { kFine = 0, kFailed = 1, kUsageError = 2, kBusy = 3, kWorse = 4 };
 
 int usage_error(const std::string& error) {
   std::fprintf(stderr, "goakt_bench: %s\n%s", error.c_str(), kUsage);
@@ -58,9 +59,8 @@ int measure_all(const Options& options, const std::string& self) {
   try {
     const std::regex only(options.only, std::regex::ECMAScript);
     const auto& all = benchmarks();
-    if (!options.only.empty() && std::none_of(all.begin(), all.end(), [&](const Benchmark& b) {
-          return std::regex_search(b.name, only);
-        }))
+    if (std::none_of(all.begin(), all.end(),
+                     [&](const Benchmark& b) { return std::regex_search(b.name, only); }))
       return usage_error("no workload matches '" + options.only + "'");
   } catch (const std::regex_error& error) {
     return usage_error("--only: " + std::string(error.what()));
@@ -76,7 +76,7 @@ int measure_all(const Options& options, const std::string& self) {
   print_tables(measured.results);
   if (measured.has_failures) return kFailed;
   if (!options.baseline.empty() && print_changes(compare(measured.results, baseline)))
-    return kSlower;
+    return kWorse;
   return kFine;
 }
 
@@ -91,5 +91,7 @@ int main(int argc, char** argv) {
   if (!options.error.empty()) return usage_error(options.error);
   if (options.list) return list();
   if (!options.run.empty()) return run_one(options);
-  return measure_all(options, "/proc/self/exe");
+  const std::string self = "/proc/self/exe";
+  if (options.budget) return check_budgets(self) ? kFine : kWorse;
+  return measure_all(options, self);
 }

@@ -8,7 +8,8 @@ namespace goakt::bench {
 
 const char* const kUsage = R"(usage: goakt_bench [options]
   --list            the workloads and what they do
-  --only=REGEX      only workloads whose name contains a match
+  --only=REGEX      the workloads whose name contains a match (default: the published ones)
+  --budget          compare allocations and round trips with their budgets; works on a busy machine
   --reps=N          repetitions, interleaved (default 5)
   --quick           a twentieth of the counts and one repetition: shows only that all runs
   --force           run although the machine is busy
@@ -19,7 +20,7 @@ const char* const kUsage = R"(usage: goakt_bench [options]
   --run=WORKLOAD    one repetition in this process, no table (for profilers)
 environment:
   GOAKT_BENCH_POSTGRES  URL of a scratch database; adds the workload durable-postgres
-exit: 0 fine, 1 a workload failed, 2 usage, 3 machine busy, 4 slower than the baseline
+exit: 0 fine, 1 a workload failed, 2 usage, 3 machine busy, 4 worse than the baseline or a budget
 )";
 
 namespace {
@@ -58,6 +59,8 @@ Options parse_options(int argc, const char* const* argv) {
     bool understood = !has_value;
     if (key == "--list" && !has_value) {
       options.list = true;
+    } else if (key == "--budget" && !has_value) {
+      options.budget = true;
     } else if (key == "--quick" && !has_value) {
       options.quick = true;
     } else if (key == "--force" && !has_value) {

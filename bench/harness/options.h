@@ -12,15 +12,22 @@ struct Peer {
   std::vector<std::string> command;
 };
 
+// The workloads that docs/benchmarks.md publishes.
+inline constexpr const char* kPublishedWorkloads =
+    "^(tell-(1-1|2-1|2-2|fan)|ask|ping-pong|spawn-1m|grain-(tell|ask|activate)|durable-sqlite|"
+    "remote-(tell|ask|ask-actor|ask-256)|cluster-(spawn|lookup|tell)|map-(get|put)|relocate-leave|"
+    "counts-.*)$";
+
 struct Options {
   bool list = false;
+  bool budget = false;
   bool quick = false;
   bool force = false;
   int reps = 5;
-  std::string only;      // regular expression over workload names
-  std::string json;      // where to write the results
-  std::string baseline;  // results of an earlier run to compare with
-  std::string run;       // child role: this one workload, figures on standard output
+  std::string only = kPublishedWorkloads;  // regular expression over workload names
+  std::string json;                        // where to write the results
+  std::string baseline;                    // results of an earlier run to compare with
+  std::string run;  // child role: this one workload, figures on standard output
   std::vector<Peer> peers;
 
   std::string error;  // "" when the command line was understood

@@ -134,8 +134,8 @@ void print_goals(const Results& results) {
   }
   table.print();
   std::printf(
-      "Absolute figures are goals on the reference host only and do not decide a row that has "
-      "ratios.\n");
+      "Absolute times and rates are goals on the reference host only and do not decide a row that "
+      "has ratios.\n");
 }
 
 }  // namespace

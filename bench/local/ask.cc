@@ -1,6 +1,7 @@
 // L7 to L9 and L12: how long an answer takes.
 
 #include "bench/anchors/queues.h"
+#include "bench/counts/counters.h"
 #include "bench/local/support.h"
 
 #include <array>
@@ -67,6 +68,26 @@ class Pong final : public Actor {
   static constexpr auto handles = handlers(&Pong::ball);
 };
 
+// A Ping and its Pong.
+class Game {
+ public:
+  explicit Game(ActorSystem& system)
+      : ping_(must(system.spawn<Ping>("ping", {}, must(system.spawn<Pong>("pong")), &rounds_,
+                                      &finish_))) {}
+
+  void play(std::uint64_t rounds) {
+    rounds_ = rounds;
+    finish_.expect(1);
+    must(ping_.tell<Empty>());
+    finish_.wait();
+  }
+
+ private:
+  Finish finish_;
+  std::uint64_t rounds_ = 0;
+  const Pid ping_;
+};
+
 struct Start {};
 
 // Asks without blocking; what comes after the answer tells the thread that waits.
@@ -128,16 +149,25 @@ GOAKT_BENCHMARK("ask-2", "L7: two outside threads ask one echo actor; time per a
 
 GOAKT_BENCHMARK("ping-pong", "L8: two actors, 1 M round trips inside the system") {
   const auto system = start_system();
-  Finish finish;
-  std::uint64_t rounds = 0;
-  const Pid pong = must(system->spawn<Pong>("pong"));
-  const Pid ping = must(system->spawn<Ping>("ping", {}, pong, &rounds, &finish));
-  run.report_nanoseconds("", 1'000'000, [&](std::uint64_t count) {
-    rounds = count;
-    finish.expect(1);
-    must(ping.tell<Empty>());
-    finish.wait();
+  Game game(*system);
+  run.report_nanoseconds("", 1'000'000, [&](std::uint64_t count) { game.play(count); });
+}
+
+GOAKT_BENCHMARK("counts-local", "what the operations of ask, grain-ask and ping-pong cost") {
+  constexpr std::uint64_t kBatch = 10'000;
+  Counters counters(run);
+  const auto system = start_system();
+  const Pid echo = must(system->spawn<Echo>("echo"));
+  counters.report("ask", kBatch, [&](std::uint64_t count) {
+    for (std::uint64_t i = 0; i < count; ++i) check(echo.ask<Empty>(kFill, kTimeout));
   });
+  must(system->register_grain<Echo>("grain", {}));
+  const GrainId grain("grain", "echo");
+  counters.report("grain-ask", kBatch, [&](std::uint64_t count) {
+    for (std::uint64_t i = 0; i < count; ++i) check(system->ask<Empty>(grain, kFill, kTimeout));
+  });
+  Game game(*system);
+  counters.report("ping-pong", kBatch, [&](std::uint64_t count) { game.play(count); });
 }
 
 GOAKT_BENCHMARK("request",

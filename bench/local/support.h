@@ -87,8 +87,7 @@ void report_ask(Run& run, std::uint64_t asks, Ask ask) {
   for (std::uint64_t i = 0; i < run.count(asks); ++i) {
     const auto start = Clock::now();
     ask();
-    samples.push_back(static_cast<std::uint32_t>(
-        std::chrono::duration_cast<std::chrono::nanoseconds>(Clock::now() - start).count()));
+    samples.push_back(nanoseconds_since(start));
   }
   run.report_percentiles("", samples);
 }

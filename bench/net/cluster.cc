@@ -2,6 +2,7 @@
 // the distributed map, or in an etcd of their own, which writes every spawn to its disk before it
 // is confirmed.
 
+#include "bench/counts/counters.h"
 #include "bench/local/support.h"
 #include "bench/net/cluster_node.h"
 #include "bench/net/free_port.h"
@@ -14,8 +15,8 @@ namespace goakt::bench {
 namespace {
 
 constexpr std::uint64_t kSpawns = 5'000;
-constexpr std::uint64_t kSpawnsOfOneCaller = 500;
-constexpr std::uint64_t kLookups = 50'000;
+constexpr std::uint64_t kSpawnsOfOneCaller = 1'000;
+constexpr std::uint64_t kLookups = 10'000;
 constexpr std::uint64_t kTells = 100'000;
 constexpr unsigned kCallers = 64;
 constexpr std::size_t kNodes = 3;
@@ -87,6 +88,14 @@ auto spawn_idle(ActorSystem& system) {
   return [&system](const std::string& name) { return system.spawn<Idle>(name); };
 }
 
+// Returns a function that activates a grain on the first node.
+auto activate_idle(Cluster& cluster) {
+  for (std::size_t i = 0; i < kNodes; ++i) must(cluster[i].register_grain<Idle>("idle", {}));
+  return [&cluster](const std::string& name) {
+    return cluster[0].ask(GrainId("idle", name), ActivateGrain(), std::chrono::seconds(30));
+  };
+}
+
 void measure_spawns(Run& run, const std::string& store) {
   Cluster cluster(store);
   report_starts(run, "actors/s", spawn_idle(cluster[0]));
@@ -136,7 +145,35 @@ void measure_tells(Run& run, const std::string& store) {
   });
 }
 
+// Returns a pass that calls act() for new names. Each such pass yields the same sequence of names.
+template <class Act>
+auto with_new_names(const std::string& prefix, unsigned callers, Act act) {
+  return [=, pass = 0](std::uint64_t count) mutable {
+    start_each(prefix + std::to_string(pass++), count, callers, act);
+  };
+}
+
+void count_cluster_calls(Run& run) {
+  constexpr std::uint64_t kBatch = 100;
+  Counters counters(run);
+  Cluster cluster("map");
+  const auto spawn = spawn_idle(cluster[0]);
+  const auto activate = activate_idle(cluster);
+  const auto look_up = [&](const std::string& name) { return cluster[1].actor_of(name); };
+  counters.report("spawn-one", kBatch, with_new_names("one", 1, spawn));
+  counters.report("lookup-first", kBatch, with_new_names("one", 1, look_up));
+  counters.report("lookup", kBatch,
+                  [&](std::uint64_t count) { start_each("one0", count, 1, look_up); });
+  counters.report("activate-one", kBatch, with_new_names("one", 1, activate));
+  counters.report("spawn-64", run.count(1'000), with_new_names("many", kCallers, spawn));
+  counters.report("activate-64", run.count(1'000), with_new_names("many", kCallers, activate));
+}
+
 }  // namespace
+
+GOAKT_BENCHMARK("counts-cluster", "what spawns, activations and lookups cost with the map") {
+  count_cluster_calls(run);
+}
 
 GOAKT_BENCHMARK("cluster-spawn", "64 threads spawn actors whose names are unique in a cluster") {
   measure_spawns(run, "map");
@@ -148,10 +185,7 @@ GOAKT_BENCHMARK("cluster-spawn-etcd", "the same with the names in etcd") {
 
 GOAKT_BENCHMARK("grain-activate", "64 threads activate grains on their node of a cluster") {
   Cluster cluster("map");
-  for (std::size_t i = 0; i < kNodes; ++i) must(cluster[i].register_grain<Idle>("idle", {}));
-  report_starts(run, "grains/s", [&](const std::string& name) {
-    return cluster[0].ask(GrainId("idle", name), ActivateGrain(), std::chrono::seconds(30));
-  });
+  report_starts(run, "grains/s", activate_idle(cluster));
 }
 
 GOAKT_BENCHMARK("cluster-lookup", "one thread looks up actors of another node by their names") {

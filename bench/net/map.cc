@@ -16,7 +16,7 @@ namespace goakt::bench {
 
 namespace {
 
-constexpr std::uint64_t kSingle = 20'000;
+constexpr std::uint64_t kSingle = 10'000;
 constexpr std::uint64_t kPipelined = 100'000;
 constexpr std::uint64_t kPerWrite = 64;
 constexpr const char* kMap = "goakt.dmap";
@@ -112,20 +112,25 @@ std::string key(std::uint64_t number) {
   return "actors::bench-" + std::to_string(number);
 }
 
-// Reports the rates of requests one by one and in groups. `request` makes the request for a number.
+// Sends the requests in groups. `request` makes the request for a number.
+template <class Request>
+void pipeline(Client& client, std::uint64_t count, std::size_t reply_size, Request request) {
+  for (std::uint64_t i = 0; i < count;) {
+    std::string requests;
+    std::uint64_t group = 0;
+    for (; group < kPerWrite && i < count; ++group, ++i) requests += request(i);
+    client.exchange(requests, group, reply_size);
+  }
+}
+
+// Reports the rates of requests one by one and in groups.
 template <class Request>
 void measure(Run& run, Client& client, std::size_t reply_size, Request request) {
   run.report_rate("", "op/s", kSingle, [&](std::uint64_t count) {
     for (std::uint64_t i = 0; i < count; ++i) client.exchange(request(i), 1, reply_size);
   });
-  run.report_rate("pipelined", "op/s", kPipelined, [&](std::uint64_t count) {
-    for (std::uint64_t i = 0; i < count;) {
-      std::string requests;
-      std::uint64_t group = 0;
-      for (; group < kPerWrite && i < count; ++group, ++i) requests += request(i);
-      client.exchange(requests, group, reply_size);
-    }
-  });
+  run.report_rate("pipelined", "op/s", kPipelined,
+                  [&](std::uint64_t count) { pipeline(client, count, reply_size, request); });
 }
 
 std::string put(std::uint64_t number) {
@@ -151,7 +156,7 @@ GOAKT_BENCHMARK("map-get",
                 "per write") {
   const Server server;
   Client client(server.port());
-  for (std::uint64_t i = 0; i < run.count(kPipelined); ++i) client.exchange(put(i), 1, 5);
+  pipeline(client, run.count(kPipelined), std::string_view("+OK\r\n").size(), put);
   measure(run, client, std::string_view("$64\r\n\r\n").size() + 64, [](std::uint64_t number) {
     return dmap::encode_request({"dm.get", kMap, key(number)});
   });

@@ -1,6 +1,7 @@
 // R1 to R3: actors on other nodes, over loopback. Beside the anchors tcp_framed_pb, tcp_framed_hand
 // (R1) and tcp_pp, tcp_pp_spin (R2).
 
+#include "bench/counts/counters.h"
 #include "bench/local/support.h"
 #include "bench/net/second_process.h"
 #include "goakt/node/node.h"
@@ -11,6 +12,7 @@
 
 #include <cstring>
 #include <random>
+#include <span>
 #include <thread>
 #include <unistd.h>
 
@@ -21,7 +23,7 @@ namespace {
 using google::protobuf::BytesValue;
 
 constexpr std::uint64_t kTells = 1'000'000;
-constexpr std::uint64_t kAsks = 20'000;
+constexpr std::uint64_t kAsks = 5'000;
 constexpr std::chrono::seconds kTimeout{30};
 
 // The values of remoting.compression and remoting.protocol.
@@ -143,24 +145,26 @@ void tell(const Pid& to, Fill fill) {
   }
 }
 
+// Returns the seconds between the first message and the last, as the sink sees them.
+double tell_sink(Far& far, const Pid& sink, unsigned threads, std::uint64_t count) {
+  far.expect(count / threads * threads);
+  on_threads(threads, [&](unsigned) {
+    std::string payload(62, 'x');  // 64 bytes with its tag and length
+    for (std::uint64_t i = 0; i < count / threads; ++i) {
+      std::memcpy(payload.data(), &i, sizeof i);
+      tell(sink, [&](BytesValue& message) { message.set_value(payload); });
+    }
+  });
+  return far.seconds();
+}
+
 void remote_tell(Run& run, unsigned threads, const Link& link) {
   Far far(link);
   Node near("near", link);
   const Pid sink = near.pid("far", far.port(), "sink");
-  const auto pass = [&](std::uint64_t count) {
-    far.expect(count / threads * threads);
-    on_threads(threads, [&](unsigned) {
-      std::string payload(62, 'x');  // 64 bytes with its tag and length
-      for (std::uint64_t i = 0; i < count / threads; ++i) {
-        std::memcpy(payload.data(), &i, sizeof i);
-        tell(sink, [&](BytesValue& message) { message.set_value(payload); });
-      }
-    });
-    return far.seconds();
-  };
   const std::uint64_t count = run.count(kTells);
-  pass(count / 10);
-  run.report("", static_cast<double>(count - 1) / pass(count), "msg/s");
+  tell_sink(far, sink, threads, count / 10);
+  run.report("", static_cast<double>(count - 1) / tell_sink(far, sink, threads, count), "msg/s");
 }
 
 void ask_with(const Pid& to, const std::string& payload) {
@@ -195,6 +199,7 @@ void remote_ask_beside_large(Run& run) {
   run.report("large", seconds_since(start) * 1e9 / static_cast<double>(large_asks), "ns");
 }
 
+// What the callers share. It must outlive their node.
 struct Load {
   Pid target;
   std::atomic<bool> is_over{false};
@@ -202,16 +207,25 @@ struct Load {
   Finish finish;
 };
 
-// Keeps one ask in flight until the load is over.
+// Makes a caller ask that many times, or until the load is over.
+struct Asks {
+  std::uint64_t count = 0;
+  std::vector<std::uint32_t>* nanoseconds = nullptr;  // If set, it gets the time of each ask.
+};
+
+// Has one ask in flight.
 class Caller final : public Actor {
  public:
   explicit Caller(Load& load) : load_(load) {}
 
-  Task<void> call(const Empty&, ReceiveContext& ctx) {
+  Task<void> call(const Asks& asks, ReceiveContext& ctx) {
     BytesValue message;
     message.set_value(std::string(62, 'x'));
-    while (!load_.is_over) {
+    Clock::time_point start;
+    for (std::uint64_t i = 0; i < asks.count && !load_.is_over; ++i) {
+      if (asks.nanoseconds != nullptr) start = Clock::now();
       const auto reply = co_await ctx.ask<BytesValue>(load_.target, message, kTimeout);
+      if (asks.nanoseconds != nullptr) asks.nanoseconds->push_back(nanoseconds_since(start));
       if (reply) load_.replies.fetch_add(1, std::memory_order_relaxed);
     }
     load_.finish.one_done();
@@ -223,24 +237,80 @@ class Caller final : public Actor {
   Load& load_;
 };
 
+std::vector<Pid> spawn_callers(Node& near, Load& load, unsigned count) {
+  std::vector<Pid> callers;
+  for (unsigned i = 0; i < count; ++i)
+    callers.push_back(
+        must(near.system().spawn<Caller>("caller" + std::to_string(i), {}, std::ref(load))));
+  return callers;
+}
+
+void start_callers(std::span<const Pid> callers, Load& load, const Asks& each) {
+  load.finish.expect(static_cast<std::uint32_t>(callers.size()));
+  for (const Pid& caller : callers) must(caller.tell(Asks(each)));
+}
+
+// Returns when each caller has had all of its replies.
+void run_callers(std::span<const Pid> callers, Load& load, const Asks& each) {
+  load.replies = 0;
+  start_callers(callers, load, each);
+  load.finish.wait();
+  if (load.replies != each.count * callers.size())
+    give_up(Error(ErrorCode::internal, "an ask has failed"));
+}
+
+void remote_ask_of_actor(Run& run) {
+  Load load;
+  Far far({});
+  Node near("near", {});
+  load.target = near.pid("far", far.port(), "echo");
+  const auto caller = spawn_callers(near, load, 1);
+  const auto pass = [&](std::uint64_t count) { run_callers(caller, load, {count}); };
+  pass(run.count(kAsks));
+  run.report_nanoseconds("", kAsks, pass);
+  std::vector<std::uint32_t> samples;
+  samples.reserve(run.count(kAsks));
+  run_callers(caller, load, {run.count(kAsks), &samples});
+  run.report_percentiles("", samples);
+}
+
 // Counts replies for a fixed time, because with a connection for each ask, some of them fail.
 void remote_asks_in_flight(Run& run, unsigned callers, const Link& link) {
   Load load;
   Far far(link);
   Node near("near", link);
   load.target = near.pid("far", far.port(), "echo");
-  load.finish.expect(callers);
-  for (unsigned i = 0; i < callers; ++i)
-    must(must(near.system().spawn<Caller>("caller" + std::to_string(i), {}, std::ref(load)))
-             .tell(Empty()));
-  const std::chrono::milliseconds duration(run.count(3'000));
-  std::this_thread::sleep_for(duration / 3);
+  start_callers(spawn_callers(near, load, callers), load, {UINT64_MAX});
+  const std::chrono::milliseconds duration(run.count(1'000));
+  std::this_thread::sleep_for(duration / 2);
   const auto start = Clock::now();
   const std::uint64_t before = load.replies;
   std::this_thread::sleep_for(duration);
   run.report("", static_cast<double>(load.replies - before) / seconds_since(start), "op/s");
   load.is_over = true;
   load.finish.wait();
+}
+
+void count_remote_calls(Run& run) {
+  constexpr unsigned kCallers = 256;
+  Counters counters(run);
+  Load load;
+  Far far({});
+  Node near("near", {});
+  load.target = near.pid("far", far.port(), "echo");
+  const Pid sink = near.pid("far", far.port(), "sink");
+  const auto callers = spawn_callers(near, load, kCallers);
+  const std::string payload(62, 'x');
+  counters.report("ask", 200, [&](std::uint64_t count) {
+    for (std::uint64_t i = 0; i < count; ++i) ask_with(load.target, payload);
+  });
+  counters.report("ask-actor", 200, [&](std::uint64_t count) {
+    run_callers(std::span(callers).first(1), load, {count});
+  });
+  counters.report("ask-256", 16 * kCallers,
+                  [&](std::uint64_t count) { run_callers(callers, load, {count / kCallers}); });
+  counters.report("tell", run.count(50'000),
+                  [&](std::uint64_t count) { tell_sink(far, sink, 1, count); });
 }
 
 class Received final : public Actor {
@@ -320,6 +390,14 @@ GOAKT_BENCHMARK("remote-tell-zstd", "R1 with zstd") {
 
 GOAKT_BENCHMARK("remote-ask", "R2: one thread asks an actor in another process, 64 bytes") {
   remote_ask(run, {});
+}
+
+GOAKT_BENCHMARK("remote-ask-actor", "R2: one actor asks an actor in another process, 64 bytes") {
+  remote_ask_of_actor(run);
+}
+
+GOAKT_BENCHMARK("counts-remote", "what the operations of the remote workloads cost") {
+  count_remote_calls(run);
 }
 
 GOAKT_BENCHMARK("remote-ask-legacy", "R2 with the legacy protocol") {

@@ -11,7 +11,7 @@ function(unit_tests program)
 endfunction()
 
 # The parts of goakt_bench that judge results. No workload runs here.
-set(harness baseline benchmark child goal_table goals json machine options program results)
+set(harness baseline benchmark budget child goal_table goals json machine options program results)
 list(TRANSFORM harness REPLACE ".+" "${PROJECT_SOURCE_DIR}/bench/harness/\\0.cc")
 
 # The examples of the documentation, as test cases.

@@ -1,5 +1,7 @@
 #include "bench/harness/goals.h"
 
+#include "bench/harness/budget.h"
+
 #include <doctest/doctest.h>
 
 #include <array>
@@ -108,6 +110,30 @@ TEST_CASE("a row without any ratio is decided by its absolute figure") {
   f.results.add(kOurs, "spawn-1m", {"spawn-1m.stop", 0.5, "s"}, 0);
   const auto judgement = f.judge_one({.row = "L10", .figure = "spawn-1m.stop", .absolute = 1});
   CHECK(judgement.overall == Verdict::met);
+}
+
+TEST_CASE("a goal against every peer is decided by the best one") {
+  Fixture f;
+  const Goal goal{.row = "L7", .figure = "ask", .best_peer = {kEveryPeer, 1}};
+  CHECK(f.judge_one(goal).overall == Verdict::met);
+  f.results.add("erlang", "ask", {"ask", 50, "ns"}, 0);
+  CHECK(f.judge_one(goal).best_peer.value() == doctest::Approx(0.5));
+  CHECK(f.judge_one(goal).overall == Verdict::missed);
+}
+
+TEST_CASE("a budget applies to the cheapest batch, and requires that something was counted") {
+  const Budget budgets[] = {{"w.ask.allocations", 8}};
+  const auto overruns_with = [&](const std::vector<double>& batches) {
+    Results results;
+    for (const double count : batches)
+      results.add(kOurs, "w", {"w.ask.allocations", count, std::string(kCountUnit)}, 0);
+    return overruns(budgets, results);
+  };
+  using Sentences = std::vector<std::string>;
+  CHECK(overruns_with({30, 8, 12}).empty());
+  CHECK(overruns_with({30, 9, 12}) == Sentences{"w.ask.allocations is 9, above its budget of 8"});
+  CHECK(overruns_with({0, 0}) == Sentences{"w.ask.allocations was not counted"});
+  CHECK(overruns_with({}) == Sentences{"w.ask.allocations was not counted"});
 }
 
 }  // namespace goals_test
