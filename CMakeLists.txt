@@ -6,6 +6,7 @@ option(GOAKT_TESTS "Build the tests (needs doctest)" ${PROJECT_IS_TOP_LEVEL})
 option(GOAKT_EXAMPLES "Build examples/ (the demo's actors among them)" ${PROJECT_IS_TOP_LEVEL})
 option(GOAKT_BENCH "Build the benchmarks" OFF)
 option(GOAKT_WERROR "Warnings are errors (the presets say so)" OFF)
+option(GOAKT_JEMALLOC "Link goaktd with jemalloc, unless there are sanitizers" ON)
 option(BUILD_SHARED_LIBS "libgoakt as a shared library; OFF is for embedding without plugins" ON)
 set(GOAKT_SANITIZE "" CACHE STRING "What -fsanitize= gets, e.g. address,undefined")
 

@@ -28,10 +28,10 @@ goakt_warnings(goakt_bench)
 # The peers are measured at -O3 too. It brings false alarms about std::string.
 target_compile_options(goakt_bench PRIVATE $<$<CONFIG:Release>:-O3 -Wno-restrict>)
 target_include_directories(goakt_bench PRIVATE ${PROJECT_SOURCE_DIR} ${CMAKE_CURRENT_BINARY_DIR})
-# The runtime comes from libgoakt.so, as for users.
+# The runtime comes from libgoakt.so, as for users, and the allocator is that of goaktd.
 target_link_libraries(goakt_bench PRIVATE goakt::adapters goakt::goakt nlohmann_json::nlohmann_json
                                           protobuf::libprotobuf zstd::libzstd_shared
-                                          Threads::Threads)
+                                          Threads::Threads goakt_jemalloc)
 goakt_protobuf(goakt_bench anchors/records.proto)
 
 # The peers are built where their packages are; bench/side_by_side.sh installs those.
@@ -39,5 +39,6 @@ find_library(GOAKT_CAF_CORE caf_core)
 find_library(GOAKT_CAF_IO caf_io)
 if(GOAKT_CAF_CORE AND GOAKT_CAF_IO)
   add_executable(caf_bench EXCLUDE_FROM_ALL peers/caf/caf_bench.cc peers/caf/remote.cc)
-  target_link_libraries(caf_bench PRIVATE ${GOAKT_CAF_IO} ${GOAKT_CAF_CORE} Threads::Threads)
+  target_link_libraries(caf_bench PRIVATE ${GOAKT_CAF_IO} ${GOAKT_CAF_CORE} Threads::Threads
+                                          goakt_jemalloc)
 endif()

@@ -42,6 +42,15 @@ else()
   add_link_options(LINKER:--no-undefined)
 endif()
 
+# The allocator of programs that run nodes. A library must leave that choice to its program.
+add_library(goakt_jemalloc INTERFACE)
+if(GOAKT_JEMALLOC AND NOT GOAKT_SANITIZE)
+  find_library(GOAKT_JEMALLOC_LIBRARY jemalloc REQUIRED)
+  # The linker would drop it from a program whose own code does not allocate.
+  target_link_libraries(goakt_jemalloc INTERFACE
+                        "-Wl,--push-state,--no-as-needed,${GOAKT_JEMALLOC_LIBRARY},--pop-state")
+endif()
+
 # Only for targets of ours: generated code and packages compile without them.
 function(goakt_warnings target)
   if(CMAKE_CXX_COMPILER_ID STREQUAL Clang)

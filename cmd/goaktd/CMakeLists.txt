@@ -17,6 +17,7 @@ if(BUILD_SHARED_LIBS)
 endif()
 
 goakt_program(NAME goaktd SOURCES main.cc LINK daemon_library INSTALL)
+target_link_libraries(goaktd PRIVATE goakt_jemalloc)
 
 # Written by the program from its own table of keys.
 set(docs ${CMAKE_CURRENT_BINARY_DIR}/docs)

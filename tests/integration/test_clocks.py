@@ -23,7 +23,8 @@ pytestmark = [
 
 def shifted(hours):
     """Returns the environment of a process whose wall clock is wrong."""
-    return {"LD_PRELOAD": FAKETIME, "FAKETIME": f"{hours:+}h", "FAKETIME_DONT_FAKE_MONOTONIC": "1",
+    # libfaketime and jemalloc call each other while they initialize, and hang. The two other libraries take precedence over jemalloc.
+    return {"LD_PRELOAD": f"{FAKETIME} libstdc++.so.6 libc.so.6", "FAKETIME": f"{hours:+}h", "FAKETIME_DONT_FAKE_MONOTONIC": "1",
             "FAKETIME_FORCE_MONOTONIC_FIX": "0"}
 
 

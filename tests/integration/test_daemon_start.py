@@ -15,6 +15,11 @@ from support.node import Node, run_goaktd
 from support.waiting import DEADLINE, eventually
 
 
+@pytest.mark.skipif(build.is_sanitized(), reason="the sanitizers have allocators of their own")
+def test_the_allocator_is_jemalloc():
+    assert "jemalloc statistics" in run_goaktd("--version", env={**os.environ, "MALLOC_CONF": "stats_print:true"}).stderr
+
+
 def test_two_nodes_cannot_share_a_data_directory(folder):
     with Node(folder / "one", f"--data.dir={folder}/data") as first:
         first.ready()

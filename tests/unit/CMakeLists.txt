@@ -24,6 +24,10 @@ add_custom_command(OUTPUT ${examples} DEPENDS ${page} ${compile_docs}
 unit_tests(test_unit FOLDERS base config datacenter dmap observe wire schema node testkit
            SOURCES ${examples} LINK node testkit/cluster protobuf::libprotobuf)
 goakt_doctest(NAME unit.testkit.examples PROGRAM test_unit FILES ${page})
+if(GOAKT_JEMALLOC AND NOT GOAKT_SANITIZE)
+  goakt_doctest(NAME unit.base.jemalloc PROGRAM test_unit FILES base/memory_test.cc)
+  set_property(TEST unit.base.jemalloc APPEND PROPERTY ENVIRONMENT LD_PRELOAD=${GOAKT_JEMALLOC_LIBRARY})
+endif()
 
 unit_tests(test_unit_tools FOLDERS bench goaktctl SOURCES ${harness}
            LINK ctl nlohmann_json::nlohmann_json PkgConfig::cpp-httplib)

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <dlfcn.h>
 #include <fstream>
 #include <malloc.h>
 #include <sstream>
@@ -84,6 +85,38 @@ struct sysinfo machine() {
   return info;
 }
 
+// Calls mallctl(3) if the program is linked with jemalloc, and otherwise does nothing.
+void ask_jemalloc(const char* name, std::size_t* result, std::uint64_t* argument) {
+  using Mallctl = int(const char*, void*, std::size_t*, void*, std::size_t);
+  static auto* const mallctl = reinterpret_cast<Mallctl*>(::dlsym(RTLD_DEFAULT, "mallctl"));
+  if (mallctl == nullptr) return;
+  std::size_t size = sizeof *result;
+  mallctl(name, result, result != nullptr ? &size : nullptr, argument,
+          argument != nullptr ? sizeof *argument : 0);
+}
+
+std::uint64_t jemalloc_statistic(const char* name) {
+  std::size_t bytes = 0;
+  ask_jemalloc(name, &bytes, nullptr);
+  return bytes;
+}
+
+struct HeapSizes {
+  std::uint64_t used = 0;
+  std::uint64_t free = 0;  // What the allocator keeps for reuse.
+};
+
+// Adds up the heaps of glibc and jemalloc. The one that the program does not use is empty.
+HeapSizes heap_sizes() {
+  const auto glibc = mallinfo2();
+  std::uint64_t epoch = 1;
+  ask_jemalloc("epoch", nullptr, &epoch);  // This refreshes the statistics.
+  const std::uint64_t used = jemalloc_statistic("stats.allocated");
+  const std::uint64_t not_free = used + jemalloc_statistic("stats.metadata");
+  const std::uint64_t all = std::max(jemalloc_statistic("stats.resident"), not_free);
+  return {glibc.uordblks + glibc.hblkhd + used, glibc.fordblks + (all - not_free)};
+}
+
 }  // namespace
 
 std::uint64_t size() {
@@ -97,8 +130,7 @@ std::uint64_t free() {
 }
 
 std::uint64_t used() {
-  const auto info = mallinfo2();
-  return info.uordblks + info.hblkhd;
+  return heap_sizes().used;
 }
 
 std::uint64_t resident() {
@@ -112,16 +144,16 @@ std::uint64_t anonymous() {
 
 std::uint64_t allocated() {
   const std::uint64_t all = anonymous();
-  const auto heap = mallinfo2();
+  const HeapSizes heap = heap_sizes();
   // The first bound misses what is not in the heap, and the second also subtracts the free blocks
   // that are not resident.
-  const std::uint64_t in_heap = heap.uordblks + heap.hblkhd;
-  const std::uint64_t not_free = all - std::min<std::uint64_t>(heap.fordblks, all);
-  return std::min(std::max(in_heap, not_free), all);
+  const std::uint64_t not_free = all - std::min(heap.free, all);
+  return std::min(std::max(heap.used, not_free), all);
 }
 
 void trim() {
   ::malloc_trim(0);
+  ask_jemalloc("arena.4096.purge", nullptr, nullptr);  // 4096 is MALLCTL_ARENAS_ALL.
 }
 
 std::optional<Cgroup> cgroup(const std::string& membership, const std::string& mount) {

@@ -81,6 +81,17 @@ TEST_CASE("freed memory that stays resident does not count as allocated") {
   CHECK(memory::anonymous() >= kSize);
   CHECK(memory::allocated() <= before - kSize / 2);
 }
+
+TEST_CASE("free pages of the heap are returned to the kernel") {
+  constexpr std::uint64_t kSize = 32 << 20;
+  constexpr std::size_t kBlock = 16'000;
+  memory::trim();
+  const auto before = memory::anonymous();
+  std::vector<std::string> blocks(kSize / kBlock, std::string(kBlock, 'x'));
+  blocks.erase(blocks.begin(), blocks.end() - 1);  // The last block pins the top of the heap.
+  memory::trim();
+  CHECK(memory::anonymous() <= before + kSize / 2);
+}
 #endif
 
 TEST_CASE("a thread that runs is runnable") {
