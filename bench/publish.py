@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Generates docs/images/benchmarks.svg and the results in docs/benchmarks.md from bench/published.json.
+"""Generates docs/images/benchmarks.svg and the tables of docs/benchmarks.md and bench/goals.md from bench/published.json.
 
-    bench/publish.py           writes both files
+    bench/publish.py           writes the three files
     bench/publish.py --check   exits with 1 if one of them is stale
 """
 
@@ -13,12 +13,26 @@ from html import escape
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
-DATA, PAGE, CHART = "bench/published.json", "docs/benchmarks.md", "docs/images/benchmarks.svg"
+DATA, PAGE, GOALS, CHART = "bench/published.json", "docs/benchmarks.md", "bench/goals.md", "docs/images/benchmarks.svg"
 
 OURS = "goakt-cpp"
-PROGRAMS = {OURS: OURS, "goakt": "GoAkt", "olric": "Olric", "proto.actor": "Proto.Actor", "caf": "CAF", "erlang": "Erlang"}
-COLUMNS = {"GoAkt or Olric": ("goakt", "olric"), "Proto.Actor": ("proto.actor",), "CAF": ("caf",), "Erlang": ("erlang",)}
-ROW_ORDER = ("tell", "ask", "ping", "spawn", "remote", "cluster", "map", "relocate")  # Other workloads follow.
+PROGRAMS = {OURS: OURS, "goakt": "GoAkt", "olric": "Olric", "proto.actor": "Proto.Actor", "caf": "CAF", "erlang": "Erlang",
+            "pekko": "Pekko"}
+COLUMNS = {"GoAkt or Olric": ("goakt", "olric"), "Proto.Actor": ("proto.actor",), "CAF": ("caf",), "Erlang": ("erlang",),
+           "Pekko": ("pekko",)}
+ROW_ORDER = ("tell", "ask", "ping", "spawn", "remote", "cluster", "grain", "map", "relocate")  # Other workloads follow.
+ANCHORS = ("tcp_pp", "http-nginx")  # These are published beside the figures that no peer has.
+COUNTS = ("allocations", "round-trips", "system-calls", "socket-calls", "context-switches")
+# The operations of the workloads counts-*, and the figures that time them.
+OPERATIONS = {
+    "counts-local.ask": "ask", "counts-local.grain-ask": "grain-ask", "counts-local.ping-pong": "ping-pong",
+    "counts-remote.tell": "remote-tell", "counts-remote.ask": "remote-ask", "counts-remote.ask-actor": "remote-ask-actor",
+    "counts-remote.ask-256": "remote-ask-256", "counts-cluster.lookup": "cluster-lookup",
+    "counts-cluster.lookup-first": "cluster-lookup.first", "counts-cluster.spawn-64": "cluster-spawn",
+    "counts-cluster.spawn-one": "cluster-spawn.one", "counts-cluster.activate-64": "grain-activate",
+    "counts-cluster.activate-one": "grain-activate.one",
+}
+NO_FIGURES = "The published run has no such figures."
 PANELS = {
     "tell-1-1": ("Local tell", "messages/s"),
     "ask": ("Local ask", "mean latency"),
@@ -39,14 +53,15 @@ svg{font:12px -apple-system,'Segoe UI',Lato,Helvetica,Arial,sans-serif;fill:#1f2
 
 
 def load():
-    """Returns {figure: {program: series}} for the figures that goakt-cpp and at least one peer have."""
-    series = {(s["name"], s["program"]): s for s in json.loads((ROOT / DATA).read_text("utf-8")) if s["program"] in PROGRAMS}
+    """Returns {figure: {program: series}} for the figures of goakt-cpp, and the series of ANCHORS."""
+    data = json.loads((ROOT / DATA).read_text("utf-8"))
+    series = {(s["name"], s["program"]): s for s in data if s["program"] in PROGRAMS}
     if not all("version" in s and "cpu" in s for s in series.values()):
         sys.exit(f'{DATA}: every figure needs the fields "version" and "cpu"')
     names = sorted((name for name, program in series if program == OURS),
                    key=lambda name: ([not name.startswith(prefix) for prefix in ROW_ORDER], name.split(".")))
     figures = {name: {p: series[name, p] for p in PROGRAMS if (name, p) in series} for name in names}
-    return {name: row for name, row in figures.items() if len(row) > 1}
+    return figures, [s for s in data if s["program"] == "anchor" and s["name"] in ANCHORS]
 
 
 def is_rate(series):
@@ -96,17 +111,27 @@ def setup(rows):
             f"Measured in {count} repetitions on {' and '.join(machines)}.")
 
 
+def markdown(head, rows):
+    """Returns a table whose columns are right-aligned, except the first."""
+    lines = [head, ["---"] + ["--:"] * (len(head) - 1), *rows]
+    return "\n".join(f"| {' | '.join(line)} |" for line in lines) if rows else NO_FIGURES
+
+
+def spread(series):
+    return f"{quantity(series, 'min')} – {quantity(series, 'max')}" if series["reps"] > 1 else "one value"
+
+
 def table(figures, cell):
-    lines = [["Workload", OURS, *COLUMNS], ["---"] + ["--:"] * (1 + len(COLUMNS))]
+    lines = []
     for row in figures.values():
         cells = (next((cell(row[OURS], row[p]) for p in column if p in row), "–") for column in [(OURS,), *COLUMNS.values()])
         lines.append([label(row[OURS]), *cells])
-    return "\n".join(f"| {' | '.join(line)} |" for line in lines)
+    return markdown(["Workload", OURS, *COLUMNS], lines)
 
 
 def results(figures):
     medians = table(figures, lambda ours, s: quantity(s) + ("" if s is ours else f" ({comparison(ours, s)})"))
-    ranges = table(figures, lambda _, s: f"{quantity(s, 'min')} – {quantity(s, 'max')}" if s["reps"] > 1 else "one value")
+    ranges = table(figures, lambda _, s: spread(s))
     versions, machine = setup(figures.values())
     return "\n\n".join([
         medians,
@@ -126,13 +151,46 @@ def slower(figures):
     return "\n".join(lines) or "No other system has a better median in these workloads."
 
 
-def page(figures):
-    text = (ROOT / PAGE).read_text("utf-8")
-    for mark, content in (("results", results(figures)), ("slower", slower(figures))):
+def without_peer(figures, anchors):
+    alone = [row[OURS] for name, row in figures.items() if len(row) == 1 and not name.startswith("counts-")]
+    return markdown(["Workload", "Median", "Range"], [[label(s), quantity(s), spread(s)] for s in alone + anchors])
+
+
+def counts(figures):
+    def cell(name):
+        return digits(figures[name][OURS]["median"]) if name in figures else "–"
+
+    return markdown(["One operation of", *(count.replace("-", " ").capitalize() for count in COUNTS)],
+                    [[f"`{timed}`", *(cell(f"{operation}.{count}") for count in COUNTS)]
+                     for operation, timed in OPERATIONS.items() if f"{operation}.allocations" in figures])
+
+
+def goal_row(series, goal):
+    operation, _, count = series["name"].rpartition(".")
+    name = f"`{OPERATIONS[operation]}`, {count.replace('-', ' ')}" if operation in OPERATIONS else label(series)
+    bound = "at least" if is_rate(series) else "at most"
+    if goal["type"] == "absolute":
+        wanted, reached = f"{bound} {quantity({**series, 'median': goal['goal']})}", quantity(series)
+    else:
+        times, of = f"{goal['goal']:g}×", PROGRAMS.get(goal["of"], goal["of"])
+        wanted = f"{times} as good as {of}" if goal["type"] == "peer" else f"{bound} {times} `{of}`"
+        reached = f"{digits(goal['reached'])}×"
+    return [name, wanted, reached, "met" if goal["met"] else "**missed**"]
+
+
+def goals(figures):
+    return markdown(["Figure", "Goal", "Reached", "Result"],
+                    [goal_row(row[OURS], goal) for row in figures.values() for goal in row[OURS].get("goals", [])])
+
+
+def page(name, **sections):
+    """Returns the text of a file, with new content between the marks of each section."""
+    text = (ROOT / name).read_text("utf-8")
+    for mark, content in sections.items():
         begin, end = f"<!-- {mark}: begin -->", f"<!-- {mark}: end -->"
         text, count = re.subn(f"{begin}.*?{end}", lambda _: f"{begin}\n{content}\n{end}", text, flags=re.DOTALL)
         if count != 1:
-            sys.exit(f"{PAGE}: expected one {begin} followed by {end}")
+            sys.exit(f"{name}: expected one {begin} followed by {end}")
     return text
 
 
@@ -154,14 +212,14 @@ def panel(title, measure, row):
 def chart(figures):
     if missing := [name for name in PANELS if name not in figures]:
         sys.exit(f"{DATA}: the chart needs {', '.join(missing)} of goakt-cpp and of a peer")
-    parts = []
+    parts, pitch = [], 61 + 19 * max(len(figures[name]) for name in PANELS)
     for n, (name, (title, measure)) in enumerate(PANELS.items()):
-        parts += [f'<g transform="translate({20 + n % 3 * 264} {32 + n // 3 * 156})">', *panel(title, measure, figures[name]), "</g>"]
+        parts += [f'<g transform="translate({20 + n % 3 * 264} {32 + n // 3 * pitch})">', *panel(title, measure, figures[name]), "</g>"]
     versions, machine = setup(figures[name] for name in PANELS)
     footer = ["Bars show medians on linear axes from zero. Whiskers span the lowest and the highest repetition.",
               machine, *textwrap.wrap(" · ".join(versions), 135)]
-    parts += [f'<text class="note" x="20" y="{338 + 15 * n}">{escape(line)}</text>' for n, line in enumerate(footer)]
-    height = 339 + 15 * len(footer)
+    parts += [f'<text class="note" x="20" y="{26 + 2 * pitch + 15 * n}">{escape(line)}</text>' for n, line in enumerate(footer)]
+    height = 27 + 2 * pitch + 15 * len(footer)
     return "\n".join([
         f'<svg xmlns="http://www.w3.org/2000/svg" width="800" height="{height}" viewBox="0 0 800 {height}" role="img">',
         f"<title>goakt-cpp compared with other actor systems</title><style>{STYLE}</style>",
@@ -171,8 +229,11 @@ def chart(figures):
 def main():
     if sys.argv[1:] not in ([], ["--check"]):
         sys.exit(__doc__)
-    figures = load()
-    for name, text in {PAGE: page(figures), CHART: chart(figures)}.items():
+    figures, anchors = load()
+    compared = {name: row for name, row in figures.items() if len(row) > 1}
+    files = {PAGE: page(PAGE, results=results(compared), slower=slower(compared), alone=without_peer(figures, anchors), counts=counts(figures)),
+             GOALS: page(GOALS, goals=goals(figures)), CHART: chart(compared)}
+    for name, text in files.items():
         path = ROOT / name
         if "--check" not in sys.argv:
             path.write_text(text, "utf-8")
