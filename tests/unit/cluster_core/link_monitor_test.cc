@@ -38,8 +38,19 @@ class Network {
 
     void probe(const std::string& host, std::uint16_t port, Duration timeout,
                LinkMonitor::Done done) override {
-      if (network.reaches(name(), host[0], port)) return done({});
+      ++network.connections;
+      if (network.accepts(name(), host[0], port)) return done({});
       network.post(timeout, [done] { done(fail(ErrorCode::request_timeout)); });
+    }
+
+    void keep_alive(const std::vector<LinkNode>& others,
+                    Callback<std::set<std::string>> done) override {
+      std::set<std::string> ids;
+      for (const LinkNode& other : others)
+        if (network.has_traffic(name(), other.id[0], kMap) &&
+            network.has_traffic(name(), other.id[0], kRemoting))
+          ids.insert(other.id);
+      done(ids);
     }
 
     void ask(const std::string& address, std::string bytes, Duration timeout,
@@ -74,6 +85,9 @@ class Network {
         if (is_muted || (!other.is_muted && (!network.reaches(name(), other.name(), kGossip) ||
                                              !network.reaches(other.name(), name(), kGossip))))
           result.silent.push_back(other.self.id);
+        if (!is_muted && !other.is_muted && network.has_traffic(name(), other.name(), kGossip) &&
+            network.has_traffic(other.name(), name(), kGossip))
+          result.responders.insert(other.self.id);
       }
       return result;
     }
@@ -87,24 +101,25 @@ class Network {
     std::optional<LinkMonitor> monitor;
   };
 
-  explicit Network(int size, SplitBrainStrategy strategy = {}, std::size_t quorum = 1) {
+  explicit Network(int size, SplitBrainStrategy strategy = {}, std::size_t quorum = 1,
+                   Duration stagger = 730ms) {
     for (int i = 0; i < size; ++i) {
       const std::string id(1, static_cast<char>('a' + i));
       Node& node = nodes.emplace_back(*this, LinkNode{id, i, id, kGossip, kMap, kRemoting});
       node.monitor.emplace(
           clock_, std::bind_front(&Network::post, this), node,
           LinkMonitorOptions{node.self, strategy, quorum, [&node] { return node.view(); }});
-      run_for(730ms);  // The rounds of the nodes do not coincide.
+      run_for(stagger);  // The rounds of the nodes do not coincide.
     }
   }
 
-  Node& operator[](char name) { return nodes.at(static_cast<std::size_t>(name - 'a')); }
+  Node& operator[](char name) { return nodes.at(static_cast<unsigned char>(name - 'a')); }
 
   void close(std::string_view senders, std::string_view receivers,
              const std::vector<std::uint16_t>& ports = {kGossip, kMap, kRemoting}) {
     for (const char from : senders)
       for (const char to : receivers)
-        for (const std::uint16_t port : ports) closed.insert({from, to, port});
+        for (const std::uint16_t port : ports) closed.try_emplace({from, to, port}, clock_.now());
   }
 
   void cut(std::string_view some, std::string_view others) {
@@ -114,6 +129,16 @@ class Network {
 
   bool reaches(char from, char to, std::uint16_t port) const {
     return !closed.contains({from, to, port});
+  }
+
+  bool accepts(char from, char to, std::uint16_t port) const {
+    return reaches(from, to, port) && !refuses_new.contains({to, port});
+  }
+
+  // The end of the traffic is noticed as late as it can be.
+  bool has_traffic(char from, char to, std::uint16_t port) const {
+    const auto since = closed.find({from, to, port});
+    return since == closed.end() || clock_.now() - since->second < kLinkInterval;
   }
 
   void post(Duration delay, std::function<void()> task) {
@@ -158,7 +183,11 @@ class Network {
   std::multimap<TimePoint, std::function<void()>> tasks_;
 
  public:
-  std::set<std::tuple<char, char, std::uint16_t>> closed;
+  // With the time at which they were closed.
+  std::map<std::tuple<char, char, std::uint16_t>, TimePoint> closed;
+  // The ports at which only the connections that are open work.
+  std::set<std::pair<char, std::uint16_t>> refuses_new;
+  int connections = 0;
   int requests = 0;
   std::deque<Node> nodes;
 };
@@ -169,6 +198,24 @@ TEST_CASE("members with working links exchange no reports") {
   Network network(5);
   CHECK(network.muted_after(24s) == "");
   CHECK(network.requests == 0);
+}
+
+TEST_CASE("the connections that a member opens do not grow with the number of members") {
+  for (const int size : {10, 100}) {
+    CAPTURE(size);
+    Network network(size, {}, 1, 10ms);
+    network.run_for(kLinkInterval);
+    network.connections = 0;
+    network.run_for(2 * kLinkInterval);
+    // Each member probes the three ports of one other in each round.
+    CHECK(network.connections == 2 * 3 * size);
+  }
+}
+
+TEST_CASE("a port that refuses only new connections is found") {
+  Network network(5);
+  network.refuses_new.insert({'b', kRemoting});
+  CHECK(network.muted_after(kIsolationTime + 3 * kLinkInterval) == "b");
 }
 
 TEST_CASE("only the member with a closed port isolates itself, and it returns after the heal") {
@@ -210,8 +257,8 @@ TEST_CASE("whatever links break, the remaining members are fully connected") {
     }
     const std::string muted = network.muted_after(kIsolationTime);
     CHECK(muted.size() <= 3);
-    for (const auto& [from, to, port] : network.closed)
-      CHECK((network[from].is_muted || network[to].is_muted));
+    for (const auto& [link, since] : network.closed)
+      CHECK((network[std::get<0>(link)].is_muted || network[std::get<1>(link)].is_muted));
   }
 }
 
@@ -274,7 +321,7 @@ TEST_CASE("a member that has just failed keeps no new node from joining") {
   Network network(4);
   network['d'].is_member = false;
   network.cut("c", "abd");
-  network.run_for(2 * kLinkInterval);
+  network.run_for(3 * kLinkInterval);
   CHECK(network.join('d', 'a') == "");
 }
 

@@ -1,5 +1,6 @@
 #include "goakt/cluster/members/link_monitor.h"
 
+#include "goakt/base/hash.h"
 #include "goakt/base/limits.h"
 #include "goakt/cluster/timing.h"
 
@@ -196,12 +197,16 @@ bool LinkMonitor::is_recent(const Heard& heard) const {
 coro::Task<> LinkMonitor::probe_members() {
   std::vector<LinkNode> nodes;
   if (isolation_.empty() && !options_.view().has_go_members) nodes = peers();
+  const std::set<std::string> working = co_await find_working(nodes);
+  // A request that waits for its connection would deliver an outdated report later.
+  std::vector<std::string> reached;
+  for (const LinkNode& node : nodes)
+    if (working.contains(node.id)) reached.push_back(node.gossip_address());
+  std::erase_if(nodes, [&](const LinkNode& node) { return working.contains(node.id); });
   std::vector<coro::Pending<Probe>> probes;
   for (const LinkNode& node : nodes)
     probes.push_back(strand_->spawn(probe(node, kLinkProbeTimeout)));
   BrokenLinks broken;
-  // A request that waits for its connection would deliver an outdated report later.
-  std::vector<std::string> reached;
   for (std::size_t i = 0; i < nodes.size(); ++i) {
     auto& pending = probes[i];
     const Probe probed = co_await pending;
@@ -213,6 +218,19 @@ coro::Task<> LinkMonitor::probe_members() {
   // A member that nobody can reach notices only that its heartbeats get no responses.
   if (!known_broken().empty() || !options_.view().silent.empty())
     for (std::string& address : reached) strand_->start(exchange_reports(std::move(address)));
+}
+
+coro::Task<std::set<std::string>> LinkMonitor::find_working(const std::vector<LinkNode>& nodes) {
+  auto traffic = strand_->call<std::set<std::string>>(
+      std::bind_front(&Transport::keep_alive, &transport_, nodes));
+  Result<std::set<std::string>> working = co_await traffic;
+  // A firewall may refuse new connections and let open ones pass. So the nodes are also probed in
+  // turn, and all of them while a link is known to be broken.
+  if (!working || nodes.empty() || !known_broken().empty()) co_return std::set<std::string>();
+  working->erase(nodes[(stable_hash(options_.self.id) + round_) % nodes.size()].id);
+  const LinkView view = options_.view();
+  std::erase_if(*working, [&](const std::string& id) { return !view.responders.contains(id); });
+  co_return *std::move(working);
 }
 
 coro::Task<> LinkMonitor::exchange_reports(std::string address) {

@@ -29,6 +29,8 @@ struct LinkView {
   bool has_started = false;
   // The ids of the members that do not respond to the heartbeats of the split-brain resolver.
   std::vector<std::string> silent = {};
+  // The ids of those that have responded to one within kLinkInterval, through the ports of gossip.
+  std::set<std::string> responders = {};
 };
 
 struct LinkStatus {
@@ -56,7 +58,8 @@ struct LinkMonitorOptions {
 //
 // - A node joins another only after both have connected to all ports of each other, and likewise
 //   with the members of that node.
-// - Members probe each other's ports. Those that choose_isolated() names for several rounds stop
+// - Members probe each other's ports, unless these have recent traffic. Those that
+// choose_isolated() names for several rounds stop
 //   gossiping, until they pass that check again.
 //
 // It does neither beside GoAkt (Go) members. Thread-safe; only isolated_nodes() and close() may
@@ -74,6 +77,10 @@ class GOAKT_API LinkMonitor {
     // Opens a TCP connection and closes it. Fails with `unreachable` only if it is refused.
     virtual void probe(const std::string& host, std::uint16_t port, Duration timeout,
                        Done done) = 0;
+    // Keeps an idle connection to the ports of the map and of remoting of these nodes, until the
+    // next call. Returns the ids of those for which both have had traffic within kLinkInterval.
+    virtual void keep_alive(const std::vector<LinkNode>& nodes,
+                            Callback<std::set<std::string>> done) = 0;
     // Passes the bytes to on_request() of the monitor at the address.
     virtual void ask(const std::string& address, std::string bytes, Duration timeout,
                      std::function<void(Result<Response>)> done) = 0;
@@ -130,6 +137,8 @@ class GOAKT_API LinkMonitor {
 
   // -- As a member.
   coro::Task<> probe_members();
+  // Returns the ids of the nodes whose links need no probe in this round.
+  coro::Task<std::set<std::string>> find_working(const std::vector<LinkNode>& nodes);
   coro::Task<> exchange_reports(std::string address);
   // Returns this node and those that have reported recently, and therefore are alive.
   std::vector<LinkNode> reporters() const;

@@ -218,6 +218,15 @@ SplitBrainStatus SplitBrainResolver::status() {
   return current_status();
 }
 
+std::set<std::string> SplitBrainResolver::responders(Duration within) {
+  const auto inside = strand_->enter();
+  const TimePoint limit = clock_.now() - within;
+  std::set<std::string> ids;
+  for (const Voter& voter : voters_)
+    if (voter.has_resolver && voter.contact > limit) ids.insert(voter.process.id);
+  return ids;
+}
+
 Status SplitBrainResolver::check() {
   if (state_ == ResolverState::active || state_ == ResolverState::off) return {};
   return unexpected(not_active(status()));

@@ -132,6 +132,9 @@ class GOAKT_API SplitBrainResolver {
   std::vector<std::string> down_unreachable();
 
   SplitBrainStatus status();
+  // Returns the ids of the members that have responded to a heartbeat that was sent within that
+  // time.
+  std::set<std::string> responders(Duration within);
   // Fails with cluster_quorum unless this node may run actors and use the store. Cheap.
   [[nodiscard]] Status check();
 

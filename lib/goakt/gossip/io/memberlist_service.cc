@@ -27,6 +27,7 @@ namespace {
 
 // If a timer fires later than this, the process was probably suspended.
 constexpr auto kSuspended = 200ms;
+constexpr auto kKeepAliveInterval = 1s;
 
 }  // namespace
 
@@ -55,6 +56,8 @@ class MemberlistService::Impl {
   }
 
   GossipStats stats();
+  void keep_alive(std::set<net::Endpoint> addresses,
+                  std::function<void(std::set<net::Endpoint>)> done);
 
   // Runs the task on the loop's thread and waits for it. Returns false, without running it, if the
   // service has stopped.
@@ -123,6 +126,8 @@ class MemberlistService::Impl {
   NetTransport transport_{loops_, options_, [this] { execute_outputs(); }};
   std::optional<net::Timer> timer_;
   std::optional<ConnectionWatch> connections_;
+  // Those of keep_alive(), by their addresses as text.
+  std::optional<ConnectionWatch> kept_alive_;
 };
 
 Status MemberlistService::Impl::start(Config config) {
@@ -141,11 +146,16 @@ Status MemberlistService::Impl::open(Config config) {
   memberlist_.emplace(std::move(config), delegate_, Rng::entropy());
   transport_.attach(*memberlist_);
   timer_.emplace(loop());
+  net::ConnectOptions idle{.tls = options_.client_tls};
   if (options_.observed_at)
-    connections_.emplace(loop(), options_.client_tls, [this](const std::string& member) {
+    connections_.emplace(loop(), idle, [this](const std::string& member) {
       memberlist_->connection_lost(NetTransport::now(), member);
       execute_outputs();
     });
+  idle.connection.keep_alive = kKeepAliveInterval;
+  // The kernel checks this when the second keepalive is due.
+  idle.connection.delivery_timeout = Duration(kKeepAliveInterval) * 3 / 2;
+  kept_alive_.emplace(loop(), idle, [](const std::string&) {});
   memberlist_->start(NetTransport::now());
   execute_outputs();
   return {};
@@ -160,6 +170,7 @@ void MemberlistService::Impl::stop() {
     }
     timer_.reset();
     connections_.reset();
+    kept_alive_.reset();
     transport_.close();
   });
   loops_.stop();
@@ -193,6 +204,20 @@ GossipStats MemberlistService::Impl::stats() {
   std::sort(stats.members.begin(), stats.members.end(),
             [](const MemberStatus& a, const MemberStatus& b) { return a.name < b.name; });
   return stats;
+}
+
+void MemberlistService::Impl::keep_alive(std::set<net::Endpoint> addresses,
+                                         std::function<void(std::set<net::Endpoint>)> done) {
+  loop().post([this, addresses = std::move(addresses), done = std::move(done)] {
+    if (!kept_alive_) return;
+    std::map<std::string, net::Endpoint> by_text;
+    for (const net::Endpoint& address : addresses) by_text.emplace(address.to_string(), address);
+    kept_alive_->set_members(by_text);
+    std::set<net::Endpoint> open;
+    for (const auto& [text, address] : by_text)
+      if (kept_alive_->is_connected(text)) open.insert(address);
+    done(std::move(open));
+  });
 }
 
 void MemberlistService::Impl::execute_outputs() {
@@ -373,6 +398,11 @@ void MemberlistService::mute(bool is_muted) {
 void MemberlistService::try_connect(const net::Endpoint& to, Duration timeout,
                                     std::function<void(Status)> done) {
   net::try_connect(impl_->loop(), to, timeout, std::move(done));
+}
+
+void MemberlistService::keep_alive(std::set<net::Endpoint> addresses,
+                                   std::function<void(std::set<net::Endpoint>)> done) {
+  impl_->keep_alive(std::move(addresses), std::move(done));
 }
 
 std::vector<MemberInfo> MemberlistService::members() const {

@@ -11,6 +11,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -74,6 +75,11 @@ class GOAKT_API MemberlistService {
 
   // Calls net::try_connect on the service's thread, which busy actors cannot delay.
   void try_connect(const net::Endpoint& to, Duration timeout, std::function<void(Status)> done);
+  // Keeps an idle connection to each of these addresses until the next call, and passes those to
+  // `done` whose connection is open. The kernels exchange a keepalive every second, and a
+  // connection ends after two seconds of silence.
+  void keep_alive(std::set<net::Endpoint> addresses,
+                  std::function<void(std::set<net::Endpoint>)> done);
 
   // Stops without notifying other members, which will detect a failure. Pending calls end with an
   // error. Must not be called on the service's thread.

@@ -6,6 +6,7 @@
 #include "goakt/cluster/members/io/internal/link_service.h"
 #include "goakt/cluster/members/io/internal/resolver_link.h"
 #include "goakt/cluster/members/io/internal/seed_search.h"
+#include "goakt/cluster/timing.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/dmap/member_record.h"
 #include "goakt/gossip/io/addresses.h"
@@ -302,8 +303,10 @@ void Membership::Impl::on_request(const gossip::UserRequest& request) {
 
 LinkView Membership::Impl::link_view() const {
   const SplitBrainStatus split = options_.resolver->status();
+  LinkView view{.silent = split.unreachable,
+                .responders = options_.resolver->responders(kLinkInterval)};
   MutexLock lock(mutex_);
-  LinkView view{.has_started = has_searched_, .silent = split.unreachable};
+  view.has_started = has_searched_;
   for (const auto& [id, record, node] : present_) {
     if (id == id_ || !node) continue;
     if (node->goaktd)

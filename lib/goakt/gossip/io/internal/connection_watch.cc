@@ -12,12 +12,6 @@ namespace {
 constexpr Duration kFirstRetry = std::chrono::milliseconds(250);
 constexpr Duration kMaxRetry = std::chrono::seconds(30);
 
-net::ConnectOptions with_tls(std::shared_ptr<net::TlsContext> tls) {
-  net::ConnectOptions options;
-  options.tls = std::move(tls);
-  return options;
-}
-
 }  // namespace
 
 class ConnectionWatch::Peer final : public net::ConnectionHandler,
@@ -28,11 +22,14 @@ class ConnectionWatch::Peer final : public net::ConnectionHandler,
 
   const net::Endpoint& address() const { return address_; }
 
+  bool is_connected() const { return is_connected_; }
+
   void connect() {
     connecting_ = net::connect(watch_.loop_, address_, watch_.options_,
                                [this](Result<net::Connection> connection) {
                                  if (!connection) return lost();
                                  retry_ = kFirstRetry;
+                                 is_connected_ = true;
                                  connection_ = *std::move(connection);
                                  connection_.start(shared_from_this());
                                });
@@ -51,6 +48,7 @@ class ConnectionWatch::Peer final : public net::ConnectionHandler,
 
  private:
   void lost() {
+    is_connected_ = false;
     timer_.start(retry_, [this] { connect(); });
     retry_ = std::min(2 * retry_, kMaxRetry);
     const auto alive = shared_from_this();  // stop() may be called now
@@ -60,15 +58,15 @@ class ConnectionWatch::Peer final : public net::ConnectionHandler,
   const ConnectionWatch& watch_;
   const std::string member_;
   const net::Endpoint address_;
+  bool is_connected_ = false;
   Duration retry_ = kFirstRetry;
   net::Timer timer_;
   net::Connecting connecting_;
   net::Connection connection_;
 };
 
-ConnectionWatch::ConnectionWatch(const net::Loop& loop, std::shared_ptr<net::TlsContext> tls,
-                                 OnLost on_lost)
-    : loop_(loop), options_(with_tls(std::move(tls))), on_lost_(std::move(on_lost)) {}
+ConnectionWatch::ConnectionWatch(const net::Loop& loop, net::ConnectOptions options, OnLost on_lost)
+    : loop_(loop), options_(std::move(options)), on_lost_(std::move(on_lost)) {}
 
 ConnectionWatch::~ConnectionWatch() {
   set_members({});
@@ -87,6 +85,11 @@ void ConnectionWatch::set_members(const std::map<std::string, net::Endpoint>& me
     peers_.emplace(name, peer);
     peer->connect();
   }
+}
+
+bool ConnectionWatch::is_connected(const std::string& member) const {
+  const auto peer = peers_.find(member);
+  return peer != peers_.end() && peer->second->is_connected();
 }
 
 }  // namespace goakt::gossip

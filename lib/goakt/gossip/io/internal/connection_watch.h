@@ -3,7 +3,6 @@
 #include "goakt/net/connect.h"
 #include "goakt/net/endpoint.h"
 #include "goakt/net/loop.h"
-#include "goakt/net/tls.h"
 
 #include <functional>
 #include <map>
@@ -19,12 +18,14 @@ class ConnectionWatch {
   using OnLost = std::function<void(const std::string& member)>;
 
   // `on_lost` may call set_members().
-  ConnectionWatch(const net::Loop& loop, std::shared_ptr<net::TlsContext> tls, OnLost on_lost);
+  ConnectionWatch(const net::Loop& loop, net::ConnectOptions options, OnLost on_lost);
   ~ConnectionWatch();
   ConnectionWatch(const ConnectionWatch&) = delete;
   ConnectionWatch& operator=(const ConnectionWatch&) = delete;
 
   void set_members(const std::map<std::string, net::Endpoint>& members);
+  // Returns false unless the connection to that member is open.
+  bool is_connected(const std::string& member) const;
 
  private:
   class Peer;

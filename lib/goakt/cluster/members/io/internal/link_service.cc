@@ -3,6 +3,8 @@
 #include "goakt/gossip/stream_sessions.h"
 #include "goakt/net/connect.h"
 
+#include <algorithm>
+#include <map>
 #include <utility>
 
 namespace goakt::cluster {
@@ -21,6 +23,27 @@ void LinkService::probe(const std::string& host, std::uint16_t port, Duration ti
   service_.try_connect(*endpoint, timeout, [done = std::move(done)](Status reached) {
     if (reached || net::is_refused(reached.error())) return done(std::move(reached));
     done(fail(ErrorCode::request_timeout));
+  });
+}
+
+void LinkService::keep_alive(const std::vector<LinkNode>& nodes,
+                             Callback<std::set<std::string>> done) {
+  std::map<std::string, std::set<net::Endpoint>> ports;
+  std::set<net::Endpoint> all;
+  for (const LinkNode& node : nodes) {
+    const auto map = net::Endpoint::parse(node.host, node.map_port);
+    const auto remoting = net::Endpoint::parse(node.host, node.remoting_port);
+    if (!map || !remoting) continue;
+    ports[node.id] = {*map, *remoting};
+    all.insert({*map, *remoting});
+  }
+  service_.keep_alive(std::move(all), [ports = std::move(ports), done = std::move(done)](
+                                          const std::set<net::Endpoint>& open) {
+    std::set<std::string> ids;
+    for (const auto& [id, both] : ports)
+      if (std::ranges::all_of(both, [&](const net::Endpoint& one) { return open.contains(one); }))
+        ids.insert(id);
+    done(std::move(ids));
   });
 }
 

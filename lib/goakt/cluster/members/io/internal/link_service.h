@@ -5,7 +5,9 @@
 #include "goakt/gossip/io/memberlist_service.h"
 
 #include <functional>
+#include <set>
 #include <string>
+#include <vector>
 
 namespace goakt::cluster {
 
@@ -25,6 +27,8 @@ class LinkService final : private LinkMonitor::Transport {
  private:
   void probe(const std::string& host, std::uint16_t port, Duration timeout,
              LinkMonitor::Done done) override;
+  void keep_alive(const std::vector<LinkNode>& nodes,
+                  Callback<std::set<std::string>> done) override;
   void ask(const std::string& address, std::string bytes, Duration timeout,
            std::function<void(Result<LinkMonitor::Response>)> done) override;
   void join(const std::string& address, LinkMonitor::Done done) override;
