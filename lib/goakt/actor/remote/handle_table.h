@@ -13,6 +13,7 @@
 #include <functional>
 #include <string>
 #include <unordered_map>
+#include <vector>
 
 namespace goakt {
 
@@ -21,15 +22,15 @@ namespace goakt {
 // Handles have no reference counts, so the table cannot know which of them are still held. Above
 // its capacity, it evicts those that are unused and not pinned (RemoteAccess::pin), with the
 // second-chance algorithm. An evicted handle behaves like that of an actor that has stopped, and
-// its key gets a new handle. Handles outlive the table. Thread-safe.
+// its key gets a new handle. Handles outlive the table. Thread-safe; the users of different keys
+// rarely share a lock.
 class GOAKT_API HandleTable {
  public:
   // A handle stays valid for at least this time after its last use, so that a flood of other keys
   // does not take it from a handler or from a message in a mailbox. The table grows instead.
   static constexpr Duration kMinIdleTime = std::chrono::seconds(10);
 
-  HandleTable(const RemoteAccess& runtime, std::size_t capacity)
-      : runtime_(runtime), capacity_(capacity) {}
+  HandleTable(const RemoteAccess& runtime, std::size_t capacity);
 
   // Returns the handle for `key`. If there is none, calls `make`, which must not use the table.
   // Errors: invalid_argument if the table is far above its capacity, and those of `make` and of
@@ -39,19 +40,24 @@ class GOAKT_API HandleTable {
 
  private:
   struct Candidate {
-    // Points into `handles_`.
+    // Points into `Shard::handles`.
     const std::string* key;
     TimePoint queued;
   };
 
-  void evict(TimePoint now) GOAKT_REQUIRES(mutex_);
+  // Each has an equal part of the capacity.
+  struct alignas(64) Shard {
+    Mutex mutex;
+    std::unordered_map<std::string, Pid> handles GOAKT_GUARDED_BY(mutex);
+    // All handles, in the order in which they are considered for eviction.
+    std::deque<Candidate> queue GOAKT_GUARDED_BY(mutex);
+  };
+
+  void evict(Shard& shard, TimePoint now) GOAKT_REQUIRES(shard.mutex);
 
   const RemoteAccess runtime_;
-  const std::size_t capacity_;
-  Mutex mutex_;
-  std::unordered_map<std::string, Pid> handles_ GOAKT_GUARDED_BY(mutex_);
-  // All handles, in the order in which they are considered for eviction.
-  std::deque<Candidate> queue_ GOAKT_GUARDED_BY(mutex_);
+  std::vector<Shard> shards_;
+  const std::size_t shard_capacity_;
 };
 
 }  // namespace goakt
