@@ -435,12 +435,12 @@ void ClusterServices::update_status() {
   for (GrainKindMetric& kind : grains.metrics())
     if (cluster::has_role(self_.roles, grains.options_of(kind.kind)->actor.role))
       kinds.push_back(std::move(kind.kind));
-  std::vector<std::uint32_t> handlers = digests_of_handlers(grains, kinds);
   const state::Client* const database = state_client(system_);
   const bool lacks_database = database != nullptr && !database->is_available();
   placement_->states()->change_own([&](cluster::MemberStatus& status) {
+    // The handlers of a kind never change.
+    if (kinds != status.grain_kinds) status.grain_handlers = digests_of_handlers(grains, kinds);
     status.grain_kinds = std::move(kinds);
-    status.grain_handlers = std::move(handlers);
     status.lacks_database = lacks_database;
     status.is_overloaded = grains.is_overloaded();
   });
