@@ -163,7 +163,7 @@ class Phase:
 
 def is_harmless(retry, service):
     """A node that stops can close an idle connection just as a request is sent, but it must respond to each call that it has begun."""
-    # Nodes cache locations for a few seconds, so a call can still meet the crash of the previous phase.
+    # Nodes cache locations until they notice a failure, so a call can still meet the crash of the previous phase.
     if retry.status == 503 and f"connect to {service.killed}: Connection refused" in retry.detail:
         return True
     return retry.slot == service.stopping and (retry.status in (NOT_SENT, 503) or retry.problem == "not applied")

@@ -3,19 +3,22 @@ import concurrent.futures
 import contextlib
 import signal
 import threading
+import time
 
 import pytest
 
 from support import build
-from support.admin import create_actor, request
+from support.admin import create_actor, metric, request
 from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, three_nodes, wait_for_members
 from support.etcd import SHORT_LEASE, Etcd
 from support.map_client import MapClient
-from support.waiting import eventually
+from support.waiting import DEADLINE, eventually
 
 PLUGIN = f"--plugin={build.plugin('grain_plugin')}"
 BACKEND = "--cluster.roles=backend"
 FLAGS = (PLUGIN, "--remoting.insecure=true", *PATIENT_MAP)
+# With the map, a cached address counts as confirmed for this time.
+CONFIRMATION_SECONDS = 5
 
 
 class Caller:
@@ -99,6 +102,31 @@ def test_a_grain_has_one_activation_where_its_kind_says(folder, store):
         eventually("the idle grain is deactivated", lambda: activations(nodes[1], "brief/1", "deactivated"))
         eventually("the records are removed", lambda: not has_record("brief/1") and not has_record("backend/broken"))
         assert has_record("counter/1")
+
+
+def test_a_grain_that_is_called_rarely_costs_no_lookup(folder):
+    with cluster_with("map", folder) as (cluster, has_record), three_nodes(cluster) as nodes:
+        owner, caller = Caller(nodes[0]), Caller(nodes[1])
+        grains = [f"counter/{number}" for number in range(40)]
+        for grain in (*grains, "brief/1"):
+            owner.ask(grain)
+            caller.ask(grain)
+
+        def reads():
+            return metric(nodes[1], 'goakt_store_request_seconds_count{operation="get"}')
+
+        def reads_of_late_calls(tells):
+            time.sleep(CONFIRMATION_SECONDS)
+            before = reads()
+            assert {caller.ask(grain, tells=tells)["node"] for grain in grains} == {f"127.0.0.1:{cluster.remoting[0]}"}
+            return reads() - before
+        # The node also reads sessions and its own records. After a slow response, it looks the grains up once more.
+        for tells in (0, 1):
+            eventually("the calls read no records", lambda tells=tells: reads_of_late_calls(tells) < len(grains) / 2, 3 * DEADLINE)
+
+        # Its former node returns the ask, so the grain is placed as if the caller had never known it.
+        eventually("the idle grain has no record", lambda: not has_record("brief/1"))
+        assert caller.port("brief/1") == cluster.remoting[1]
 
 
 @pytest.mark.parametrize("store", ["map", "etcd"])

@@ -82,8 +82,9 @@ inline constexpr std::size_t kSettledReads = 32;
 // A comparison of all records pauses after this many records, so that claims and lookups continue.
 inline constexpr std::size_t kComparisonsPerStep = 100'000;
 
-// The lifetime of a cached name if the store has no watch, and if it has one. Moves are announced
-// by their source and not by the store, and an announcement can be lost.
+// For how long a cached name, or the session of its owner, counts as confirmed if the store has no
+// watch, and if it has one. Moves are announced by their source and not by the store, and an
+// announcement can be lost.
 inline constexpr Duration kCacheTime = std::chrono::seconds(5);
 inline constexpr Duration kWatchedCacheTime = std::chrono::minutes(10);
 
@@ -100,7 +101,8 @@ inline constexpr Duration kMinLookupInterval = std::chrono::milliseconds(2);
 inline constexpr Duration kMaxLookupInterval = std::chrono::milliseconds(100);
 // The interval for an actor that is starting on this node, which is awaited without a limit.
 inline constexpr Duration kStartingActorInterval = std::chrono::milliseconds(10);
-// A cached address is used without a confirmation if its node does not respond within this time.
+// For the node of a cached address to confirm it. After that, a recent address is used anyway, and
+// an older one is looked up in the store.
 inline constexpr Duration kCacheConfirmationTimeout = std::chrono::milliseconds(500);
 // Messages that were sent longer ago are assumed to have arrived, so their route can be evicted.
 inline constexpr Duration kMaxTravelTime = std::chrono::seconds(20);
@@ -229,7 +231,7 @@ static_assert(kMoveSettleTime > kExampleTimes.ttl + kMoveSettleInterval);
 static_assert(kMoveSettleTime + 2 * kMoveQuestionTimeout < kDelegationTimeout);
 // A node stops when it has forwarded no message for this time.
 inline constexpr Duration kForwardingQuietPeriod = std::chrono::milliseconds(500);
-// How long it waits for such a period. Other nodes no longer have its names in their caches then.
+// How long it waits for such a period. Other nodes no longer count its names as confirmed then.
 inline constexpr Duration kForwardingTimeout = std::chrono::seconds(6);
 static_assert(kForwardingTimeout > kCacheTime);
 

@@ -11,6 +11,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <utility>
 #include <vector>
 
@@ -23,6 +24,13 @@ using Found = std::function<void(Result<Address>)>;
 // Another datacenter does not report that an actor has stopped or moved.
 constexpr std::chrono::seconds kMaxCacheAge{5};
 constexpr std::size_t kCachedNames = 65'536;
+
+struct FoundElsewhere {
+  Address address;
+  TimePoint resolved_at;
+  // How often the datacenters had changed.
+  std::uint64_t changes = 0;
+};
 
 // Combines the results of several datacenters: the first actor, or else an error. Thread-safe.
 class FirstFound {
@@ -137,17 +145,16 @@ class ActorFinder final : public cluster::OtherClusters,
   void remember(const std::string& name, const Result<Address>& found, std::uint64_t changes) {
     MutexLock lock(mutex_);
     if (!found) return cache_.erase(name);
-    cache_.insert(name, {.address = *found,
-                         .owner = {},
-                         .resolved_at = SystemClock::instance().now(),
-                         .changes = changes});
+    cache_.insert(
+        name,
+        {.address = *found, .resolved_at = SystemClock::instance().now(), .changes = changes});
   }
 
   const std::shared_ptr<const Datacenters> datacenters_;
   const std::weak_ptr<remoting::Client> client_;
   const Duration timeout_;
   Mutex mutex_;
-  cluster::NameCache cache_ GOAKT_GUARDED_BY(mutex_){kCachedNames};
+  cluster::NameCache<FoundElsewhere> cache_ GOAKT_GUARDED_BY(mutex_){kCachedNames};
   SilentDatacenters silent_ GOAKT_GUARDED_BY(mutex_);
 };
 

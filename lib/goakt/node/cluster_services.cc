@@ -31,7 +31,9 @@
 #include "goakt/node/internal/split_brain.h"
 #include "goakt/node/remoting.h"
 #include "goakt/plugin/hosting.h"
+#include "goakt/remoting/client.h"
 #include "goakt/state/client.h"
+#include "goakt/wire/member_requests.h"
 
 #include <algorithm>
 #include <chrono>
@@ -246,6 +248,17 @@ void ClusterServices::create_registry() {
   options.birthdate = birthdate_;
   options.check_restart = cluster::restart_check_of(quarantine_of(system_));
   options.take_over = environment_.take_over;
+  options.cache_size = static_cast<std::size_t>(settings_.number("cluster.name-cache-size"));
+  options.route_to = [client = environment_.client, self = options.node](const Address& address) {
+    if (address.host_port() == self.text()) return std::shared_ptr<RemoteRoute>();
+    return client->remote_actor(address).value_or(RemoteActor()).route;
+  };
+  options.has_actor = [client = environment_.client](const Address& actor, Callback<bool> done) {
+    client
+        ->call(wire::node_of(actor), wire::HasActor{std::string(actor.qualified_name())},
+               cluster::kCacheConfirmationTimeout)
+        .then(std::move(done));
+  };
   options.members = [members] {
     std::vector<NodeAddress> nodes;
     for (const NodeMeta& peer : members->peers())

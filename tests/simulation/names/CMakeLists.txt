@@ -26,8 +26,8 @@ goakt_planted_fault(deleted-record-ignored cluster/names/registry.cc
   "claims_.suspect(*name)" "void()")
 goakt_planted_fault(removal-ignored cluster/names/registry.cc
   "name_in_key(key)" "std::optional<std::string>()")
-goakt_planted_fault(cached-for-ever cluster/names/lookup.cc
-  "!is_fresh(found->resolved_at)" "false")
+goakt_planted_fault(cached-for-ever cluster/names/address_cache.cc
+  "now < entry->confirmed_until" "true")
 goakt_planted_fault(missing-in-new-store cluster/names/lookup.cc
   "was_open && held == session" "true")
 goakt_planted_fault(renewal-ignores-key cluster/store/io/etcd_store.cc

@@ -28,7 +28,7 @@ class Node final : public Machine {
     Duration ttl = std::chrono::seconds(10);
     std::vector<MachineId> seeds = {};
     std::uint64_t random_seed = 0;
-    // The store reports changes. Otherwise cached names expire.
+    // The store reports changes. Otherwise cached names are read again after a while.
     bool can_watch = true;
     // The other members that are present.
     std::function<std::vector<MachineId>()> members;

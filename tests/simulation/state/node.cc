@@ -80,7 +80,7 @@ class Node::Directory final : public goakt::GrainDirectory {
       done(Owner(goakt::RemoteActor{goakt::Address(), std::make_shared<Route>(node_, actor)}));
   }
 
-  Owner cached(const goakt::GrainId&) override { return {}; }
+  goakt::CachedActor cached(const goakt::GrainId&) override { return {}; }
 
   void forget(const goakt::GrainId&) override {}
 

@@ -407,8 +407,9 @@ TEST_CASE(
 
 // Has the grains on another node as soon as the test says so.
 struct FakeCluster final : GrainDirectory, RemoteRoute, std::enable_shared_from_this<FakeCluster> {
-  std::optional<RemoteActor> cached(const GrainId&) override {
-    return is_cached ? elsewhere() : std::nullopt;
+  CachedActor cached(const GrainId&) override {
+    if (!is_cached) return {};
+    return {std::make_shared<const RemoteActor>(*elsewhere()), is_confirmed};
   }
 
   void forget(const GrainId&) override {}
@@ -438,7 +439,8 @@ struct FakeCluster final : GrainDirectory, RemoteRoute, std::enable_shared_from_
   void command(const Address&, RemoteCommand, Duration, std::function<void(Status)>) override {}
 
   Owner elsewhere() {
-    return RemoteActor{must(Address::parse("goakt://test@10.0.0.1:1/a")), shared_from_this()};
+    return RemoteActor{must(Address::parse("goakt://test@10.0.0.1:1/GoAktGrain.speaker/a")),
+                       shared_from_this()};
   }
 
   void answer(Result<Owner> owner) {
@@ -447,6 +449,7 @@ struct FakeCluster final : GrainDirectory, RemoteRoute, std::enable_shared_from_
   }
 
   bool is_cached = false;
+  bool is_confirmed = true;
   std::vector<std::function<void(Result<Owner>)>> lookups;
   Journal seen;
 };

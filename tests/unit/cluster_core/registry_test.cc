@@ -37,6 +37,7 @@ class Link final : public Store {
 
   void get(std::string key, Callback<std::optional<StoreEntry>> done) override {
     ++reads;
+    if (name_in_key(key)) ++record_reads;
     if (rival && rival->key == key) return done(rival);
     if (holds_reads && key.starts_with("actors::"))
       return held_reads.push_back([=, this] { store_.get(key, done); });
@@ -96,6 +97,7 @@ class Link final : public Store {
   bool loses_replacements = false;
   bool can_watch = true;
   int reads = 0;
+  int record_reads = 0;
   // Reads of records reach the store only when their function is called.
   bool holds_reads = false;
   std::vector<std::function<void()>> held_reads;
@@ -136,6 +138,7 @@ struct World {
   // For the options of all nodes.
   RestartCheck check_restart = always_restart;
   decltype(RegistryOptions::take_over) take_over;
+  decltype(RegistryOptions::has_actor) has_actor;
 };
 
 // A node of the cluster. It records the events of its registry.
@@ -156,6 +159,7 @@ class Node {
     options.trusts_gossip = trusts_gossip;
     options.check_restart = world.check_restart;
     options.take_over = world.take_over;
+    options.has_actor = world.has_actor;
     options.on_deadline = [this](TimePoint time) { deadline = time; };
     options.on_suspended = [this] { events.push_back("suspended"); };
     options.on_resumed = [this] { events.push_back("resumed"); };
@@ -317,8 +321,17 @@ TEST_CASE("a resolved name is read from the store once") {
   CHECK_FALSE(b.registry->cached("x").has_value());
 }
 
-TEST_CASE("without a watch, resolved names expire") {
+TEST_CASE("without a watch, a name that its node does not confirm is read again") {
   World world;
+  SUBCASE("the node cannot be asked") {}
+  SUBCASE("the node denies it") {
+    world.has_actor = [](const Address&, const auto& done) { done(false); };
+  }
+  SUBCASE("the node does not respond") {
+    world.has_actor = [](const Address&, const auto& done) {
+      done(fail(ErrorCode::request_timeout));
+    };
+  }
   Node a(world, "10.0.0.1:1");
   Node b(world, "10.0.0.2:1", false);
   a.claim("x");
@@ -327,6 +340,79 @@ TEST_CASE("without a watch, resolved names expire") {
   CHECK(b.resolve("x") == "10.0.0.1:1");
   pass(world, 5s, {&a, &b});
   CHECK(b.resolve("x") == "actor_not_found");
+}
+
+TEST_CASE("without a watch, a second round of lookups after a minute reads no record") {
+  constexpr int kNames = 50;
+  World world;
+  int questions = 0;
+  world.has_actor = [&](const Address&, const auto& done) {
+    ++questions;
+    done(true);
+  };
+  Node a(world, "10.0.0.1:1");
+  Node b(world, "10.0.0.2:1", false);
+  const auto resolve_all = [&] {
+    for (int i = 0; i < kNames; ++i) REQUIRE(b.resolve(std::to_string(i)) == "10.0.0.1:1");
+  };
+  for (int i = 0; i < kNames; ++i) a.claim(std::to_string(i));
+  resolve_all();
+  b.link.reads = b.link.record_reads = 0;
+  pass(world, 60s, {&a, &b});
+  CHECK(b.link.reads <= 15);  // of the owner's session
+  b.link.reads = 0;
+
+  const CachedActor unconfirmed = b.registry->cache()->find("0");
+  CHECK(bool(unconfirmed.actor));
+  CHECK_FALSE(unconfirmed.is_confirmed);
+  resolve_all();
+  resolve_all();
+  CHECK(questions == kNames);
+  CHECK(b.link.reads == 0);
+  CHECK(b.link.record_reads == 0);
+}
+
+TEST_CASE("without a watch, cached names are used only while the session of their owner lasts") {
+  World world;
+  Node a(world, "10.0.0.1:1");
+  Node b(world, "10.0.0.2:1", false);
+  a.claim("x");
+  b.resolve("x");
+  const auto is_cached = [&] { return bool(b.registry->cache()->find("x").actor); };
+  pass(world, 20s, {&a, &b});
+  REQUIRE(is_cached());
+  SUBCASE("the session ends") {
+    pass(world, 15s, {&b});
+    CHECK_FALSE(is_cached());
+  }
+  SUBCASE("the session cannot be read for a while") {
+    b.link.state = Link::State::down;
+    pass(world, 5s, {&a, &b});
+    CHECK_FALSE(is_cached());
+    b.link.state = Link::State::up;
+    pass(world, 4s, {&a, &b});
+    CHECK(is_cached());
+  }
+  SUBCASE("a session without cached names is not read") {
+    b.registry->run(&Lookup::forget_name, "x");
+    b.link.reads = 0;
+    pass(world, 20s, {&a, &b});
+    CHECK(b.link.reads == 0);
+  }
+}
+
+TEST_CASE("an address that a node has reported is cached without a read if its session is known") {
+  World world;
+  Node a(world, "10.0.0.1:1");
+  Node b(world, "10.0.0.2:1");
+  for (const std::string name : {"x", "y"}) {
+    a.claim(name);
+    b.registry->run(&Lookup::remember, name, *Address::parse("goakt://sys@10.0.0.1:1/" + name));
+    CHECK(bool(b.registry->cache()->find(name).actor));
+  }
+  CHECK(b.link.record_reads == 1);
+  b.registry->forget_node("10.0.0.1:1");
+  CHECK_FALSE(bool(b.registry->cache()->find("y").actor));
 }
 
 TEST_CASE("the names of a node that has departed are not cached again while its session lasts") {

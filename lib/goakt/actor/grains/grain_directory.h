@@ -38,8 +38,8 @@ class GrainDirectory {
   GrainDirectory& operator=(const GrainDirectory&) = delete;
   virtual ~GrainDirectory() = default;
 
-  // Returns the grain if it is known to be on another node without asking the store.
-  virtual std::optional<RemoteActor> cached(const GrainId& id) = 0;
+  // Returns the grain if the cache has it on another node. Requires a valid id.
+  virtual CachedActor cached(const GrainId& id) = 0;
   virtual void forget(const GrainId& id) = 0;
 
   // Returns false if the state, the weight or a policy of this node keeps such grains from it.
@@ -47,7 +47,7 @@ class GrainDirectory {
 
   // Finds out whether a node has the grain, without activating it. In doubt, the result is false.
   virtual void is_active(const GrainId& id, std::function<void(bool)> done) {
-    done(cached(id).has_value());
+    done(cached(id).is_confirmed);
   }
 
   // Returns true if an active member with a newer version of the application has the kind and,

@@ -152,6 +152,10 @@ Duration Grains::activation_timeout(const GrainId& id) const {
 }
 
 Status Grains::route(const GrainId& id, Message message) {
+  return route(id, std::move(message), /*uses_cache=*/true);
+}
+
+Status Grains::route(const GrainId& id, Message message, bool uses_cache) {
   GrainDirectory* const directory = system_.ports.grains.get();
   if (Status valid = id.validate(); !valid)
     return reject(id, std::move(message), std::move(valid).error());
@@ -159,7 +163,7 @@ Status Grains::route(const GrainId& id, Message message) {
     return reject(id, std::move(message), Error(ErrorCode::grain_not_registered));
   const NonBlockingScope non_blocking;
   Shard& shard = shard_of(id);
-  for (bool may_be_cached = directory != nullptr;;) {
+  for (bool may_be_cached = uses_cache && directory != nullptr;;) {
     if (!system_.running())
       return reject(id, std::move(message), Error(ErrorCode::system_shutting_down));
     MutexLock lock(shard.mutex);
@@ -172,7 +176,8 @@ Status Grains::route(const GrainId& id, Message message) {
         return reject(id, std::move(message), std::move(sent).error());
     } else if (std::exchange(may_be_cached, false) && !actor && !shard.queues.contains(id)) {
       lock.unlock();
-      if (const auto owner = directory->cached(id))
+      const auto [owner, is_confirmed] = directory->cached(id);
+      if (is_confirmed)
         return route_or_dead_letter(system_, *owner->route, owner->address, message.release(),
                                     false);
     } else if (Status admitted = admit_lookup(system_, find_kind(id.kind()), message); !admitted) {

@@ -82,7 +82,10 @@ Pid RemoteAccess::find_starting(std::string_view name) const {
 Result<bool> RemoteAccess::has_actor(std::string_view name) const {
   // In the order in which an actor passes these states.
   if (find_starting(name)) return fail(ErrorCode::relocation_in_progress);
-  if (!find({}, name)) return false;
+  const auto slash = name.starts_with(GrainId::kPathPrefix) ? name.find('/') : name.npos;
+  const Pid actor =
+      slash == name.npos ? find({}, name) : find(name.substr(0, slash), name.substr(slash + 1));
+  if (!actor) return false;
   if (are_actors_paused()) return fail(ErrorCode::relocation_in_progress);
   return true;
 }

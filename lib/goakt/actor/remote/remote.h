@@ -12,6 +12,7 @@
 #include "goakt/base/result.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/message/envelope.h"
+#include "goakt/message/remote_actor.h"
 
 #include <chrono>
 #include <cstddef>
@@ -87,12 +88,6 @@ class RemoteRoute {
   // errors are logged.
   virtual void command(const Address& actor, RemoteCommand command, Duration timeout,
                        std::function<void(Status)> done) = 0;
-};
-
-// An actor on another node, and the route of its messages.
-struct RemoteActor {
-  Address address;
-  std::shared_ptr<RemoteRoute> route;
 };
 
 // Receives the reply to an ask that another node has sent. Handles one ask at a time.
@@ -172,9 +167,9 @@ class GOAKT_API RemoteAccess {
   // Returns the former handle of a top-level actor that has moved to another node (move.h), or an
   // empty one.
   Pid find_moved(std::string_view name) const;
-  // Returns true if the top-level actor of that name runs on this node, or waits here for the end
-  // of its move. Error: relocation_in_progress while it is starting or paused, because it may never
-  // handle a message here.
+  // Returns true if the top-level actor of that name, or the grain with that path, runs on this
+  // node, or waits here for the end of its move. Error: relocation_in_progress while it is starting
+  // or paused, because it may never handle a message here.
   [[nodiscard]] Result<bool> has_actor(std::string_view name) const;
 
   // Creates a handle to an actor on another node. Its messages go to `route`. Only a

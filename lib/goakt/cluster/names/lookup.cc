@@ -2,6 +2,7 @@
 
 #include "goakt/base/errors.h"
 #include "goakt/cluster/store/keys.h"
+#include "goakt/cluster/timing.h"
 #include "goakt/wire/grain_message.h"
 
 #include <algorithm>
@@ -9,17 +10,15 @@
 
 namespace goakt::cluster {
 
-Lookup::Lookup(coro::Strand& strand, Store& store, Session& session, const Claims& claims,
-               std::size_t cache_size, std::size_t max_lookups, bool trusts_gossip)
+Lookup::Lookup(coro::Strand& strand, Store& store, Session& session, Claims& claims,
+               AddressCache& cache, Options options)
     : strand_(strand),
       store_(store),
       session_(session),
       claims_(claims),
-      trusts_gossip_(trusts_gossip),
-      waiting_(Limit::name_lookups, max_lookups) {
-  constexpr std::size_t kShards = 32;
-  while (shards_.size() < kShards) shards_.push_back(std::make_unique<Shard>(cache_size / kShards));
-}
+      cache_(cache),
+      options_(std::move(options)),
+      waiting_(Limit::name_lookups, options_.max_lookups) {}
 
 coro::Task<Result<Address>> Lookup::resolve(std::string name) {
   if (auto own = claims_.address_of(name)) co_return *std::move(own);
@@ -35,16 +34,18 @@ coro::Task<Result<Address>> Lookup::resolve(std::string name) {
 coro::Task<> Lookup::serve(std::string name, Request& request) {
   while (!request.next.empty()) {
     coro::Waiters<Address> asked = std::exchange(request.next, {});
+    const std::optional<Address> confirmed = co_await confirm(name, request);
+    if (confirmed) {
+      asked.finish(strand_, *confirmed);
+      request.next.finish(strand_, *confirmed);
+      break;
+    }
     auto found = co_await find(name, request);
     Result<Address> result = fail(ErrorCode::internal);
     bool is_current = !request.is_outdated;
     if (found) {
       result = found->address;
-      Shard& shard = shard_of(name);
-      MutexLock lock(shard.mutex);
-      // A Go node passes a call back if it does not have the grain, and reports nothing.
-      if (is_current && !wire::is_go_grain(found->address))
-        shard.cache.insert(name, *std::move(found));
+      if (is_current) keep(name, *found);
     } else {
       // The actor may have started since the request was sent. Other errors end all calls.
       is_current = !found.error().is(ErrorCode::actor_not_found);
@@ -56,7 +57,23 @@ coro::Task<> Lookup::serve(std::string name, Request& request) {
   requests_.erase(name);
 }
 
-coro::Task<Result<NameCache::Entry>> Lookup::find(const std::string& name, Request& request) {
+coro::Task<std::optional<Address>> Lookup::confirm(const std::string& name, Request& request) {
+  const auto known = cache_.find(name).actor;
+  if (!known || !options_.has_actor || NodeAddress::of(known->address) == session_.id().node)
+    co_return std::nullopt;
+  request.is_outdated = false;
+  const TimePoint asked_at = strand_.now();
+  auto question = strand_.call<bool>(std::bind_front(options_.has_actor, known->address));
+  const Result<bool> has_actor = co_await question;
+  if (request.is_outdated || !has_actor.value_or(false)) {
+    cache_.erase(name);
+    co_return std::nullopt;
+  }
+  cache_.confirm(name, asked_at + cache_time());
+  co_return known->address;
+}
+
+coro::Task<Result<Lookup::Found>> Lookup::find(const std::string& name, Request& request) {
   for (;;) {
     request.is_outdated = false;
     const NodeSession session = session_.id();
@@ -72,11 +89,17 @@ coro::Task<Result<NameCache::Entry>> Lookup::find(const std::string& name, Reque
   }
 }
 
-coro::Task<Result<std::optional<NameCache::Entry>>> Lookup::read(const std::string& name,
-                                                                 Request& request) {
+coro::Task<Result<std::optional<Lookup::Found>>> Lookup::read(const std::string& name,
+                                                              Request& request) {
   GOAKT_CO_TRY(const auto entry, co_await store_.get(actor_key(name)));
   if (!entry) co_return std::nullopt;
-  auto record = ActorRecord::decode(claims_.corrected(name, entry->value));
+  co_return co_await examine(name, *entry, request);
+}
+
+coro::Task<Result<std::optional<Lookup::Found>>> Lookup::examine(const std::string& name,
+                                                                 const StoreEntry& entry,
+                                                                 Request& request) {
+  auto record = ActorRecord::decode(claims_.corrected(name, entry.value));
   if (!record) co_return std::nullopt;
   if (record->owner == session_.id()) {
     // The record is that of an actor that has left since the request, or of a failed claim.
@@ -86,9 +109,10 @@ coro::Task<Result<std::optional<NameCache::Entry>>> Lookup::read(const std::stri
     if (claims_.is_leaving(name) && record->relocatable)
       co_return fail(ErrorCode::relocation_in_progress);
   }
-  NameCache::Entry found{record->address, record->owner.to_string(), strand_.now()};
-  const auto live = live_.find(found.owner);
-  if (!record->owner.is_goaktd() || (live != live_.end() && is_fresh(live->second)))
+  Found found{record->address, record->owner, strand_.now()};
+  const auto owner = owners_.find(found.owner.to_string());
+  if (!record->owner.is_goaktd() ||
+      (owner != owners_.end() && found.read_at < owner->second->trusted_until.load()))
     co_return found;
   GOAKT_CO_TRY(const bool has_ended, co_await session_.has_ended(record->owner));
   if (has_ended) GOAKT_CO_CHECK(claims_.check_restart(*record));
@@ -96,31 +120,76 @@ coro::Task<Result<std::optional<NameCache::Entry>>> Lookup::read(const std::stri
   if (has_ended) co_return std::nullopt;
   // No watch will report the end of a departed node's session, so the address would outlast it in
   // the cache.
-  if (trusts_gossip_ && record->owner.node != session_.id().node) {
+  if (options_.trusts_gossip && record->owner.node != session_.id().node) {
     GOAKT_CO_TRY(const auto members, co_await session_.members());
     if (std::ranges::count(members, record->owner.node) == 0)
       co_return fail(ErrorCode::relocation_in_progress);
   }
-  if (!request.is_outdated) live_[found.owner] = found.resolved_at;
+  if (!request.is_outdated) owner_of(found.owner)->trusted_until = found.read_at + cache_time();
   co_return found;
 }
 
 // -- The cache
 
-bool Lookup::is_fresh(TimePoint read_at) const {
-  return strand_.now() - read_at < (session_.has_watch() ? kWatchedCacheTime : kCacheTime);
-}
-
-Lookup::Shard& Lookup::shard_of(const std::string& name) {
-  return *shards_[std::hash<std::string>()(name) % shards_.size()];
+Duration Lookup::cache_time() const {
+  return session_.has_watch() ? kWatchedCacheTime : kCacheTime;
 }
 
 std::optional<Address> Lookup::cached(const std::string& name) {
-  Shard& shard = shard_of(name);
-  MutexLock lock(shard.mutex);
-  const NameCache::Entry* const found = shard.cache.find(name);
-  if (found == nullptr || !is_fresh(found->resolved_at)) return std::nullopt;
-  return found->address;
+  const CachedActor known = cache_.find(name);
+  if (!known.is_confirmed) return std::nullopt;
+  return known.actor->address;
+}
+
+void Lookup::keep(const std::string& name, const Found& found) {
+  // A Go node passes a call back if it does not have the grain, and reports nothing.
+  if (wire::is_go_grain(found.address)) return;
+  cache_.insert(name,
+                {with_route(found.address), owner_of(found.owner), found.read_at + cache_time()});
+}
+
+std::shared_ptr<const RemoteActor> Lookup::with_route(const Address& address) const {
+  return std::make_shared<const RemoteActor>(RemoteActor{address, options_.route_to(address)});
+}
+
+void Lookup::remember(const std::string& name, const Address& address) {
+  forget_name(name);
+  const std::string prefix = NodeAddress::of(address).text() + "/";
+  const auto owner = owners_.lower_bound(prefix);
+  // Only a record tells the session of that node.
+  if (owner == owners_.end() || !owner->first.starts_with(prefix))
+    return strand_.start(prefetch(name));
+  // The entry is not confirmed, because the end of the grain may have been reported already.
+  cache_.insert(name, {with_route(address), owner->second});
+}
+
+coro::Task<> Lookup::prefetch(std::string name) {
+  static_cast<void>(co_await resolve(std::move(name)));
+}
+
+std::shared_ptr<Lookup::Owner> Lookup::owner_of(const NodeSession& session) {
+  std::shared_ptr<Owner>& owner = owners_[session.to_string()];
+  if (owner) return owner;
+  owner = std::make_shared<Owner>();
+  strand_.start(follow(session, owner));
+  return owner;
+}
+
+coro::Task<> Lookup::follow(NodeSession session, std::shared_ptr<Owner> owner) {
+  for (;;) {
+    // The rest of the time is for the read.
+    co_await strand_.sleep(cache_time() * 4 / 5);
+    if (owner->is_forgotten) co_return;
+    // Only `owners_` and this coroutine refer to an owner without entries.
+    if (owner.use_count() == 2) break;
+    if (!session.is_goaktd()) continue;
+    const TimePoint read_at = strand_.now();
+    const auto entry = co_await store_.get(session_key(session));
+    if (owner->is_forgotten) co_return;
+    if (entry && !*entry) co_return forget_session(session.to_string());
+    if (entry) owner->trusted_until = read_at + cache_time();
+  }
+  owners_.erase(session.to_string());
 }
 
 void Lookup::forget(const Address& address) {
@@ -136,40 +205,29 @@ void Lookup::forget(const Address& address) {
 void Lookup::forget_name(const std::string& name) {
   if (const auto request = requests_.find(name); request != requests_.end())
     request->second.is_outdated = true;
-  Shard& shard = shard_of(name);
-  MutexLock lock(shard.mutex);
-  shard.cache.erase(name);
+  cache_.erase(name);
 }
 
 void Lookup::forget_node(const NodeAddress& node) {
-  outdate_requests();
   const std::string prefix = node.text() + "/";
-  std::erase_if(live_, [&](const auto& session) { return session.first.starts_with(prefix); });
-  forget_if([&](const auto& entry) { return entry.address.host_port() == node.text(); });
+  forget_owners([&](const std::string& session) { return session.starts_with(prefix); });
 }
 
 void Lookup::forget_session(const std::string& session) {
-  outdate_requests();
-  live_.erase(session);
-  forget_if([&](const auto& entry) { return entry.owner == session; });
+  forget_owners([&](const std::string& other) { return other == session; });
 }
 
 void Lookup::forget_all() {
-  outdate_requests();
-  live_.clear();
-  forget_if([](const auto&) { return true; });
+  forget_owners([](const std::string&) { return true; });
 }
 
-void Lookup::forget_if(const std::function<bool(const NameCache::Entry&)>& predicate) {
-  for (const auto& owned : shards_) {
-    Shard& shard = *owned;
-    MutexLock lock(shard.mutex);
-    shard.cache.erase_if(predicate);
-  }
-}
-
-void Lookup::outdate_requests() {
+void Lookup::forget_owners(const std::function<bool(const std::string& session)>& predicate) {
   for (auto& [name, request] : requests_) request.is_outdated = true;
+  std::erase_if(owners_, [&](const auto& item) {
+    if (!predicate(item.first)) return false;
+    item.second->is_forgotten = true;
+    return true;
+  });
 }
 
 }  // namespace goakt::cluster

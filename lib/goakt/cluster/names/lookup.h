@@ -5,51 +5,62 @@
 #include "goakt/base/async/strand.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
-#include "goakt/base/mutex.h"
+#include "goakt/cluster/names/address_cache.h"
 #include "goakt/cluster/names/claims.h"
-#include "goakt/cluster/names/name_cache.h"
 #include "goakt/cluster/names/session.h"
 #include "goakt/cluster/store/store.h"
 
 #include <cstddef>
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <unordered_map>
-#include <vector>
 
 namespace goakt::cluster {
 
 // Finds the address of a name: among the claims of this node, in the cache, or in the store.
 // Concurrent lookups of a name share their requests.
 //
-// A cached name is dropped when the store reports the removal of its record or the end of its
-// owner's session. If the store has no watch, it expires after kCacheTime, and the names of a node
+// A name stays in the cache until its node denies having it, the store reports the removal of its
+// record, or its owner's session ends. An address that has not been confirmed for cache_time() is
+// returned only after its node has confirmed it again, which needs no store. The names of a node
 // that has departed are not resolved while its session is being ended.
 class GOAKT_API Lookup {
  public:
-  // See RegistryOptions for the last three arguments.
-  Lookup(coro::Strand& strand, Store& store, Session& session, const Claims& claims,
-         std::size_t cache_size, std::size_t max_lookups, bool trusts_gossip);
+  // See RegistryOptions.
+  struct Options {
+    std::size_t max_lookups;
+    bool trusts_gossip;
+    std::function<std::shared_ptr<RemoteRoute>(const Address&)> route_to;
+    std::function<void(const Address&, Callback<bool>)> has_actor;
+  };
+
+  Lookup(coro::Strand& strand, Store& store, Session& session, Claims& claims, AddressCache& cache,
+         Options options);
 
   // Returns the address of the actor with that name, on whichever node it runs. Errors:
   // actor_not_found, relocation_in_progress (its node has left or failed, and another one may start
   // it), quarantined, held_off, or an error of the store.
   coro::Task<Result<Address>> resolve(std::string name);
-  // Thread-safe, and the only function that may be called outside the strand.
+  // Returns a cached address that is confirmed. Thread-safe, and the only function that may be
+  // called outside the strand.
   std::optional<Address> cached(const std::string& name);
+  // Caches the address at which another goaktd has just activated a grain.
+  void remember(const std::string& name, const Address& address);
 
   // Drops a resolved address, because its node says that it has no such actor.
   void forget(const Address& address);
   void forget_name(const std::string& name);
-  // Drop the names of a node, or of a session as text.
+  // Drop the names of a node, or of a session as text. The cost does not depend on their number.
   void forget_node(const NodeAddress& node);
   void forget_session(const std::string& session);
   void forget_all();
 
  private:
+  using Owner = AddressCache::Owner;
+
   struct Request {
     // The calls that have arrived since the current read was sent.
     coro::Waiters<Address> next = {};
@@ -57,38 +68,48 @@ class GOAKT_API Lookup {
     bool is_outdated = false;
   };
 
-  // A part of the cache. Senders to different names rarely share a lock.
-  struct alignas(64) Shard {
-    explicit Shard(std::size_t capacity) : cache(capacity) {}
-
-    Mutex mutex;
-    NameCache cache GOAKT_GUARDED_BY(mutex);
+  // What a record has said.
+  struct Found {
+    Address address;
+    NodeSession owner;
+    TimePoint read_at;
   };
 
-  // Reads the name until no call waits for it.
+  // Resolves the name until no call waits for it.
   coro::Task<> serve(std::string name, Request& request);
-  coro::Task<Result<NameCache::Entry>> find(const std::string& name, Request& request);
+  // Returns the cached address if its node still has the actor.
+  coro::Task<std::optional<Address>> confirm(const std::string& name, Request& request);
+  coro::Task<Result<Found>> find(const std::string& name, Request& request);
   // Returns nothing if the store has no record of a running actor or of one that will be relocated.
-  coro::Task<Result<std::optional<NameCache::Entry>>> read(const std::string& name,
-                                                           Request& request);
-  bool is_fresh(TimePoint read_at) const;
-  void outdate_requests();
-  Shard& shard_of(const std::string& name);
-  void forget_if(const std::function<bool(const NameCache::Entry&)>& predicate);
+  coro::Task<Result<std::optional<Found>>> read(const std::string& name, Request& request);
+  // The same for an entry that the store has returned.
+  coro::Task<Result<std::optional<Found>>> examine(const std::string& name, const StoreEntry& entry,
+                                                   Request& request);
+
+  // -- The cache
+
+  // For how long an address, or a session, counts as confirmed.
+  Duration cache_time() const;
+  void keep(const std::string& name, const Found& found);
+  std::shared_ptr<const RemoteActor> with_route(const Address& address) const;
+  coro::Task<> prefetch(std::string name);
+  // Adds the owner if it is unknown.
+  std::shared_ptr<Owner> owner_of(const NodeSession& session);
+  // Checks that the session lasts, for as long as the cache has names of it.
+  coro::Task<> follow(NodeSession session, std::shared_ptr<Owner> owner);
+  void forget_owners(const std::function<bool(const std::string& session)>& predicate);
 
   coro::Strand& strand_;
   Store& store_;
   Session& session_;
-  const Claims& claims_;
-  const bool trusts_gossip_;
+  Claims& claims_;
+  AddressCache& cache_;
+  const Options options_;
 
   Quota waiting_;
   std::unordered_map<std::string, Request> requests_;
-  // Sessions, as text, and when they were last seen to last.
-  std::unordered_map<std::string, TimePoint> live_;
-
-  // Constant after the constructor.
-  std::vector<std::unique_ptr<Shard>> shards_;
+  // By session, as text. The owner of each entry of the cache is here, unless it is forgotten.
+  std::map<std::string, std::shared_ptr<Owner>> owners_;
 };
 
 }  // namespace goakt::cluster

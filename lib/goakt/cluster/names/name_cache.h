@@ -1,69 +1,68 @@
 #pragma once
 
-#include "goakt/base/address.h"
-#include "goakt/base/clock.h"
 #include "goakt/base/limits.h"
 
 #include <cstddef>
-#include <cstdint>
+#include <list>
 #include <string>
+#include <string_view>
 #include <unordered_map>
 #include <utility>
 
 namespace goakt::cluster {
 
-// The addresses of actors on other nodes, by name. If it is full, it drops names that have not been
-// used for a long time. Not thread-safe.
+// Values by name. If it is full, it evicts the least recently used one. Not thread-safe.
+template <class Value>
 class NameCache {
  public:
-  struct Entry {
-    Address address;
-    // The session of the node that runs the actor, as text.
-    std::string owner;
-    TimePoint resolved_at{};
-    // For an actor of another datacenter, how often the datacenters had changed.
-    std::uint64_t changes = 0;
-  };
+  // Requires: the capacity is not 0.
+  explicit NameCache(std::size_t capacity) : capacity_(capacity) {}
 
-  explicit NameCache(std::size_t capacity) : half_(capacity / 2 + 1) {}
+  NameCache(const NameCache&) = delete;
+  NameCache& operator=(const NameCache&) = delete;
 
   // Returns null if the name is unknown. The pointer is valid until the next call.
-  const Entry* find(const std::string& name) {
-    if (const auto found = recent_.find(name); found != recent_.end()) return &found->second;
-    const auto found = older_.find(name);
-    if (found == older_.end()) return nullptr;
-    Entry entry = std::move(found->second);
-    older_.erase(found);
-    return &insert(name, std::move(entry));
+  Value* find(std::string_view name) {
+    const auto found = index_.find(name);
+    if (found == index_.end()) return nullptr;
+    items_.splice(items_.begin(), items_, found->second);
+    return &found->second->value;
   }
 
-  // Adds or replaces an entry.
-  const Entry& insert(const std::string& name, Entry entry) {
-    // The names that were not used since the last exchange are dropped.
-    if (at_limit(Limit::name_cache, recent_.size() >= half_)) older_ = std::exchange(recent_, {});
-    older_.erase(name);
-    return recent_.insert_or_assign(name, std::move(entry)).first->second;
+  // Adds or replaces a value.
+  void insert(std::string_view name, Value value) {
+    erase(name);
+    if (at_limit(Limit::name_cache, items_.size() == capacity_)) erase(items_.back().name);
+    items_.push_front({std::string(name), std::move(value)});
+    index_.emplace(items_.front().name, items_.begin());
   }
 
-  void erase(const std::string& name) {
-    recent_.erase(name);
-    older_.erase(name);
+  void erase(std::string_view name) {
+    const auto found = index_.find(name);
+    if (found == index_.end()) return;
+    const auto item = found->second;
+    index_.erase(found);
+    items_.erase(item);
   }
 
-  // Removes the entries for which `predicate(entry)` is true.
-  template <class Predicate>
-  void erase_if(Predicate predicate) {
-    const auto matches = [&](const auto& item) { return predicate(item.second); };
-    std::erase_if(recent_, matches);
-    std::erase_if(older_, matches);
+  void clear() {
+    index_.clear();
+    items_.clear();
   }
 
-  std::size_t size() const { return recent_.size() + older_.size(); }
+  std::size_t size() const { return items_.size(); }
 
  private:
-  std::size_t half_;
-  std::unordered_map<std::string, Entry> recent_;
-  std::unordered_map<std::string, Entry> older_;
+  struct Item {
+    std::string name;
+    Value value;
+  };
+
+  const std::size_t capacity_;
+  // The most recently used one is first.
+  std::list<Item> items_;
+  // The keys point into the items.
+  std::unordered_map<std::string_view, typename std::list<Item>::iterator> index_;
 };
 
 }  // namespace goakt::cluster

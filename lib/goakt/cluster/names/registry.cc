@@ -20,8 +20,10 @@ Registry::Registry(Store& store, Clock& clock, Executor control, const Executor&
                {options_.node, options_.birthdate.time_since_epoch() / std::chrono::nanoseconds(1)},
                {options_.ttl}, session_hooks(), lease_events()),
       claims_(*strand_, store, session_, claims_options()),
-      lookup_(*strand_, store, session_, claims_, options_.cache_size, options_.max_lookups,
-              options_.trusts_gossip) {
+      cache_(std::make_shared<AddressCache>(clock, options_.cache_size)),
+      lookup_(
+          *strand_, store, session_, claims_, *cache_,
+          {options_.max_lookups, options_.trusts_gossip, options_.route_to, options_.has_actor}) {
   // Removals suffice: a record is replaced only after its owner's session has been removed, or by a
   // move, after which the former owner forwards.
   auto watch = store.watch({}, WatchedChanges::removals, [this](const StoreChange& change) {
@@ -106,6 +108,8 @@ void Registry::close() {
     lookup_.forget_all();
     return std::move(watch_);
   });
+  // The routes must not outlast remoting.
+  cache_->clear();
 }
 
 void Registry::resolve(const std::string& name, Callback<Address> done) {

@@ -7,6 +7,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/heartbeat.h"
+#include "goakt/cluster/names/address_cache.h"
 #include "goakt/cluster/names/claims.h"
 #include "goakt/cluster/names/lookup.h"
 #include "goakt/cluster/names/session.h"
@@ -35,6 +36,14 @@ struct RegistryOptions {
   Duration ttl = std::chrono::seconds(10);
   // Maximum number of resolved names that are cached.
   std::size_t cache_size = 100'000;
+  // Returns the route that is cached with an address, or null if that is one of this node. Must
+  // neither block nor call the registry.
+  std::function<std::shared_ptr<RemoteRoute>(const Address&)> route_to = [](const Address&) {
+    return std::shared_ptr<RemoteRoute>();
+  };
+  // Asks the goaktd of a cached address whether it still has the actor. Must not block. If it is
+  // empty, the store is read instead.
+  std::function<void(const Address&, Callback<bool>)> has_actor = {};
   // Maximum number of lookups that wait for the store. Further ones fail with mailbox_full.
   std::size_t max_lookups = 1'000'000;
   // Returns the other goaktd that are present. Must not block.
@@ -135,6 +144,9 @@ class GOAKT_API Registry {
 
   std::optional<Address> cached(const std::string& name) { return lookup_.cached(name); }
 
+  // Only Lookup changes it. It is empty after close(), and may outlive the registry.
+  const std::shared_ptr<AddressCache>& cache() const { return cache_; }
+
   NameUse use_of(const std::string& name, Version version) const {
     return claims_.use_of(name, version);
   }
@@ -164,6 +176,7 @@ class GOAKT_API Registry {
   const std::shared_ptr<coro::Strand> strand_;
   Session session_;
   Claims claims_;
+  const std::shared_ptr<AddressCache> cache_;
   Lookup lookup_;
   std::unique_ptr<StoreWatch> watch_;
 };

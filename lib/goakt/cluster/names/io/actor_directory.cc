@@ -206,8 +206,12 @@ void ActorDirectory::set_names(const std::shared_ptr<Names>& names) {
   }
 }
 
-std::shared_ptr<ActorDirectory::Names> ActorDirectory::names() const {
-  const Shard& shard = shards_.front();
+const ActorDirectory::Shard& ActorDirectory::shard_of(std::string_view name) const {
+  return shards_[std::hash<std::string_view>()(name) % shards_.size()];
+}
+
+std::shared_ptr<ActorDirectory::Names> ActorDirectory::names(std::string_view name) const {
+  const Shard& shard = shard_of(name);
   MutexLock lock(shard.mutex);
   return shard.names;
 }
@@ -260,30 +264,30 @@ void ActorDirectory::release(std::string_view name) {
 }
 
 void ActorDirectory::resolve(std::string_view name, std::function<void(Result<Pid>)> done) {
-  const auto names = this->names();
+  const auto names = this->names(name);
   if (!names) return done(unexpected(not_joined()));
   names->find_handle(names->resolver().resolve(std::string(name)), std::move(done));
 }
 
 void ActorDirectory::discover(std::string_view name, std::function<void(Result<Pid>)> done) {
-  const auto names = this->names();
+  const auto names = this->names(name);
   if (!names) return done(unexpected(not_joined()));
   names->find_handle(names->resolver().discover(std::string(name)), std::move(done));
 }
 
 Pid ActorDirectory::cached(std::string_view name) {
-  const auto names = this->names();
+  const auto names = this->names(name);
   return names ? names->resolver().cached_pid(std::string(name)) : Pid();
 }
 
 Result<Pid> ActorDirectory::handle_of(std::string_view name) {
-  const auto names = this->names();
+  const auto names = this->names(name);
   if (!names) return unexpected(not_joined());
   return names->routes().handle_of(std::string(name));
 }
 
 Status ActorDirectory::tell(std::string_view name, Message& message) {
-  const Shard& shard = shards_[std::hash<std::string_view>()(name) % shards_.size()];
+  const Shard& shard = shard_of(name);
   MutexLock lock(shard.mutex);
   if (!shard.names) return unexpected(not_joined());
   GOAKT_TRY(const auto route, shard.names->routes().route_of(std::string(name)));

@@ -105,7 +105,9 @@ class GOAKT_API ActorDirectory final : public Directory {
   };
 
   void set_names(const std::shared_ptr<Names>& names);
-  std::shared_ptr<Names> names() const;
+  const Shard& shard_of(std::string_view name) const;
+  // `name` only chooses the shard.
+  std::shared_ptr<Names> names(std::string_view name = {}) const;
 
   std::shared_ptr<OtherClusters> others_;  // constant after open()
   std::array<Shard, 32> shards_;

@@ -145,7 +145,10 @@ Receiver NameResolver::cached_anywhere(const std::string& name, const Receiver& 
 
 Receiver NameResolver::cached(const std::string& name, const Receiver& likely) const {
   if (const Pid local = runtime_.find({}, name)) return {.local = local};
-  return cached_at(registry_->cached(name), likely);
+  CachedActor known = registry_->cache()->find(name);
+  if (!known.is_confirmed) return {};
+  if (known.actor->route) return {.remote = std::move(known.actor)};
+  return cached_at(known.actor->address, likely);
 }
 
 Receiver NameResolver::cached_at(const std::optional<Address>& address,

@@ -8,6 +8,7 @@
 #include "goakt/cluster/go/go_records.h"
 #include "goakt/cluster/members/io/member_states.h"
 #include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/names/address_cache.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/placement/io/grain_hand_over.h"
 #include "goakt/cluster/placement/io/known_members.h"
@@ -300,6 +301,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     } else if (member.host.is_goaktd) {
       auto response = strand->call<void>(request);
       started = co_await response;
+      if (started) remember(id, grain);
     } else {
       started = co_await activate_on_go_node(store_, grain, record, request);
     }
@@ -315,6 +317,12 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
         started.error().code() == ErrorCode::overloaded)
       co_return fail(ErrorCode::type_not_registered);
     co_return std::move(started);
+  }
+
+  void remember(const GrainId& id, const Address& grain) const {
+    coro::Strand::current().output([registry = cluster.registry, name = id.path(), grain] {
+      registry->run(&Lookup::remember, name, grain);
+    });
   }
 
   Status check_can_run(const GrainId& id, const ActivationCause& cause) const {
@@ -383,10 +391,13 @@ void GrainPlacer::open(ClusterParts cluster) {
   MutexLock lock(mutex_);
   owned_states_ = opened->cluster.states;
   states_ = owned_states_.get();
+  owned_cache_ = opened->cluster.registry->cache();
+  cache_ = owned_cache_.get();
   protocol_ = std::move(opened);
 }
 
 void GrainPlacer::close() {
+  cache_ = nullptr;
   MutexLock lock(mutex_);
   const std::shared_ptr<Protocol> closed = std::exchange(protocol_, nullptr);
   lock.unlock();
@@ -398,12 +409,16 @@ std::shared_ptr<GrainPlacer::Protocol> GrainPlacer::protocol() {
   return protocol_;
 }
 
-std::optional<RemoteActor> GrainPlacer::cached(const GrainId& id) {
-  const auto open = protocol();
-  const auto address = open ? open->cluster.registry->cached(id.path()) : std::nullopt;
-  if (!address || open->is_here(*address)) return std::nullopt;
-  auto grain = open->remote_grain(*address);
-  return grain ? std::optional(*std::move(grain)) : std::nullopt;
+CachedActor GrainPlacer::cached(const GrainId& id) {
+  AddressCache* const cache = cache_;
+  if (cache == nullptr) return {};
+  // GrainId::path() would allocate.
+  std::array<char, GrainId::kPathPrefix.size() + GrainId::kMaxSize> path;
+  std::size_t size = GrainId::kPathPrefix.copy(path.data(), path.size());
+  size += id.escaped().copy(path.data() + size, GrainId::kMaxSize);
+  CachedActor grain = cache->find({path.data(), size});
+  if (grain.actor && !grain.actor->route) return {};  // It is on this node.
+  return grain;
 }
 
 void GrainPlacer::forget(const GrainId& id) {

@@ -8,10 +8,11 @@
 #include <atomic>
 #include <functional>
 #include <memory>
-#include <optional>
 #include <string_view>
 
 namespace goakt::cluster {
+
+class AddressCache;
 
 // Finds grains in the Registry, and places those that are not active as spawn_actor() places an
 // actor (docs/design/024-grains.md).
@@ -29,7 +30,7 @@ class GOAKT_API GrainPlacer final : public GrainDirectory {
   // Lets open calls fail with system_shutting_down.
   void close();
 
-  std::optional<RemoteActor> cached(const GrainId& id) override;
+  CachedActor cached(const GrainId& id) override;
   void forget(const GrainId& id) override;
   bool is_eligible(const GrainId& id) override;
   void is_active(const GrainId& id, std::function<void(bool)> done) override;
@@ -52,6 +53,10 @@ class GOAKT_API GrainPlacer final : public GrainDirectory {
   // Each message of a durable grain reads the states, so that takes no lock. They outlast close().
   std::shared_ptr<const MemberStates> owned_states_ GOAKT_GUARDED_BY(mutex_);
   std::atomic<const MemberStates*> states_{nullptr};
+  // Likewise, each message to a grain on another node reads the cache. The pointer is null unless
+  // the placer is open.
+  std::shared_ptr<AddressCache> owned_cache_ GOAKT_GUARDED_BY(mutex_);
+  std::atomic<AddressCache*> cache_{nullptr};
 };
 
 }  // namespace goakt::cluster

@@ -1,0 +1,62 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/mutex.h"
+#include "goakt/cluster/names/name_cache.h"
+#include "goakt/message/remote_actor.h"
+
+#include <atomic>
+#include <cstddef>
+#include <memory>
+#include <string_view>
+#include <vector>
+
+namespace goakt::cluster {
+
+// The addresses and routes of the names that this node has resolved. Lookup fills it, and senders
+// read it. Thread-safe; senders to different names rarely share a lock.
+class GOAKT_API AddressCache {
+ public:
+  // The session of a node. Its entries share this object, so its end needs no pass over the cache.
+  struct Owner {
+    // Until then, its entries are found although they are not confirmed.
+    std::atomic<TimePoint> trusted_until{TimePoint::min()};
+    // Its entries are void.
+    std::atomic<bool> is_forgotten{false};
+  };
+
+  struct Entry {
+    std::shared_ptr<const RemoteActor> actor;
+    std::shared_ptr<const Owner> owner;
+    TimePoint confirmed_until = TimePoint::min();
+  };
+
+  // The capacity is divided among the shards, each of which has room for at least one entry.
+  AddressCache(Clock& clock, std::size_t capacity);
+
+  // Allocates nothing.
+  CachedActor find(std::string_view name);
+
+  void insert(std::string_view name, Entry entry);
+  // Does nothing if the name has no entry.
+  void confirm(std::string_view name, TimePoint until);
+  void erase(std::string_view name);
+  void clear();
+
+ private:
+  struct alignas(64) Shard {
+    explicit Shard(std::size_t capacity) : entries(capacity) {}
+
+    Mutex mutex;
+    NameCache<Entry> entries GOAKT_GUARDED_BY(mutex);
+  };
+
+  Shard& shard_of(std::string_view name);
+
+  Clock& clock_;
+  // Constant after the constructor.
+  std::vector<std::unique_ptr<Shard>> shards_;
+};
+
+}  // namespace goakt::cluster

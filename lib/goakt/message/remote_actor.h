@@ -1,0 +1,28 @@
+#pragma once
+
+#include "goakt/base/address.h"
+
+#include <memory>
+
+// The receivers of messages on other nodes. The runtime uses these values, and the registry of a
+// cluster caches them without depending on the runtime.
+namespace goakt {
+
+class RemoteRoute;
+
+// An actor on another node, and the route of its messages.
+struct RemoteActor {
+  Address address;
+  std::shared_ptr<RemoteRoute> route;
+};
+
+// What the cache of names has for a name.
+struct CachedActor {
+  // Null if it has nothing.
+  std::shared_ptr<const RemoteActor> actor = {};
+  // The store or the actor's node has vouched for the address recently. Otherwise the actor may
+  // have left long ago, so only a message that is returned after a miss may go there.
+  bool is_confirmed = false;
+};
+
+}  // namespace goakt
