@@ -116,4 +116,4 @@ def test_every_thread_has_a_name_that_the_documentation_lists(folder):
             return found
 
         # A thread has the name of its creator until it runs.
-        eventually("names of the documentation", lambda: {"goakt-maintain", "goakt-worker"} <= names() <= listed)
+        eventually("names of the documentation", lambda: {"goakt-bulk", "goakt-worker"} <= names() <= listed)

@@ -1,7 +1,6 @@
 #include "goakt/maintenance/maintenance.h"
 
-#include "goakt/base/thread_role.h"
-
+#include <chrono>
 #include <utility>
 
 namespace goakt::maintenance {
@@ -13,15 +12,18 @@ constexpr std::chrono::seconds kMaintenanceInterval{1};
 }  // namespace
 
 Maintenance::Maintenance(Parts parts)
-    : parts_(std::move(parts)), drainer_(parts_), rebalancer_(parts_) {
-  // The first spawns already need both. After a failure, the thread tries again.
+    : parts_(std::move(parts)),
+      strand_(std::make_shared<coro::Strand>(SystemClock::instance(), parts_.bulk)),
+      drainer_(parts_),
+      rebalancer_(parts_, *strand_) {
+  // The first spawns already need both. After a failure, run() tries again.
   static_cast<void>(rules().read());
   placement().announce();
-  thread_ = std::thread([this] { run(); });
+  strand_->run([this] { strand_->start(run()); });
 }
 
 Maintenance::~Maintenance() {
-  close();
+  strand_->close();
 }
 
 void Maintenance::set_weight(int weight) {
@@ -29,16 +31,12 @@ void Maintenance::set_weight(int weight) {
   placement().announce();
 }
 
-void Maintenance::run() {
-  name_thread("goakt-maintain", ThreadRole::application);
-  MutexLock lock(mutex_);
-  while (!closed_.wait_for(lock, kMaintenanceInterval,
-                           [this]() GOAKT_REQUIRES(mutex_) { return is_closed_; })) {
-    lock.unlock();
-    rules().repair();
-    rules().refresh();
-    rebalancer_.tick();
-    lock.lock();
+coro::Task<> Maintenance::run() {
+  for (;;) {
+    co_await strand_->sleep(kMaintenanceInterval);
+    co_await rules().repair();
+    strand_->output([this] { rules().refresh(); });
+    co_await rebalancer_.tick();
   }
 }
 
@@ -46,16 +44,7 @@ void Maintenance::shut_down() {
   placement().abandon_delegated_moves();
   rebalancer_.stop();
   drainer_.shut_down();
-  close();
-}
-
-void Maintenance::close() {
-  {
-    MutexLock lock(mutex_);
-    is_closed_ = true;
-  }
-  closed_.notify_all();
-  if (thread_.joinable()) thread_.join();
+  strand_->close();
 }
 
 }  // namespace goakt::maintenance

@@ -1,19 +1,20 @@
 #pragma once
 
+#include "goakt/base/async/strand.h"
 #include "goakt/base/export.h"
-#include "goakt/base/mutex.h"
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/maintenance/drainer.h"
 #include "goakt/maintenance/parts.h"
 #include "goakt/maintenance/rebalancer.h"
 
-#include <thread>
+#include <memory>
 
 namespace goakt::maintenance {
 
-// The parts with which operators take a member out of service and decide where actors run. A thread
-// of its own keeps states and rules current. Thread-safe, except for shut_down().
+// The parts with which operators take a member out of service and decide where actors run. A
+// coroutine on the bulk executor keeps the rules current and resumes rebalances. Thread-safe,
+// except for shut_down().
 class GOAKT_API Maintenance {
  public:
   // Reads the rules and the states of the members.
@@ -36,17 +37,12 @@ class GOAKT_API Maintenance {
   void shut_down();
 
  private:
-  void run();
-  void close();
+  coro::Task<> run();
 
   const Parts parts_;
+  const std::shared_ptr<coro::Strand> strand_;
   Drainer drainer_;
   Rebalancer rebalancer_;
-
-  Mutex mutex_;
-  CondVar closed_;
-  bool is_closed_ GOAKT_GUARDED_BY(mutex_) = false;
-  std::thread thread_;
 };
 
 }  // namespace goakt::maintenance

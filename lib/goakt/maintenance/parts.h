@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/async/executor.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/log.h"
 
@@ -48,6 +49,7 @@ struct Parts {
   remoting::Client& client;
   const dmap::MapService* map;  // null if the store is etcd
   Operations& operations;
+  Executor bulk;
   Logger log;
   // See remoting::Service::tells_for_former_actors.
   std::function<std::uint64_t()> tells_for_former_actors;

@@ -1,5 +1,6 @@
 #include "goakt/maintenance/rebalancer.h"
 
+#include "goakt/base/async/pending_call.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/placement/io/known_members.h"
@@ -33,6 +34,8 @@ constexpr std::chrono::seconds kMapSettleTimeout{10};
 constexpr std::chrono::milliseconds kBusyGrainsDelay{100};
 // An actor with more waiting messages is too busy to be paused for a move.
 constexpr std::uint64_t kBusyMailboxDepth = 1'000;
+// The number of the only lock.
+constexpr std::uint64_t kStartLock = 0;
 
 // While partitions move, a list of the actors may be incomplete.
 Status check_map_settled(const dmap::MapService* map) {
@@ -75,8 +78,9 @@ Json transfer_json(const cluster::GrainTransfer& transfer, std::uint64_t moved) 
 
 }  // namespace
 
-Rebalancer::Rebalancer(const Parts& parts)
+Rebalancer::Rebalancer(const Parts& parts, coro::Strand& strand)
     : parts_(parts),
+      strand_(strand),
       is_joining_(parts.configuration.settings().flag("cluster.rebalance-on-join")),
       join_deadline_(SystemClock::instance().now() + kJoinRebalanceTimeout) {}
 
@@ -140,37 +144,51 @@ std::optional<std::string> Rebalancer::find_draining() const {
 
 OrRefusal<OperationPtr> Rebalancer::start(const RebalanceOptions& options, const std::string& by,
                                           const std::string& request_id) {
-  MutexLock lock(mutex_);
-  if (is_stopped_) return fail(ErrorCode::system_shutting_down);
-  if (operation_ && !operation_->has_finished())
-    return refuse(Problem::wrong_state, "a rebalance is running",
-                  "goaktctl op watch " + operation_->id());
-  return claim_and_start({.by = by, .options = options}, false, request_id);
+  using Started = OrRefusal<OperationPtr>;
+  const RebalanceClaim wanted{.by = by, .options = options};
+  GOAKT_TRY(Started started, await_call<Started>([&](auto done) {
+              strand_.serve<Started>(done, [&] { return start_if_idle(wanted, request_id); });
+            }));
+  return started;
 }
 
-OrRefusal<OperationPtr> Rebalancer::claim_and_start(const RebalanceClaim& wanted, bool resumes,
-                                                    const std::string& request_id) {
-  if (!parts_.membership.has_quorum()) return fail(ErrorCode::cluster_quorum);
+coro::Task<Result<OrRefusal<OperationPtr>>> Rebalancer::start_if_idle(RebalanceClaim wanted,
+                                                                      std::string request_id) {
+  const auto lock = co_await locks_.acquire(kStartLock, coro::Locks::Mode::exclusive);
+  if (is_stopped_) co_return fail(ErrorCode::system_shutting_down);
+  if (operation_ && !operation_->has_finished())
+    co_return OrRefusal<OperationPtr>(refuse(Problem::wrong_state, "a rebalance is running",
+                                             "goaktctl op watch " + operation_->id()));
+  auto starting = claim_and_start(std::move(wanted), false, std::move(request_id));
+  co_return co_await starting;
+}
+
+coro::Task<OrRefusal<OperationPtr>> Rebalancer::claim_and_start(RebalanceClaim wanted, bool resumes,
+                                                                std::string request_id) {
+  if (!parts_.membership.has_quorum()) co_return fail(ErrorCode::cluster_quorum);
   if (const auto id = find_draining())
-    return refuse(Problem::drain_in_progress, *id + " is being drained", "try again afterwards");
+    co_return refuse(Problem::drain_in_progress, *id + " is being drained", "try again afterwards");
   RebalanceClaim found;
-  const auto claim = [&](PlacementRules& rules) {
+  auto claim = parts_.rules.apply([&](PlacementRules& rules) {
     found = rules.rebalance;
     rules.rebalance = {parts_.membership.id(), parts_.birthdate.time_since_epoch().count(),
                        wanted.by, wanted.options};
     if (resumes) return found == wanted;
     return is_own(found) || health_of_owner(found) == MemberHealth::gone;
-  };
-  GOAKT_TRY(const bool is_claimed, parts_.rules.update(claim));
-  if (!is_claimed)
-    return refuse(Problem::wrong_state, "a rebalance is running on " + found.owner,
-                  "goaktctl op list --running --node " + found.owner);
+  });
+  Result<bool> is_claimed = co_await claim;
+  if (!is_claimed) co_return unexpected(std::move(is_claimed).error());
+  if (!*is_claimed)
+    co_return refuse(Problem::wrong_state, "a rebalance is running on " + found.owner,
+                     "goaktctl op list --running --node " + found.owner);
   const auto work = [this, options = wanted.options](Operation& operation) {
     return run(operation, options);
   };
-  GOAKT_TRY(operation_, parts_.operations.start(
-                            {"placement.rebalance", "cluster", wanted.by, request_id}, work));
-  return operation_;
+  auto started =
+      parts_.operations.start({"placement.rebalance", "cluster", wanted.by, request_id}, work);
+  if (!started) co_return unexpected(std::move(started).error());
+  operation_ = *std::move(started);
+  co_return OperationPtr(operation_);
 }
 
 Status Rebalancer::renew_claim(std::uint64_t remaining_moves) {
@@ -185,10 +203,8 @@ Status Rebalancer::renew_claim(std::uint64_t remaining_moves) {
   return fail(ErrorCode::request_canceled, "another member has taken over the rebalance");
 }
 
-// After a failure, tick() tries again.
-void Rebalancer::release_claim() {
-  static_cast<void>(parts_.rules.update(
-      [this](PlacementRules& rules) { return is_own(std::exchange(rules.rebalance, {})); }));
+cluster::SharedRules::Change Rebalancer::release_of_claim() const {
+  return [this](PlacementRules& rules) { return is_own(std::exchange(rules.rebalance, {})); };
 }
 
 Status Rebalancer::run(Operation& operation, const RebalanceOptions& options) {
@@ -206,7 +222,8 @@ Status Rebalancer::run(Operation& operation, const RebalanceOptions& options) {
   };
   Status ended = run_moves(operation, parts_.placement, work);
   if (ended && !operation.is_cancelled()) ended = move_grains(operation, options);
-  release_claim();
+  // After a failure, tick() tries again.
+  static_cast<void>(parts_.rules.update(release_of_claim()));
   is_joining_ = false;
   return ended;
 }
@@ -266,26 +283,37 @@ Status Rebalancer::move_grains(Operation& operation, const RebalanceOptions& opt
   return ended;
 }
 
-void Rebalancer::tick() {
-  MutexLock lock(mutex_);
-  if (is_stopped_ || (operation_ && !operation_->has_finished())) return;
+coro::Task<> Rebalancer::tick() {
+  const auto lock = co_await locks_.acquire(kStartLock, coro::Locks::Mode::exclusive);
+  if (is_stopped_ || (operation_ && !operation_->has_finished())) co_return;
   if (SystemClock::instance().now() >= join_deadline_) is_joining_ = false;
   const RebalanceClaim claim = parts_.rules.cached()->rebalance;
-  // In a rolling update, all actors may have just moved.
-  const RebalanceClaim on_join{.by = "cluster.rebalance-on-join", .options = {.min_age_ms = 0}};
   // After a refusal, the next call tries again.
-  if (is_joining_)
-    static_cast<void>(claim_and_start(on_join, false, {}));
-  else if (is_own(claim))
-    release_claim();
-  else if (is_turn_to_resume(claim))
-    static_cast<void>(claim_and_start(claim, true, {}));
+  if (is_joining_) {
+    // In a rolling update, all actors may have just moved.
+    const RebalanceClaim on_join{.by = "cluster.rebalance-on-join", .options = {.min_age_ms = 0}};
+    auto starting = claim_and_start(on_join, false, {});
+    static_cast<void>(co_await starting);
+  } else if (is_own(claim)) {
+    auto releasing = parts_.rules.apply(release_of_claim());
+    static_cast<void>(co_await releasing);
+  } else if (is_turn_to_resume(claim)) {
+    auto resuming = claim_and_start(claim, true, {});
+    static_cast<void>(co_await resuming);
+  }
+}
+
+coro::Task<Result<OperationPtr>> Rebalancer::refuse_further() {
+  const auto lock = co_await locks_.acquire(kStartLock, coro::Locks::Mode::exclusive);
+  is_stopped_ = true;
+  co_return OperationPtr(operation_);
 }
 
 void Rebalancer::stop() {
-  MutexLock lock(mutex_);
-  is_stopped_ = true;
-  if (operation_) parts_.operations.abort(*operation_);
+  const auto last = await_call<OperationPtr>([this](auto done) {
+    strand_.serve<OperationPtr>(done, [this] { return refuse_further(); });
+  });
+  if (last && *last) parts_.operations.abort(**last);
 }
 
 }  // namespace goakt::maintenance

@@ -90,6 +90,12 @@ LogLevel configured_log_level(const config::Settings& settings) {
   return parse_log_level(settings.text("log.level")).value_or(LogLevel::info);
 }
 
+Executor timers_of(ActorSystem& system) {
+  return [runtime = RemoteAccess(system)](Duration delay, std::function<void()> task) {
+    runtime.after(delay, std::move(task));
+  };
+}
+
 // Ids of events differ between runs of a node, so that a client cannot mistake one for another.
 std::string origin_of_events(const config::Settings& settings, WallTime birthdate) {
   return stable_hash_text(
@@ -206,7 +212,7 @@ Node::Node(const config::Settings& settings, NodeOptions options, Foundation fou
       events_(
           *system_->subscribe({.capacity = observe::EventLog::kKept, .filter = is_worth_recording}),
           origin_of_events(settings, birthdate_)),
-      attributes_{{options_.log, configured_log_level(settings)}},
+      attributes_{{options_.log, configured_log_level(settings), timers_of(*system_)}},
       types_(options_.types),
       reloader_(settings, {options_.load_settings, options_.before_reload,
                            [this](const auto& before, const auto& now, const auto& report) {
@@ -382,6 +388,7 @@ void Node::start_maintenance() {
       .client = remoting_->client(),
       .map = store_->map.get(),
       .operations = operations_,
+      .bulk = bulk_->executor(),
       .log = options_.log.named("cluster"),
       .tells_for_former_actors = [this] { return remoting_->tells_for_former_actors(); },
       .on_state = on_state,

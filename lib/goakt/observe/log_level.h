@@ -1,12 +1,12 @@
 #pragma once
 
+#include "goakt/base/async/executor.h"
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
-#include "goakt/base/mutex.h"
 
 #include <chrono>
+#include <memory>
 #include <optional>
-#include <thread>
 
 namespace goakt::observe {
 
@@ -14,10 +14,8 @@ namespace goakt::observe {
 // limited time or until the next reload. Thread-safe.
 class GOAKT_API LogLevelControl {
  public:
-  LogLevelControl(Logger log, LogLevel configured)
-      : log_(std::move(log)), configured_(configured) {}
-
-  ~LogLevelControl();
+  // `timers` ends the overrides that have a time limit.
+  LogLevelControl(Logger log, LogLevel configured, Executor timers);
 
   LogLevel level() const;
   // Overrides the configured level. After `duration`, if given, the configured level returns.
@@ -26,16 +24,10 @@ class GOAKT_API LogLevelControl {
   void configure(LogLevel level);
 
  private:
-  void end_overrides();
+  class Levels;
 
-  const Logger log_;
-  mutable Mutex mutex_;
-  CondVar changed_;
-  LogLevel configured_ GOAKT_GUARDED_BY(mutex_);
-  std::optional<LogLevel> override_ GOAKT_GUARDED_BY(mutex_);
-  std::optional<std::chrono::steady_clock::time_point> override_end_ GOAKT_GUARDED_BY(mutex_);
-  bool stopping_ GOAKT_GUARDED_BY(mutex_) = false;
-  std::thread thread_;  // runs end_overrides(); started with the first override that has an end
+  const Executor timers_;
+  const std::shared_ptr<Levels> levels_;  // shared with the timers, which cannot be cancelled
 };
 
 }  // namespace goakt::observe

@@ -109,36 +109,44 @@ PlacementRules SharedRules::merged_with(const StoreEntry& entry) const {
   return rules;
 }
 
-void SharedRules::repair() {
-  if (!cache_->needs_repair.exchange(false)) return;
+coro::Task<> SharedRules::repair() {
+  if (!cache_->needs_repair.exchange(false)) co_return;
+  const Change write_back = [](PlacementRules&) { return true; };
   // After a failure, the next refresh finds the difference again.
-  static_cast<void>(update([](PlacementRules&) { return true; }));
+  static_cast<void>(co_await apply(write_back));
 }
 
-Result<bool> SharedRules::update(const std::function<bool(PlacementRules&)>& change) {
-  GOAKT_TRY(StoreEntry entry, get_rules_entry(*store_));
+Result<bool> SharedRules::update(const Change& change) {
+  return coro::block_on([&] { return apply(change); });
+}
+
+coro::Task<Result<bool>> SharedRules::apply(Change change) {
+  auto stored = co_await store_->get(kRulesKey);
+  if (!stored) co_return unexpected(std::move(stored).error());
+  StoreEntry entry = stored->value_or(StoreEntry());
   for (int attempt = 0; attempt < kUpdateAttempts; ++attempt) {
     PlacementRules rules = merged_with(entry);
     ++rules.revision;
     const std::size_t count = rules.policies.size() + rules.pins.size();
     const std::size_t limit = std::max(kMaxRulesBytes, rules.encode().size());
-    if (!change(rules)) return false;
+    if (!change(rules)) co_return false;
     rules.stamp(writer_, wall_milliseconds());
     const std::string value = rules.encode();
     // A merge may exceed the limit. It must still be possible to store it, and to remove rules.
     if (at_limit(Limit::placement_rules,
                  value.size() > limit && rules.policies.size() + rules.pins.size() >= count))
-      return unexpected(Error(ErrorCode::invalid_argument,
-                              "the placement rules would have " + std::to_string(value.size()) +
-                                  " bytes; the limit is " + std::to_string(kMaxRulesBytes))
-                            .with_hint("use roles instead of many pins"));
-    GOAKT_TRY(const StoreWrite written,
-              coro::block_on([&] { return store_->put(kRulesKey, value, entry.version); }));
-    entry = written.entry;
+      co_return unexpected(Error(ErrorCode::invalid_argument,
+                                 "the placement rules would have " + std::to_string(value.size()) +
+                                     " bytes; the limit is " + std::to_string(kMaxRulesBytes))
+                               .with_hint("use roles instead of many pins"));
+    auto write = store_->put(kRulesKey, value, entry.version);
+    auto written = co_await write;
+    if (!written) co_return unexpected(std::move(written).error());
+    entry = written->entry;
     cache_->set(entry);
-    if (written.applied) return true;
+    if (written->applied) co_return true;
   }
-  return fail(ErrorCode::request_timeout, "other members keep changing the placement rules");
+  co_return fail(ErrorCode::request_timeout, "other members keep changing the placement rules");
 }
 
 }  // namespace goakt::cluster

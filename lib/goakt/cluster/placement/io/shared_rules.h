@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/async/task.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/placement/placement_rules.h"
@@ -21,21 +22,25 @@ struct StoreEntry;
 // back what the store lacks.
 class GOAKT_API SharedRules {
  public:
+  using Change = std::function<bool(PlacementRules&)>;
+
   explicit SharedRules(std::shared_ptr<Store> store);
 
   // Returns the rules that were last read or written. Never null.
   std::shared_ptr<const PlacementRules> cached() const;
   // Begins to read the rules, unless an earlier call is still doing so. Does not block.
   void refresh();
-  // Writes the rules if the last read has found that the store lacks changes. Blocks in that case.
-  void repair();
+  // Writes the rules if the last read has found that the store lacks changes.
+  coro::Task<> repair();
 
   // Blocks. Errors: those of the store.
   [[nodiscard]] Result<PlacementRules> read();
   // Changes the rules atomically. `change` gets them with the next revision, again if another
   // member has changed them meanwhile, and returns false to leave them as they are. That is also
   // the result. Blocks. Errors: those of the store; invalid_argument if the rules become too large.
-  [[nodiscard]] Result<bool> update(const std::function<bool(PlacementRules&)>& change);
+  [[nodiscard]] Result<bool> update(const Change& change);
+  // The same for the coroutines of a strand.
+  coro::Task<Result<bool>> apply(Change change);
 
  private:
   class Cache;
