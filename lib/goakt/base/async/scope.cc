@@ -1,33 +1,43 @@
 #include "goakt/base/async/scope.h"
 
 #include <cstddef>
+#include <exception>
+#include <utility>
 
 namespace goakt::coro {
 
 // A coroutine that nobody waits for. It destroys itself when it ends.
 struct Scope::Root {
-  struct promise_type {
-    promise_type(Scope& owner, Task<>&) : scope(owner) { scope.roots_.insert(address()); }
+  using promise_type = RootPromise;
+};
 
-    ~promise_type() { scope.roots_.erase(address()); }
+struct Scope::RootPromise {
+  RootPromise(Scope& owner, Task<>&)
+      : scope(owner), older(std::exchange(owner.newest_root_, this)) {
+    if (older != nullptr) older->newer = this;
+  }
 
-    promise_type(const promise_type&) = delete;
-    promise_type& operator=(const promise_type&) = delete;
+  ~RootPromise() {
+    (newer != nullptr ? newer->older : scope.newest_root_) = older;
+    if (older != nullptr) older->newer = newer;
+  }
 
-    void* address() { return std::coroutine_handle<promise_type>::from_promise(*this).address(); }
+  RootPromise(const RootPromise&) = delete;
+  RootPromise& operator=(const RootPromise&) = delete;
 
-    Root get_return_object() noexcept { return {}; }
+  Root get_return_object() noexcept { return {}; }
 
-    std::suspend_never initial_suspend() noexcept { return {}; }
+  std::suspend_never initial_suspend() noexcept { return {}; }
 
-    std::suspend_never final_suspend() noexcept { return {}; }
+  std::suspend_never final_suspend() noexcept { return {}; }
 
-    void return_void() noexcept {}
+  void return_void() noexcept {}
 
-    void unhandled_exception() noexcept { std::terminate(); }
+  void unhandled_exception() noexcept { std::terminate(); }
 
-    Scope& scope;
-  };
+  Scope& scope;
+  RootPromise* older;
+  RootPromise* newer = nullptr;
 };
 
 Scope::Root Scope::run_root(Scope& scope, Task<> task) {
@@ -36,7 +46,8 @@ Scope::Root Scope::run_root(Scope& scope, Task<> task) {
 }
 
 void Scope::close() {
-  while (!roots_.empty()) std::coroutine_handle<>::from_address(*roots_.begin()).destroy();
+  while (newest_root_ != nullptr)
+    std::coroutine_handle<RootPromise>::from_promise(*newest_root_).destroy();
 }
 
 void Scope::start(Task<> task) {

@@ -8,7 +8,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <unordered_set>
 #include <utility>
 #include <vector>
 
@@ -101,6 +100,7 @@ class GOAKT_API Scope {
 
  private:
   struct Root;
+  struct RootPromise;
 
   template <class T>
   static Task<> deliver(Scope& scope, Task<T> task,
@@ -114,8 +114,8 @@ class GOAKT_API Scope {
   // Not a deque, which allocates when it is created: each lookup of a route has a scope.
   std::vector<std::coroutine_handle<>> ready_;
   std::multimap<TimePoint, std::coroutine_handle<>> timers_;
-  // The frames of the coroutines that were started and have not ended.
-  std::unordered_set<void*> roots_;
+  // The head of a list of the coroutines that were started and have not ended.
+  RootPromise* newest_root_ = nullptr;
   bool is_running_ = false;
 };
 

@@ -3,11 +3,16 @@
 #include "goakt/base/assert.h"
 #include "goakt/base/thread_role.h"
 
+#include <cstddef>
+
 namespace goakt::coro {
 
 namespace {
 
 constinit thread_local Strand* current_strand = nullptr;
+
+// A pass over all names adds far more outputs, whose memory is given back.
+constexpr std::size_t kKeptOutputs = 1'024;
 
 }  // namespace
 
@@ -34,16 +39,17 @@ void Strand::after(Duration delay, std::function<void()> input) {
   executor_(delay, [self = shared_from_this(), input = std::move(input)] { self->run(input); });
 }
 
-void Strand::dispatch(std::function<void()> input) {
+std::unique_lock<Mutex> Strand::try_borrow() {
   // The lease depends on the control thread, so that one is never borrowed.
-  if (executor_.is_inlined() && !is_control_thread()) {
-    if (std::unique_lock lock(mutex_, std::try_to_lock); lock.owns_lock()) {
-      const Inside inside(*this, std::move(lock));
-      if (!is_closed_) input();
-      return;
-    }
-  }
-  post(std::move(input));
+  if (!executor_.is_inlined() || is_control_thread()) return {};
+  return std::unique_lock(mutex_, std::try_to_lock);
+}
+
+void Strand::dispatch(std::function<void()> input) {
+  auto lock = try_borrow();
+  if (!lock) return post(std::move(input));
+  const Inside inside(*this, std::move(lock));
+  if (!is_closed_) input();
 }
 
 void Strand::close() {
@@ -57,10 +63,10 @@ void Strand::close() {
     outputs_done_.wait(lock);
 }
 
-void Strand::output(std::function<void()> call) {
+void Strand::add_output(Output added) {
   has_output_ = true;
   MutexLock lock(outputs_mutex_);
-  outputs_.push_back(std::move(call));
+  outputs_.push_back(std::move(added));
 }
 
 void Strand::run_outputs() {
@@ -70,9 +76,11 @@ void Strand::run_outputs() {
   // An output that waits holds up all later ones.
   const RoleScope role(executor_.role());
   while (!outputs_.empty()) {
-    auto calls = std::exchange(outputs_, {});
+    running_.swap(outputs_);
     lock.unlock();
-    for (auto& call : calls) std::exchange(call, nullptr)();
+    for (Output& next : running_) std::exchange(next, {}).call();
+    running_.clear();
+    if (running_.capacity() > kKeptOutputs) running_.shrink_to_fit();
     lock.lock();
   }
   runner_ = {};

@@ -115,28 +115,28 @@ class GOAKT_API Strand : public std::enable_shared_from_this<Strand> {
     return scope_.spawn(std::move(task));
   }
 
-  void output(std::function<void()> call);
+  void output(std::function<void()> call) { add_output({std::move(call), nullptr}); }
 
   // Calls `done` as an output.
   template <class T>
   void reply(Callback<T> done, Result<T> result) {
-    // A std::function must be copyable, but a Result is not.
-    output([done = std::move(done), shared = std::make_shared<Result<T>>(std::move(result))] {
-      done(std::move(*shared));
-    });
+    auto data =
+        std::make_shared<std::pair<Callback<T>, Result<T>>>(std::move(done), std::move(result));
+    const auto send = [both = data.get()] { both->first(std::move(both->second)); };
+    add_output({send, std::move(data)});
   }
 
   // Begins an asynchronous call as an output. `co_await` waits for its result.
   template <class T>
   Pending<Result<T>> call(std::function<void(Callback<T>)> begin) {
-    return call_with<T>(std::move(begin), &Strand::dispatch);
+    return call_with<T>(std::move(begin), /*may_borrow=*/true);
   }
 
   // The same for a callee whose thread must not be borrowed. The result follows the inputs that the
   // callee has passed to after().
   template <class T>
   Pending<Result<T>> call_posted(std::function<void(Callback<T>)> begin) {
-    return call_with<T>(std::move(begin), &Strand::post);
+    return call_with<T>(std::move(begin), /*may_borrow=*/false);
   }
 
   Task<> sleep(Duration duration);
@@ -145,6 +145,19 @@ class GOAKT_API Strand : public std::enable_shared_from_this<Strand> {
   Task<> yield() { return sleep(Duration::zero()); }
 
  private:
+  struct Output {
+    std::function<void()> call;
+    // What `call` refers to. A function that captures only pointers needs no allocation.
+    std::shared_ptr<void> data;
+  };
+
+  // The state of a call, with the function that begins it.
+  template <class T>
+  struct OpenCall : Pending<Result<T>>::State, std::enable_shared_from_this<OpenCall<T>> {
+    std::function<void(Callback<T>)> begin;
+    bool may_borrow = false;
+  };
+
   // Calls a callback exactly once, also if its coroutine is destroyed.
   template <class T>
   class Reply {
@@ -170,21 +183,35 @@ class GOAKT_API Strand : public std::enable_shared_from_this<Strand> {
   }
 
   template <class T>
-  Pending<Result<T>> call_with(std::function<void(Callback<T>)> begin,
-                               void (Strand::*deliver)(std::function<void()>)) {
-    auto state = std::make_shared<typename Pending<Result<T>>::State>();
-    output([self = shared_from_this(), state, deliver, begin = std::move(begin)] {
-      if (self->is_closed_) return;  // What `begin` refers to may be gone.
-      begin([self, state, deliver](Result<T> result) {
-        Strand& strand = *self;
-        (strand.*
-         deliver)([&strand, state, shared = std::make_shared<Result<T>>(std::move(result))] {
-          strand.scope_.complete<Result<T>>(*state, std::move(*shared));
-        });
-      });
-    });
+  Pending<Result<T>> call_with(std::function<void(Callback<T>)> begin, bool may_borrow) {
+    auto state = std::make_shared<OpenCall<T>>();
+    state->begin = std::move(begin);
+    state->may_borrow = may_borrow;
+    add_output({[this, open = state.get()] { begin_open_call(*open); }, state});
     return Pending<Result<T>>(std::move(state));
   }
+
+  template <class T>
+  void begin_open_call(OpenCall<T>& open) {
+    const auto begin = std::exchange(open.begin, nullptr);
+    if (is_closed_) return;  // What `begin` refers to may be gone.
+    begin([self = shared_from_this(), state = open.shared_from_this()](Result<T> result) {
+      Strand& strand = *self;
+      if (auto lock = state->may_borrow ? strand.try_borrow() : std::unique_lock<Mutex>()) {
+        const Inside inside(strand, std::move(lock));
+        if (!strand.is_closed_) strand.scope_.complete<Result<T>>(*state, std::move(result));
+        return;
+      }
+      // A std::function must be copyable, but a Result is not.
+      strand.post([&strand, state, shared = std::make_shared<Result<T>>(std::move(result))] {
+        strand.scope_.complete<Result<T>>(*state, std::move(*shared));
+      });
+    });
+  }
+
+  // The result owns the mutex if the calling thread may run an input now in place of the executor.
+  std::unique_lock<Mutex> try_borrow();
+  void add_output(Output added);
 
   void post(std::function<void()> input) { after(Duration::zero(), std::move(input)); }
 
@@ -203,7 +230,9 @@ class GOAKT_API Strand : public std::enable_shared_from_this<Strand> {
   Mutex outputs_mutex_;
   CondVar outputs_done_;
   // Not a deque, which allocates when it is created: each lookup of a route has a strand.
-  std::vector<std::function<void()>> outputs_ GOAKT_GUARDED_BY(outputs_mutex_);
+  std::vector<Output> outputs_ GOAKT_GUARDED_BY(outputs_mutex_);
+  // Belongs to the runner, which swaps it with `outputs_`, so that both keep their memory.
+  std::vector<Output> running_;
   // The thread that is running the outputs, if any.
   std::thread::id runner_ GOAKT_GUARDED_BY(outputs_mutex_);
 
