@@ -44,6 +44,12 @@ void MeteredStore::replace(std::string key, std::string value, cluster::Expected
                   metered(kWrite, std::move(done)));
 }
 
+void MeteredStore::put_guarded(std::string key, std::string value, cluster::Expected expected,
+                               std::string guard, Callback<cluster::StoreWrite> done) {
+  store_->put_guarded(std::move(key), std::move(value), std::move(expected), std::move(guard),
+                      metered(kWrite, std::move(done)));
+}
+
 void MeteredStore::remove(std::string key, cluster::Expected expected,
                           Callback<cluster::StoreWrite> done) {
   store_->remove(std::move(key), std::move(expected), metered(kWrite, std::move(done)));

@@ -43,6 +43,8 @@ class GOAKT_API MeteredStore final : public cluster::Store {
                        Callback<cluster::StoreWrite> done) override;
   void replace(std::string key, std::string value, cluster::Expected expected,
                Callback<cluster::StoreWrite> done) override;
+  void put_guarded(std::string key, std::string value, cluster::Expected expected,
+                   std::string guard, Callback<cluster::StoreWrite> done) override;
   void remove(std::string key, cluster::Expected expected,
               Callback<cluster::StoreWrite> done) override;
   void renew(std::string key, Callback<bool> done) override;

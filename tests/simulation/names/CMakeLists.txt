@@ -18,6 +18,9 @@ goakt_planted_fault(resumed-too-early cluster/names/session.cc
   "registrations_ != 0" "false")
 goakt_planted_fault(new-store-opened-too-early cluster/names/session.cc
   "strand_.now() < founding_since_ + times_.repair_time()" "false")
+goakt_planted_fault(claim-without-session cluster/store/io/etcd_store.cc
+  "transaction.conditions.push_back({prefix_ + guard, etcd::Condition::kAnyRevision})"
+  "void()")
 goakt_planted_fault(late-claims-kept cluster/names/claims_repair.cc
   "++state.reads == kInDoubtReads" "true")
 goakt_planted_fault(restore-ignored cluster/names/claims_repair.cc

@@ -230,6 +230,12 @@ void StoreClient::create(std::string key, std::string value, Duration ttl,
   EtcdStore::create(std::move(key), std::move(value), ttl, std::move(done));
 }
 
+void StoreClient::put_guarded(std::string key, std::string value, goakt::cluster::Expected expected,
+                              std::string guard, goakt::Callback<StoreWrite> done) {
+  EtcdStore::put_guarded(std::move(key), std::move(value), std::move(expected),
+                         can_watch_ ? std::move(guard) : std::string(), std::move(done));
+}
+
 void StoreClient::renew(std::string key, goakt::Callback<bool> done) {
   done = [this, now = world_.local_now(self_), done = std::move(done)](auto exists) {
     if (exists && *exists) last_renewal_ = now;

@@ -151,6 +151,9 @@ class StoreClient final : public goakt::cluster::EtcdStore {
 
   void create(std::string key, std::string value, Duration ttl,
               goakt::Callback<StoreWrite> done) override;
+  // Without a watch, the store resembles the map, which has no transactions either.
+  void put_guarded(std::string key, std::string value, goakt::cluster::Expected expected,
+                   std::string guard, goakt::Callback<StoreWrite> done) override;
   void renew(std::string key, goakt::Callback<bool> done) override;
   std::unique_ptr<StoreWatch> watch(std::string prefix, WatchedChanges changes,
                                     std::function<void(const StoreChange&)> on_change) override;

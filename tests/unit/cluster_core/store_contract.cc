@@ -43,6 +43,12 @@ class Waiting {
     return *wait<StoreWrite>([&](auto done) { store_.replace(key, value, expected, done); });
   }
 
+  StoreWrite put_guarded(const std::string& key, const std::string& value, Expected expected,
+                         const std::string& guard) {
+    return *wait<StoreWrite>(
+        [&](auto done) { store_.put_guarded(key, value, expected, guard, done); });
+  }
+
   StoreWrite remove(const std::string& key, Expected expected) {
     return *wait<StoreWrite>([&](auto done) { store_.remove(key, expected, done); });
   }
@@ -62,6 +68,27 @@ class Waiting {
  private:
   Store& store_;
 };
+
+void check_guards(Waiting store) {
+  using Guard = StoreWrite::Guard;
+  const StoreEntry guard = store.create("guard", "exists").entry;
+  const StoreWrite created = store.put_guarded("guarded", "one", 0, "guard");
+  CHECK(created.applied);
+  CHECK(created.guard != Guard::missing);
+  const StoreWrite refused = store.put_guarded("guarded", "two", 0, "guard");
+  CHECK_FALSE(refused.applied);
+  CHECK(refused.entry == created.entry);
+  CHECK(refused.guard == created.guard);
+
+  INFO("an engine that checks guards writes nothing without one");
+  store.remove("guard", guard.version);
+  const bool checks = created.guard == Guard::present;
+  const StoreWrite unguarded = store.put_guarded("guarded", "two", created.entry.version, "guard");
+  CHECK(unguarded.guard == (checks ? Guard::missing : Guard::unchecked));
+  CHECK(unguarded.applied == !checks);
+  CHECK(store.value("guarded") == (checks ? "one" : "two"));
+  CHECK(store.remove("guarded", unguarded.entry.version).applied);
+}
 
 void check_writes(Waiting store) {
   CHECK_FALSE(store.get("a").has_value());
@@ -242,6 +269,7 @@ void check_watch(Store& store) {
 
 void check(Store& store, Store& other, const std::function<void(Duration)>& pass, Duration ttl) {
   check_writes(Waiting(store));
+  check_guards(Waiting(store));
   check_bytes(Waiting(store));
   check_lists(Waiting(store));
   check_ttl(Waiting(store), pass, ttl);

@@ -51,6 +51,9 @@ struct KeyValue {
 
 // True if the key was last written at that revision, or does not exist if that is 0.
 struct Condition {
+  // In place of a revision: the key exists.
+  static constexpr Revision kAnyRevision = -1;
+
   std::string key;
   Revision revision = 0;
   // Unless this is empty or the revision is 0, the key must have this value, too.

@@ -111,7 +111,7 @@ coro::Task<Status> Claims::write_claim(const std::string& name, Name& claim, Mod
   // asked after a failed move, because the fault may have given the target another copy of the map.
   const bool asks_all = mode == Mode::take_back || singletons_.contains(name);
   if (is_store_lossy()) GOAKT_CO_CHECK(co_await admit(name, claim.last_version, asks_all));
-  auto written = co_await write_own(name, claim.value, expected, claim.fallback);
+  auto written = co_await write_own(name, claim.value, expected, claim.fallback, session_.key());
   while (written && !written->applied) {
     if (mode == Mode::take_over) co_return unexpected(outdated_move());
     auto replaced = co_await displace(name, claim, mode, written->entry);
@@ -121,14 +121,16 @@ coro::Task<Status> Claims::write_claim(const std::string& name, Name& claim, Mod
       co_return unexpected(std::move(replaced).error());
     }
     expected = *std::move(replaced);
-    written = co_await write_own(name, claim.value, expected, claim.fallback);
+    written = co_await write_own(name, claim.value, expected, claim.fallback, session_.key());
   }
   if (!written) {
     if (expected.version == 0) doubt(name, {}, claim.fallback);
     co_return unexpected(std::move(written).error());
   }
   // The write may have reached a store that has lost its data, in which every name looks free.
-  auto held = co_await session_.check();
+  // Unless the store has found the session together with the write, it is read afterwards.
+  Result<NodeSession> held = session;
+  if (written->guard == StoreWrite::Guard::unchecked) held = co_await session_.check();
   if (!held || session_.id() != session || !session_.is_active()) {
     doubt(name, claim.value, claim.fallback);
     co_return unexpected(held ? session_.not_ready() : std::move(held).error());

@@ -204,8 +204,10 @@ class GOAKT_API Claims {
 
   // claims_repair.cc
   // Writes a record that names this node. The name is in doubt if the write may be applied later.
+  // `guard` is empty, or the key of a session without which the write is an error.
   coro::Task<Result<StoreWrite>> write_own(const std::string& name, const std::string& value,
-                                           Expected expected, std::string fallback);
+                                           Expected expected, std::string fallback,
+                                           std::string guard = {});
   void doubt(const std::string& name, const std::string& written, const std::string& fallback);
   coro::Task<> withdraw(std::string name, InDoubt& state);
   // Removes a record of this node that has no actor, or replaces it with the corrected one.

@@ -28,8 +28,13 @@ coro::Task<bool> until_finished(coro::Task<> task) {
 // -- Records without an actor
 
 coro::Task<Result<StoreWrite>> Claims::write_own(const std::string& name, const std::string& value,
-                                                 Expected expected, std::string fallback) {
-  auto written = co_await store_.put(actor_key(name), value, expected);
+                                                 Expected expected, std::string fallback,
+                                                 std::string guard) {
+  auto written = co_await store_.put_guarded(actor_key(name), value, expected, std::move(guard));
+  if (written && written->guard == StoreWrite::Guard::missing) {
+    static_cast<void>(co_await session_.check());  // The lease may not have noticed it yet.
+    written = unexpected(session_.not_ready());
+  }
   if (!written)
     doubt(name, value, fallback);
   else if (written->is_repeated && expected.version == 0)

@@ -84,7 +84,7 @@ coro::Task<Result<NodeSession>> Session::find_session() {
   // A read uses neither the thread nor the connection of the renewals.
   if (is_held_) {
     const NodeSession session = id();
-    GOAKT_CO_TRY(const auto entry, co_await store_.get(session_key(session)));
+    GOAKT_CO_TRY(const auto entry, co_await store_.get(key_));
     if (entry && is_held_ && session == id()) co_return session;
   }
   auto renewed = strand_.call_posted<NodeSession>(std::bind_front(&Lease::renew, &lease_));
@@ -152,6 +152,7 @@ void Session::on_lease_held(Lease::Term term) {
   is_held_ = true;
   const NodeSession former = std::exchange(term_, std::move(term)).session;
   if (former == id()) return resume_if_possible();
+  key_ = session_key(id());
   ++epoch_;
   store_state_ = StoreState::unknown;
   strand_.start(identify_store(id()));

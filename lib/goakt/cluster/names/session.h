@@ -64,6 +64,9 @@ class GOAKT_API Session {
   // The session that the records of this node name.
   const NodeSession& id() const { return term_.session; }
 
+  // The key of its entry.
+  const std::string& key() const { return key_; }
+
   const SessionTimes& times() const { return times_; }
 
   // Changes with the session and with each on_registration_due. Earlier results are void then.
@@ -146,6 +149,7 @@ class GOAKT_API Session {
   // What the lease has reported last. It may have lapsed since, but then the actors have paused.
   bool is_held_ = false;
   Lease::Term term_;
+  std::string key_;
   // The calls of check() that wait for the next request.
   coro::Waiters<NodeSession> checks_;
   bool is_checking_ = false;

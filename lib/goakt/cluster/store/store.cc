@@ -24,6 +24,13 @@ Callback<StoreWrite> with_version(Callback<StoreWrite> done) {
 
 Store::~Store() = default;
 
+void Store::put_guarded(std::string key, std::string value, Expected expected, std::string,
+                        Callback<StoreWrite> done) {
+  if (expected.version == 0)
+    return create(std::move(key), std::move(value), Duration::zero(), std::move(done));
+  replace(std::move(key), std::move(value), std::move(expected), std::move(done));
+}
+
 coro::Pending<Result<std::optional<StoreEntry>>> Store::get(std::string key) {
   return store_request<std::optional<StoreEntry>>(
       [this, key = std::move(key)](auto done) mutable { get(std::move(key), std::move(done)); });
@@ -55,6 +62,16 @@ coro::Pending<Result<StoreWrite>> Store::put(std::string key, std::string value,
   return store_request<StoreWrite>([this, key = std::move(key), value = std::move(value),
                                     expected = std::move(expected)](auto done) mutable {
     replace(std::move(key), std::move(value), std::move(expected), with_version(std::move(done)));
+  });
+}
+
+coro::Pending<Result<StoreWrite>> Store::put_guarded(std::string key, std::string value,
+                                                     Expected expected, std::string guard) {
+  return store_request<StoreWrite>([this, key = std::move(key), value = std::move(value),
+                                    expected = std::move(expected),
+                                    guard = std::move(guard)](auto done) mutable {
+    put_guarded(std::move(key), std::move(value), std::move(expected), std::move(guard),
+                with_version(std::move(done)));
   });
 }
 

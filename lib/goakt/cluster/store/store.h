@@ -48,6 +48,9 @@ struct Expected {
 
 // The result of a conditional write.
 struct StoreWrite {
+  // What the engine has found out about the guard of Store::put_guarded().
+  enum class Guard : std::uint8_t { unchecked, present, missing };
+
   // Returns true if the condition was met, so that the store has been changed.
   bool applied = false;
   // The entry after the call: the one that was written or, if the condition was not met, the one
@@ -56,6 +59,7 @@ struct StoreWrite {
   // The write was sent again after a lost connection, so an earlier attempt may still arrive. That
   // of a create() is applied if there is no entry then, even if this result is `applied`, too.
   bool is_repeated = false;
+  Guard guard = Guard::unchecked;
 };
 
 // A change that a StoreWatch reports.
@@ -125,6 +129,12 @@ class GOAKT_API Store {
   virtual void replace(std::string key, std::string value, Expected expected,
                        Callback<StoreWrite> done) = 0;
 
+  // As replace(), or as create() without a ttl if the expected version is 0. An engine that has
+  // transactions writes only if the entry `guard` exists, too. Others leave the guard unchecked,
+  // and so do all if it is empty.
+  virtual void put_guarded(std::string key, std::string value, Expected expected, std::string guard,
+                           Callback<StoreWrite> done);
+
   // Removes the entry if it is as expected. Also counts as applied if there is no entry.
   virtual void remove(std::string key, Expected expected, Callback<StoreWrite> done) = 0;
 
@@ -159,6 +169,8 @@ class GOAKT_API Store {
                                                     Duration ttl);
   // Replaces the expected entry, or creates one if the expected version is 0.
   coro::Pending<Result<StoreWrite>> put(std::string key, std::string value, Expected expected);
+  coro::Pending<Result<StoreWrite>> put_guarded(std::string key, std::string value,
+                                                Expected expected, std::string guard);
   coro::Pending<Result<StoreWrite>> remove(std::string key, Expected expected);
   coro::Pending<Result<bool>> renew(std::string key);
   coro::Pending<Result<std::uint64_t>> increment(std::string key);

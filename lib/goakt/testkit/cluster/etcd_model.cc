@@ -20,7 +20,8 @@ Result<etcd::TransactionResult> EtcdModel::commit(const etcd::Transaction& trans
   const auto holds = [this](const etcd::Condition& condition) {
     const auto entry = get(condition.key);
     if (!entry) return condition.revision == 0;
-    return entry->revision == condition.revision &&
+    return (condition.revision == entry->revision ||
+            condition.revision == etcd::Condition::kAnyRevision) &&
            (condition.value.empty() || condition.value == entry->value);
   };
   etcd::TransactionResult result{.succeeded = std::ranges::all_of(transaction.conditions, holds)};

@@ -87,10 +87,11 @@ Json operation(const Transaction& transaction) {
   Json success = Json::array();
   Json failure = Json::array();
   for (const Condition& condition : transaction.conditions) {
-    compare.push_back({{"result", "EQUAL"},
+    const bool is_any = condition.revision == Condition::kAnyRevision;
+    compare.push_back({{"result", is_any ? "GREATER" : "EQUAL"},
                        {"target", "MOD"},
                        {"key", base64_encode(condition.key)},
-                       {"mod_revision", std::to_string(condition.revision)}});
+                       {"mod_revision", std::to_string(is_any ? 0 : condition.revision)}});
     if (condition.revision != 0 && !condition.value.empty())
       compare.push_back({{"result", "EQUAL"},
                          {"target", "VALUE"},

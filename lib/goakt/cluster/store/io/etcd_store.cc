@@ -66,24 +66,35 @@ void EtcdStore::get(std::string key, Callback<std::optional<StoreEntry>> done) {
 }
 
 void EtcdStore::write(std::string key, std::optional<std::string> value, Expected expected,
-                      etcd::LeaseId lease, Callback<StoreWrite> done) {
+                      etcd::LeaseId lease, Callback<StoreWrite> done, const std::string& guard) {
   const std::string full_key = prefix_ + key;
   etcd::Transaction transaction{
       .conditions = {{full_key, revision_of(expected.version), std::move(expected.value)}},
       .writes = {{full_key, value, lease, value && expected.version != 0}}};
-  client_.commit(
-      std::move(transaction), [this, key = std::move(key), value = std::move(value),
-                               done = std::move(done)](Result<etcd::TransactionResult> result) {
-        if (!result) return done(unexpected(std::move(result).error()));
-        const bool is_repeated = result->is_repeated;
-        if (result->succeeded) {
-          const Version version = value ? version_of(result->revision) : 0;
-          return done(StoreWrite{true, {key, value.value_or(std::string()), version}, is_repeated});
-        }
-        if (result->current.empty()) return done(StoreWrite{!value, {key, {}, 0}, is_repeated});
-        const etcd::KeyValue& current = result->current.front();
-        done(StoreWrite{is_repeated && current.value == value, entry_of(current), is_repeated});
-      });
+  if (!guard.empty())
+    transaction.conditions.push_back({prefix_ + guard, etcd::Condition::kAnyRevision});
+  client_.commit(std::move(transaction), [this, key = std::move(key), value = std::move(value),
+                                          guard, done = std::move(done)](
+                                             Result<etcd::TransactionResult> result) {
+    if (!result) return done(unexpected(std::move(result).error()));
+    StoreWrite written{
+        .applied = result->succeeded, .entry = {key, {}, 0}, .is_repeated = result->is_repeated};
+    if (result->succeeded && value) written.entry = {key, *value, version_of(result->revision)};
+    bool has_guard = result->succeeded;
+    for (const etcd::KeyValue& current : result->current) {
+      StoreEntry entry = entry_of(current);
+      if (entry.key == key)
+        written.entry = std::move(entry);
+      else
+        has_guard = true;
+    }
+    if (!result->succeeded)
+      written.applied =
+          written.entry.version == 0 ? !value : written.is_repeated && written.entry.value == value;
+    if (!guard.empty())
+      written.guard = has_guard ? StoreWrite::Guard::present : StoreWrite::Guard::missing;
+    done(std::move(written));
+  });
 }
 
 void EtcdStore::create(std::string key, std::string value, Duration ttl,
@@ -121,6 +132,11 @@ void EtcdStore::create_expiring(std::string key, std::string value, Duration ttl
 void EtcdStore::replace(std::string key, std::string value, Expected expected,
                         Callback<StoreWrite> done) {
   write(std::move(key), std::move(value), std::move(expected), 0, std::move(done));
+}
+
+void EtcdStore::put_guarded(std::string key, std::string value, Expected expected,
+                            std::string guard, Callback<StoreWrite> done) {
+  write(std::move(key), std::move(value), std::move(expected), 0, std::move(done), guard);
 }
 
 void EtcdStore::remove(std::string key, Expected expected, Callback<StoreWrite> done) {

@@ -37,6 +37,8 @@ class GOAKT_API EtcdStore : public Store {
                        Callback<StoreWrite> done) override;
   void replace(std::string key, std::string value, Expected expected,
                Callback<StoreWrite> done) override;
+  void put_guarded(std::string key, std::string value, Expected expected, std::string guard,
+                   Callback<StoreWrite> done) override;
   void remove(std::string key, Expected expected, Callback<StoreWrite> done) override;
   void renew(std::string key, Callback<bool> done) override;
   void list(std::string prefix, Callback<std::vector<StoreEntry>> done) override;
@@ -56,9 +58,10 @@ class GOAKT_API EtcdStore : public Store {
   };
 
   StoreEntry entry_of(const etcd::KeyValue& entry) const;
-  // Writes the value, or removes the key if there is none, if its revision is `expected`.
+  // Writes the value, or removes the key if there is none, if its revision is `expected`. Unless
+  // `guard` is empty, that key must exist.
   void write(std::string key, std::optional<std::string> value, Expected expected,
-             etcd::LeaseId lease, Callback<StoreWrite> done);
+             etcd::LeaseId lease, Callback<StoreWrite> done, const std::string& guard = {});
   // Returns 0 if the key was not created with a ttl.
   etcd::LeaseId lease_of(const std::string& key);
   void forget_lease(const std::string& key, etcd::LeaseId lease);
