@@ -54,7 +54,7 @@ enum class ThreadPool : std::uint8_t {
   blocking,
   // Spawns, stops and restarts of single actors, which wait for their hooks.
   requests,
-  // Relocations and moves, and the choice of a node for a grain.
+  // Relocations and moves.
   placement,
   // One thread for short tasks that pass on messages. They may run serializers and callbacks of
   // applications.

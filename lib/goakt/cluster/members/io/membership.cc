@@ -120,6 +120,12 @@ void set_health(std::vector<MemberInfo>& members, const std::vector<std::string>
   for (std::size_t i = 0; i < members.size(); ++i) members[i].health = health[i];
 }
 
+std::shared_ptr<const std::vector<MemberInfo>> MemberList::present() const {
+  std::vector<MemberInfo> all = members();
+  std::erase_if(all, [](const MemberInfo& member) { return !member.is_present(); });
+  return std::make_shared<const std::vector<MemberInfo>>(std::move(all));
+}
+
 class Membership::Impl {
  public:
   explicit Impl(MembershipOptions options)
@@ -165,6 +171,7 @@ class Membership::Impl {
   }
 
   std::vector<MemberInfo> members() const;
+  std::shared_ptr<const std::vector<MemberInfo>> present();
 
   gossip::GossipStats gossip_stats() const { return service_->stats(); }
 
@@ -196,6 +203,11 @@ class Membership::Impl {
 
   void update_search() GOAKT_REQUIRES(mutex_);
   void end_first_search() GOAKT_REQUIRES(mutex_);
+
+  // See SplitBrainStatus::inactive.
+  std::vector<std::string> split_off() const {
+    return options_.resolver ? options_.resolver->status().inactive : std::vector<std::string>();
+  }
 
   std::string find_leader() const GOAKT_REQUIRES(mutex_);
   // Returns the metadata of the other members that are present.
@@ -230,6 +242,9 @@ class Membership::Impl {
   std::string store_ GOAKT_GUARDED_BY(mutex_);
   // The members that are present, the oldest first.
   std::vector<Present> present_ GOAKT_GUARDED_BY(mutex_);
+  // The result of present(), or null after a change of `present_`, and the split_off() that it has.
+  std::shared_ptr<const std::vector<MemberInfo>> snapshot_ GOAKT_GUARDED_BY(mutex_);
+  std::vector<std::string> split_off_in_snapshot_ GOAKT_GUARDED_BY(mutex_);
   std::vector<std::function<void()>> listeners_ GOAKT_GUARDED_BY(mutex_);
   LinkStatus link_status_ GOAKT_GUARDED_BY(mutex_);
   std::string leader_ GOAKT_GUARDED_BY(mutex_);
@@ -424,6 +439,7 @@ void Membership::Impl::on_event(const gossip::MemberEvent& event) {
   std::vector<NodeMeta> others;
   {
     MutexLock lock(mutex_);
+    snapshot_ = nullptr;
     std::string former_store;
     if (const auto former = std::ranges::find(present_, member.name, &Present::id);
         former != present_.end()) {
@@ -598,9 +614,26 @@ std::vector<MemberInfo> Membership::Impl::members() const {
   std::stable_sort(members.begin(), members.end(), [](const MemberInfo& a, const MemberInfo& b) {
     return a.birthdate < b.birthdate;
   });
-  set_health(members,
-             options_.resolver ? options_.resolver->status().inactive : std::vector<std::string>());
+  set_health(members, split_off());
   return members;
+}
+
+std::shared_ptr<const std::vector<MemberInfo>> Membership::Impl::present() {
+  std::vector<std::string> inactive = split_off();
+  MutexLock lock(mutex_);
+  if (snapshot_ && inactive == split_off_in_snapshot_) return snapshot_;
+  std::vector<MemberInfo> members;
+  for (const Present& one : present_) {
+    MemberInfo& member = members.emplace_back();
+    member.id = one.id;
+    member.node = one.node;
+    member.birthdate = WallTime(std::chrono::nanoseconds(one.seniority().first));
+    member.self = one.id == id_;
+    member.leader = one.id == leader_;
+  }
+  set_health(members, inactive);
+  split_off_in_snapshot_ = std::move(inactive);
+  return snapshot_ = std::make_shared<const std::vector<MemberInfo>>(std::move(members));
 }
 
 Result<std::unique_ptr<Membership>> Membership::start(MembershipOptions options, Duration timeout) {
@@ -677,6 +710,10 @@ std::vector<NodeMeta> Membership::peers() const {
 
 std::vector<MemberInfo> Membership::members() const {
   return impl_->members();
+}
+
+std::shared_ptr<const std::vector<MemberInfo>> Membership::present() const {
+  return impl_->present();
 }
 
 gossip::GossipStats Membership::gossip_stats() const {

@@ -133,6 +133,10 @@ class GOAKT_API MemberList {
 
   // Returns all known members, the oldest first. May block.
   virtual std::vector<MemberInfo> members() const = 0;
+  // Returns those that are present. Their `gossip`, `incarnation` and `since` need not be set, and
+  // a suspect may be reported as alive. An implementation whose members() blocks overrides it with
+  // one that does not.
+  virtual std::shared_ptr<const std::vector<MemberInfo>> present() const;
   // Returns the other members that are present. Omits those with invalid metadata. Does not block.
   virtual std::vector<NodeMeta> peers() const = 0;
   virtual bool has_quorum() const = 0;
@@ -209,6 +213,8 @@ class GOAKT_API Membership final : public MemberList {
   // Returns all known members, the oldest first. Members that are dead or have left are included
   // until gossip removes them. Blocks until the gossip thread responds.
   std::vector<MemberInfo> members() const override;
+  // Returns the same snapshot until a member or its health changes.
+  std::shared_ptr<const std::vector<MemberInfo>> present() const override;
   // Blocks until the gossip thread responds.
   gossip::GossipStats gossip_stats() const;
 

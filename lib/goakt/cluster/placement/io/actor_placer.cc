@@ -105,7 +105,7 @@ std::shared_ptr<const ClusterParts> ActorPlacer::cluster() {
 Status ActorPlacer::check(const SpawnOnOptions& options) {
   const auto cluster = this->cluster();
   if (!cluster) return {};
-  GOAKT_CHECK(find_candidates(known_members(*cluster->membership, cluster->states.get()),
+  GOAKT_CHECK(find_candidates(known_members(*cluster->membership->present(), cluster->states.get()),
                               new_actor({}, {}, options)));
   return {};
 }
@@ -143,7 +143,8 @@ Result<Pid> ActorPlacer::spawn(std::string_view name, std::string_view kind,
       .peers = client,
       .random = Rng::local(),
       .recent_starts = recent_starts_,
-      .members = [&] { return known_members(*cluster->membership, cluster->states.get()); },
+      .members =
+          [&] { return known_members(*cluster->membership->present(), cluster->states.get()); },
       .rules = rules,
       .count_here = std::bind_front(&ActorPlacer::count_here, this),
       .start = start,

@@ -213,13 +213,8 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
       GOAKT_CO_TRY(std::string removed, co_await remove_go_grain(store_, *known));
       if (!removed.empty()) go_record = std::move(removed);
     }
-    auto question = strand->call<std::vector<KnownMember>>([this](auto done) {
-      runtime_.run_in(ThreadPool::placement,
-                      [membership = cluster.membership, states = cluster.states, done] {
-                        done(known_members(*membership, states.get()));
-                      });
-    });
-    GOAKT_CO_TRY(std::vector<KnownMember> members, co_await question);
+    std::vector<KnownMember> members =
+        known_members(*cluster.membership->present(), cluster.states.get());
     const auto of_go = std::stable_partition(
         members.begin(), members.end(), [](const KnownMember& one) { return one.host.is_goaktd; });
     std::vector<KnownMember> go_nodes(of_go, members.end());

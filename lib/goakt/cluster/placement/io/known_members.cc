@@ -15,6 +15,7 @@ std::vector<KnownMember> known_members(const MemberList& membership, const Membe
 std::vector<KnownMember> known_members(const std::vector<MemberInfo>& members,
                                        const MemberStates* states) {
   std::vector<KnownMember> known;
+  known.reserve(members.size());
   for (const MemberInfo& member : members) {
     if (!member.node) continue;
     const MemberStatus unreported{.id = member.id, .remoting = member.node->remoting_address()};

@@ -13,7 +13,7 @@ class MemberStates;
 // Returns the members with valid metadata, the oldest first. Blocks until the gossip thread
 // responds. If `states` is null, all members are active.
 std::vector<KnownMember> known_members(const MemberList& membership, const MemberStates* states);
-// The same for a result of MemberList::members(). Does not block.
+// The same for a result of MemberList::members() or present(). Does not block.
 std::vector<KnownMember> known_members(const std::vector<MemberInfo>& members,
                                        const MemberStates* states);
 
