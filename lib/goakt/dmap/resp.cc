@@ -15,6 +15,8 @@ constexpr std::int64_t kMaxArguments = 1024 * 1024;
 constexpr std::size_t kMaxNumber = 32;
 // Replies have at most 3 levels.
 constexpr int kMaxLevels = 8;
+// Room for this many arguments or items is made at once. A peer may announce any number.
+constexpr std::int64_t kUsualItems = 8;
 
 // Reads the parts of requests and replies from the beginning of received bytes. All functions
 // return false if they fail: because bytes are missing, or for good.
@@ -128,6 +130,8 @@ bool RespReader::array_reply(Reply* reply, int level) {
   std::int64_t size = 0;
   if (!number(size) || size < -1) return false;
   if (reply != nullptr) *reply = {.kind = size < 0 ? Reply::Kind::null : Reply::Kind::array};
+  if (reply != nullptr && size > 0)
+    reply->items.reserve(static_cast<std::size_t>(std::min(size, kUsualItems)));
   for (; size > 0; --size)
     if (!this->reply(reply == nullptr ? nullptr : &reply->items.emplace_back(), level + 1))
       return false;
@@ -157,6 +161,9 @@ void append_line(std::string& out, char type, std::string_view text) {
 }
 
 void append_bulks(std::string& out, std::span<const std::string_view> values) {
+  std::size_t size = out.size() + kMaxNumber;
+  for (const std::string_view value : values) size += value.size() + kMaxNumber;
+  out.reserve(size);
   append_array(out, values.size());
   for (const std::string_view value : values) append_bulk(out, value);
 }
@@ -189,6 +196,7 @@ Result<std::size_t> parse_request(std::string_view bytes, Arguments& arguments) 
   reader.character(type);
   if (!reader.number(count)) return failed("invalid multibulk length");
   if (count <= 0 || count > kMaxArguments) return protocol_error("invalid multibulk length");
+  arguments.reserve(static_cast<std::size_t>(std::min(count, kUsualItems)));
   for (; count > 0; --count) {
     std::int64_t size = 0;
     std::string_view argument;
@@ -205,10 +213,7 @@ void append_request(std::string& out, const Arguments& arguments) {
 }
 
 std::string encode_request(std::initializer_list<std::string_view> arguments) {
-  std::size_t size = kMaxNumber;
-  for (const std::string_view argument : arguments) size += argument.size() + kMaxNumber;
   std::string out;
-  out.reserve(size);
   append_bulks(out, {arguments.begin(), arguments.size()});
   return out;
 }
@@ -243,6 +248,7 @@ void append_integer(std::string& out, std::int64_t value) {
 }
 
 void append_bulk(std::string& out, std::string_view bytes) {
+  out.reserve(out.size() + bytes.size() + kMaxNumber);
   append_number(out, '$', static_cast<std::int64_t>(bytes.size()));
   out.append(bytes);
   out.append("\r\n");

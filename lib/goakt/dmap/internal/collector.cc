@@ -20,9 +20,9 @@ constexpr std::string_view kGoAktMap = "goakt.dmap";
 
 }  // namespace
 
-Task<bool> Collector::is_native(MemberRecord member) {
+Task<bool> Collector::is_native(const MemberRecord& member) {
   if (const auto known = native_.find(member.id); known != native_.end()) co_return known->second;
-  co_return co_await identify(std::move(member));
+  co_return co_await identify(member);
 }
 
 Task<> Collector::read_clock(MemberRecord member) {

@@ -31,7 +31,7 @@ class Collector {
   Task<Names> keys(std::string address, std::size_t partition, CopyKind kind, std::string map);
 
   // Returns true if the member knows the private commands (Member), so it is written in C++.
-  Task<bool> is_native(MemberRecord member);
+  Task<bool> is_native(const MemberRecord& member);
   // Finds it out for all members, and keeps the clock of the map up to date.
   Task<> identify_members();
   // Returns true if a member is known to be written in Go.

@@ -85,6 +85,7 @@ bool Core::are_alive(const std::vector<MemberRecord>& holders) const {
 
 std::vector<MemberRecord> Core::holders(const Route& route, CopyKind kind) const {
   std::vector<MemberRecord> others;
+  others.reserve(kind == CopyKind::primary ? route.owners.size() : route.backups.size());
   for (const MemberRecord& member : kind == CopyKind::primary ? route.owners : route.backups)
     if (!is_self(member) && is_alive(member)) others.push_back(member);
   return others;

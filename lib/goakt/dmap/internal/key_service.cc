@@ -176,6 +176,7 @@ Task<std::size_t> KeyService::store_backups(const KeyCommand& command, std::size
   // A backup that is considered dead may return without the entry.
   if (!core_.are_alive(route.backups)) core_.partitions[partition].needs_backup = true;
   std::vector<Pending<Result<Reply>>> calls;
+  calls.reserve(route.backups.size());
   for (const MemberRecord& backup : core_.holders(route, CopyKind::backup))
     calls.push_back(core_.ask(backup.name, "dm.putentry", command.map, command.key, entry));
   std::size_t copies = 1;
@@ -210,7 +211,8 @@ Task<bool> KeyService::erase_others(const KeyCommand& command, std::size_t parti
 
 Task<std::string> KeyService::forward(const KeyCommand& command, std::uint64_t hash,
                                       const Arguments& arguments) {
-  const MemberRecord owner = core_.route(hash % core_.config.partitions).owner();
+  const auto table = core_.table;
+  const MemberRecord& owner = table->routes[hash % core_.config.partitions].owner();
   if (!co_await collector_.is_native(owner))
     co_return co_await forward_to_go_member(command, hash, owner.name, arguments);
   const std::string name = std::string(kOwnerPrefix).append(arguments[0]);
