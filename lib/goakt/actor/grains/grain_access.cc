@@ -79,7 +79,7 @@ bool GrainAccess::is_overloaded() const {
 }
 
 void GrainAccess::post(const GrainId& id, std::function<void()> task) const {
-  internal::post(grains_.worker_of(id), [task = std::move(task)](Cell&) { task(); });
+  internal::post(grains_.activator_of(id), [task = std::move(task)](Cell&) { task(); });
 }
 
 Result<Pid> GrainAccess::activate(const GrainId& id, const ActivationCause& cause) const {

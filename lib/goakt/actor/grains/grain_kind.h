@@ -8,6 +8,7 @@
 #include <atomic>
 #include <cstdint>
 #include <memory>
+#include <vector>
 
 namespace goakt::internal {
 
@@ -21,6 +22,8 @@ struct GrainKind {
   SpawnOptions spawn_options = {};
   // The system actor whose children the grains are.
   Pid parent = {};
+  // The parent and further system actors, among which the ids are divided (Grains::activator_of).
+  std::vector<Pid> activators = {};
   std::unique_ptr<GrainKind> next = {};
   const KindInfo* info = nullptr;        // what the core counts
   const Behaviour* behaviour = nullptr;  // that of each new activation

@@ -16,6 +16,7 @@
 #include "goakt/actor/remote/remote_cell.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/text.h"
+#include "goakt/base/thread_role.h"
 
 #include <algorithm>
 #include <chrono>
@@ -27,8 +28,8 @@ namespace goakt::internal {
 
 namespace {
 
-// The parent of the grains of one kind. Its turns begin their activations.
-struct GrainParent final : Actor {
+// Its turns begin the activations of grains of one kind. The first one is also their parent.
+struct Activator final : Actor {
   void receive(ReceiveContext& ctx) override { ctx.unhandled(); }
 };
 
@@ -89,12 +90,17 @@ Status Grains::add_kind(GrainRecipe recipe) {
     options.supervisor = std::move(restarts);
   }
 
-  const std::string name = std::string(GrainId::kPathPrefix) + recipe.kind;
-  SpawnRequest request{system_.user, name, recipe_of<GrainParent>({}), {}, kSystemActor};
-  request.recipe.kind = "goakt.system";
-  GOAKT_TRY(const Pid parent, spawn_actor(system_, std::move(request)));
-  owned_kinds_.reset(
-      new GrainKind{std::move(recipe), std::move(of_cells), parent, std::move(owned_kinds_)});
+  GOAKT_TRY(const Pid parent, spawn_activator(std::string(GrainId::kPathPrefix) + recipe.kind));
+  std::vector<Pid> activators{parent};
+  // Constructors that block leave half of the workers to other kinds and actors.
+  while (!system_.dispatcher.seeded() &&
+         activators.size() < system_.dispatcher.normal().size() / 2) {
+    GOAKT_TRY(const Pid further,
+              spawn_activator("GoAktActivator-" + std::to_string(++further_activators_)));
+    activators.push_back(further);
+  }
+  owned_kinds_.reset(new GrainKind{std::move(recipe), std::move(of_cells), parent,
+                                   std::move(activators), std::move(owned_kinds_)});
   const ActorRecipe example = owned_kinds_->recipe.make();
   KindInfo& info = system_.kind(*example.type, example.class_name, owned_kinds_->recipe.kind);
   info.grain = owned_kinds_.get();
@@ -105,6 +111,12 @@ Status Grains::add_kind(GrainRecipe recipe) {
   first_kind_.store(owned_kinds_.get(), std::memory_order_release);
   system_.evictor.watch_memory();
   return {};
+}
+
+Result<Pid> Grains::spawn_activator(const std::string& name) {
+  SpawnRequest request{system_.user, name, recipe_of<Activator>({}), {}, kSystemActor};
+  request.recipe.kind = "goakt.system";
+  return spawn_actor(system_, std::move(request));
 }
 
 const GrainKind* Grains::find_kind(std::string_view name) const {
@@ -161,6 +173,7 @@ Status Grains::route(const GrainId& id, Message message, bool uses_cache) {
     return reject(id, std::move(message), std::move(valid).error());
   if (directory == nullptr && find_kind(id.kind()) == nullptr)
     return reject(id, std::move(message), Error(ErrorCode::grain_not_registered));
+  const bool locates_here = may_locate_here();
   const NonBlockingScope non_blocking;
   Shard& shard = shard_of(id);
   for (bool may_be_cached = uses_cache && directory != nullptr;;) {
@@ -191,7 +204,7 @@ Status Grains::route(const GrainId& id, Message message, bool uses_cache) {
       ++waiting_;
       shard.queues[id].messages.push_back(std::move(message));
       lock.unlock();
-      resume(id);
+      resume(id, locates_here);
       return {};
     }
   }
@@ -255,7 +268,13 @@ void Grains::on_actors_stopped(TimePoint) {
 
 // -- Finding the receiver of a queue
 
-void Grains::resume(const GrainId& id) {
+bool Grains::may_locate_here() const {
+  // Without a directory, locate() runs the constructor.
+  return system_.ports.grains && this_thread.worker == nullptr &&
+         thread_role == ThreadRole::application && !system_.dispatcher.seeded();
+}
+
+void Grains::resume(const GrainId& id, bool locates_here) {
   Shard& shard = shard_of(id);
   MutexLock lock(shard.mutex);
   const auto queue = shard.queues.find(id);
@@ -267,12 +286,15 @@ void Grains::resume(const GrainId& id) {
   if (find(id)) return;
   queue->second.is_locating = true;
   lock.unlock();
-  if (LookupBacklog& backlog = backlog_of(id); backlog.begin(id)) begin_to_locate(id, backlog);
+  LookupBacklog& backlog = backlog_of(id);
+  if (!backlog.begin(id)) return;
+  locates_here ? locate(id, backlog) : begin_to_locate(id, backlog);
 }
 
-Pid Grains::worker_of(const GrainId& id) const {
+Pid Grains::activator_of(const GrainId& id) const {
   const GrainKind* const kind = find_kind(id.kind());
-  return kind != nullptr ? kind->parent : pid_of(*system_.system_guardian);
+  if (kind == nullptr) return pid_of(*system_.system_guardian);
+  return kind->activators[id.hash() % kind->activators.size()];
 }
 
 LookupBacklog& Grains::backlog_of(const GrainId& id) {
@@ -289,7 +311,7 @@ bool Grains::has_room_to_wait(Shard& shard, const GrainId& id) {
 }
 
 void Grains::begin_to_locate(const GrainId& id, LookupBacklog& backlog) {
-  post(worker_of(id), [this, id, &backlog](Cell&) { locate(id, backlog); });
+  post(activator_of(id), [this, id, &backlog](Cell&) { locate(id, backlog); });
 }
 
 void Grains::locate(const GrainId& id, LookupBacklog& backlog) {
@@ -310,7 +332,7 @@ void Grains::locate(const GrainId& id, LookupBacklog& backlog) {
                       activate(id, *cause).map([](const Pid&) { return GrainDirectory::Owner(); }));
   directory->locate(
       id, *cause, [this, id, &backlog, cause = *cause](Result<GrainDirectory::Owner> owner) {
-        post(worker_of(id), [this, id, &backlog, cause, owner = std::move(owner)](Cell&) {
+        post(activator_of(id), [this, id, &backlog, cause, owner = std::move(owner)](Cell&) {
           on_located(id, backlog, cause, owner);
         });
       });

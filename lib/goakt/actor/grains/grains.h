@@ -15,6 +15,7 @@
 #include <cstddef>
 #include <memory>
 #include <optional>
+#include <string>
 #include <string_view>
 #include <unordered_map>
 #include <vector>
@@ -68,8 +69,9 @@ class Grains final : public GrainHooks {
   void release(Cell& cell) override;
 
   // Returns the system actor in whose turns a queue is served. The callers of this class may be
-  // handlers or the threads of the cluster's protocols, which must not be held up.
-  Pid worker_of(const GrainId& id) const;
+  // handlers or the threads of the cluster's protocols, which must not be held up. An id always
+  // has the same activator of its kind, so two activations of a grain never begin at once.
+  Pid activator_of(const GrainId& id) const;
 
   // Makes dead letters of the messages that wait.
   void on_actors_stopped(TimePoint deadline) override;
@@ -93,6 +95,10 @@ class Grains final : public GrainHooks {
     std::unordered_map<GrainId, Queue> queues GOAKT_GUARDED_BY(mutex);
   };
 
+  Result<Pid> spawn_activator(const std::string& name);
+  // Returns true if the calling thread would otherwise wake a worker, only to wait for it.
+  bool may_locate_here() const;
+
   Shard& shard_of(const GrainId& id) { return shards_[id.hash() % shards_.size()]; }
 
   Status route(const GrainId& id, Message message, bool uses_cache);
@@ -103,7 +109,8 @@ class Grains final : public GrainHooks {
                                        const ActivationCause& cause) GOAKT_REQUIRES(shard.mutex);
   // The end of an activation calls these before and after its cell leaves the table of names.
   void take_back(const GrainId& id, std::vector<Message> mailbox);
-  void resume(const GrainId& id);
+  // If `locates_here`, a lookup that is due begins on the calling thread.
+  void resume(const GrainId& id, bool locates_here = false);
   LookupBacklog& backlog_of(const GrainId& id);
   bool has_room_to_wait(Shard& shard, const GrainId& id) GOAKT_REQUIRES(shard.mutex);
   // Requires a place in the backlog, which it passes on when the lookup has ended. A kind may be
@@ -118,6 +125,7 @@ class Grains final : public GrainHooks {
   System& system_;
   Mutex kinds_mutex_;
   std::unique_ptr<GrainKind> owned_kinds_ GOAKT_GUARDED_BY(kinds_mutex_);
+  std::size_t further_activators_ GOAKT_GUARDED_BY(kinds_mutex_) = 0;
   std::atomic<const GrainKind*> first_kind_{nullptr};
 
   std::array<Shard, 64> shards_;

@@ -39,6 +39,14 @@ MemberStatus MemberStates::own() const {
   return own_;
 }
 
+MemberStatus MemberStates::own_condition() const {
+  MutexLock lock(mutex_);
+  return {.state = own_.state,
+          .weight = own_.weight,
+          .lacks_database = own_.lacks_database,
+          .is_overloaded = own_.is_overloaded};
+}
+
 void MemberStates::change_own(const std::function<void(MemberStatus&)>& change) {
   MutexLock lock(mutex_);
   const MemberStatus before = own_;

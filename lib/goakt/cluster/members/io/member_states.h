@@ -27,6 +27,8 @@ struct MemberInfo;
 class GOAKT_API MemberStates : public std::enable_shared_from_this<MemberStates> {
  public:
   MemberStatus own() const;
+  // The same with only the state, the weight and the impairments, which need no allocation.
+  MemberStatus own_condition() const;
   // `change` must not call this object. Other members learn the result by announce(), if it
   // differs.
   void change_own(const std::function<void(MemberStatus&)>& change);

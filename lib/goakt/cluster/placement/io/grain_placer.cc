@@ -21,6 +21,7 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <chrono>
 #include <functional>
 #include <memory>
@@ -87,34 +88,40 @@ bool lacks_kind(const Error& error) {
 
 }  // namespace
 
-// What exists while the node is a member. The coroutines run on `strand`.
+// What exists while the node is a member. The coroutines for a grain run on strand_of() its id.
 class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
  public:
   explicit Protocol(ClusterParts given)
       : cluster(std::move(given)),
-        strand(std::make_shared<coro::Strand>(cluster.client->runtime().clock(),
-                                              grain_executor(cluster.client->runtime()))),
         runtime_(cluster.client->runtime()),
         grains_(runtime_.system()),
         store_(*cluster.store),
         go_route_(remoting::make_go_grain_route(cluster.client)) {
     for (const KnownMember& member : known_members(*cluster.membership, cluster.states.get()))
       if (member.is_self) self_ = member.host;
+    self_.status.weight = 1;
+    Rng seeds(Rng::local()());
+    for (Shard& shard : shards_)
+      shard = {std::make_shared<coro::Strand>(runtime_.clock(), grain_executor(runtime_)),
+               Rng(seeds())};
   }
 
   const ClusterParts cluster;
-  const std::shared_ptr<coro::Strand> strand;
 
-  // These three are thread-safe.
+  // These five are thread-safe.
+  coro::Strand& strand_of(const GrainId& id) { return *shard_of(id).strand; }
+
+  void close() {
+    for (const Shard& shard : shards_) shard.strand->close();
+  }
+
   bool is_here(const Address& grain) const {
     return grain.host_port() == self_.status.remoting.text();
   }
 
   bool is_eligible(const GrainId& id) const {
-    Host self = self_;
-    self.status = cluster.states->own();
-    return self.is_active() &&
-           self.is_allowed_by(cluster.rules->cached()->policy_of(std::string(id.kind())));
+    const MemberStatus own = cluster.states->own_condition();
+    return own.state == NodeState::active && is_allowed(own, id);
   }
 
   Result<RemoteActor> remote_grain(const Address& grain) const {
@@ -124,17 +131,18 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
 
   // `destination` is empty unless the grain is being handed over to the member with that id.
   coro::Task<Result<Owner>> locate(GrainId id, ActivationCause cause, std::string destination) {
-    const TimePoint deadline = strand->now() + kGrainWait;
+    coro::Strand& strand = strand_of(id);
+    const TimePoint deadline = strand.now() + kGrainWait;
     std::optional<TimePoint> first_contest;
     std::string go_record;
     for (Duration delay = kMinLookupInterval;; delay = std::min(2 * delay, kMaxLookupInterval)) {
       Result<Owner> owner = co_await find_or_activate(id, cause, destination, go_record);
       if (owner || !is_transient(owner.error())) co_return std::move(owner);
       const bool is_contested = owner.error().code() == ErrorCode::actor_already_exists;
-      if (is_contested && !first_contest) first_contest = strand->now();
-      if (strand->now() >= (is_contested ? *first_contest + kContestedGrainWait : deadline))
+      if (is_contested && !first_contest) first_contest = strand.now();
+      if (strand.now() >= (is_contested ? *first_contest + kContestedGrainWait : deadline))
         co_return unexpected(explain(std::move(owner).error()));
-      co_await strand->sleep(delay);
+      co_await strand.sleep(delay);
     }
   }
 
@@ -146,11 +154,16 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
                      "fewer members are present than cluster.minimum-peers-quorum");
     auto claim = cluster.registry->call(&Claims::claim, record_of(id));
     GOAKT_CO_CHECK(co_await claim);
-    auto start = strand->call<Pid>(std::bind_front(&Protocol::post_activation, this, id, cause));
+    auto start = start_claimed(id, cause);
     co_return co_await start;
   }
 
  private:
+  struct Shard {
+    std::shared_ptr<coro::Strand> strand;
+    Rng random{0};
+  };
+
   // The results of the members that were asked to activate a grain.
   struct Attempts {
     Owner owner = {};
@@ -158,9 +171,14 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     std::optional<Error> refusal = {};
   };
 
-  void post_activation(const GrainId& id, const ActivationCause& cause, const Callback<Pid>& done) {
-    grains_.post(id, [weak = weak_from_this(), id, cause, done] {
-      if (const auto self = weak.lock()) done(self->activate_claimed(id, cause));
+  Shard& shard_of(const GrainId& id) { return shards_[id.hash() % shards_.size()]; }
+
+  coro::Pending<Result<Pid>> start_claimed(const GrainId& id, const ActivationCause& cause) {
+    return strand_of(id).call<Pid>([this, id = id, cause = cause](Callback<Pid> done) mutable {
+      grains_.post(id,
+                   [weak = weak_from_this(), id, cause = std::move(cause), done = std::move(done)] {
+                     if (const auto self = weak.lock()) done(self->activate_claimed(id, cause));
+                   });
     });
   }
 
@@ -168,7 +186,8 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
   Result<Pid> activate_claimed(const GrainId& id, const ActivationCause& cause) const {
     // The loss of a name stops only a grain that exists. It can happen during the wait for the
     // worker, and during the constructor.
-    const auto is_held = [&] { return cluster.registry->use_of(id.path(), 0) == NameUse::held; };
+    const std::string name = id.path();
+    const auto is_held = [&] { return cluster.registry->use_of(name, 0) == NameUse::held; };
     if (!is_held()) return fail(ErrorCode::relocation_in_progress);
     // During the claim, a drain may have begun, or an earlier claim may have been used and lost.
     const Pid existing = grains_.find(id);
@@ -176,7 +195,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
         existing ? unless_ending(existing)
                  : check_can_run(id, cause).and_then([&] { return grains_.activate(id, cause); });
     if (!grain)
-      cluster.registry->serve(nullptr, &Claims::release, id.path(), Claims::Reason::stopped);
+      cluster.registry->serve(nullptr, &Claims::release, name, Claims::Reason::stopped);
     else if (!is_held())
       grains_.give_up(id);
     return grain;
@@ -187,8 +206,8 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
   coro::Task<Result<Owner>> find_or_activate(const GrainId& id, ActivationCause cause,
                                              const std::string& destination,
                                              std::string& go_record) {
-    auto lookup =
-        strand->call<Address>(std::bind_front(&Registry::resolve, cluster.registry, id.path()));
+    auto lookup = strand_of(id).call<Address>(
+        std::bind_front(&Registry::resolve, cluster.registry, id.path()));
     const Result<Address> known = co_await lookup;
     if (!known && !known.error().is(ErrorCode::actor_not_found))
       co_return unexpected(known.error().clone());
@@ -253,14 +272,14 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     SpawnEnvironment environment{
         .store = cluster.store.get(),
         .peers = *cluster.client,
-        .random = random_,
+        .random = shard_of(id).random,
         .recent_starts = recent_starts_,
         .members = [&members] { return members; },
         .rules = std::bind_front(&SharedRules::cached, cluster.rules),
         .count_here = [this](const std::string&) { return ++own_count_; },
         .start =
             [this, id, cause, go_record, attempts](const KnownMember& member, Callback<void> done) {
-              strand->serve<void>(std::move(done), [&] {
+              strand_of(id).serve<void>(std::move(done), [&] {
                 return try_member(id, cause, go_record, member, attempts);
               });
             },
@@ -294,7 +313,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
       Result<Pid> here = co_await activate_here(id, cause);
       if (!here) started = unexpected(std::move(here).error());
     } else if (member.host.is_goaktd) {
-      auto response = strand->call<void>(request);
+      auto response = strand_of(id).call<void>(request);
       started = co_await response;
       if (started) remember(id, grain);
     } else {
@@ -324,7 +343,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     const GrainOptions* const options = grains_.options_of(id.kind());
     if (options == nullptr || !has_role(self_.roles, options->actor.role))
       return fail(ErrorCode::type_not_registered);
-    if (const NodeState state = cluster.states->own().state; state != NodeState::active)
+    if (const NodeState state = cluster.states->own_condition().state; state != NodeState::active)
       return fail(ErrorCode::no_eligible_node, self_.id() + " is " + std::string(to_string(state)));
     return grains_.admit(id, cause);
   }
@@ -332,17 +351,21 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
   // Returns true if choose_node() would prefer no other member to this one, which is the obvious
   // place of the grain. That spares most activations the list of members. Requires the kind.
   bool is_first_choice(const GrainId& id, bool has_record) const {
-    Host self = self_;
-    self.status = cluster.states->own();
-    const bool is_durable = self.status.lacks_database && grains_.is_durable(id.kind());
+    const MemberStatus own = cluster.states->own_condition();
+    const bool is_durable = own.lacks_database && grains_.is_durable(id.kind());
     const auto is_better = [&](const MemberStatus& other) {
       return other.state == NodeState::active && other.has_grain_kind(id.kind()) &&
              !other.is_impaired(is_durable);
     };
-    if (self.status.is_impaired(is_durable) && cluster.states->any_other(is_better)) return false;
+    if (own.is_impaired(is_durable) && cluster.states->any_other(is_better)) return false;
     return has_record ||
-           (grains_.options_of(id.kind())->placement == Placement::local &&
-            self.is_allowed_by(cluster.rules->cached()->policy_of(std::string(id.kind()))));
+           (grains_.options_of(id.kind())->placement == Placement::local && is_allowed(own, id));
+  }
+
+  // Returns true if the weight of this node and the policy of the kind let it have the grain.
+  bool is_allowed(const MemberStatus& own, const GrainId& id) const {
+    return own.weight != 0 &&
+           self_.is_allowed_by(cluster.rules->cached()->policy_of(std::string(id.kind())));
   }
 
   ActorRecord record_of(const GrainId& id) {
@@ -350,7 +373,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     const SystemOptions& node = runtime_.options();
     ActorRecord record;
     record.address = wire::grain_address(id, runtime_.system().name(), node.host, node.port)
-                         .with_incarnation(Uuid::random(random_));
+                         .with_incarnation(Uuid::random(shard_of(id).random));
     record.kind = id.kind();
     if (!options.actor.role.empty()) record.role = options.actor.role;
     record.is_eager = options.eager;
@@ -372,10 +395,10 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
   const GrainAccess grains_;
   Store& store_;
   const std::shared_ptr<RemoteRoute> go_route_;
-  Host self_;  // constant after the constructor; its state and weight are outdated
-  Rng random_{Rng::local()()};
+  Host self_;  // constant after the constructor, so its state and weight do not apply
+  std::array<Shard, 16> shards_;
   RecentStarts recent_starts_;
-  std::uint64_t own_count_ = 0;
+  std::atomic<std::uint64_t> own_count_{0};
 };
 
 GrainPlacer::GrainPlacer() = default;
@@ -396,7 +419,7 @@ void GrainPlacer::close() {
   MutexLock lock(mutex_);
   const std::shared_ptr<Protocol> closed = std::exchange(protocol_, nullptr);
   lock.unlock();
-  if (closed) closed->strand->close();
+  if (closed) closed->close();
 }
 
 std::shared_ptr<GrainPlacer::Protocol> GrainPlacer::protocol() {
@@ -459,14 +482,15 @@ void GrainPlacer::locate(const GrainId& id, const ActivationCause& cause,
       located(std::move(owner));
     };
   }
-  open->strand->serve<Owner>(std::move(done), [&] { return open->locate(id, cause, destination); });
+  open->strand_of(id).serve<Owner>(std::move(done),
+                                   [&] { return open->locate(id, cause, destination); });
 }
 
 void GrainPlacer::activate_here(const GrainId& id, const ActivationCause& cause,
                                 std::function<void(Result<Pid>)> done) {
   const auto open = protocol();
   if (!open) return done(unexpected(grains_not_joined()));
-  open->strand->serve<Pid>(std::move(done), [&] { return open->activate_here(id, cause); });
+  open->strand_of(id).serve<Pid>(std::move(done), [&] { return open->activate_here(id, cause); });
 }
 
 void GrainPlacer::release(const GrainId& id) {
