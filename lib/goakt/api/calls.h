@@ -48,7 +48,7 @@ class Calls {
   const RemoteAccess runtime_;
   const std::size_t max_calls_;
   const std::shared_ptr<rest::KindCache> remote_kinds_;
-  net::Loop large_bodies_{{.name = "goakt-api-large"}};
+  net::LoopThread large_bodies_{{.name = "goakt-api-large"}};
 };
 
 }  // namespace goakt::api

@@ -11,7 +11,7 @@ file(GLOB sources CONFIGURE_DEPENDS *.cc compression/*.cc internal/*.cc)
 goakt_component(NAME net DEPENDS base SOURCES ${sources}
                 EXTERNAL Boost::headers OpenSSL::SSL ZLIB::ZLIB zstd::libzstd_shared brotlienc brotlidec
                          Threads::Threads)
-# No fences around handlers: one thread runs each context, others reach it through its mutex; and
+# No fences around handlers: one thread at a time runs each context, others reach it through its mutex; and
 # ThreadSanitizer does not understand fences.
 target_compile_definitions(goakt_net PRIVATE BOOST_ASIO_SEPARATE_COMPILATION
                            BOOST_ASIO_NO_DEPRECATED BOOST_ASIO_DISABLE_VISIBILITY

@@ -47,7 +47,7 @@ class Dial final : public LoopResource, public std::enable_shared_from_this<Dial
 
   void on_loop_stop() override { end(fail(ErrorCode::system_shutting_down)); }
 
-  // Discards the callback. Only after the loop's thread has ended.
+  // Discards the callback. Only after the loop has stopped.
   void forget() { done_ = {}; }
 
   const std::shared_ptr<LoopCore> loop;

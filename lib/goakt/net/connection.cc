@@ -11,7 +11,7 @@ void abandon(std::shared_ptr<internal::ConnectionCore> core) {
   if (!core) return;
   const auto loop = core->loop;
   if (loop->is_current()) return core->abandon();
-  // After the loop's thread has ended, no other thread uses the connection.
+  // After the loop has finished, no other thread uses the connection.
   if (!loop->post_cleanup([core] { core->abandon(); })) core->abandon();
 }
 
@@ -87,6 +87,10 @@ bool Connection::is_open() const noexcept {
 
 bool Connection::post(Function<void()> task) const {
   return core_->loop->post(std::move(task));
+}
+
+Loop Connection::loop() const {
+  return Loop(core_->loop);
 }
 
 const Endpoint& Connection::local() const noexcept {

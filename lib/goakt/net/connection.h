@@ -7,6 +7,7 @@
 #include "goakt/net/compression/compression.h"
 #include "goakt/net/endpoint.h"
 #include "goakt/net/function.h"
+#include "goakt/net/loop.h"
 
 #include <chrono>
 #include <cstddef>
@@ -133,6 +134,9 @@ class GOAKT_API Connection {
 
   // Runs the task on the loop's thread. Returns false if the loop has stopped. Thread-safe.
   bool post(Function<void()> task) const;
+
+  // Thread-safe.
+  Loop loop() const;
 
   // 0.0.0.0:0 on a unix socket.
   const Endpoint& local() const noexcept;

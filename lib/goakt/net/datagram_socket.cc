@@ -1,11 +1,13 @@
 #include "goakt/net/datagram_socket.h"
 
 #include "goakt/net/internal/loop_core.h"
+#include "goakt/net/internal/read_buffer.h"
 #include "goakt/net/internal/readiness.h"
 #include "goakt/net/internal/socket.h"
 
 #include <cerrno>
 #include <deque>
+#include <span>
 
 namespace goakt::net {
 
@@ -86,19 +88,18 @@ class DatagramCore final : public LoopResource, public std::enable_shared_from_t
   }
 
   void read() {
+    const std::span<char> scratch = scratch_buffer();
     for (int i = 0; i < kMaxReceivedAtOnce; ++i) {
       if (is_closed_) return;
       sockaddr_storage from = {};
       socklen_t size = sizeof from;
-      const ssize_t got =
-          ::recvfrom(socket_.number(), loop->read_buffer.data(), loop->read_buffer.size(), 0,
-                     reinterpret_cast<sockaddr*>(&from), &size);
+      const ssize_t got = ::recvfrom(socket_.number(), scratch.data(), scratch.size(), 0,
+                                     reinterpret_cast<sockaddr*>(&from), &size);
       if (got < 0) {
         if (errno == EAGAIN || errno == EWOULDBLOCK) break;
         continue;  // an interruption, or an ICMP error caused by an earlier datagram
       }
-      receive_(from_socket_address(from),
-               {loop->read_buffer.data(), static_cast<std::size_t>(got)});
+      receive_(from_socket_address(from), {scratch.data(), static_cast<std::size_t>(got)});
     }
     if (!is_closed_) wait_read();  // calls read() at once if more datagrams are queued
   }

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <cstdint>
 #include <fcntl.h>
 #include <limits>
 #include <sys/resource.h>
@@ -31,12 +32,14 @@ std::size_t open_file_limit() {
 
 }  // namespace
 
-// Runs on the thread of the first loop, except for open_connection().
+enum class LoopsOfConnections : std::uint8_t { shared, separate };
+
+// Runs on its loop, except for open_connection().
 class ListenerCore final : public LoopResource, public std::enable_shared_from_this<ListenerCore> {
  public:
-  ListenerCore(Loops& loops, const ListenOptions& options, Descriptor descriptor,
-               Listener::Accept accept, Listener::Failure failure)
-      : loop(loops[0].core()),
+  ListenerCore(const Loop& own, LoopsOfConnections loops, const ListenOptions& options,
+               Descriptor descriptor, Listener::Accept accept, Listener::Failure failure)
+      : loop(own.core()),
         local(local_endpoint(descriptor.get())),
         loops_(loops),
         options_(options),
@@ -128,16 +131,16 @@ class ListenerCore final : public LoopResource, public std::enable_shared_from_t
   }
 
   void distribute(Descriptor accepted) {
-    Loop& target = loops_.next();
+    const Loop target(loops_ == LoopsOfConnections::shared ? loop : loop->table->make());
     auto slot = InboundSlot::take(port, target.core());
-    target.post([self = shared_from_this(), &target, slot = std::move(slot),
+    target.post([self = shared_from_this(), target, slot = std::move(slot),
                  accepted = std::move(accepted)]() mutable {
       self->open_connection(target, std::move(accepted), std::move(slot));
     });
   }
 
   // Runs on the loop of the new connection.
-  void open_connection(Loop& target, Descriptor accepted, std::shared_ptr<InboundSlot> slot) {
+  void open_connection(const Loop& target, Descriptor accepted, std::shared_ptr<InboundSlot> slot) {
     auto core =
         std::make_shared<ConnectionCore>(target.core(), std::move(accepted), options_.connection);
     slot->connection = core;
@@ -150,7 +153,7 @@ class ListenerCore final : public LoopResource, public std::enable_shared_from_t
       return accept_(Connection(core), target);
     }
     core->open(options_.tls.get(),
-               [self = shared_from_this(), core, slot, &target](Status&& opened) {
+               [self = shared_from_this(), core, slot, target](Status&& opened) {
                  Connection connection(core);
                  if (slot->is_displaced) return;
                  if (opened)
@@ -164,7 +167,7 @@ class ListenerCore final : public LoopResource, public std::enable_shared_from_t
     if (failure_) failure_(error);
   }
 
-  Loops& loops_;
+  const LoopsOfConnections loops_;
   const ListenOptions options_;
   const Listener::Accept accept_;
   const Listener::Failure failure_;
@@ -194,20 +197,31 @@ Listener::~Listener() {
   if (core_) close();
 }
 
-Result<Listener> Listener::open(Loops& loops, const ListenOptions& options, Accept accept,
+Result<Listener> Listener::open(const LoopGroup& loops, const ListenOptions& options, Accept accept,
                                 Failure failure) {
   GOAKT_TRY(internal::Descriptor descriptor,
             internal::listening_socket(options.endpoint, options.reuse_port, options.backlog));
-  return begin(std::make_shared<internal::ListenerCore>(loops, options, std::move(descriptor),
-                                                        std::move(accept), std::move(failure)));
+  return begin(std::make_shared<internal::ListenerCore>(
+      loops.make(), internal::LoopsOfConnections::separate, options, std::move(descriptor),
+      std::move(accept), std::move(failure)));
 }
 
-Result<Listener> Listener::open(Loops& loops, const ServerSocket& socket,
+Result<Listener> Listener::open(const LoopGroup& loops, const ServerSocket& socket,
                                 const ListenOptions& options, Accept accept, Failure failure) {
   internal::Descriptor descriptor(::fcntl(socket.descriptor(), F_DUPFD_CLOEXEC, 0));
   if (descriptor.get() < 0)
     return unexpected(internal::system_error(errno, "listen on", socket.local()));
-  return begin(std::make_shared<internal::ListenerCore>(loops, options, std::move(descriptor),
+  return begin(std::make_shared<internal::ListenerCore>(
+      loops.make(), internal::LoopsOfConnections::separate, options, std::move(descriptor),
+      std::move(accept), std::move(failure)));
+}
+
+Result<Listener> Listener::open(const Loop& loop, const ListenOptions& options, Accept accept,
+                                Failure failure) {
+  GOAKT_TRY(internal::Descriptor descriptor,
+            internal::listening_socket(options.endpoint, options.reuse_port, options.backlog));
+  return begin(std::make_shared<internal::ListenerCore>(loop, internal::LoopsOfConnections::shared,
+                                                        options, std::move(descriptor),
                                                         std::move(accept), std::move(failure)));
 }
 
@@ -218,6 +232,10 @@ Result<Listener> Listener::begin(std::shared_ptr<internal::ListenerCore> core) {
 
 const Endpoint& Listener::local() const noexcept {
   return core_->local;
+}
+
+Loop Listener::loop() const {
+  return Loop(core_->loop);
 }
 
 std::size_t Listener::connections() const noexcept {

@@ -37,7 +37,7 @@ struct ListenOptions {
 // files. All listeners together have 75 %, so that outbound connections and files have the rest.
 GOAKT_API std::size_t connection_limit(std::size_t wanted);
 
-// Accepts connections and distributes them over loops. If the process has no descriptors or memory
+// Accepts connections. If the process has no descriptors or memory
 // left, it retries after increasing delays of 5 ms to 1 s. Only close() and the end of the loop
 // stop it.
 //
@@ -49,21 +49,24 @@ class GOAKT_API Listener {
  public:
   // Gets each connection, ready for Connection::start(), on the thread of its loop. Several loops
   // may call at the same time.
-  using Accept = std::function<void(Connection connection, Loop& loop)>;
+  using Accept = std::function<void(Connection connection, const Loop& loop)>;
   // Gets failed TLS handshakes, and the first of consecutive errors of accepting, on the thread of
   // any loop.
   using Failure = std::function<void(const Error& error)>;
 
-  // The first loop accepts the connections. The loops must outlive the listener. Errors:
+  // Gives each connection a new loop of the group. Errors:
   // address_in_use, permission_denied, invalid_argument if the address is not local,
   // system_shutting_down.
-  [[nodiscard]] static Result<Listener> open(Loops& loops, const ListenOptions& options,
+  [[nodiscard]] static Result<Listener> open(const LoopGroup& loops, const ListenOptions& options,
                                              Accept accept, Failure failure = {});
   // The same with a duplicate of a socket that listens already, which replaces the options
   // endpoint, reuse_port and backlog. Errors: internal, system_shutting_down.
-  [[nodiscard]] static Result<Listener> open(Loops& loops, const ServerSocket& socket,
+  [[nodiscard]] static Result<Listener> open(const LoopGroup& loops, const ServerSocket& socket,
                                              const ListenOptions& options, Accept accept,
                                              Failure failure = {});
+  // Runs the listener and all its connections on one loop.
+  [[nodiscard]] static Result<Listener> open(const Loop& loop, const ListenOptions& options,
+                                             Accept accept, Failure failure = {});
 
   Listener(Listener&&) noexcept;
   Listener& operator=(Listener&&) noexcept;
@@ -71,12 +74,14 @@ class GOAKT_API Listener {
 
   // The bound endpoint, with the actual port. Remains valid after close().
   const Endpoint& local() const noexcept;
+  // The loop that accepts.
+  Loop loop() const;
   // The number of accepted connections that are still open.
   std::size_t connections() const noexcept;
   // Stops accepting and frees the port shortly after. Open connections are not affected.
   void close();
   // Accepts the connections in the kernel's backlog, which close() would reset, and refuses later
-  // ones. When it returns, they have been posted to their loops. Call on the first loop's thread.
+  // ones. When it returns, they have been posted to their loops. Call on loop().
   void accept_rest_and_close();
 
  private:

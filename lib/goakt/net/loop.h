@@ -3,47 +3,38 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/net/function.h"
+#include "goakt/net/reactor.h"
 
-#include <atomic>
-#include <cstddef>
 #include <memory>
-#include <string>
-#include <vector>
+#include <utility>
 
 namespace goakt::net {
 
 namespace internal {
-struct LoopCore;
-}
+class LoopCore;
+class LoopTable;
+}  // namespace internal
 
-struct LoopOptions {
-  std::string name = "goakt-io";  // of the thread; the kernel stores at most 15 characters
-};
-
-// A thread that waits for sockets and timers.
+// A queue of callbacks, which the threads that serve its reactor run in turns. The resources of a
+// loop (listeners, connections, timers) call back on it.
 //
-// The resources of a loop (listeners, connections, timers) call back on its thread, one at a time.
-// Callbacks must not block. post() and stop() are thread-safe; the other classes of this folder
-// document their own rules. All signals are blocked on the thread.
+// Callbacks run one at a time and in order, but not always on the same thread, and must not block.
+// "On the loop's thread" means in such a callback, where is_current() returns true.
+//
+// A handle that is cheap to copy. The loop exists for as long as a handle, a resource or a task
+// refers to it. Thread-safe; the other classes of this folder document their own rules.
 class GOAKT_API Loop {
  public:
   using Task = Function<void()>;
 
-  explicit Loop(const LoopOptions& options = {});
-  ~Loop();
-  Loop(const Loop&) = delete;
-  Loop& operator=(const Loop&) = delete;
+  // For the classes of this folder.
+  explicit Loop(std::shared_ptr<internal::LoopCore> core) : core_(std::move(core)) {}
 
-  // Runs the task on the loop's thread, in the order of the calls. Returns false if the loop has
-  // stopped; the task is destroyed then.
+  // Runs the task on the loop, in the order of the calls, and never within this call. Returns false
+  // if the loop has stopped; the task is destroyed then.
   bool post(Task task) const;
-  // Returns true on the loop's thread.
+  // Returns true if the calling thread is running this loop.
   bool is_current() const noexcept;
-
-  // Closes all resources, whose handlers get the error system_shutting_down, runs the tasks posted
-  // before, and ends the thread. Blocks until the thread has ended, unless it is called on that
-  // thread. Further calls have no effect.
-  void stop();
 
   // For the classes of this folder.
   const std::shared_ptr<internal::LoopCore>& core() const noexcept { return core_; }
@@ -52,25 +43,46 @@ class GOAKT_API Loop {
   std::shared_ptr<internal::LoopCore> core_;
 };
 
-// Several loops, over which connections are distributed in turn.
-class GOAKT_API Loops {
+// Loops of one reactor that stop together. Thread-safe.
+class GOAKT_API LoopGroup {
  public:
-  explicit Loops(std::size_t count, const LoopOptions& options = {});
+  explicit LoopGroup(std::shared_ptr<Reactor> reactor);
+  // With a reactor of its own.
+  explicit LoopGroup(const ReactorOptions& options = {});
+  // Calls stop().
+  ~LoopGroup();
+  LoopGroup(const LoopGroup&) = delete;
+  LoopGroup& operator=(const LoopGroup&) = delete;
 
-  std::size_t size() const noexcept { return loops_.size(); }
+  // Returns a new loop. After stop(), it has stopped already.
+  Loop make() const;
 
-  Loop& operator[](std::size_t index) noexcept { return *loops_[index]; }
-
-  // Returns the loop for the next connection. Thread-safe.
-  Loop& next() noexcept;
+  // Each loop runs the tasks posted before, and closes its resources, whose handlers get the error
+  // system_shutting_down. Blocks until all have done so, unless it is called on one of them.
   void stop();
 
  private:
-  std::vector<std::unique_ptr<Loop>> loops_;
-  std::atomic<std::size_t> next_ = 0;
+  const std::shared_ptr<Reactor> reactor_;
+  const std::shared_ptr<internal::LoopTable> table_;
 };
 
-// Calls a function once after a delay. Call all methods on the loop's thread. Destroying or
+// A single loop with a reactor, and thus a thread, of its own. The destructor stops it.
+class GOAKT_API LoopThread : public Loop {
+ public:
+  explicit LoopThread(const ReactorOptions& options = {})
+      : LoopThread(std::make_unique<LoopGroup>(options)) {}
+
+  // See LoopGroup::stop.
+  void stop() { group_->stop(); }
+
+ private:
+  explicit LoopThread(std::unique_ptr<LoopGroup> group)
+      : Loop(group->make()), group_(std::move(group)) {}
+
+  const std::unique_ptr<LoopGroup> group_;
+};
+
+// Calls a function once after a delay. Call all methods on the loop. Destroying or
 // restarting the timer cancels the call.
 class GOAKT_API Timer {
  public:

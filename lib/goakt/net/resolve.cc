@@ -1,7 +1,7 @@
 #include "goakt/net/resolve.h"
 
 #include "goakt/net/internal/loop_core.h"
-#include "goakt/net/internal/reactor.h"
+#include "goakt/net/internal/reactor_core.h"
 
 #include <boost/asio/ip/tcp.hpp>
 
@@ -22,7 +22,7 @@ struct Resolution final : internal::LoopResource, std::enable_shared_from_this<R
   Resolution(std::shared_ptr<internal::LoopCore> owner, std::string host,
              Function<void(Result<std::vector<Endpoint>>)> callback)
       : loop(std::move(owner)),
-        resolver(loop->reactor->context),
+        resolver(loop->table->reactor->context),
         name(std::move(host)),
         done(std::move(callback)) {}
 
@@ -30,11 +30,14 @@ struct Resolution final : internal::LoopResource, std::enable_shared_from_this<R
     port = port_number;
     if (loop->is_stopping) return on_loop_stop();
     loop->resources.insert(this);
-    resolver.async_resolve(name, std::to_string(port), ip::tcp::resolver::numeric_service,
-                           [self = shared_from_this()](const boost::system::error_code& error,
-                                                       const ip::tcp::resolver::results_type& all) {
-                             self->on_resolved(error, all);
-                           });
+    pending = shared_from_this();
+    resolver.async_resolve(
+        name, std::to_string(port), ip::tcp::resolver::numeric_service,
+        [weak = weak_from_this()](const boost::system::error_code& error,
+                                  const ip::tcp::resolver::results_type& all) {
+          if (const auto self = weak.lock())
+            self->loop->post([self, error, all] { self->on_resolved(error, all); });
+        });
   }
 
   void on_resolved(const boost::system::error_code& error,
@@ -50,6 +53,7 @@ struct Resolution final : internal::LoopResource, std::enable_shared_from_this<R
   }
 
   void end(Result<std::vector<Endpoint>> result) {
+    const auto self = std::move(pending);
     loop->resources.erase(this);
     if (auto callback = std::move(done)) callback(std::move(result));
   }
@@ -59,6 +63,7 @@ struct Resolution final : internal::LoopResource, std::enable_shared_from_this<R
     end(fail(ErrorCode::system_shutting_down));
   }
 
+  std::shared_ptr<Resolution> pending;  // this object, until end()
   std::shared_ptr<internal::LoopCore> loop;
   ip::tcp::resolver resolver;
   std::string name;

@@ -15,8 +15,8 @@ namespace goakt::net {
 // least one, to `done` on the loop's thread. An IP address resolves to itself, and localhost to
 // 127.0.0.1 if the system does not know it. Errors: unreachable, system_shutting_down.
 //
-// Each loop resolves one name at a time. There is no timeout, and stopping the loop waits for the
-// resolver; callers that cannot wait must have a timeout of their own.
+// Each reactor resolves one name at a time. There is no timeout, and the end of the reactor waits
+// for the resolver; callers that cannot wait must have a timeout of their own.
 GOAKT_API void resolve(const Loop& loop, const std::string& name, std::uint16_t port,
                        Function<void(Result<std::vector<Endpoint>>)> done);
 

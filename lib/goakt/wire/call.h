@@ -3,6 +3,7 @@
 #include "goakt/base/address.h"
 #include "goakt/base/async/executor.h"
 #include "goakt/base/async/pending_call.h"
+#include "goakt/base/async/sending_scope.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/host_port.h"
@@ -137,7 +138,11 @@ class [[nodiscard]] Call {
 
   // Blocks, so do not call it in an actor.
   [[nodiscard]] Result<Response> get() && {
-    auto result = std::move(*this).start();
+    std::future<Result<Response>> result;
+    {
+      const SendingScope sending;
+      result = std::move(*this).start();
+    }
     const auto is_ready = [&] { return result.wait_for(Duration()) == std::future_status::ready; };
     if (!caller_.prepare_wait(is_ready, timeout_)) return fail(ErrorCode::request_timeout);
     return result.get();

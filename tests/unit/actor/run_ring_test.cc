@@ -1,5 +1,7 @@
 #include "goakt/actor/internal/dispatch/run_ring.h"
 
+#include "goakt/actor/internal/cell/cell.h"
+
 #include <doctest/doctest.h>
 
 #include <array>
@@ -8,7 +10,7 @@
 namespace run_ring_test {
 
 using goakt::internal::Cell;
-using goakt::internal::RunRing;
+using RunRing = goakt::internal::RunRing<Cell>;
 
 namespace {
 

@@ -37,7 +37,7 @@ class TestPeers {
   }
 
  private:
-  net::Loop loop_;
+  net::LoopThread loop_;
   SocketPeers peers_{loop_, nullptr};
 };
 

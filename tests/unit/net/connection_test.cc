@@ -41,7 +41,7 @@ TEST_CASE("bytes are sent and received with every compression") {
        {Compression::none, Compression::gzip, Compression::zstd, Compression::brotli}) {
     CAPTURE(to_string(kind));
     Server server(echo, with({.compression = kind}));
-    Loop loop;
+    LoopThread loop;
     const auto end = must(dial(loop, server.endpoint(), {.connection = {.compression = kind}}));
     std::string sent;
     for (unsigned i = 0; i < 50; ++i) {
@@ -62,7 +62,7 @@ TEST_CASE("bytes are sent in order, whether they are owned, copied or constant")
   for (const auto kind : {Compression::none, Compression::zstd}) {
     CAPTURE(to_string(kind));
     Server server(consume_all, with({.compression = kind}));
-    Loop loop;
+    LoopThread loop;
     const auto end = must(dial(loop, server.endpoint(), {.connection = {.compression = kind}}));
     std::string expected;
     end->run([&](Connection& connection) {
@@ -131,7 +131,7 @@ TEST_CASE("a paused connection reads nothing and applies back-pressure") {
           return bytes.size();
         },
         with({.compression = kind, .receive_buffer = 64 * 1024}));
-    Loop loop;
+    LoopThread loop;
     const auto end = must(dial(loop, server.endpoint(),
                                {.connection = {.compression = kind,
                                                .high_watermark = 100'000,
@@ -179,7 +179,7 @@ TEST_CASE("unconsumed bytes are passed again after resume, even without new ones
 
 TEST_CASE("a send beyond the write limit fails, and earlier bytes arrive") {
   const RawSocket listening = RawSocket::listening();
-  Loop loop;
+  LoopThread loop;
   const auto end = must(dial(loop, listening.endpoint(),
                              {.connection = {.write_limit = 1'000'000, .send_buffer = 16 * 1024}}));
   const RawSocket peer = listening.accept();
@@ -202,7 +202,7 @@ TEST_CASE("a send beyond the write limit fails, and earlier bytes arrive") {
 
 TEST_CASE("a connection whose peer stops reading is closed after the write timeout") {
   const RawSocket listening = RawSocket::listening();
-  Loop loop;
+  LoopThread loop;
   const auto end = must(dial(loop, listening.endpoint(),
                              {.connection = {.write_timeout = 50ms, .send_buffer = 16 * 1024}}));
   const RawSocket peer = listening.accept();
@@ -250,15 +250,15 @@ TEST_CASE("a paused connection is not idle") {
   // The request arrives before the server accepts the connection, so that the idle timeout cannot
   // expire first on a slow machine.
   std::promise<void> is_sent;
-  server.loops()[0].post([sent = is_sent.get_future()]() mutable { sent.wait(); });
+  server.loop().post([sent = is_sent.get_future()]() mutable { sent.wait(); });
   RawSocket peer(server.endpoint());
   peer.write("request");
   is_sent.set_value();
   const auto end = server.wait_for_connection();
   end->wait_for_bytes(7);
-  Timer timer(server.loops()[0]);
+  Timer timer(server.loop());
   std::promise<bool> was_open;
-  on_loop(server.loops()[0],
+  on_loop(server.loop(),
           [&] { timer.start(300ms, [&] { was_open.set_value(end->connection().is_open()); }); });
   CHECK(was_open.get_future().get());
   end->resume();
@@ -313,7 +313,7 @@ TEST_CASE("a reset is an error that is reported once") {
 TEST_CASE("close writes unsent bytes, also beyond the kernel's buffers") {
   for (const auto kind : {Compression::none, Compression::gzip}) {
     const RawSocket listening = RawSocket::listening();
-    Loop loop;
+    LoopThread loop;
     const auto end = must(dial(
         loop, listening.endpoint(),
         {.connection = {.compression = kind, .close_timeout = 60s, .send_buffer = 16 * 1024}}));
@@ -337,7 +337,7 @@ TEST_CASE("close writes unsent bytes, also beyond the kernel's buffers") {
 
 TEST_CASE("a close that cannot write everything in time is an error") {
   const RawSocket listening = RawSocket::listening();
-  Loop loop;
+  LoopThread loop;
   const auto end = must(dial(loop, listening.endpoint(),
                              {.connection = {.close_timeout = 50ms, .send_buffer = 16 * 1024}}));
   const RawSocket peer = listening.accept();
@@ -368,7 +368,7 @@ TEST_CASE("with linger, the last response arrives although received bytes were n
 
 TEST_CASE("abort discards unsent bytes and calls on_close") {
   const RawSocket listening = RawSocket::listening();
-  Loop loop;
+  LoopThread loop;
   const auto end = must(dial(loop, listening.endpoint()));
   const RawSocket peer = listening.accept();
   end->run([&](Connection& connection) {
@@ -397,7 +397,7 @@ TEST_CASE("a handler may close, abort or destroy its connection in on_data") {
 
 TEST_CASE("a connection may be destroyed on any thread") {
   const RawSocket listening = RawSocket::listening();
-  Loop loop;
+  LoopThread loop;
   std::promise<Connection> promise;
   connect(loop, listening.endpoint(), {}, [&](Result<Connection> connection) {
     promise.set_value(must(std::move(connection)));
@@ -410,7 +410,7 @@ TEST_CASE("a connection may be destroyed on any thread") {
 
 TEST_CASE("a handler is released after on_close") {
   std::weak_ptr<TestConnection> watched;
-  Loop loop;
+  LoopThread loop;
   {
     Server server;
     const auto end = must(dial(loop, server.endpoint()));
@@ -446,7 +446,7 @@ TEST_CASE("a decompression bomb is limited by the read limit") {
         return std::size_t{0};
       },
       with({.compression = Compression::zstd, .read_limit = 1'000'000}));
-  Loop loop;
+  LoopThread loop;
   const auto end =
       must(dial(loop, server.endpoint(), {.connection = {.compression = Compression::zstd}}));
   CHECK(end->send(std::string(50'000'000, 'a')));
@@ -455,8 +455,8 @@ TEST_CASE("a decompression bomb is limited by the read limit") {
 }
 
 TEST_CASE("stopping a loop calls on_close of all its connections") {
-  Server server(echo, {}, 2);
-  Loop loop;
+  Server server(echo, {}, Server::Loops::separate);
+  LoopThread loop;
   std::vector<std::shared_ptr<TestConnection>> ends;
   for (int i = 0; i < 20; ++i) {
     // Both sides echo, so the traffic never ends.
@@ -471,7 +471,7 @@ TEST_CASE("stopping a loop calls on_close of all its connections") {
 }
 
 TEST_CASE("connect reports errors and timeouts, and can be cancelled") {
-  Loop loop;
+  LoopThread loop;
   Endpoint unused;
   {
     const RawSocket gone = RawSocket::listening();
@@ -506,7 +506,7 @@ TEST_CASE("connect reports errors and timeouts, and can be cancelled") {
 
 TEST_CASE("stopping a loop fails pending connects") {
   const RawSocket silent = RawSocket::listening();
-  auto loop = std::make_unique<Loop>();
+  auto loop = std::make_unique<LoopThread>();
   std::promise<ErrorCode> promise;
   connect(*loop, silent.endpoint(), {.tls = must(TlsContext::client({.verify = false}))},
           [&](const Result<Connection>& connection) {

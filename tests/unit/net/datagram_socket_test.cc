@@ -11,7 +11,7 @@ using namespace goakt;
 using namespace goakt::net;
 
 TEST_CASE("datagrams arrive with the address of their sender") {
-  Loop loop;
+  LoopThread loop;
   std::mutex mutex;
   std::condition_variable changed;
   std::vector<std::pair<Endpoint, std::string>> seen;
@@ -41,7 +41,7 @@ TEST_CASE("datagrams arrive with the address of their sender") {
 }
 
 TEST_CASE("an error of one datagram does not affect others") {
-  Loop loop;
+  LoopThread loop;
   std::atomic<int> count = 0;
   std::promise<void> arrived;
   auto socket = must(DatagramSocket::open(loop, {}, [&](const Endpoint&, std::string_view) {
@@ -58,7 +58,7 @@ TEST_CASE("an error of one datagram does not affect others") {
 }
 
 TEST_CASE("a port in use is an error until its socket is destroyed") {
-  Loop loop;
+  LoopThread loop;
   const auto ignore = [](const Endpoint&, std::string_view) {};
   std::optional<DatagramSocket> first(must(DatagramSocket::open(loop, {}, ignore)));
   const Endpoint local = first->local();
@@ -71,7 +71,7 @@ TEST_CASE("a port in use is an error until its socket is destroyed") {
 }
 
 TEST_CASE("a socket may be destroyed in its own callback") {
-  Loop loop;
+  LoopThread loop;
   std::optional<DatagramSocket> socket;
   std::promise<void> done;
   socket.emplace(must(DatagramSocket::open(loop, {}, [&](const Endpoint&, std::string_view) {

@@ -41,36 +41,37 @@ int lowest_free_descriptor() {
 }  // namespace
 
 TEST_CASE("a listener reports its port and frees it when it is destroyed") {
-  Loops loops(1);
-  std::optional<Listener> first(must(Listener::open(loops, {}, [](Connection, Loop&) {})));
+  LoopThread loop;
+  std::optional<Listener> first(must(Listener::open(loop, {}, [](Connection, const Loop&) {})));
   const Endpoint local = first->local();
   CHECK(local.port() != 0);
-  const auto second = Listener::open(loops, {.endpoint = local}, [](Connection, Loop&) {});
+  const auto second = Listener::open(loop, {.endpoint = local}, [](Connection, const Loop&) {});
   REQUIRE(!second);
   CHECK(second.error().code() == ErrorCode::address_in_use);
   CHECK(second.error().message().find(local.to_string()) != std::string::npos);
   first.reset();
-  on_loop(loops[0], [] {});
-  CHECK(Listener::open(loops, {.endpoint = local}, [](Connection, Loop&) {}));
+  on_loop(loop, [] {});
+  CHECK(Listener::open(loop, {.endpoint = local}, [](Connection, const Loop&) {}));
 }
 
 TEST_CASE("listeners with reuse_port share a port") {
-  Loops loops(1);
-  const auto first = must(Listener::open(loops, {.reuse_port = true}, [](Connection, Loop&) {}));
-  CHECK(Listener::open(loops, {.endpoint = first.local(), .reuse_port = true},
-                       [](Connection, Loop&) {}));
+  LoopThread loop;
+  const auto first =
+      must(Listener::open(loop, {.reuse_port = true}, [](Connection, const Loop&) {}));
+  CHECK(Listener::open(loop, {.endpoint = first.local(), .reuse_port = true},
+                       [](Connection, const Loop&) {}));
 }
 
 TEST_CASE("a listener accepts IPv6 connections") {
-  Loops loops(1);
+  LoopThread loop;
   auto listener =
-      Listener::open(loops, {.endpoint = must(Endpoint::parse("::1", 0))},
-                     [](Connection c, Loop&) { TestConnection::start(std::move(c), echo); });
+      Listener::open(loop, {.endpoint = must(Endpoint::parse("::1", 0))},
+                     [](Connection c, const Loop&) { TestConnection::start(std::move(c), echo); });
   if (!listener) return;  // the machine has no IPv6
-  const auto end = must(dial(loops[0], listener->local()));
+  const auto end = must(dial(loop, listener->local()));
   CHECK(end->send("six"));
   CHECK(end->wait_for_bytes(3) == "six");
-  loops.stop();
+  loop.stop();
 }
 
 TEST_CASE("more than a thousand connections are served and counted") {
@@ -80,11 +81,11 @@ TEST_CASE("more than a thousand connections are served and counted") {
   files.rlim_cur = std::max<rlim_t>(files.rlim_cur, std::min<rlim_t>(files.rlim_max, 4096));
   ::setrlimit(RLIMIT_NOFILE, &files);
   REQUIRE(files.rlim_cur > 2 * kCount + 100);
-  Server server(echo, {}, 2);
-  Loops loops(2);
+  Server server(echo, {}, Server::Loops::separate);
+  LoopGroup loops;
   std::vector<std::shared_ptr<TestConnection>> ends;
   for (std::size_t i = 0; i < kCount; ++i) {
-    ends.push_back(must(dial(loops.next(), server.endpoint())));
+    ends.push_back(must(dial(loops.make(), server.endpoint())));
     CHECK(ends.back()->send(std::to_string(i)));
   }
   for (std::size_t i = 0; i < kCount; ++i) {
@@ -110,7 +111,7 @@ TEST_CASE("clients beyond the connection limit wait until others have disconnect
   third.write("x");
   CHECK(first->read(1) == "x");
   CHECK(second.read(1) == "x");
-  on_loop(server.loops()[0], [] {});
+  on_loop(server.loop(), [] {});
   CHECK(server.accepted() == 2);
   first.reset();
   CHECK(third.read(1) == "x");
@@ -142,7 +143,7 @@ TEST_CASE("connections remain open when their listener is closed") {
   peer.write("a");
   CHECK(peer.read(1) == "a");
   server.listener().close();
-  on_loop(server.loops()[0], [] {});
+  on_loop(server.loop(), [] {});
   peer.write("b");
   CHECK(peer.read(1) == "b");
 }

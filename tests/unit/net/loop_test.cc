@@ -15,7 +15,7 @@ using namespace goakt::net;
 using namespace std::chrono_literals;
 
 TEST_CASE("a loop runs the tasks of each thread in order, on its own thread") {
-  Loop loop;
+  LoopThread loop;
   std::vector<int> order[4];
   std::atomic<bool> is_always_current = true;
   {
@@ -41,7 +41,7 @@ TEST_CASE("a loop runs the tasks of each thread in order, on its own thread") {
 
 TEST_CASE("tasks posted before stop are run, later ones are rejected and destroyed") {
   auto held = std::make_shared<int>(1);
-  Loop loop;
+  LoopThread loop;
   int runs = 0;
   for (int i = 0; i < 100; ++i) loop.post([&runs, held] { ++runs; });
   loop.stop();
@@ -56,7 +56,7 @@ TEST_CASE("all accepted tasks are run if other threads post during stop") {
   std::atomic<int> accepted = 0;
   std::atomic<int> runs = 0;
   {
-    Loop loop;
+    LoopThread loop;
     std::latch begun(4);
     std::vector<std::jthread> threads;
     for (int i = 0; i < 4; ++i) {
@@ -72,9 +72,9 @@ TEST_CASE("all accepted tasks are run if other threads post during stop") {
 }
 
 TEST_CASE("a loop may be destroyed on its own thread") {
-  auto loop = std::make_unique<Loop>();
+  auto loop = std::make_unique<LoopThread>();
   std::promise<void> done;
-  Loop* const raw = loop.get();
+  LoopThread* const raw = loop.get();
   raw->post([loop = std::move(loop), &done]() mutable {
     loop.reset();
     done.set_value();
@@ -83,7 +83,7 @@ TEST_CASE("a loop may be destroyed on its own thread") {
 }
 
 TEST_CASE("timers call once, in the order of their deadlines, and not after cancel") {
-  Loop loop;
+  LoopThread loop;
   std::promise<std::string> promise;
   std::string order;
   std::optional<Timer> first(std::in_place, loop);
@@ -108,7 +108,7 @@ TEST_CASE("timers call once, in the order of their deadlines, and not after canc
 }
 
 TEST_CASE("stop does not wait for timers") {
-  Loop loop;
+  LoopThread loop;
   Timer timer(loop);
   bool is_called = false;
   on_loop(loop, [&] { timer.start(24h, [&] { is_called = true; }); });
@@ -116,15 +116,30 @@ TEST_CASE("stop does not wait for timers") {
   CHECK(!is_called);
 }
 
-TEST_CASE("connections are distributed over loops in turn") {
-  Loops loops(3);
-  CHECK(&loops.next() != &loops.next());
-  CHECK(&loops.next() == &loops[2]);
-  CHECK(&loops.next() == &loops[0]);
+TEST_CASE("a group stops its own loops, and not the others of its reactor") {
+  const auto reactor = std::make_shared<Reactor>();
+  LoopGroup stopped(reactor);
+  const LoopGroup running(reactor);
+  const Loop first = stopped.make();
+  const Loop other = running.make();
+  on_loop(first, [&] { CHECK(!other.is_current()); });
+  int runs = 0;
+  for (int i = 0; i < 10; ++i) stopped.make().post([&runs] { ++runs; });
+  stopped.stop();
+  CHECK(runs == 10);
+  CHECK(!first.post([] {}));
+  CHECK(!stopped.make().post([] {}));
+  on_loop(other, [] {});
+}
+
+TEST_CASE("a group does not keep a loop to which nothing refers") {
+  const LoopGroup loops;
+  const std::weak_ptr<const void> unused = loops.make().core();
+  CHECK(unused.expired());
 }
 
 TEST_CASE("names are resolved, and an address resolves to itself") {
-  Loop loop;
+  LoopThread loop;
   const auto ask = [&](const std::string& name) {
     std::promise<Result<std::vector<Endpoint>>> promise;
     resolve(loop, name, 80, [&](auto found) { promise.set_value(std::move(found)); });

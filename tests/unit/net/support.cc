@@ -131,12 +131,17 @@ std::size_t echo(TestConnection& connection, std::string_view bytes) {
   return bytes.size();
 }
 
-Server::Server(TestConnection::OnData on_data, const ListenOptions& options, std::size_t loops)
-    : on_data_(std::move(on_data)),
-      loops_(loops),
-      listener_(must(Listener::open(
-          loops_, options, [this](Connection connection, Loop&) { accept(std::move(connection)); },
-          [this](const Error& error) { fail(error); }))) {}
+Server::Server(TestConnection::OnData on_data, const ListenOptions& options, Loops loops)
+    : on_data_(std::move(on_data)), listener_(listen(options, loops)) {}
+
+Listener Server::listen(const ListenOptions& options, Loops loops) {
+  const auto accepted = [this](Connection connection, const Loop&) {
+    accept(std::move(connection));
+  };
+  const auto failed = [this](const Error& error) { fail(error); };
+  return must(loops == Loops::shared ? Listener::open(loops_.make(), options, accepted, failed)
+                                     : Listener::open(loops_, options, accepted, failed));
+}
 
 Server::~Server() {
   loops_.stop();

@@ -93,15 +93,18 @@ std::size_t echo(TestConnection& connection, std::string_view bytes);
 // A listener on 127.0.0.1 whose connections the test can access.
 class Server {
  public:
+  // Whether its connections run on loop(), or each on a loop of its own.
+  enum class Loops { shared, separate };
+
   explicit Server(TestConnection::OnData on_data = echo, const ListenOptions& options = {},
-                  std::size_t loops = 1);
+                  Loops loops = Loops::shared);
   ~Server();
 
   const Endpoint& endpoint() const { return listener_.local(); }
 
   Listener& listener() { return listener_; }
 
-  Loops& loops() { return loops_; }
+  Loop loop() const { return listener_.loop(); }
 
   // Waits until the connection of that index has been accepted.
   std::shared_ptr<TestConnection> wait_for_connection(std::size_t index = 0);
@@ -110,6 +113,7 @@ class Server {
   std::size_t accepted();
 
  private:
+  Listener listen(const ListenOptions& options, Loops loops);
   void accept(Connection connection);
   void fail(const Error& error);
 
@@ -118,7 +122,7 @@ class Server {
   std::condition_variable changed_;
   std::vector<std::shared_ptr<TestConnection>> connections_;
   std::vector<std::string> failures_;
-  Loops loops_;
+  LoopGroup loops_;
   Listener listener_;
 };
 

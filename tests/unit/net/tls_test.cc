@@ -70,7 +70,7 @@ TEST_CASE("bytes are sent and received over TLS with every compression") {
        {Compression::none, Compression::gzip, Compression::zstd, Compression::brotli}) {
     CAPTURE(to_string(kind));
     Server server(echo, as_server(server_tls(), kind));
-    Loop loop;
+    LoopThread loop;
     const auto end =
         must(dial(loop, server.endpoint(), as_client({.server_name = "node-1.test"}, kind)));
     std::string sent;
@@ -92,7 +92,7 @@ TEST_CASE("bytes are sent and received over TLS with every compression") {
 
 TEST_CASE("a client verifies the name or IP address of the server if one is set") {
   Server server(echo, as_server(server_tls()));
-  Loop loop;
+  LoopThread loop;
   CHECK(failure_of(loop, server.endpoint(), as_client({.server_name = "node-1.test"})).empty());
   CHECK(failure_of(loop, server.endpoint(), as_client({.server_name = "127.0.0.1"})).empty());
   CHECK(failure_of(loop, server.endpoint(), as_client({})).empty());
@@ -108,14 +108,14 @@ TEST_CASE("a client verifies the name or IP address of the server if one is set"
 TEST_CASE("a client rejects a server of an unknown authority unless verification is off") {
   Server server(echo, as_server(must(TlsContext::server(
                           {.certificate = stranger().certificate(), .key = stranger().key()}))));
-  Loop loop;
+  LoopThread loop;
   CHECK(contains(failure_of(loop, server.endpoint(), as_client({})), "certificate verify failed"));
   CHECK(failure_of(loop, server.endpoint(), as_client({.verify = false})).empty());
 }
 
 TEST_CASE("a server accepts only clients with a certificate of its authority") {
   Server server(echo, as_server(server_tls(true)));
-  Loop loop;
+  LoopThread loop;
   const auto known =
       must(dial(loop, server.endpoint(),
                 as_client({.certificate = client().certificate(), .key = client().key()})));
@@ -138,7 +138,7 @@ TEST_CASE("a server may request certificates without requiring them") {
                         .authorities = authority().certificate(),
                         .require_client_certificate = false};
   Server server(echo, as_server(must(TlsContext::server(options))));
-  Loop loop;
+  LoopThread loop;
   const auto end = must(dial(loop, server.endpoint(), as_client({})));
   CHECK(end->send("x"));
   CHECK(end->wait_for_bytes(1) == "x");
@@ -151,7 +151,7 @@ TEST_CASE("connections between a side with TLS and one without fail") {
   plain.write(std::string(100, '\0'));
   CHECK(contains(tls.wait_for_failure(), "TLS handshake"));
   Server clear(echo);
-  Loop loop;
+  LoopThread loop;
   CHECK(contains(failure_of(loop, clear.endpoint(), as_client({})), "TLS handshake"));
 }
 
@@ -167,7 +167,7 @@ TEST_CASE("a TLS handshake has a timeout") {
 TEST_CASE("a TLS connection that is aborted within a message is an error") {
   Server server([](TestConnection&, std::string_view) { return std::size_t{0}; },
                 as_server(server_tls()));
-  Loop loop;
+  LoopThread loop;
   const auto end = must(dial(loop, server.endpoint(), as_client({})));
   CHECK(end->send("half a message"));
   const auto far = server.wait_for_connection();
@@ -179,7 +179,7 @@ TEST_CASE("a TLS connection that is aborted within a message is an error") {
 
 TEST_CASE("a client connects again with the session of an earlier connection") {
   Server server(echo, as_server(server_tls()));
-  Loop loop;
+  LoopThread loop;
   const ConnectOptions options = as_client({});
   for (std::size_t i = 0; i < 2; ++i) {
     const auto end = must(dial(loop, server.endpoint(), options));
@@ -201,7 +201,7 @@ TEST_CASE("a reload applies to new connections, and a failed one changes nothing
   const auto tls = must(TlsContext::server({.certificate = write("node.pem", node().certificate()),
                                             .key = write("node.key", node().key())}));
   Server server(echo, as_server(tls));
-  Loop loop;
+  LoopThread loop;
   const auto subject = [&](const std::shared_ptr<TestConnection>& end) {
     return end->peer_subject();
   };

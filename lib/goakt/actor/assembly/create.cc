@@ -98,6 +98,7 @@ Result<std::unique_ptr<ActorSystem>> RemoteAccess::create_system(std::string_vie
   auto system =
       std::make_unique<internal::System>(std::string(name), std::move(options),
                                          std::make_shared<const ClusterPorts>(std::move(ports)));
+  system->dispatcher.normal().set_poller(system->ports.poller);
   system->hooks = features_of(*system);
   return std::unique_ptr<ActorSystem>(new ActorSystem(std::move(system)));
 }

@@ -6,6 +6,7 @@
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/lookup.h"
+#include "goakt/base/async/sending_scope.h"
 
 #include <chrono>
 #include <memory>
@@ -36,10 +37,13 @@ Result<Pid> ClusterNames::discover(std::string_view name) {
   };
 
   const auto resolved = std::make_shared<Resolved>();
-  directory_.discover(name, [resolved](Result<Pid> pid) {
-    if (pid) resolved->pid = *pid;
-    resolved->completion.finish(pid ? Status() : unexpected(std::move(pid).error()));
-  });
+  {
+    const SendingScope sending;
+    directory_.discover(name, [resolved](Result<Pid> pid) {
+      if (pid) resolved->pid = *pid;
+      resolved->completion.finish(pid ? Status() : unexpected(std::move(pid).error()));
+    });
+  }
   GOAKT_CHECK(await_completion(system_, resolved->completion, system_.options.ask_timeout));
   return resolved->pid;
 }

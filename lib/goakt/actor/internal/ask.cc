@@ -9,6 +9,7 @@
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/tracing.h"
 #include "goakt/base/assert.h"
+#include "goakt/base/async/sending_scope.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/thread_role.h"
 
@@ -46,10 +47,15 @@ class BlockedActor {
 };
 
 // Takes ownership.
+[[gnu::noinline]] Status send_remote_ask(Cell& cell, std::uint32_t generation, Envelope* message) {
+  const SendingScope sending;
+  return cell.system->hooks.remote->deliver(PidAccess::make(&cell, generation), message,
+                                            Refused::destroyed);
+}
+
+// Takes ownership.
 Status send_ask(Cell& cell, std::uint32_t generation, Envelope* message) {
-  if (GOAKT_UNLIKELY(cell.has(kRemote)))
-    return cell.system->hooks.remote->deliver(PidAccess::make(&cell, generation), message,
-                                              Refused::destroyed);
+  if (GOAKT_UNLIKELY(cell.has(kRemote))) return send_remote_ask(cell, generation, message);
   Status sent = enqueue(cell, generation, message);
   if (GOAKT_LIKELY(sent.has_value())) return sent;
   if (follow_grain(PidAccess::make(&cell, generation), message, sent.error())) return {};
@@ -178,7 +184,11 @@ Result<Message> ask_inactive_grain(System& system, const GrainId& id, Message me
   std::optional<BlockedActor> blocked;
   if (this_thread.running != nullptr)
     blocked.emplace(*this_thread.running, Awaited{nullptr, std::make_shared<GrainId>(id)}, origin);
-  static_cast<void>(system.hooks.grains->route(id, std::move(message)));  // An error is the reply.
+  {
+    const SendingScope sending;
+    static_cast<void>(
+        system.hooks.grains->route(id, std::move(message)));  // An error is the reply.
+  }
   return await_reply(system, *slot, id, type, timeout, timeout);
 }
 

@@ -41,7 +41,8 @@ Status await_completion(System& system, Completion& completion, Duration timeout
     return completion.wait({});
   }
   Worker* worker = this_thread.worker;
-  if (worker == nullptr) return completion.wait(timeout);
+  // No actor runs within a callback of a loop.
+  if (worker == nullptr || thread_role != ThreadRole::application) return completion.wait(timeout);
   // A waiting worker runs other actors, because what it waits for may be queued behind it. One
   // level deep only: if one of these actors waits, too, the thread blocks.
   static thread_local bool helping = false;

@@ -12,6 +12,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/assert.h"
+#include "goakt/base/async/sending_scope.h"
 #include "goakt/base/backoff.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
@@ -20,7 +21,9 @@
 
 #include <algorithm>
 #include <atomic>
+#include <cstdint>
 #include <functional>
+#include <optional>
 #include <system_error>
 #include <thread>
 #include <unordered_set>
@@ -237,8 +240,10 @@ struct Reserved {
   std::shared_ptr<Completion> claim = {};  // of the name in the cluster; null: it needs none
 };
 
+enum class Spawns : std::uint8_t { one, many };
+
 // Checks the request, reserves the name and begins to claim it in the cluster.
-Result<Reserved> reserve(System& system, SpawnRequest& request) {
+Result<Reserved> reserve(System& system, SpawnRequest& request, Spawns spawns) {
   if (request.name.empty() || request.name.size() > names::kMaxLength)
     GOAKT_CHECK(names::check_actor(request.name));
   if (!request.recipe.object) return fail(ErrorCode::undefined_actor);
@@ -262,6 +267,9 @@ Result<Reserved> reserve(System& system, SpawnRequest& request) {
   }
   if (has_cluster_name(*reserved.cell)) {
     reserved.claim = std::make_shared<Completion>();
+    // The claims of many spawns are left to another thread, which sends them together.
+    std::optional<SendingScope> sending;
+    if (spawns == Spawns::one) sending.emplace();
     system.hooks.names->claim(*reserved.cell, reserved.claim);
   }
   return reserved;
@@ -392,7 +400,7 @@ const Cell* starting_actor() noexcept {
 }
 
 Result<Pid> spawn_actor(System& system, SpawnRequest request) {
-  GOAKT_TRY(const Reserved reserved, reserve(system, request));
+  GOAKT_TRY(const Reserved reserved, reserve(system, request, Spawns::one));
   return start_reserved(system, *request.parent, reserved);
 }
 
@@ -401,7 +409,7 @@ std::vector<Result<Pid>> spawn_actors(System& system, std::vector<SpawnRequest> 
   std::vector<Result<Reserved>> reserved;
   CompletionPtr last_claim;
   for (SpawnRequest& request : requests) {
-    reserved.push_back(reserve(system, request));
+    reserved.push_back(reserve(system, request, Spawns::many));
     if (reserved.back() && reserved.back()->claim) last_claim = reserved.back()->claim;
   }
   std::vector<Result<Pid>> spawned(requests.size());

@@ -222,7 +222,7 @@ Status System::start() {
         Error(ErrorCode::actor_system_not_started)
             .with_hint("a stopped actor system cannot be started again; create a new one"));
   }
-  dispatcher.normal().on_wake([this] { watchdog.wake(); });
+  dispatcher.normal().on_watch([this] { watchdog.wake(); });
   dispatcher.start();
   if (!dispatcher.seeded()) {
     watchdog.start();
@@ -283,6 +283,8 @@ Status System::stop() {
   dispatcher.normal().drain_lanes();
   timers.stop();
   hooks.notify(&Feature::on_stopped);
+  // Connections outlive the system, and must not depend on workers that are stuck in handlers.
+  dispatcher.normal().release_poller();
   watchdog.stop();
   // A thread cannot end until its handler or blocking call returns. After the deadline, only the
   // destructor waits for it. Idle threads need a moment even if no time is left.

@@ -30,6 +30,10 @@
 // The interface between the runtime and remoting.
 namespace goakt {
 
+namespace polling {
+class Poller;
+}
+
 class ActorSystem;
 class Directory;
 class GrainDirectory;
@@ -120,6 +124,9 @@ struct ClusterPorts {
   std::shared_ptr<GrainDirectory> grains = {};
   // Connects topics with those of other nodes. If it is null, topics belong to this system only.
   std::shared_ptr<TopicRelay> topic_relay = {};
+  // The sockets and loops that the workers serve while the system runs (net/reactor.h). A system
+  // with a seed has no workers, and ignores it.
+  std::shared_ptr<polling::Poller> poller = {};
 };
 
 // What remoting needs of an actor system beyond its public interface. Thread-safe. Must not be used

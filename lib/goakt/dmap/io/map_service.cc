@@ -32,9 +32,9 @@ class MapService::Impl {
  public:
   explicit Impl(const MapServiceOptions& options)
       : config_(options.config),
-        loops_(1, {.name = "goakt-map"}),
-        server_(loops_, options.max_connections),
-        peers_(loops_[0], options.client_tls) {}
+        loop_({.name = "goakt-map", .lends_turns = true}),
+        server_(loop_, options.max_connections),
+        peers_(loop_, options.client_tls) {}
 
   Status open(const MapServiceOptions& options) {
     return server_.open(options.bind, options.server_tls);
@@ -65,7 +65,7 @@ class MapService::Impl {
     Peers::Done done;
   };
 
-  net::Loop& loop() noexcept { return loops_[0]; }
+  const net::Loop& loop() const noexcept { return loop_; }
 
   void execute(const std::string& request, Call call);
   void finish(std::uint64_t id, Result<Reply> result);
@@ -73,7 +73,7 @@ class MapService::Impl {
   void tick();
 
   const Config config_;
-  net::Loops loops_;
+  net::LoopThread loop_;
   Server server_;
   SocketPeers peers_;
   std::optional<Member> member_;
@@ -174,7 +174,7 @@ void MapService::Impl::stop() {
     for (auto& [id, call] : std::exchange(calls_, {}))
       call.done(fail(ErrorCode::system_shutting_down));
   });
-  loops_.stop();
+  loop_.stop();
   member_.reset();
 }
 

@@ -65,7 +65,7 @@ class MemberlistService::Impl {
 
   const net::Endpoint& local() const { return transport_.local(); }
 
-  net::Loop& loop() { return loops_[0]; }
+  const net::Loop& loop() const { return loop_; }
 
  private:
   Status open(Config config);
@@ -122,8 +122,8 @@ class MemberlistService::Impl {
   mutable Mutex mutex_;
   std::vector<MemberInfo> members_ GOAKT_GUARDED_BY(mutex_);
   std::atomic<bool> stopped_ = false;
-  net::Loops loops_{1, {.name = "goakt-gossip"}};
-  NetTransport transport_{loops_, options_, [this] { execute_outputs(); }};
+  net::LoopThread loop_{{.name = "goakt-gossip"}};
+  NetTransport transport_{loop_, options_, [this] { execute_outputs(); }};
   std::optional<net::Timer> timer_;
   std::optional<ConnectionWatch> connections_;
   // Those of keep_alive(), by their addresses as text.
@@ -173,7 +173,7 @@ void MemberlistService::Impl::stop() {
     kept_alive_.reset();
     transport_.close();
   });
-  loops_.stop();
+  loop_.stop();
 }
 
 bool MemberlistService::Impl::run_and_wait(const std::function<void(Memberlist&)>& task) {

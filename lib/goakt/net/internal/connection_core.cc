@@ -6,7 +6,7 @@ namespace goakt::net::internal {
 
 namespace {
 
-// The number of bytes that one connection reads or writes before it yields to others on its loop.
+// The number of bytes that one connection reads or writes before it yields its thread.
 constexpr std::size_t kReadBudget = 512 * 1024;
 constexpr std::size_t kWriteBudget = 1024 * 1024;
 // The compressor gets chunks of this size, until so many compressed bytes wait to be written.
@@ -192,7 +192,7 @@ void ConnectionCore::read_turn() {
     }
     // The handler usually consumes all bytes at once. Then nothing is copied to input_.
     const bool is_fresh = input_.empty();
-    const std::span<char> scratch = loop->read_buffer;
+    const std::span<char> scratch = scratch_buffer();
     const std::span<char> room = is_fresh
                                      ? scratch.first(std::min(scratch.size(), options_.read_limit))
                                      : input_.room(options_.read_limit);
@@ -329,8 +329,9 @@ void ConnectionCore::end_writing() {
 void ConnectionCore::discard() {
   std::size_t budget = kReadBudget;
   const auto plain = plain_stream(socket_.number());
+  const std::span<char> scratch = scratch_buffer();
   for (;;) {
-    const IoResult result = plain->read(loop->read_buffer.data(), loop->read_buffer.size());
+    const IoResult result = plain->read(scratch.data(), scratch.size());
     if (result.state == IoState::end || result.state == IoState::failed) return finish({});
     if (result.state != IoState::done) {
       read_waits_for_ = WaitFor::readable;

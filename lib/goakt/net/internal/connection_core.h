@@ -148,8 +148,8 @@ class ConnectionCore final : public LoopResource,
   ReadBuffer input_;
   ReadBuffer raw_;                // received bytes that have not been decompressed
   bool may_hold_output_ = false;  // the decompressor may have more output without more input
-  WriteQueue output_{loop->blocks};
-  WriteQueue wire_{loop->blocks};  // compressed bytes to be written
+  WriteQueue output_;
+  WriteQueue wire_;  // compressed bytes to be written
 
   TimePoint now_;  // the time at the beginning of the current turn
   std::optional<TimePoint> phase_deadline_;

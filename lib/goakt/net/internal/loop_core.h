@@ -1,22 +1,18 @@
 #pragma once
 
-#include "goakt/base/clock.h"
+#include "goakt/base/async/poller.h"
 #include "goakt/base/mutex.h"
 #include "goakt/net/function.h"
-#include "goakt/net/internal/block_pool.h"
 #include "goakt/net/loop.h"
+#include "goakt/net/reactor.h"
 
-#include <array>
-#include <atomic>
+#include <cstdint>
 #include <memory>
-#include <string>
-#include <thread>
+#include <unordered_map>
 #include <unordered_set>
 #include <vector>
 
 namespace goakt::net::internal {
-
-struct Reactor;
 
 // An object that must be closed before its loop can stop: a connection, listener, timer, ...
 class LoopResource {
@@ -25,60 +21,96 @@ class LoopResource {
   LoopResource(const LoopResource&) = delete;
   LoopResource& operator=(const LoopResource&) = delete;
 
-  // Called on the loop's thread. Must remove the object from LoopCore::resources before it returns.
+  // Called on the loop. Must remove the object from LoopCore::resources before it returns.
   virtual void on_loop_stop() = 0;
 
  protected:
   ~LoopResource() = default;
 };
 
-// The state of a Loop. Shared with the loop's resources, so that they may outlive the loop; post()
-// and post_cleanup() then return false.
-struct LoopCore : std::enable_shared_from_this<LoopCore> {
-  explicit LoopCore(const LoopOptions& options);
-  ~LoopCore();
+// The state of a LoopGroup: its loops that exist and have not finished. Thread-safe.
+class LoopTable : public std::enable_shared_from_this<LoopTable> {
+ public:
+  explicit LoopTable(const Reactor& owner) : reactor(owner.core()), poller(*owner.poller()) {}
 
-  static std::shared_ptr<LoopCore> start(const LoopOptions& options);
-
-  // Runs a task of a user on the loop's thread. Returns false as soon as the loop is stopping,
-  // because tasks that post further tasks could delay the end forever. Thread-safe.
-  bool post(Function<void()> task);
-  // Runs a task that a handle posts when it is destroyed. Returns false only after the thread has
-  // finished, when no other thread accesses the resource any more. Thread-safe.
-  bool post_cleanup(Function<void()> task);
-  // Runs the task after the current one. Call on the loop's thread only.
-  void defer(Function<void()> task);
+  std::shared_ptr<LoopCore> make();
+  void remove(const LoopCore& loop);
   void stop();
 
-  bool is_current() const noexcept {
-    return thread_id.load(std::memory_order_relaxed) == std::this_thread::get_id();
-  }
+  const std::shared_ptr<ReactorCore> reactor;
+  polling::Poller& poller;  // the same object, for sources that do not include Asio
 
-  void run();
-  void enqueue(Function<void()> task) GOAKT_REQUIRES(posted_mutex);
+ private:
+  Mutex mutex_;
+  CondVar emptied_;
+  std::unordered_map<const LoopCore*, std::weak_ptr<LoopCore>> loops_ GOAKT_GUARDED_BY(mutex_);
+  bool is_stopped_ GOAKT_GUARDED_BY(mutex_) = false;
+};
+
+// The state of a Loop. Shared with the loop's resources, so that they may outlive its group; post()
+// and post_cleanup() then return false.
+class LoopCore final : public polling::Job, public std::enable_shared_from_this<LoopCore> {
+ public:
+  // What the loop accepts.
+  enum class Phase : std::uint8_t {
+    open,
+    stopping,  // only cleanups, because tasks that post further tasks could delay the end forever
+    finished,  // nothing, and no thread accesses its resources any more
+  };
+
+  // Use LoopTable::make().
+  LoopCore(std::shared_ptr<LoopTable> group, Phase phase)
+      : table(std::move(group)), phase_(phase) {}
+
+  ~LoopCore() { table->remove(*this); }
+
+  // Runs a task of a user on the loop. Thread-safe.
+  bool post(Function<void()> task) { return enqueue(std::move(task), Phase::open); }
+
+  // Runs a task that a handle posts when it is destroyed. Thread-safe.
+  bool post_cleanup(Function<void()> task) { return enqueue(std::move(task), Phase::stopping); }
+
+  // Runs the task after those that have been posted for the current turn. Call on the loop, or
+  // after it has finished; the task is destroyed then.
+  void defer(Function<void()> task);
+  // Destroys a callback, which may own the caller, at the end of the turn. The same rule applies.
+  void discard(Function<void()> callback);
+
+  bool is_current() const noexcept;
+  // Closes the resources. Call on the loop.
   void begin_stop();
-  bool run_posted();
+  bool run() override;
 
-  const std::unique_ptr<Reactor> reactor;
-  const std::string name;
+  const std::shared_ptr<LoopTable> table;
 
-  // Call or access only on the loop's thread, up to is_stopping.
-  // Shared by all connections without unconsumed bytes, for one read and its callback at a time.
-  std::array<char, 64 * 1024> read_buffer;
-  BlockPool blocks;
+  // Access these only on the loop.
   std::unordered_set<LoopResource*> resources;
   bool is_stopping = false;
 
-  Mutex posted_mutex;
-  std::vector<Function<void()>> posted GOAKT_GUARDED_BY(posted_mutex);
-  bool is_closed_for_users GOAKT_GUARDED_BY(posted_mutex) = false;
-  // The thread accesses no resources any more.
-  bool is_finished GOAKT_GUARDED_BY(posted_mutex) = false;
+ private:
+  using Tasks = std::vector<Function<void()>>;
 
-  Mutex thread_mutex;
-  std::thread thread GOAKT_GUARDED_BY(thread_mutex);
-  bool stop_posted GOAKT_GUARDED_BY(thread_mutex) = false;
-  std::atomic<std::thread::id> thread_id;
+  enum class State : std::uint8_t {
+    idle,
+    adopted,    // in the poller's queue, but only a SendingScope is sure to run it
+    scheduled,  // queued or running
+  };
+
+  bool enqueue(Function<void()>&& task, Phase last_phase);
+  void run_deferred();
+  void run_batch();
+  bool end_turn();
+
+  // Access these only on the loop. They keep their memory between turns.
+  Tasks batch_;
+  Tasks deferred_;
+  Tasks discarded_;
+
+  Mutex mutex_;
+  Tasks posted_ GOAKT_GUARDED_BY(mutex_);
+  Phase phase_ GOAKT_GUARDED_BY(mutex_);
+  State state_ GOAKT_GUARDED_BY(mutex_) = State::idle;
+  std::shared_ptr<LoopCore> self_ GOAKT_GUARDED_BY(mutex_);  // set unless it is idle
 };
 
 }  // namespace goakt::net::internal

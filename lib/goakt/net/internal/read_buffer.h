@@ -9,6 +9,13 @@
 
 namespace goakt::net::internal {
 
+// Returns memory for one read and its callback, which all sockets share that this thread reads.
+inline std::span<char> scratch_buffer() {
+  constexpr std::size_t kSize = 64 * 1024;
+  static thread_local const std::unique_ptr<char[]> bytes(new char[kSize]);
+  return {bytes.get(), kSize};
+}
+
 // Received bytes that have not been consumed. Usually there are none, and then the buffer has no
 // memory. It grows with the bytes received, never with a length that the peer has announced.
 class ReadBuffer {

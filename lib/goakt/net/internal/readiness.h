@@ -8,7 +8,7 @@
 
 namespace goakt::net::internal {
 
-struct LoopCore;
+class LoopCore;
 
 // A descriptor whose loop reports when it is readable or writable. Call on the loop's thread only,
 // except for the constructor.
@@ -29,7 +29,8 @@ class PollableDescriptor {
   int number() const noexcept;
 
   // Calls `ready` once when the descriptor is ready, never before the function has returned. If the
-  // descriptor is closed or released first, `ready` is not called, unless it was due already.
+  // descriptor is closed or released first, `ready` is not called. At most one wait of each kind
+  // may be pending.
   void wait_readable(Function<void()> ready);
   void wait_writable(Function<void()> ready);
 
@@ -47,7 +48,7 @@ class DeadlineTimer {
   DeadlineTimer(const DeadlineTimer&) = delete;
   DeadlineTimer& operator=(const DeadlineTimer&) = delete;
 
-  // Replaces an earlier deadline, whose function may still be called if it was due already.
+  // Replaces an earlier deadline, whose function is not called then.
   void set(TimePoint at, Function<void()> due);
   void cancel();
 

@@ -10,6 +10,7 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <cstdint>
 #include <cstring>
 #include <sys/socket.h>
 
@@ -181,6 +182,34 @@ class TlsStream final : public SocketStream {
   bool is_established_ = false;
 };
 
+int write_to_socket(BIO* bio, const char* data, int size) {
+  const auto descriptor = static_cast<int>(reinterpret_cast<std::intptr_t>(BIO_get_data(bio)));
+  const ssize_t sent = ::send(descriptor, data, static_cast<std::size_t>(size), MSG_NOSIGNAL);
+  BIO_clear_retry_flags(bio);
+  if (sent < 0 && (errno == EAGAIN || errno == EINTR)) BIO_set_retry_write(bio);
+  return static_cast<int>(sent);
+}
+
+// OpenSSL's own BIO for sockets raises SIGPIPE, which the threads of an application that run a loop
+// need not block. Returns false if OpenSSL fails.
+bool set_writer(SSL* ssl, int descriptor) {
+  static const BIO_METHOD* const method = [] {
+    BIO_METHOD* const made =
+        BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "goakt socket");
+    if (made == nullptr) return made;
+    BIO_meth_set_write(made, &write_to_socket);
+    BIO_meth_set_ctrl(
+        made, [](BIO*, int command, long, void*) { return long{command == BIO_CTRL_FLUSH}; });
+    return made;
+  }();
+  BIO* const bio = method != nullptr ? BIO_new(method) : nullptr;
+  if (bio == nullptr) return false;
+  BIO_set_data(bio, reinterpret_cast<void*>(std::intptr_t{descriptor}));
+  BIO_set_init(bio, 1);
+  SSL_set0_wbio(ssl, bio);
+  return true;
+}
+
 bool set_expected_name(SSL* ssl, const std::string& name) {
   X509_VERIFY_PARAM* const expected = SSL_get0_param(ssl);
   if (X509_VERIFY_PARAM_set1_ip_asc(expected, name.c_str()) == 1) return true;
@@ -198,7 +227,8 @@ std::unique_ptr<SocketStream> tls_stream(int descriptor, const TlsContext& conte
                                          const Endpoint& peer) {
   auto state = context.state();
   TlsPtr<SSL> ssl(SSL_new(state->context.get()));
-  if (!ssl || SSL_set_fd(ssl.get(), descriptor) != 1) return nullptr;
+  if (!ssl || SSL_set_rfd(ssl.get(), descriptor) != 1 || !set_writer(ssl.get(), descriptor))
+    return nullptr;
   if (state->is_server) {
     SSL_set_accept_state(ssl.get());
     return std::make_unique<TlsStream>(std::move(state), std::move(ssl), "", descriptor);

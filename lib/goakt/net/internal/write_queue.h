@@ -9,6 +9,7 @@
 #include <span>
 #include <string>
 #include <sys/uio.h>
+#include <utility>
 
 namespace goakt::net::internal {
 
@@ -17,13 +18,11 @@ class WriteQueue {
  public:
   static constexpr std::size_t kMaxItems = 64;  // per system call
 
-  explicit WriteQueue(BlockPool& pool) noexcept : pool_(pool) {}
-
   void append(std::string_view copied) {
     if (copied.empty()) return;
     if (copied.size() > BlockPool::kBlockSize) return append(Bytes::own(std::string(copied)));
     if (tail_.size + copied.size() > BlockPool::kBlockSize) finish_tail();
-    if (!tail_.block) tail_.block = pool_.take();
+    if (!tail_.block) tail_.block = BlockPool::of_thread().take();
     std::memcpy(tail_.block.get() + tail_.size, copied.data(), copied.size());
     tail_.size += copied.size();
     size_ += copied.size();
@@ -87,13 +86,13 @@ class WriteQueue {
   // A finished tail, which returns its block to the pool when it has been written.
   class PooledBytes {
    public:
-    PooledBytes(TailBlock tail, BlockPool& pool) noexcept : tail_(std::move(tail)), pool_(&pool) {}
+    explicit PooledBytes(TailBlock tail) noexcept : tail_(std::move(tail)) {}
 
     PooledBytes(PooledBytes&&) noexcept = default;
     PooledBytes& operator=(PooledBytes&&) noexcept = default;
 
     ~PooledBytes() {
-      if (tail_.block) pool_->release(std::move(tail_.block));
+      if (tail_.block) BlockPool::of_thread().release(std::move(tail_.block));
     }
 
     const char* data() const noexcept { return tail_.block.get(); }
@@ -102,15 +101,13 @@ class WriteQueue {
 
    private:
     TailBlock tail_;
-    BlockPool* pool_;
   };
 
   void finish_tail() {
     if (!tail_.block) return;
-    items_.push_back(Bytes::own(PooledBytes(std::exchange(tail_, {}), pool_)));
+    items_.push_back(Bytes::own(PooledBytes(std::exchange(tail_, {}))));
   }
 
-  BlockPool& pool_;
   std::deque<Bytes> items_;
   TailBlock tail_;
   std::size_t size_ = 0;

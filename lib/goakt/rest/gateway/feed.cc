@@ -257,9 +257,9 @@ class Feed::Reader {
 
   const manage::LocalNode& node_;
   const schema::CurrentTypes& types_;
-  std::optional<StateStore> store_;           // opened by the first request, and after an error
-  std::list<Follower> followers_;             // poll() is scheduled unless it is empty
-  net::Loop thread_{{.name = "goakt-feed"}};  // has no sockets, so its tasks may block
+  std::optional<StateStore> store_;  // opened by the first request, and after an error
+  std::list<Follower> followers_;    // poll() is scheduled unless it is empty
+  net::LoopThread thread_{{.name = "goakt-feed"}};  // has no sockets, so its tasks may block
   net::Timer next_poll_{thread_};
 };
 

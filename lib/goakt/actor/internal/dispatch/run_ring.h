@@ -1,44 +1,43 @@
 #pragma once
 
-#include "goakt/actor/internal/cell/cell.h"
-
 #include <algorithm>
 #include <atomic>
 #include <cstdint>
 
 namespace goakt::internal {
 
-// The run queue of one worker: a bounded FIFO ring. The worker that owns it pushes and pops; other
-// workers steal from the head.
+// A run queue of one worker, for actors or jobs: a bounded FIFO ring. Only the worker that owns it
+// pushes; any thread may take from the head.
+template <class Item>
 class RunRing {
  public:
   static constexpr std::uint32_t kCapacity = 256;
   static constexpr std::uint32_t kMaxStolen = 128;
 
   // Returns false if the ring is full. Owner only.
-  bool push(Cell* cell) {
+  bool push(Item* item) {
     const std::uint32_t tail = tail_.load(std::memory_order_relaxed);
     if (tail - head_.load(std::memory_order_acquire) == kCapacity) return false;
-    slots_[tail % kCapacity].store(cell, std::memory_order_relaxed);
+    slots_[tail % kCapacity].store(item, std::memory_order_relaxed);
     tail_.store(tail + 1, std::memory_order_release);
     return true;
   }
 
-  // Returns null if the ring is empty. Owner only.
-  Cell* pop() {
+  // Returns null if the ring is empty.
+  Item* pop() {
     std::uint32_t head = head_.load(std::memory_order_acquire);
     for (;;) {
-      if (head == tail_.load(std::memory_order_relaxed)) return nullptr;
-      Cell* cell = slots_[head % kCapacity].load(std::memory_order_relaxed);
+      if (head == tail_.load(std::memory_order_acquire)) return nullptr;
+      Item* item = slots_[head % kCapacity].load(std::memory_order_relaxed);
       if (head_.compare_exchange_weak(head, head + 1, std::memory_order_acq_rel,
                                       std::memory_order_acquire))
-        return cell;
+        return item;
     }
   }
 
   // Moves the older half of this ring into `to`, which is empty and owned by the caller. Returns
-  // the first of these actors instead of moving it, or null if there is none. For stealing workers.
-  Cell* steal_into(RunRing& to) {
+  // the first of these items instead of moving it, or null if there is none. For stealing workers.
+  Item* steal_into(RunRing& to) {
     std::uint32_t head = head_.load(std::memory_order_acquire);
     for (;;) {
       const std::uint32_t tail = tail_.load(std::memory_order_acquire);
@@ -51,7 +50,7 @@ class RunRing {
         continue;
       }
       const std::uint32_t count = std::min(available - available / 2, kMaxStolen);
-      Cell* taken[kMaxStolen];
+      Item* taken[kMaxStolen];
       for (std::uint32_t i = 0; i < count; ++i)
         taken[i] = slots_[(head + i) % kCapacity].load(std::memory_order_relaxed);
       // The owner reuses a slot only after the head has passed it, so a successful exchange proves
@@ -64,9 +63,9 @@ class RunRing {
     }
   }
 
-  // Returns the actor `ahead` places behind the next one, or null, for prefetching. It may be
+  // Returns the item `ahead` places behind the next one, or null, for prefetching. It may be
   // stolen before pop() reaches it. Owner only.
-  Cell* peek(std::uint32_t ahead) const {
+  Item* peek(std::uint32_t ahead) const {
     const std::uint32_t at = head_.load(std::memory_order_relaxed) + ahead;
     if (static_cast<std::int32_t>(tail_.load(std::memory_order_relaxed) - at) <= 0) return nullptr;
     return slots_[at % kCapacity].load(std::memory_order_relaxed);
@@ -80,10 +79,15 @@ class RunRing {
     return tail_.load(std::memory_order_relaxed) - head_.load(std::memory_order_relaxed);
   }
 
+  // The numbers of items that have entered and left the ring, modulo 2^32.
+  std::uint32_t added() const { return tail_.load(std::memory_order_relaxed); }
+
+  std::uint32_t taken() const { return head_.load(std::memory_order_relaxed); }
+
  private:
   alignas(64) std::atomic<std::uint32_t> head_{0};
   alignas(64) std::atomic<std::uint32_t> tail_{0};
-  std::atomic<Cell*> slots_[kCapacity] = {};
+  std::atomic<Item*> slots_[kCapacity] = {};
 };
 
 }  // namespace goakt::internal

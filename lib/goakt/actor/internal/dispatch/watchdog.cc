@@ -8,6 +8,17 @@
 
 namespace goakt::internal {
 
+namespace {
+
+// The period of the checks for a pool with a poller, which bounds the delay of its connections.
+constexpr std::chrono::milliseconds kPollingPeriod{1};
+// The period for other pools, and for the measurement of a handler, which asks the kernel.
+constexpr std::chrono::milliseconds kStallPeriod{50};
+// The thread sleeps after this time without a handler. Waking it costs a system call.
+constexpr std::chrono::milliseconds kQuietTime{20};
+
+}  // namespace
+
 Watchdog::Watchdog(WorkerPool& pool, std::chrono::milliseconds limit,
                    std::chrono::milliseconds stall_timeout,
                    std::function<void(const Stall&)> report)
@@ -15,8 +26,7 @@ Watchdog::Watchdog(WorkerPool& pool, std::chrono::milliseconds limit,
       limit_ms_(limit.count()),
       stall_timeout_(stall_timeout),
       report_(std::move(report)),
-      observed_(pool.size()),
-      handlers_(pool.size()) {}
+      observed_(pool.size()) {}
 
 void Watchdog::start() {
   thread_ = std::thread([this] { run(); });
@@ -38,37 +48,35 @@ void Watchdog::turn_ended(const Stall& turn, std::chrono::nanoseconds timeout) {
   report_(turn);
 }
 
-void Watchdog::wake_thread() {
-  {
-    MutexLock lock(mutex_);
-    asleep_.store(false, std::memory_order_seq_cst);
-  }
+void Watchdog::wake() {
+  // With the mutex, the thread either has not tested its condition yet, or waits.
+  MutexLock lock(mutex_);
+  lock.unlock();
   changed_.notify_all();
 }
 
 void Watchdog::run() {
   name_thread("goakt-watchdog", ThreadRole::application);
+  const auto period = pool_.has_poller() ? kPollingPeriod : kStallPeriod;
+  std::vector<std::uint32_t> job_marks;
+  Clock::time_point last_active = Clock::now();
   MutexLock lock(mutex_);
-  while (!stopping_) {
-    // seq_cst pairs with wake(), before which the pool counts the worker as awake: either wake()
-    // sees that this thread sleeps, or this thread sees the worker.
-    asleep_.store(true, std::memory_order_seq_cst);
-    if (!pool_.is_idle()) asleep_.store(false, std::memory_order_seq_cst);
-    if (asleep_.load(std::memory_order_relaxed)) {
-      set_stalled({});
-      changed_.wait(lock, [this]() GOAKT_REQUIRES(mutex_) {
-        return stopping_ || !asleep_.load(std::memory_order_relaxed);
-      });
-      continue;
-    }
-    changed_.wait_for(lock, kPeriod, [this]() GOAKT_REQUIRES(mutex_) { return stopping_; });
-    if (stopping_) return;
+  while (!changed_.wait_for(lock, period, [this]() GOAKT_REQUIRES(mutex_) { return stopping_; })) {
     lock.unlock();
     const Clock::time_point now = Clock::now();
-    check(now);
-    std::vector<Stall> stalled = find_stalled(now);
+    beat_.fetch_add(1, std::memory_order_relaxed);
+    std::vector<Stall> stalled;
+    for (std::size_t i = 0; i < observed_.size(); ++i)
+      if (check_worker(i, now, stalled)) last_active = now;
+    const bool is_late = pool_.has_overdue_job(job_marks) || pool_.is_unpolled_since(now - period);
+    if (is_late) pool_.stand_in(now + period);
+    const bool may_sleep = !is_late && now - last_active >= kQuietTime && pool_.try_unwatch();
     lock.lock();
     set_stalled(std::move(stalled));
+    if (!may_sleep) continue;
+    changed_.wait(lock,
+                  [this]() GOAKT_REQUIRES(mutex_) { return stopping_ || pool_.is_watched(); });
+    last_active = Clock::now();
   }
 }
 
@@ -82,65 +90,56 @@ void Watchdog::set_stalled(std::vector<Stall> stalled) {
   stalled_count_ = stalled_.size();
 }
 
-std::vector<Watchdog::Stall> Watchdog::find_stalled(Clock::time_point now) {
-  std::vector<Stall> stalled;
-  if (stall_timeout_.count() == 0) return stalled;
-  for (std::size_t i = 0; i < handlers_.size(); ++i) {
-    ObservedHandler& handler = handlers_[i];
-    const Worker& worker = pool_.worker(i);
-    Cell* const cell = worker.turn.running.load(std::memory_order_acquire);
-    const std::uint64_t turn = worker.turns.load(std::memory_order_acquire);
-    const std::uint64_t processed =
-        cell != nullptr ? cell->processed.load(std::memory_order_relaxed) : 0;
-    // The runtime's own actors do all their work in tasks, which are not counted as processed.
-    if (cell == nullptr || cell->has(kSystemActor) || turn != handler.turn ||
-        processed != handler.processed) {
-      handler = ObservedHandler{turn, processed, now};
-      continue;
+// Returns true if the worker has run an actor since the last check. Adds its handler to `stalled`
+// if the worker is stalled.
+bool Watchdog::check_worker(std::size_t index, Clock::time_point now, std::vector<Stall>& stalled) {
+  ObservedTurn& observed = observed_[index];
+  const Worker& worker = pool_.worker(index);
+  Cell* const cell = worker.turn.running.load(std::memory_order_acquire);
+  const std::uint64_t turn = worker.turns.load(std::memory_order_acquire);
+  const std::uint64_t processed =
+      cell != nullptr ? cell->processed.load(std::memory_order_relaxed) : 0;
+  if (cell == nullptr || turn != observed.turn)
+    return std::exchange(observed, {turn, now, false, {processed, now}}).turn != turn;
+
+  pool_.redistribute(index);
+  const auto stall_of = [&](Clock::duration age) {
+    return Stall{cell, cell->generation.load(std::memory_order_acquire),
+                 worker.turn.handling.load(std::memory_order_acquire),
+                 std::chrono::duration_cast<std::chrono::milliseconds>(age)};
+  };
+
+  const std::chrono::milliseconds limit(limit_ms_.load(std::memory_order_relaxed));
+  if (limit.count() != 0 && now - observed.since >= limit && !observed.is_reported) {
+    const Stall stall = stall_of(now - observed.since);
+    // Skip the report if the turn has ended meanwhile.
+    if (worker.turns.load(std::memory_order_acquire) == turn &&
+        worker.turn.running.load(std::memory_order_acquire) == cell) {
+      observed.is_reported = true;
+      stalls_.fetch_add(1, std::memory_order_relaxed);
+      report_(stall);
     }
-    // A check that is late means that the whole process has not run.
-    const auto elapsed =
-        std::min<Clock::duration>(now - std::exchange(handler.seen, now), 2 * kPeriod);
-    const auto thread = thread_activity(worker.thread_id.load(std::memory_order_relaxed));
-    if (thread && thread->is_runnable)
-      handler.age += thread->cpu_time - handler.cpu_time.value_or(thread->cpu_time);
-    else
-      handler.age += elapsed;
-    if (thread) handler.cpu_time = thread->cpu_time;
-    if (handler.age >= stall_timeout_)
-      stalled.push_back({cell, cell->generation.load(std::memory_order_acquire),
-                         worker.turn.handling.load(std::memory_order_acquire),
-                         std::chrono::duration_cast<std::chrono::milliseconds>(handler.age)});
   }
-  return stalled;
+
+  // The runtime's own actors do all their work in tasks, which are not counted as processed.
+  if (stall_timeout_.count() == 0 || cell->has(kSystemActor)) return true;
+  ObservedHandler& handler = observed.handler;
+  if (processed != handler.processed) handler = {processed, now};
+  if (now - handler.measured >= kStallPeriod) measure(handler, worker, now);
+  if (handler.age >= stall_timeout_) stalled.push_back(stall_of(handler.age));
+  return true;
 }
 
-void Watchdog::check(Clock::time_point now) {
-  beat_.fetch_add(1, std::memory_order_relaxed);
-  const std::chrono::milliseconds limit(limit_ms_.load(std::memory_order_relaxed));
-  for (std::size_t i = 0; i < observed_.size(); ++i) {
-    ObservedTurn& observed = observed_[i];
-    const Worker& worker = pool_.worker(i);
-    Cell* cell = worker.turn.running.load(std::memory_order_acquire);
-    const std::uint64_t turn = worker.turns.load(std::memory_order_acquire);
-    if (cell == nullptr || turn != observed.turn) {
-      observed = ObservedTurn{turn, now, false};
-      continue;
-    }
-    if (now - observed.since < kPeriod / 2) continue;
-    pool_.redistribute(i);
-    if (limit.count() == 0 || now - observed.since < limit || observed.reported) continue;
-    Stall stall{cell, cell->generation.load(std::memory_order_acquire),
-                worker.turn.handling.load(std::memory_order_acquire),
-                std::chrono::duration_cast<std::chrono::milliseconds>(now - observed.since)};
-    // Skip the report if the turn has ended meanwhile.
-    if (worker.turns.load(std::memory_order_acquire) != turn ||
-        worker.turn.running.load(std::memory_order_acquire) != cell)
-      continue;
-    observed.reported = true;
-    stalls_.fetch_add(1, std::memory_order_relaxed);
-    report_(stall);
-  }
+void Watchdog::measure(ObservedHandler& handler, const Worker& worker, Clock::time_point now) {
+  // A check that is late means that the whole process has not run.
+  const auto elapsed =
+      std::min<Clock::duration>(now - std::exchange(handler.measured, now), 2 * kStallPeriod);
+  const auto thread = thread_activity(worker.thread_id.load(std::memory_order_relaxed));
+  if (thread && thread->is_runnable)
+    handler.age += thread->cpu_time - handler.cpu_time.value_or(thread->cpu_time);
+  else
+    handler.age += elapsed;
+  if (thread) handler.cpu_time = thread->cpu_time;
 }
 
 }  // namespace goakt::internal

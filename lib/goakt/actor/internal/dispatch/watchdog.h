@@ -13,9 +13,12 @@
 
 namespace goakt::internal {
 
-// Detects handlers that do not return. Its thread checks the workers every kPeriod while at least
-// one of them is awake. If a worker is in the same turn at two checks, its queued actors are made
+// Limits the harm of handlers that do not return. Its thread checks the workers periodically while
+// they run actors. If a worker is in the same turn at two checks, its queued actors are made
 // available to other workers. A turn that exceeds the limit is reported once.
+//
+// If a job has waited for a whole period, or no thread has polled, it wakes a worker. If none is
+// idle, it polls and runs jobs itself. It never runs an actor.
 //
 // A worker is stalled when a single handler has occupied it for the stall timeout. The time in
 // which the worker has waited for a processor, or the process was stopped, does not count.
@@ -49,12 +52,10 @@ class Watchdog {
   // the ask that the thread was waiting for.
   void turn_ended(const Stall& turn, std::chrono::nanoseconds timeout);
 
-  // Call when a worker has been woken.
-  void wake() {
-    if (asleep_.load(std::memory_order_seq_cst)) wake_thread();
-  }
+  // For WorkerPool::on_watch.
+  void wake();
 
-  // Changes every kPeriod while a worker is awake: a clock that costs one load.
+  // Changes with each check, and thus while workers run actors: a clock that costs one load.
   std::uint32_t beat() const { return beat_.load(std::memory_order_relaxed); }
 
   std::uint64_t stalls() const { return stalls_.load(std::memory_order_relaxed); }
@@ -66,40 +67,36 @@ class Watchdog {
 
  private:
   using Clock = std::chrono::steady_clock;
-  static constexpr std::chrono::milliseconds kPeriod{50};
+
+  // The handler in which a worker was at the last check.
+  struct ObservedHandler {
+    std::uint64_t processed = 0;  // by its actor, which identifies it within the turn
+    Clock::time_point measured{};
+    std::optional<std::chrono::milliseconds> cpu_time = {};  // of the worker's thread
+    Clock::duration age{};
+  };
 
   // The turn in which a worker was at the last check.
   struct ObservedTurn {
     std::uint64_t turn = 0;
     Clock::time_point since{};
-    bool reported = false;
-  };
-
-  // The handler in which a worker was at the last check. The first two members identify it.
-  struct ObservedHandler {
-    std::uint64_t turn = 0;
-    std::uint64_t processed = 0;  // by its actor
-    Clock::time_point seen{};
-    std::optional<std::chrono::milliseconds> cpu_time = {};  // of the worker's thread
-    Clock::duration age{};
+    bool is_reported = false;
+    ObservedHandler handler = {};
   };
 
   void run();
-  void wake_thread();
-  void check(Clock::time_point now);
-  std::vector<Stall> find_stalled(Clock::time_point now);
+  bool check_worker(std::size_t index, Clock::time_point now, std::vector<Stall>& stalled);
+  static void measure(ObservedHandler& handler, const Worker& worker, Clock::time_point now);
   void set_stalled(std::vector<Stall> stalled) GOAKT_REQUIRES(mutex_);
 
   WorkerPool& pool_;
   std::atomic<std::chrono::milliseconds::rep> limit_ms_;
   const std::chrono::milliseconds stall_timeout_;
   const std::function<void(const Stall&)> report_;
-  std::vector<ObservedTurn> observed_;     // by worker; used by the watchdog's thread only
-  std::vector<ObservedHandler> handlers_;  // likewise
+  std::vector<ObservedTurn> observed_;  // by worker; used by the watchdog's thread only
   std::atomic<std::size_t> stalled_count_{0};
   std::atomic<std::uint64_t> stalls_{0};
   std::atomic<std::uint32_t> beat_{0};
-  std::atomic<bool> asleep_{false};
   mutable Mutex mutex_;
   std::vector<Stall> stalled_ GOAKT_GUARDED_BY(mutex_);
   CondVar changed_;

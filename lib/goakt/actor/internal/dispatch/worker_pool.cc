@@ -19,7 +19,8 @@ constinit thread_local ThreadState this_thread __attribute__((tls_model("initial
 
 namespace {
 
-// Number of picks after which a worker checks the global queue, even if its own queue is not empty.
+// Number of picks after which a worker checks the global queue and its jobs, even if its own queue
+// is not empty.
 constexpr std::uint32_t kGlobalEvery = 61;
 // Number of actors taken from the LIFO slot in a row before the ring is served.
 constexpr std::uint32_t kLifoRuns = 3;
@@ -37,12 +38,6 @@ constexpr auto kMonitorPeriod = std::chrono::microseconds(250);
 constexpr int kQuietPeriods = 8;
 
 std::atomic<std::uint64_t> next_pool_id{1};
-
-void wait_on(std::atomic<std::uint32_t>& word, std::chrono::nanoseconds timeout) {
-  const timespec ts{.tv_sec = 0, .tv_nsec = timeout.count()};
-  syscall(SYS_futex, &word, FUTEX_WAIT_PRIVATE, 0, timeout.count() == 0 ? nullptr : &ts, nullptr,
-          0);
-}
 
 }  // namespace
 
@@ -70,12 +65,19 @@ WorkerPool::~WorkerPool() {
 }
 
 void WorkerPool::start() {
+  if (poller_) {
+    poller_->attach(*this);
+    is_serving_ = true;
+    give_up_poller();
+  }
   for (auto& worker : workers_) worker->thread = std::thread([this, w = worker.get()] { run(*w); });
 }
 
 bool WorkerPool::stop(std::chrono::steady_clock::time_point deadline) {
+  release_poller();
   if (stopping_.exchange(true)) return true;
   for (auto& worker : workers_) {
+    MutexLock lock(sleep_mutex_);
     worker->wake.store(1, std::memory_order_release);
     syscall(SYS_futex, &worker->wake, FUTEX_WAKE_PRIVATE, 1, nullptr, nullptr, 0);
   }
@@ -100,15 +102,15 @@ void WorkerPool::run(Worker& worker) {
   this_thread.worker = &worker;
   worker.thread_id.store(::gettid(), std::memory_order_relaxed);
   ensure_signal_stack();
-  worker.busy.store(true, std::memory_order_relaxed);
+  if (poller_) enlist_thread();
+  become_busy(worker);
   run_turns(worker);
   this_thread.worker = nullptr;
   worker.ended.store(true, std::memory_order_release);
 }
 
 bool WorkerPool::run_one(Worker& worker) {
-  Cell* cell = worker.lifo.exchange(nullptr, std::memory_order_acq_rel);
-  if (cell == nullptr) cell = poll(worker);
+  Cell* const cell = take_next(worker);
   if (cell == nullptr) return false;
   worker.turns.store(worker.turns.load(std::memory_order_relaxed) + 1, std::memory_order_relaxed);
   if (run_turn(*cell) == TurnEnd::yielded) requeue(worker, *cell);
@@ -141,7 +143,7 @@ void WorkerPool::requeue(Worker& worker, Cell& cell) {
     return;
   }
   // The ring is full: move half of it to the global queue.
-  std::array<Cell*, RunRing::kCapacity / 2 + 1> moved{&cell};
+  std::array<Cell*, RunRing<Cell>::kCapacity / 2 + 1> moved{&cell};
   std::size_t count = 1;
   while (count < moved.size()) {
     Cell* const taken = worker.ring.pop();
@@ -167,23 +169,26 @@ void WorkerPool::published() {
 }
 
 void WorkerPool::wake_one() {
-  Worker* worker;
-  {
-    MutexLock lock(sleep_mutex_);
-    const std::uint32_t idle = idle_.load(std::memory_order_relaxed);
-    if (sleeping_.empty() || (idle & kSearchers) != 0) return;
-    worker = sleeping_.back();  // the one that slept last has the warmest cache
-    sleeping_.pop_back();
-    idle_.fetch_add(kSearcher - kSleeper, std::memory_order_seq_cst);
-    worker->wake.store(1, std::memory_order_release);
-  }
-  syscall(SYS_futex, &worker->wake, FUTEX_WAKE_PRIVATE, 1, nullptr, nullptr, 0);
-  if (on_wake_) on_wake_();
+  MutexLock lock(sleep_mutex_);
+  if ((idle_.load(std::memory_order_relaxed) & kSearchers) != 0) return;
+  // The worker that slept last has the warmest cache. The poller is disturbed last.
+  const bool is_polling = sleeping_.empty();
+  Worker* const worker = is_polling ? std::exchange(polling_, nullptr) : sleeping_.back();
+  if (worker == nullptr) return;
+  if (!is_polling) sleeping_.pop_back();
+  idle_.fetch_add(kSearcher - kSleeper, std::memory_order_seq_cst);
+  worker->wake.store(1, std::memory_order_release);
+  lock.unlock();
+  if (is_polling)
+    poller_->interrupt();
+  else
+    syscall(SYS_futex, &worker->wake, FUTEX_WAKE_PRIVATE, 1, nullptr, nullptr, 0);
 }
 
 Cell* WorkerPool::next(Worker& worker) {
   if (GOAKT_UNLIKELY(--worker.until_global == 0)) {
     worker.until_global = kGlobalEvery;
+    if (is_serving()) run_jobs_between_turns(worker);
     if (with_lanes_) drain_some_lane(worker, kLaneBatchBusy);
     if (Cell* cell = take_global(worker)) return cell;
   }
@@ -195,11 +200,16 @@ Cell* WorkerPool::next(Worker& worker) {
     }
   }
   worker.lifo_runs = 0;
-  if (Cell* cell = poll(worker)) return cell;
+  if (Cell* cell = take_queued(worker)) return cell;
   return find_work_or_sleep(worker);
 }
 
-Cell* WorkerPool::poll(Worker& worker) {
+Cell* WorkerPool::take_next(Worker& worker) {
+  Cell* const cell = worker.lifo.exchange(nullptr, std::memory_order_acq_rel);
+  return cell != nullptr ? cell : take_queued(worker);
+}
+
+Cell* WorkerPool::take_queued(Worker& worker) {
   // With a million actors hardly any is in the cache: prefetch the next ones.
   constexpr std::uint32_t kAhead = 3;
   if (const Cell* later = worker.ring.peek(kAhead)) {
@@ -221,7 +231,7 @@ Cell* WorkerPool::take_global(Worker& worker) {
   if (count == 0) return nullptr;
   // A fair share, so that the other workers find something, too.
   const std::size_t share =
-      std::min<std::size_t>(count / workers_.size() + 1, RunRing::kCapacity / 2);
+      std::min<std::size_t>(count / workers_.size() + 1, RunRing<Cell>::kCapacity / 2);
   Cell* const result = global_.front();
   std::size_t taken = 1;
   while (taken < std::min(share, count) && worker.ring.push(global_[taken])) ++taken;
@@ -256,8 +266,11 @@ Cell* WorkerPool::steal(Worker& worker) {
 WorkerPool::Pending WorkerPool::pending(const Worker& worker) const {
   if (stopping_.load(std::memory_order_relaxed)) return Pending::unclaimed;
   if (global_count_.load(std::memory_order_relaxed) != 0) return Pending::unclaimed;
+  const bool has_jobs = is_serving();
+  if (has_jobs && poller_->queued() != 0) return Pending::unclaimed;
   for (const auto& other : workers_)
-    if (other.get() != &worker && !other->ring.empty()) return Pending::unclaimed;
+    if (other.get() != &worker && (!other->ring.empty() || (has_jobs && !other->jobs.empty())))
+      return Pending::unclaimed;
   auto result = Pending::nothing;
   const std::uint32_t lanes = lane_count_.load(std::memory_order_acquire);
   for (std::uint32_t i = 0; i < lanes; ++i) {
@@ -269,61 +282,127 @@ WorkerPool::Pending WorkerPool::pending(const Worker& worker) const {
   return result;
 }
 
+// A job runs only when no actor is ready, so that the output of all of them leaves together.
 Cell* WorkerPool::find_work_or_sleep(Worker& worker) {
   worker.busy.store(false, std::memory_order_relaxed);
   worker.turn.now_uses = 0;
-  idle_.fetch_add(kSearcher, std::memory_order_relaxed);
-  for (;;) {
-    if (Cell* cell = search(worker)) {
-      worker.lifo_runs = 0;
-      worker.busy.store(true, std::memory_order_relaxed);
-      // The last searching worker has found something. If there is more work, wake another worker.
-      if ((idle_.fetch_sub(kSearcher, std::memory_order_relaxed) & kSearchers) == 1) {
-        const Pending left = pending(worker);
-        if (left == Pending::unclaimed || !worker.ring.empty())
-          published();
-        else if (left == Pending::claimed)
-          lane_filled();
-      }
-      return cell;
+  while (!stopping_.load(std::memory_order_relaxed)) {
+    Work work{nullptr, is_serving() ? take_job(worker) : nullptr};
+    if (work.job == nullptr) work = wait_for_work(worker);
+    if (work.job != nullptr) {
+      run_job(worker, *work.job);
+      work.actor = take_next(worker);
     }
-    if (stopping_.load(std::memory_order_relaxed)) return nullptr;
-    sleep(worker);
+    if (work.actor != nullptr) {
+      worker.lifo_runs = 0;
+      become_busy(worker);
+      return work.actor;
+    }
   }
+  return nullptr;
 }
 
-Cell* WorkerPool::search(Worker& worker) {
+void WorkerPool::become_busy(Worker& worker) {
+  worker.busy.store(true, std::memory_order_relaxed);
+  light_fence();
+  if (GOAKT_UNLIKELY(!is_watched_.load(std::memory_order_relaxed)) && !is_watched_.exchange(true))
+    on_watch_();
+}
+
+bool WorkerPool::try_unwatch() {
+  is_watched_ = false;
+  heavy_fence();
+  for (const auto& worker : workers_)
+    if (worker->busy.load(std::memory_order_relaxed)) is_watched_ = true;
+  return !is_watched_;
+}
+
+// Returns nothing if the worker has got jobs from the poller, or the pool stops.
+WorkerPool::Work WorkerPool::wait_for_work(Worker& worker) {
+  // After a job, more work is most likely to come from a socket, which a search would not find.
+  if (!std::exchange(worker.has_run_job, false))
+    idle_.fetch_add(kSearcher, std::memory_order_relaxed);
+  else if (!sleep(worker, false))
+    return {};
+  do {
+    worker.has_searched = true;
+    if (const Work found = search(worker); found.actor != nullptr || found.job != nullptr) {
+      end_search(worker, found);
+      return found;
+    }
+  } while (!stopping_.load(std::memory_order_relaxed) && sleep(worker, true));
+  return {};
+}
+
+WorkerPool::Work WorkerPool::search(Worker& worker) {
   const auto start = std::chrono::steady_clock::now();
   for (;;) {
     for (int i = 0; i < 8; ++i) {
-      if (stopping_.load(std::memory_order_relaxed)) return nullptr;
-      if (Cell* cell = poll(worker)) return cell;
+      if (stopping_.load(std::memory_order_relaxed)) return {};
+      if (Cell* cell = take_queued(worker)) return {cell, nullptr};
+      if (is_serving()) {
+        if (polling::Job* job = take_job(worker)) return {nullptr, job};
+        if (polling::Job* job = steal_job()) return {nullptr, job};
+      }
       for (int p = 0; p < 8; ++p) spin_pause();
     }
     const auto searched = std::chrono::steady_clock::now() - start;
-    if (searched > kSearch) return nullptr;
+    if (searched > kSearch) return {};
     if (searched > kSearchSpin) sched_yield();
   }
 }
 
-// Sleeps until there may be work. The worker is counted as searching before and after.
-void WorkerPool::sleep(Worker& worker) {
-  {
-    MutexLock lock(sleep_mutex_);
-    worker.wake.store(0, std::memory_order_relaxed);
+void WorkerPool::end_search(Worker& worker, const Work& found) {
+  // It keeps its lanes only if it is going to run an actor.
+  worker.busy.store(found.actor != nullptr, std::memory_order_relaxed);
+  if ((idle_.fetch_sub(kSearcher, std::memory_order_relaxed) & kSearchers) != 1) return;
+  // The last searching worker has found something. If there is more work, wake another worker.
+  const Pending left = pending(worker);
+  if (left == Pending::unclaimed || !worker.ring.empty())
+    published();
+  else if (left == Pending::claimed)
+    lane_filled();
+}
+
+// Sleeps until there may be work. Returns true if the worker is counted as searching then, and
+// false if it has only got jobs from the poller.
+bool WorkerPool::sleep(Worker& worker, bool is_searching) {
+  worker.is_polling = is_serving() && try_take_poller();
+  MutexLock lock(sleep_mutex_);
+  worker.wake.store(0, std::memory_order_relaxed);
+  if (worker.is_polling)
+    polling_ = &worker;
+  else
     sleeping_.push_back(&worker);
-    idle_.fetch_add(kSleeper - kSearcher, std::memory_order_relaxed);
-  }
+  const std::uint32_t before =
+      idle_.fetch_add(kSleeper - (is_searching ? kSearcher : 0), std::memory_order_relaxed);
+  lock.unlock();
+  // A thread that publishes work wakes nobody if it sees a searcher or no sleeper. The fence makes
+  // its work visible, so only a worker that has ended one of these states needs it.
+  if (std::exchange(worker.has_searched, false) || (before & ~kMonitored) < kSleeper) heavy_fence();
   for (;;) {
-    heavy_fence();
     const Pending found = pending(worker);
-    if (found == Pending::unclaimed) return cancel_sleep(worker);
+    if (found == Pending::unclaimed) return end_sleep(worker, true);
     if (found == Pending::nothing ||
         (idle_.fetch_or(kMonitored, std::memory_order_relaxed) & kMonitored) != 0)
       break;
-    if (monitor_lanes(worker)) return cancel_sleep(worker);
+    if (monitor_lanes(worker)) return end_sleep(worker, true);
+    heavy_fence();
   }
-  while (worker.wake.load(std::memory_order_acquire) == 0) wait_on(worker.wake, {});
+  while (!is_roused(worker)) park(worker, {});
+  return end_sleep(worker, worker.jobs.empty());
+}
+
+bool WorkerPool::is_roused(const Worker& worker) const {
+  return worker.wake.load(std::memory_order_acquire) != 0 ||
+         (worker.is_polling && (!worker.jobs.empty() || !is_serving()));
+}
+
+// May return early. The timeout is less than a second.
+void WorkerPool::park(Worker& worker, std::optional<Duration> timeout) {
+  if (worker.is_polling) return poller_->wait(timeout);
+  const timespec ts{.tv_sec = 0, .tv_nsec = timeout.value_or(Duration()).count()};
+  syscall(SYS_futex, &worker.wake, FUTEX_WAIT_PRIVATE, 0, timeout ? &ts : nullptr, nullptr, 0);
 }
 
 // Sleeps in short periods while other workers are busy, and checks that the lanes move. Returns
@@ -342,9 +421,8 @@ bool WorkerPool::monitor_lanes(Worker& worker) {
     const std::uint32_t lanes = lane_count_.load(std::memory_order_acquire);
     for (std::uint32_t i = 0; i < lanes; ++i)
       drained[i] = lanes_[i].load(std::memory_order_relaxed)->drained_count();
-    wait_on(worker.wake, kMonitorPeriod);
-    is_needed = worker.wake.load(std::memory_order_acquire) != 0 ||
-                stopping_.load(std::memory_order_relaxed);
+    park(worker, kMonitorPeriod);
+    is_needed = is_roused(worker) || stopping_.load(std::memory_order_relaxed);
     for (std::uint32_t i = 0; i < lanes; ++i) {
       Lane& lane = *lanes_[i].load(std::memory_order_relaxed);
       if (lane.empty() || lane.drained_count() != drained[i]) continue;
@@ -358,13 +436,15 @@ bool WorkerPool::monitor_lanes(Worker& worker) {
   return is_needed;
 }
 
-void WorkerPool::cancel_sleep(Worker& worker) {
+// Returns true if the worker is counted as searching, as it always is if it has been woken.
+bool WorkerPool::end_sleep(Worker& worker, bool searches) {
   MutexLock lock(sleep_mutex_);
-  const auto it = std::find(sleeping_.begin(), sleeping_.end(), &worker);
-  if (it == sleeping_.end()) return;  // woken already, and counted as searching
-  sleeping_.erase(it);
-  idle_.fetch_add(kSearcher - kSleeper, std::memory_order_seq_cst);
-  if (on_wake_) on_wake_();
+  const bool is_woken = worker.is_polling ? std::exchange(polling_, nullptr) == nullptr
+                                          : std::erase(sleeping_, &worker) == 0;
+  if (!is_woken) idle_.fetch_add((searches ? kSearcher : 0) - kSleeper, std::memory_order_seq_cst);
+  lock.unlock();
+  if (std::exchange(worker.is_polling, false)) give_up_poller();
+  return is_woken || searches;
 }
 
 std::size_t WorkerPool::queued() const {

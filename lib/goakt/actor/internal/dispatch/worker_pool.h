@@ -5,6 +5,8 @@
 #include "goakt/actor/internal/dispatch/lane.h"
 #include "goakt/actor/internal/dispatch/run_ring.h"
 #include "goakt/actor/internal/dispatch/turn.h"
+#include "goakt/base/async/poller.h"
+#include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 
 #include <atomic>
@@ -13,18 +15,24 @@
 #include <deque>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <thread>
+#include <utility>
 #include <vector>
 
 namespace goakt {
 class ReceiveContext;
 }
 
-// The threads that run actors.
+// The threads that run actors and, if the pool has a poller, the loops of connections.
 //
-// Invariant: an actor that is scheduled, or a message in a lane, always has a worker that is awake
-// or about to be woken.
+// Invariants:
+// - An actor or a job that is scheduled, or a message in a lane, always has a worker that is awake
+//   or about to be woken.
+// - Unless a worker is awake or about to be woken, one waits in the poller.
+// - While a worker is busy, the watchdog is awake. It acts if a handler keeps that worker from its
+//   jobs or from the poller.
 namespace goakt::internal {
 
 class WorkerPool;
@@ -37,10 +45,10 @@ struct alignas(64) Worker {
   std::uint32_t lifo_runs = 0;     // actors taken from `lifo` in a row
   std::uint32_t next_lane = 0;
   std::uint64_t random = 0;
-  // False while it searches for work or sleeps. A busy worker comes back to the lanes that it
-  // drained last.
+  // False from when it has no actor to run until it has found one. A busy worker comes back to the
+  // lanes that it drained last.
   std::atomic<bool> busy{false};
-  RunRing ring;
+  RunRing<Cell> ring;
   // The actor that the running one has just woken. It runs next, while its message is in the cache.
   alignas(64) std::atomic<Cell*> lifo{nullptr};
   std::atomic<std::uint32_t> wake{0};  // futex
@@ -51,6 +59,13 @@ struct alignas(64) Worker {
   std::atomic<bool> ended{false};
   std::atomic<int> thread_id{0};  // of the kernel
   std::thread thread;
+
+  // Jobs have a queue of their own, so that no number of actors can delay them.
+  RunRing<polling::Job> jobs;
+  TimePoint next_jobs{};      // a busy worker runs no jobs before this time
+  bool has_run_job = false;   // since it last had no work
+  bool has_searched = false;  // since it last went to sleep
+  bool is_polling = false;    // it sleeps in the poller instead of on `wake`
 };
 
 class Gate;
@@ -65,6 +80,7 @@ struct ThreadState {
   Lane* lane = nullptr;
   const MessageType* handling = nullptr;  // what `running` is handling; null in control tasks
   bool has_signal_stack = false;
+  bool avoids_lanes = false;          // it runs a job, whose next turn may be on another thread
   ReceiveContext* context = nullptr;  // has that message, for the crash handler
 };
 
@@ -80,12 +96,23 @@ extern constinit thread_local ThreadState this_thread __attribute__((tls_model("
 // awake. In case that worker is held up by a long handler, one sleeping worker of a partly busy
 // pool monitors the lanes: it wakes periodically and drains those that have not moved.
 //
+// One idle worker at a time has the right to poll, and sleeps in the poller. It gives up that right
+// and runs what has arrived, and wakes another worker only if more than one actor or job is ready.
+//
 // Thread-safe, except where a method says otherwise.
-class WorkerPool {
+class WorkerPool final : private polling::Scheduler {
  public:
   // With `with_lanes`, threads outside the pool send through lanes.
   WorkerPool(std::size_t workers, bool with_lanes);
   ~WorkerPool();
+
+  // The workers serve the poller from start() until release_poller(). Call before start().
+  void set_poller(std::shared_ptr<polling::Poller> poller) { poller_ = std::move(poller); }
+
+  bool has_poller() const { return poller_ != nullptr; }
+
+  // Returns the poller and its jobs to its own thread. Does not wait for handlers.
+  void release_poller();
 
   void start();
   // Ends each thread after its current turn; actors that are still scheduled do not run any more.
@@ -130,8 +157,31 @@ class WorkerPool {
     return (idle_.load(std::memory_order_seq_cst) & ~kMonitored) / kSleeper == workers_.size();
   }
 
-  // Sets a function that is called whenever a worker wakes. Call before start().
-  void on_wake(std::function<void()> function) { on_wake_ = std::move(function); }
+  // -- For the watchdog
+
+  // Sets the function that is called when is_watched() becomes true. Call before start().
+  void on_watch(std::function<void()> function) { on_watch_ = std::move(function); }
+
+  // True, except from a successful try_unwatch() until a worker runs an actor.
+  bool is_watched() const { return is_watched_.load(); }
+
+  // Fails if a worker is busy.
+  bool try_unwatch();
+
+  // Returns true if no thread has polled since that time.
+  bool is_unpolled_since(TimePoint time) const {
+    return !is_poller_taken_.load(std::memory_order_relaxed) &&
+           last_poll_.load(std::memory_order_relaxed) <= time;
+  }
+
+  // Returns true if a job is still queued that was queued at the previous call with these marks,
+  // which are empty at first.
+  bool has_overdue_job(std::vector<std::uint32_t>& marks) const;
+  // Wakes a worker for the poller and the jobs. If none can be woken, polls and runs jobs on the
+  // calling thread, until there are none or the deadline has passed.
+  void stand_in(TimePoint deadline);
+
+  // -- Lanes
 
   // Returns the calling thread's lane, or null if the pool has none to give.
   Lane* lane() {
@@ -155,6 +205,8 @@ class WorkerPool {
   // Delivers what all lanes hold.
   void drain_lanes();
 
+  // -- Properties
+
   std::size_t size() const { return workers_.size(); }
 
   const Worker& worker(std::size_t index) const { return *workers_[index]; }
@@ -177,6 +229,12 @@ class WorkerPool {
   // drain, or work that nobody has claimed.
   enum class Pending : std::uint8_t { nothing, claimed, unclaimed };
 
+  // At most one member is set.
+  struct Work {
+    Cell* actor = nullptr;
+    polling::Job* job = nullptr;
+  };
+
   // The busy worker that is going to drain the lane, or null.
   static const Worker* busy_drainer_of(const Lane& lane) {
     const Worker* worker = lane.last_drainer.load(std::memory_order_relaxed);
@@ -186,12 +244,18 @@ class WorkerPool {
   void schedule_behind(Cell& cell);
   void run(Worker& worker);
   Cell* next(Worker& worker);
-  Cell* poll(Worker& worker);
+  Cell* take_next(Worker& worker);
+  Cell* take_queued(Worker& worker);
   Cell* find_work_or_sleep(Worker& worker);
-  Cell* search(Worker& worker);
-  void sleep(Worker& worker);
+  void become_busy(Worker& worker);
+  Work wait_for_work(Worker& worker);
+  Work search(Worker& worker);
+  void end_search(Worker& worker, const Work& found);
+  bool sleep(Worker& worker, bool is_searching);
+  bool is_roused(const Worker& worker) const;
+  void park(Worker& worker, std::optional<Duration> timeout);
   bool monitor_lanes(Worker& worker);
-  void cancel_sleep(Worker& worker);
+  bool end_sleep(Worker& worker, bool searches);
   Cell* take_global(Worker& worker);
   Cell* steal(Worker& worker);
   bool drain_some_lane(Worker& worker, std::uint32_t limit);
@@ -202,10 +266,33 @@ class WorkerPool {
   void wake_one();
   Lane* find_lane();
 
+  bool keep(polling::Poller& poller, polling::Job& job) override;
+  void wake() override;
+  void lend(const polling::Job* job) override;
+  polling::Job* take_job(Worker& worker);
+  polling::Job* steal_job();
+  void run_job(Worker& worker, polling::Job& job);
+  void run_jobs_between_turns(Worker& worker);
+  void return_jobs(Worker& worker);
+  bool try_take_poller();
+  void give_up_poller();
+  bool wake_sleeper();
+  void poll_if_free();
+  void keep_polled(TimePoint now);
+
+  bool is_serving() const { return is_serving_.load(std::memory_order_relaxed); }
+
   const std::uint64_t id_;
-  std::function<void()> on_wake_;
+  std::function<void()> on_watch_;
   std::vector<std::unique_ptr<Worker>> workers_;
   std::atomic<bool> stopping_{false};
+  std::atomic<bool> is_watched_{true};
+  std::atomic<bool> is_serving_{false};  // the poller
+  std::shared_ptr<polling::Poller> poller_;
+
+  // The right to poll, which counts as taken while the pool serves no poller.
+  alignas(64) std::atomic<bool> is_poller_taken_{true};
+  std::atomic<TimePoint> last_poll_{TimePoint()};
 
   // An array, not a list through the cells: with a million queued actors each step along a list
   // would be a cache miss.
@@ -216,7 +303,9 @@ class WorkerPool {
   // [31] a sleeping worker monitors the lanes, [30:16] sleeping workers, [15:0] searching workers.
   alignas(64) std::atomic<std::uint32_t> idle_{0};
   Mutex sleep_mutex_;
+  // The sleepers: those on their futexes, and the one in the poller.
   std::vector<Worker*> sleeping_ GOAKT_GUARDED_BY(sleep_mutex_);
+  Worker* polling_ GOAKT_GUARDED_BY(sleep_mutex_) = nullptr;
 
   // The lanes that exist. They are never removed; a lane whose thread has ended serves the next
   // one.

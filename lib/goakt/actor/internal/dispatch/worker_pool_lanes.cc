@@ -108,7 +108,7 @@ thread_local LaneOwner lane_owner;
 }  // namespace
 
 Lane* WorkerPool::find_lane() {
-  if (!with_lanes_) return nullptr;
+  if (!with_lanes_ || this_thread.avoids_lanes) return nullptr;
   Lane* found = nullptr;
   for (const auto& lease : lane_owner.leases)
     if (lease.pool == id_) found = lease.lane.get();

@@ -113,10 +113,11 @@ Status Server::open(const net::Endpoint& bind, std::shared_ptr<net::TlsContext> 
   options.max_connections = max_connections_ + kTransientConnections;
   options.tls = std::move(tls);
   options.connection = server_connection_options();
-  GOAKT_TRY(auto listener,
-            net::Listener::open(loops_, options, [this](net::Connection connection, net::Loop&) {
-              accept(std::move(connection));
-            }));
+  GOAKT_TRY(
+      auto listener,
+      net::Listener::open(loop_, options, [this](net::Connection connection, const net::Loop&) {
+        accept(std::move(connection));
+      }));
   listener_.emplace(std::move(listener));
   return {};
 }

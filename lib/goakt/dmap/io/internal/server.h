@@ -26,9 +26,8 @@ namespace goakt::dmap {
 // member is destroyed.
 class Server {
  public:
-  // `loops` has one loop.
-  Server(net::Loops& loops, std::size_t max_connections)
-      : loops_(loops), max_connections_(max_connections) {}
+  Server(const net::Loop& loop, std::size_t max_connections)
+      : loop_(loop), max_connections_(max_connections) {}
 
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
@@ -51,7 +50,7 @@ class Server {
   void start(net::Connection connection);
   void limit_incomplete_requests();
 
-  net::Loops& loops_;
+  const net::Loop& loop_;
   const std::size_t max_connections_;
   Member* member_ = nullptr;
   // Accepted before serve().

@@ -89,9 +89,9 @@ TimePoint NetTransport::now() {
   return SystemClock::instance().now();
 }
 
-NetTransport::NetTransport(net::Loops& loops, const MemberlistServiceOptions& options,
+NetTransport::NetTransport(const net::Loop& loop, const MemberlistServiceOptions& options,
                            std::function<void()> on_input)
-    : loops_(loops), options_(options), on_input_(std::move(on_input)) {}
+    : loop_(loop), options_(options), on_input_(std::move(on_input)) {}
 
 Status NetTransport::listen() {
   // If the kernel chooses the TCP port, the same UDP port may be in use.
@@ -107,25 +107,26 @@ Status NetTransport::open_sockets() {
   options.max_connections = kMaxConnections;
   options.tls = options_.server_tls;
   options.connection = connection_options();
-  GOAKT_TRY(auto listener,
-            net::Listener::open(loops_, options, [this](net::Connection connection, net::Loop&) {
-              accept(std::move(connection));
-            }));
+  GOAKT_TRY(
+      auto listener,
+      net::Listener::open(loop_, options, [this](net::Connection connection, const net::Loop&) {
+        accept(std::move(connection));
+      }));
   local_ = listener.local();
   if (options_.packets_over_tcp) {
     listener_.emplace(std::move(listener));
     net::ConnectOptions dial;
     dial.tls = options_.client_tls;
     dial.connection = connection_options();
-    links_.emplace(loop(), dial);
-    dialer_.emplace(loop(), std::move(dial));
+    links_.emplace(loop_, dial);
+    dialer_.emplace(loop_, std::move(dial));
     return {};
   }
   net::DatagramOptions datagrams;
   datagrams.endpoint = local_;
   datagrams.receive_buffer = kReceiveBuffer;
   GOAKT_TRY(auto socket,
-            net::DatagramSocket::open(loop(), datagrams,
+            net::DatagramSocket::open(loop_, datagrams,
                                       [this](const net::Endpoint& from, std::string_view bytes) {
                                         if (memberlist_ == nullptr) return;
                                         memberlist_->packet_received(now(), from_net(from), bytes);
@@ -200,7 +201,7 @@ void NetTransport::execute(const OpenStream& open) {
   options.tls = options_.client_tls;
   options.connection = connection_options();
   streams_[stream].connecting =
-      net::connect(loop(), *to, options, [this, stream](Result<net::Connection> connection) {
+      net::connect(loop_, *to, options, [this, stream](Result<net::Connection> connection) {
         finish_connect(stream, std::move(connection));
       });
 }

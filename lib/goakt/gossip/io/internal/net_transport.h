@@ -29,7 +29,7 @@ struct MemberlistServiceOptions;
 class NetTransport {
  public:
   // `on_input` is called after each input to the Memberlist, which may have new outputs then.
-  NetTransport(net::Loops& loops, const MemberlistServiceOptions& options,
+  NetTransport(const net::Loop& loop, const MemberlistServiceOptions& options,
                std::function<void()> on_input);
   NetTransport(const NetTransport&) = delete;
   NetTransport& operator=(const NetTransport&) = delete;
@@ -64,15 +64,13 @@ class NetTransport {
     std::shared_ptr<PeerConnection> connection;
   };
 
-  net::Loop& loop() { return loops_[0]; }
-
   Status open_sockets();
   net::ConnectionOptions connection_options() const;
   void accept(net::Connection connection);
   StreamId accept_stream(std::shared_ptr<PeerConnection> connection);
   void finish_connect(StreamId stream, Result<net::Connection> connection);
 
-  net::Loops& loops_;
+  const net::Loop& loop_;
   const MemberlistServiceOptions& options_;
   const std::function<void()> on_input_;
   Memberlist* memberlist_ = nullptr;

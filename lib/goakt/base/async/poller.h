@@ -1,0 +1,112 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/mutex.h"
+
+#include <atomic>
+#include <cstdint>
+#include <deque>
+#include <memory>
+#include <optional>
+
+// Connects the loops of `net` with the workers of `actor`, which do not include each other
+// (docs/design/044-workers-run-the-connections.md).
+//
+// Invariant: a job that is ready is in exactly one queue or turn.
+namespace goakt::polling {
+
+class Poller;
+
+// Work that runs in turns, which never block.
+class Job {
+ public:
+  // Runs one turn. Returns true if the job is still ready. Otherwise it may have been destroyed.
+  [[nodiscard]] virtual bool run() = 0;
+
+ protected:
+  ~Job() = default;
+};
+
+// The threads that poll a poller and run its jobs.
+class Scheduler {
+ public:
+  // Makes the calling thread one of this scheduler's, for the rest of its life.
+  void enlist_thread();
+
+  // Queues a job that one of those threads has made ready, for that thread. Returns false if the
+  // job belongs in the queue of its poller instead.
+  virtual bool keep(Poller& poller, Job& job) = 0;
+  // Makes a thread take a job from the poller's queue. Thread-safe.
+  virtual void wake() = 0;
+  // The calling thread has added that job to the poller's queue, and is about to wait for its
+  // effect. Either calls Poller::run_if_queued() or wakes a thread. Thread-safe.
+  virtual void lend(const Job* job) = 0;
+
+ protected:
+  ~Scheduler() = default;
+};
+
+// Waits for sockets and timers, and schedules the jobs that they make ready. It also has the queue
+// of the jobs that no thread of its scheduler has kept. Thread-safe, except that only one thread at
+// a time may poll or wait.
+class Poller : public std::enable_shared_from_this<Poller> {
+ public:
+  // Schedules the jobs of the events that have occurred, and runs none.
+  virtual void poll() = 0;
+  // The same, but waits for an event first. May return without one, and may leave events to the
+  // next call. The timeout is rounded up to milliseconds.
+  virtual void wait(std::optional<Duration> timeout) = 0;
+  // Ends the current wait or, if there is none, the next one.
+  virtual void interrupt() = 0;
+
+  // Until detach(), the poller has no thread of its own. The scheduler may poll after the return.
+  virtual void attach(Scheduler& scheduler) = 0;
+  // Requires: the scheduler polls no more. It is not called after the return.
+  virtual void detach() = 0;
+
+  // Queues a job that has become ready, and makes a thread run it.
+  void schedule(Job& job);
+
+  // Runs one turn of a job that the caller has taken from a queue.
+  void run(Job& job) {
+    if (job.run()) schedule(job);
+  }
+
+  // Adds a job to the queue. The caller must then call wake() or lend().
+  void add(Job& job);
+  // See Scheduler.
+  void wake();
+  void lend(const Job* job);
+
+  // Returns the oldest job of the queue, or null.
+  Job* take();
+  // Takes that job from the queue and runs it, unless another thread has taken it.
+  void run_if_queued(const Job* job);
+
+  // The numbers of jobs that have entered and left the queue, modulo 2^32.
+  std::uint32_t added() const { return added_; }
+
+  std::uint32_t taken() const { return taken_; }
+
+  std::uint32_t queued() const {
+    const std::uint32_t left = taken();
+    return added() - left;
+  }
+
+ protected:
+  ~Poller() = default;
+
+  // Returns when no thread is calling the former scheduler.
+  void set_scheduler(Scheduler& scheduler);
+
+ private:
+  std::atomic<Scheduler*> scheduler_{nullptr};
+  std::atomic<std::uint32_t> calls_{0};  // of the scheduler, which are in progress
+
+  alignas(64) Mutex mutex_;
+  std::deque<Job*> queue_ GOAKT_GUARDED_BY(mutex_);
+  std::atomic<std::uint32_t> added_{0};
+  std::atomic<std::uint32_t> taken_{0};
+};
+
+}  // namespace goakt::polling

@@ -1,0 +1,61 @@
+#pragma once
+
+#include "goakt/base/async/poller.h"
+#include "goakt/base/mutex.h"
+#include "goakt/net/reactor.h"
+
+#include <boost/asio/executor_work_guard.hpp>
+#include <boost/asio/io_context.hpp>
+
+#include <atomic>
+#include <cstdint>
+#include <optional>
+#include <thread>
+
+namespace goakt::net::internal {
+
+// The state of a Reactor, which its loops share. It is its own scheduler, with one thread, while no
+// other is attached. The handlers that Asio calls only post to loops, and own none of them.
+//
+// Include this header only in reactor.cc, readiness.cc and resolve.cc, because every file that
+// includes Asio takes seconds to compile.
+class ReactorCore final : public polling::Poller, private polling::Scheduler {
+ public:
+  using Executor = boost::asio::io_context::executor_type;
+
+  explicit ReactorCore(const ReactorOptions& options) : options_(options) {}
+
+  // Ends its own thread for good, after the jobs that are ready. Waits for that, unless it is
+  // called on that thread.
+  void stop();
+
+  void poll() override { poll_all(); }
+
+  void wait(std::optional<Duration> timeout) override;
+  void interrupt() override;
+  void attach(polling::Scheduler& scheduler) override;
+  void detach() override;
+
+  boost::asio::io_context context{1};
+
+ private:
+  bool keep(polling::Poller& poller, polling::Job& job) override;
+  void wake() override;
+  void lend(const polling::Job* job) override;
+
+  // Returns false if there was no event.
+  bool poll_all();
+  void serve();
+
+  const ReactorOptions options_;
+  const boost::asio::executor_work_guard<Executor> work_{context.get_executor()};
+  std::uint32_t waits_until_poll_ = 1;  // belongs to the thread that polls
+
+  std::atomic<bool> is_waiting_{false};  // its own thread waits, and has not been interrupted
+  std::atomic<bool> is_attached_{false};
+  std::atomic<bool> is_stopped_{false};
+  Mutex thread_mutex_;
+  std::thread thread_ GOAKT_GUARDED_BY(thread_mutex_);
+};
+
+}  // namespace goakt::net::internal
