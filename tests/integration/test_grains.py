@@ -1,6 +1,7 @@
 """Tests grains in clusters of real processes. The kinds are those of grain_plugin/plugin.cc."""
 import concurrent.futures
 import contextlib
+import itertools
 import signal
 import threading
 import time
@@ -102,6 +103,20 @@ def test_a_grain_has_one_activation_where_its_kind_says(folder, store):
         eventually("the idle grain is deactivated", lambda: activations(nodes[1], "brief/1", "deactivated"))
         eventually("the records are removed", lambda: not has_record("brief/1") and not has_record("backend/broken"))
         assert has_record("counter/1")
+
+        # No activation on another member has waited for the list of members.
+        assert metric(nodes[0], 'goakt_pool_threads{pool="placement"}') == 0
+        if store == "etcd":
+            numbers = itertools.count()
+
+            def reads_of_activations():
+                reads = 'goakt_store_request_seconds_count{operation="get"}'
+                before = metric(nodes[0], reads)
+                for _ in range(20):
+                    callers[0].ask(f"counter/unread-{next(numbers)}")
+                return metric(nodes[0], reads) - before
+            # The node also reads some keys periodically.
+            eventually("an activation reads neither its record nor its session", lambda: reads_of_activations() < 20)
 
 
 def test_a_grain_that_is_called_rarely_costs_no_lookup(folder):

@@ -593,4 +593,35 @@ TEST_CASE("with threads, a grain that is deactivated again and again loses and r
   CHECK(system->dead_letters_count() == 0);
 }
 
+// The first constructor after `is_open` waits until a second one runs.
+struct Meeting {
+  std::atomic<bool> is_open{false};
+  std::atomic<int> arrived{0};
+  std::atomic<int> met{0};
+};
+
+class Guest final : public Actor {
+  void take(const Doze&) {}
+
+ public:
+  explicit Guest(Meeting* meeting) {
+    if (!meeting->is_open) return;
+    ++meeting->arrived;
+    if (eventually([&] { return meeting->arrived >= 2; })) ++meeting->met;
+  }
+
+  static constexpr auto handles = handlers(&Guest::take);
+};
+
+TEST_CASE("with enough workers, grains of one kind are constructed in parallel") {
+  constexpr int kGrains = 32;
+  Meeting meeting;
+  const auto system = threaded_system({.workers = 4});
+  REQUIRE(system->register_grain<Guest>("guest", {}, &meeting));
+  meeting.is_open = true;
+  for (int i = 0; i < kGrains; ++i)
+    REQUIRE(system->tell(GrainId("guest", std::to_string(i)), Doze{}));
+  CHECK(eventually([&] { return meeting.met == kGrains; }));
+}
+
 }  // namespace grains_test

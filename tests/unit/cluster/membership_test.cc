@@ -5,6 +5,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <functional>
 #include <memory>
@@ -156,6 +157,36 @@ TEST_CASE("members know each other's metadata, and the oldest is the leader") {
   CHECK(b.eventually_has("leader 127.0.0.1:2"));
   CHECK(b.count("joined 127.0.0.1:1") == 1);
   CHECK(a->members().empty());
+}
+
+TEST_CASE("the snapshot of the members follows them, and does not need the gossip thread") {
+  std::atomic<bool> is_stuck{false};
+  std::atomic<bool> is_released{false};
+  TestNode a(node_options(1));
+  REQUIRE(a.error() == "");
+  const auto alone = a->present();
+  CHECK(alone->size() == 1);
+  CHECK(a->present() == alone);
+
+  a->on_change([&] {
+    is_stuck = true;
+    eventually([&] { return is_released.load(); });
+    is_stuck = false;
+  });
+  auto second = node_options(2);
+  second.seeds = {gossip_address(*a)};
+  // It does not wait for the first node.
+  const auto b = Membership::open(std::move(second));
+  REQUIRE(b);
+  CHECK(eventually([&] { return is_stuck.load(); }));
+  const auto both = a->present();
+  CHECK(is_stuck);
+  is_released = true;
+  CHECK(alone->size() == 1);
+  REQUIRE(both->size() == 2);
+  CHECK(both->front().self);
+  CHECK(both->back().id == "127.0.0.1:2");
+  CHECK(both->back().node);
 }
 
 TEST_CASE("a node that cannot reach its seed continues alone and joins later") {

@@ -300,6 +300,55 @@ TEST_CASE("a name belongs to the node that claims it first, and every node can r
   CHECK(a.resolve("x") == "10.0.0.2:1");
 }
 
+TEST_CASE("a claim takes the place of the lookup of a grain, and a refusal returns the owner") {
+  World world;
+  Node a(world, "10.0.0.1:1");
+  Node b(world, "10.0.0.2:1");
+  const std::string name = GrainId("cart/1").path();
+  // Returns HOST:PORT of the owner, "claimed", or the name of the error.
+  const auto locate = [&](Node& node, const std::string& self) -> std::string {
+    const ActorRecord record{
+        .address = *Address::parse("goakt://sys@" + self + "/" + name, Uuid::random()),
+        .kind = "cart"};
+    const auto other = store_contract::wait<std::optional<Address>>(
+        [&](auto done) { node.registry->serve(done, &Lookup::claim_or_resolve, record); });
+    if (!other) return std::string(error_name(other.error().code()));
+    return *other ? std::string((*other)->host_port()) : "claimed";
+  };
+  a.link.reads = b.link.reads = 0;
+  REQUIRE(locate(a, "10.0.0.1:1") == "claimed");
+  CHECK(a.link.reads == 1);  // its session
+  CHECK(locate(a, "10.0.0.1:1") == "10.0.0.1:1");
+
+  SUBCASE("the owner is cached") {
+    CHECK(locate(b, "10.0.0.2:1") == "10.0.0.1:1");
+    CHECK(b.link.reads == 1);  // the session of the owner
+    CHECK(b.registry->use_of(name, 0) == NameUse::none);
+    b.link.state = Link::State::down;
+    CHECK(locate(b, "10.0.0.2:1") == "10.0.0.1:1");
+  }
+  SUBCASE("an owner that may have changed during the write is not cached") {
+    b.link.on_create = [&] { b.registry->run(&Lookup::forget_name, name); };
+    CHECK(locate(b, "10.0.0.2:1") == "10.0.0.1:1");
+    CHECK_FALSE(b.registry->cached(name).has_value());
+  }
+  SUBCASE("a lookup during the write is answered") {
+    std::shared_ptr<const std::string> found;
+    b.link.on_create = [&] { found = b.begin_resolve(name); };
+    CHECK(locate(b, "10.0.0.2:1") == "10.0.0.1:1");
+    CHECK(*found == "10.0.0.1:1");
+  }
+  SUBCASE("the record of an ended session is left to an ordinary claim") {
+    pass(world, 11s, {&b});
+    CHECK(locate(b, "10.0.0.2:1") == "actor_not_found");
+    CHECK(b.claim(name) == "ok");
+  }
+  SUBCASE("a store that has lost its data gives no name away") {
+    world.store.clear();
+    CHECK(locate(b, "10.0.0.2:1") == "cluster_quorum");
+  }
+}
+
 TEST_CASE("a resolved name is read from the store once") {
   World world;
   Node a(world, "10.0.0.1:1");

@@ -44,6 +44,10 @@ coro::Task<Status> Claims::claim(ActorRecord record) {
   return acquire(std::move(record), Mode::spawn, {});
 }
 
+coro::Task<Status> Claims::claim_if_free(ActorRecord record, StoreEntry& obstacle) {
+  return acquire(std::move(record), Mode::spawn, {}, &obstacle);
+}
+
 coro::Task<Status> Claims::take_over(ActorRecord record, MovingName name) {
   return acquire(std::move(record), Mode::take_over, std::move(name));
 }
@@ -52,7 +56,8 @@ coro::Task<Status> Claims::take_back(MovingName name) {
   return acquire(name.record, Mode::take_back, name);
 }
 
-coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName former) {
+coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName former,
+                                   StoreEntry* obstacle) {
   if (const std::size_t size = record.address.name().size(); size > kMaxName)
     co_return fail(ErrorCode::invalid_argument, "the name has " + std::to_string(size) +
                                                     " bytes; in a cluster, names have at most " +
@@ -86,9 +91,12 @@ coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName for
   claim.last_version = former.version;
   if (ActorRecord::is_of_singleton(claim.value)) singletons_.insert(name);
   if (mode == Mode::take_over) claim.fallback = expected.value;
-  Status written = co_await write_claim(name, claim, mode, std::move(expected));
+  Status written = co_await write_claim(name, claim, mode, std::move(expected), obstacle);
   if (!written) {
-    erase(name);
+    if (obstacle != nullptr && obstacle->version != 0)
+      erase_silently(name);
+    else
+      erase(name);
     co_return written;
   }
   uses.lock();
@@ -105,7 +113,7 @@ coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName for
 }
 
 coro::Task<Status> Claims::write_claim(const std::string& name, Name& claim, Mode mode,
-                                       Expected expected) {
+                                       Expected expected, StoreEntry* obstacle) {
   const NodeSession session = session_.id();
   // Two instances of a singleton are never acceptable, so all members are asked. They are also
   // asked after a failed move, because the fault may have given the target another copy of the map.
@@ -114,6 +122,10 @@ coro::Task<Status> Claims::write_claim(const std::string& name, Name& claim, Mod
   auto written = co_await write_own(name, claim.value, expected, claim.fallback, session_.key());
   while (written && !written->applied) {
     if (mode == Mode::take_over) co_return unexpected(outdated_move());
+    if (obstacle != nullptr) {
+      *obstacle = std::move(written->entry);
+      co_return fail(ErrorCode::actor_already_exists);
+    }
     auto replaced = co_await displace(name, claim, mode, written->entry);
     if (!replaced) {
       if (!claim.fallback.empty() && !replaced.error().is(ErrorCode::unreachable))
@@ -282,11 +294,15 @@ coro::Task<> Claims::give_up(std::string name, Name& claim) {
 }
 
 void Claims::erase(const std::string& name) {
+  options_.on_change(name);
+  erase_silently(name);
+}
+
+void Claims::erase_silently(const std::string& name) {
   MutexLock uses(uses_mutex_);
   auto erased = names_.extract(name);
   uses.unlock();
   GOAKT_ASSERT(!erased.empty());
-  options_.on_change(name);
   if (moving_version(name) == 0) forget_singleton(name);
   erased.mapped().released.finish(strand_, Status());
 }

@@ -76,6 +76,9 @@ class GOAKT_API Claims {
   // suspended, or the store has lost its data), or an error of the store; the name is then released
   // as soon as possible.
   coro::Task<Status> claim(ActorRecord record);
+  // The same with a single write. If the name has a record, whoever owns it, the error is
+  // actor_already_exists, and `obstacle` is that record. `obstacle` must exist until the end.
+  coro::Task<Status> claim_if_free(ActorRecord record, StoreEntry& obstacle);
   // Returns the result of the first attempt. A failed one is repeated until it succeeds.
   coro::Task<Status> release(std::string name, Reason reason);
   // Refuses further claims and releases all names. The records of relocatable actors remain.
@@ -173,10 +176,11 @@ class GOAKT_API Claims {
     std::string successor = {};
   };
 
-  // `former` is ignored for a spawn.
-  coro::Task<Status> acquire(ActorRecord record, Mode mode, MovingName former);
-  coro::Task<Status> write_claim(const std::string& name, Name& claim, Mode mode,
-                                 Expected expected);
+  // `former` is ignored for a spawn. With `obstacle`, no record is displaced.
+  coro::Task<Status> acquire(ActorRecord record, Mode mode, MovingName former,
+                             StoreEntry* obstacle = nullptr);
+  coro::Task<Status> write_claim(const std::string& name, Name& claim, Mode mode, Expected expected,
+                                 StoreEntry* obstacle);
   // Decides whether a claim may overwrite `other`, and returns the condition of that write.
   coro::Task<Result<Expected>> displace(const std::string& name, Name& claim, Mode mode,
                                         const StoreEntry& other);
@@ -188,6 +192,8 @@ class GOAKT_API Claims {
   void hold(const std::string& name, Name& claim);
   coro::Task<> give_up(std::string name, Name& claim);
   void erase(const std::string& name);
+  // The same without Options::on_change, for a claim that has changed nothing.
+  void erase_silently(const std::string& name);
   void report_singleton(StoreEntry record);
   void forget_singleton(const std::string& name);
   // Returns the version of the record if the actor is moving from this node, else 0.

@@ -31,6 +31,37 @@ coro::Task<Result<Address>> Lookup::resolve(std::string name) {
   co_return co_await found;
 }
 
+coro::Task<Result<std::optional<Address>>> Lookup::claim_or_resolve(ActorRecord record) {
+  const std::string name = record.name();
+  Result<Address> other = fail(ErrorCode::internal);
+  if (!session_.can_claim() || claims_.contains(name) || requests_.contains(name) ||
+      cache_.find(name).actor) {
+    other = co_await resolve(name);
+  } else {
+    Request& request = requests_[name];
+    StoreEntry obstacle;
+    Status claimed = co_await claims_.claim_if_free(std::move(record), obstacle);
+    if (obstacle.version != 0) other = co_await find_behind(name, obstacle, request);
+    // The calls that have arrived meanwhile need a read of their own.
+    if (request.next.empty())
+      requests_.erase(name);
+    else
+      strand_.start(serve(name, request));
+    if (claimed) co_return std::nullopt;
+    if (obstacle.version == 0) other = unexpected(std::move(claimed).error());
+  }
+  GOAKT_CO_TRY(Address address, std::move(other));
+  co_return std::optional(std::move(address));
+}
+
+coro::Task<Result<Address>> Lookup::find_behind(const std::string& name, const StoreEntry& obstacle,
+                                                Request& request) {
+  GOAKT_CO_TRY(const auto found, co_await examine(name, obstacle, request));
+  if (!found) co_return unexpected(errors::actor_not_found(name));
+  if (!request.is_outdated) keep(name, *found);
+  co_return found->address;
+}
+
 coro::Task<> Lookup::serve(std::string name, Request& request) {
   while (!request.next.empty()) {
     coro::Waiters<Address> asked = std::exchange(request.next, {});

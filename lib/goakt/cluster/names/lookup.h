@@ -44,6 +44,10 @@ class GOAKT_API Lookup {
   // actor_not_found, relocation_in_progress (its node has left or failed, and another one may start
   // it), quarantined, held_off, or an error of the store.
   coro::Task<Result<Address>> resolve(std::string name);
+  // As resolve(), for a name that this node would claim if it were free. If nothing is known about
+  // it, the claim takes the place of the read, and the record that refuses it is the answer.
+  // Returns nothing if the name has been claimed. Further errors: those of Claims::claim.
+  coro::Task<Result<std::optional<Address>>> claim_or_resolve(ActorRecord record);
   // Returns a cached address that is confirmed. Thread-safe, and the only function that may be
   // called outside the strand.
   std::optional<Address> cached(const std::string& name);
@@ -77,6 +81,9 @@ class GOAKT_API Lookup {
 
   // Resolves the name until no call waits for it.
   coro::Task<> serve(std::string name, Request& request);
+  // Returns the actor of the record that has refused a claim.
+  coro::Task<Result<Address>> find_behind(const std::string& name, const StoreEntry& obstacle,
+                                          Request& request);
   // Returns the cached address if its node still has the actor.
   coro::Task<std::optional<Address>> confirm(const std::string& name, Request& request);
   coro::Task<Result<Found>> find(const std::string& name, Request& request);

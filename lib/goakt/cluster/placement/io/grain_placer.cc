@@ -8,6 +8,7 @@
 #include "goakt/cluster/go/go_records.h"
 #include "goakt/cluster/members/io/member_states.h"
 #include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/cluster/names/address_cache.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/placement/io/grain_hand_over.h"
@@ -136,7 +137,11 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     std::optional<TimePoint> first_contest;
     std::string go_record;
     for (Duration delay = kMinLookupInterval;; delay = std::min(2 * delay, kMaxLookupInterval)) {
-      Result<Owner> owner = co_await find_or_activate(id, cause, destination, go_record);
+      // Further attempts begin with a read, which may work while writes do not.
+      const bool claims_first =
+          delay == kMinLookupInterval && destination.empty() && may_claim_first(id, cause);
+      Result<Owner> owner =
+          co_await find_or_activate(id, cause, destination, go_record, claims_first);
       if (owner || !is_transient(owner.error())) co_return std::move(owner);
       const bool is_contested = owner.error().code() == ErrorCode::actor_already_exists;
       if (is_contested && !first_contest) first_contest = strand.now();
@@ -201,14 +206,34 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     return grain;
   }
 
+  // Returns the address of the grain, or nothing if its name was free and has been claimed.
+  coro::Task<Result<std::optional<Address>>> claim_or_find(const GrainId& id, bool claims_first) {
+    if (claims_first) {
+      auto claim = cluster.registry->call(&Lookup::claim_or_resolve, record_of(id));
+      Result<std::optional<Address>> other = co_await claim;
+      // Another error, such as that of a full store, must not hide a grain that is active.
+      if (other || is_transient(other.error()) || other.error().is(ErrorCode::actor_not_found))
+        co_return std::move(other);
+    }
+    auto lookup = strand_of(id).call<Address>(
+        std::bind_front(&Registry::resolve, cluster.registry, id.path()));
+    GOAKT_CO_TRY(Address address, co_await lookup);
+    co_return std::optional(std::move(address));
+  }
+
   // `go_record` keeps the record with which a Go node has chosen this one in vain. It has the
   // options for the member that activates the grain instead.
   coro::Task<Result<Owner>> find_or_activate(const GrainId& id, ActivationCause cause,
-                                             const std::string& destination,
-                                             std::string& go_record) {
-    auto lookup = strand_of(id).call<Address>(
-        std::bind_front(&Registry::resolve, cluster.registry, id.path()));
-    const Result<Address> known = co_await lookup;
+                                             const std::string& destination, std::string& go_record,
+                                             bool claims_first) {
+    Result<std::optional<Address>> found = co_await claim_or_find(id, claims_first);
+    if (found && !*found) {
+      auto start = start_claimed(id, cause);
+      GOAKT_CO_CHECK(co_await start);
+      co_return Owner();
+    }
+    const Result<Address> known =
+        std::move(found).map([](auto address) { return *std::move(address); });
     if (!known && !known.error().is(ErrorCode::actor_not_found))
       co_return unexpected(known.error().clone());
     if (known && !is_here(*known))
@@ -346,6 +371,15 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     if (const NodeState state = cluster.states->own_condition().state; state != NodeState::active)
       return fail(ErrorCode::no_eligible_node, self_.id() + " is " + std::string(to_string(state)));
     return grains_.admit(id, cause);
+  }
+
+  // Returns true if this node would activate the grain unless it is active, and a claim does not
+  // have to wait for the fence of a member that has failed.
+  bool may_claim_first(const GrainId& id, const ActivationCause& cause) const {
+    return !cause.needs_newer && (!cluster.resolver || cluster.resolver->is_settled()) &&
+           grains_.options_of(id.kind()) != nullptr && is_first_choice(id, false) &&
+           !grains_.is_overloaded() && !grains_.find(id) && cluster.membership->has_quorum() &&
+           check_can_run(id, cause).has_value();
   }
 
   // Returns true if choose_node() would prefer no other member to this one, which is the obvious
