@@ -85,7 +85,7 @@ GOAKT_BENCHMARK("idle-connections", "10,000 idle connections to one node: memory
   const std::size_t most = possible_connections();
   const std::size_t count = run.is_quick() ? most / 20 : most;
   Callers callers;
-  net::Loops loops(1);
+  net::LoopGroup loops;
   auto server = must(remoting::Server::open(loops, {}));
   SystemOptions options;
   options.port = server.local().port();

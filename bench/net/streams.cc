@@ -61,10 +61,10 @@ class Link {
  public:
   Link(const ConnectionOptions& options, const End::Messages& far, const End::Messages& near,
        const End::Room& room = {})
-      : far_loops_(1),
-        listener_(must(Listener::open(
-            far_loops_, {.connection = options},
-            [far](Connection connection, Loop&) { End::start(std::move(connection), far); }))) {
+      : listener_(must(Listener::open(far_loops_, {.connection = options},
+                                      [far](Connection connection, const Loop&) {
+                                        End::start(std::move(connection), far);
+                                      }))) {
     std::promise<Result<Connection>> connected;
     connect(near_loop_, listener_.local(), {.connection = options}, [&](Result<Connection> result) {
       connected.set_value(std::move(result));
@@ -89,8 +89,8 @@ class Link {
   }
 
  private:
-  Loops far_loops_;
-  Loop near_loop_;
+  LoopGroup far_loops_;
+  LoopThread near_loop_;
   Listener listener_;
   std::shared_ptr<End> near_;
 };

@@ -148,11 +148,11 @@ class Nodes {
     return *node;
   }
 
-  const net::Loop& loop() { return loops_[0]; }
+  net::Loop loop() { return loops_.make(); }
 
  private:
   std::map<int, std::unique_ptr<golden::Node>> nodes_;
-  net::Loops loops_{2};
+  net::LoopGroup loops_;
 };
 
 void replay(Nodes& nodes, const Exchange& exchange) {

@@ -203,7 +203,7 @@ remoting::ServiceOptions service_options(int port) {
 
 }  // namespace
 
-Node::Node(int port, net::Loops& loops) : port_(port) {
+Node::Node(int port, const net::LoopGroup& loops) : port_(port) {
   SystemOptions options;
   options.passivation_timeout = std::chrono::minutes(2);  // as GoAkt
   options.port = port;

@@ -20,7 +20,7 @@ namespace golden {
 
 class Node {
  public:
-  Node(int port, goakt::net::Loops& loops);
+  Node(int port, const goakt::net::LoopGroup& loops);
   ~Node();
   Node(const Node&) = delete;
   Node& operator=(const Node&) = delete;

@@ -12,7 +12,7 @@ using namespace goakt;
 using google::protobuf::StringValue;
 
 TEST_CASE("a message that GoAkt has published reaches the subscribers once") {
-  net::Loops loops{1};
+  net::LoopGroup loops;
   {
     golden::Node node(21501, loops);
     auto tail = TopicTail::open(node.system(), "news");
@@ -23,7 +23,7 @@ TEST_CASE("a message that GoAkt has published reaches the subscribers once") {
       std::string other = frame;  // of the same length, but not a duplicate
       other.replace(other.rfind("hello"), 5, "world");
       const auto received =
-          golden::exchange(loops[0], node, {frame, frame, other}, golden::Until::response, 3);
+          golden::exchange(loops.make(), node, {frame, frame, other}, golden::Until::response, 3);
       CHECK(received.frames.size() == 3);
       std::string texts;
       while (!texts.ends_with("world"))

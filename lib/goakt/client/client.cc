@@ -31,7 +31,7 @@ constexpr Duration kPauseBeforeRepeat = std::chrono::milliseconds(100);
 // means that a request has not been sent.
 class ClientDialer final : public remoting::Dialer {
  public:
-  ClientDialer(net::Loops& loops, remoting::SocketDialerOptions options)
+  ClientDialer(const net::LoopGroup& loops, remoting::SocketDialerOptions options)
       : sockets_(loops, std::move(options)) {}
 
   using Dialed = Result<std::unique_ptr<remoting::Transport>>;
@@ -69,7 +69,7 @@ Status check_call(const ClientCall& call, Duration timeout) {
 
 }  // namespace
 
-// The connections and the thread of a client. Calls and `nodes` are used only on that thread.
+// The connections and the thread of a client. Calls and `nodes` are used only on one loop.
 class Client::Core {
  public:
   // The system has no actors; remoting needs its timers.
@@ -89,14 +89,15 @@ class Client::Core {
 
   template <class T, class Start>
   Result<T> await(const Start& start) {
-    if (loops_[0].is_current())
+    if (calls_.is_current())
       return fail(ErrorCode::method_call_not_allowed, "a callback of a client must not block");
     return await_call<T>(start);
   }
 
   // After close(), the task is destroyed instead.
   void post(net::Function<void()> task) {
-    loops_[0].post([this, task = std::move(task)]() mutable {
+    if (is_closed_) return;
+    calls_.post([this, task = std::move(task)]() mutable {
       if (!is_closed_) task();
     });
   }
@@ -137,7 +138,8 @@ class Client::Core {
 
  private:
   std::unique_ptr<ActorSystem> system_;
-  net::Loops loops_{1, {.name = "goakt-client"}};
+  net::LoopGroup loops_{net::ReactorOptions{.name = "goakt-client"}};
+  const net::Loop calls_ = loops_.make();
   std::optional<remoting::Client> remoting_;
   std::atomic<bool> is_closed_ = false;
 };

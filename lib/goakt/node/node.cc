@@ -23,6 +23,7 @@
 #include "goakt/discovery/peer_finder.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/maintenance/maintenance.h"
+#include "goakt/net/reactor.h"
 #include "goakt/node/cluster_services.h"
 #include "goakt/node/crash_keeper.h"
 #include "goakt/node/internal/clustering.h"
@@ -131,6 +132,7 @@ struct Node::Foundation {
   std::shared_ptr<observe::TraceExporter> trace_exporter;
   std::shared_ptr<manage::Lifecycle> lifecycle;
   std::unique_ptr<observe::AuditLog> audit_log;
+  std::shared_ptr<net::Reactor> reactor;
   std::unique_ptr<ActorSystem> system;
   std::unique_ptr<Remoting> remoting;
   std::shared_ptr<cluster::DatabaseAgreement> database_agreement;
@@ -165,9 +167,15 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
             make_control_plane(settings, kinds.adapters(), options.log.named("dc")));
   auto audit_log = std::make_unique<observe::AuditLog>(options.logs);
   GOAKT_CHECK(audit_log->open(settings.text("admin.audit-file")));
+  ClusterPorts ports = cluster_ports(mode, kinds);
+  std::shared_ptr<net::Reactor> reactor;
+  if (config::is_remoting_enabled(settings) || !settings.text("api.listen").empty()) {
+    reactor = std::make_shared<net::Reactor>();
+    ports.poller = reactor->poller();
+  }
   std::unique_ptr<Remoting> remoting;
   if (config::is_remoting_enabled(settings)) {
-    GOAKT_TRY(remoting, Remoting::open(settings, options.log.named("remoting")));
+    GOAKT_TRY(remoting, Remoting::open(settings, reactor, options.log.named("remoting")));
     system_options.host = remoting->host();
     system_options.port = remoting->port();
     system_options.extensions.push_back(remoting->extension());
@@ -182,15 +190,14 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
                                                static_cast<std::uint16_t>(system_options.port)),
                                 options.log.named("tracing")));
   system_options.tracer = exporter;
-  GOAKT_TRY(auto system,
-            RemoteAccess::create_system(settings.text("system.name"), std::move(system_options),
-                                        cluster_ports(mode, kinds)));
+  GOAKT_TRY(auto system, RemoteAccess::create_system(settings.text("system.name"),
+                                                     std::move(system_options), std::move(ports)));
   set_system_threads(*system, static_cast<std::size_t>(settings.number("system.system-threads")));
   plugin::register_types(*system, kinds);
-  std::unique_ptr<Node> node(
-      new Node(settings, std::move(options),
-               {std::move(kept), std::move(application), exporter, lifecycle, std::move(audit_log),
-                std::move(system), std::move(remoting), agreement, std::move(control_plane)}));
+  std::unique_ptr<Node> node(new Node(settings, std::move(options),
+                                      {std::move(kept), std::move(application), exporter, lifecycle,
+                                       std::move(audit_log), std::move(reactor), std::move(system),
+                                       std::move(remoting), agreement, std::move(control_plane)}));
   node->reloader_.on_reload("state", [url](const config::Settings& fresh) {
     url->set(fresh.text("state.postgres.url"));
   });
@@ -204,6 +211,7 @@ Node::Node(const config::Settings& settings, NodeOptions options, Foundation fou
       options_(std::move(options)),
       lifecycle_(std::move(foundation.lifecycle)),
       audit_log_(std::move(foundation.audit_log)),
+      reactor_(std::move(foundation.reactor)),
       system_(std::move(foundation.system)),
       remoting_(std::move(foundation.remoting)),
       database_agreement_(std::move(foundation.database_agreement)),

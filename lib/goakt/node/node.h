@@ -28,6 +28,10 @@ namespace goakt::cluster {
 class DatabaseAgreement;
 }
 
+namespace goakt::net {
+class Reactor;
+}
+
 namespace goakt::observe {
 class AuditLog;
 class TraceExporter;
@@ -115,6 +119,9 @@ class GOAKT_API Node {
   // The message types that can be read and written as JSON.
   const schema::CurrentTypes& types() const { return types_; }
 
+  // The reactor that the workers serve. Null if the node has neither remoting nor api.listen.
+  const std::shared_ptr<net::Reactor>& reactor() const { return reactor_; }
+
   // Null if remoting is disabled.
   Remoting* remoting() const { return remoting_.get(); }
 
@@ -152,6 +159,7 @@ class GOAKT_API Node {
   const NodeOptions options_;
   const std::shared_ptr<manage::Lifecycle> lifecycle_;
   const std::unique_ptr<observe::AuditLog> audit_log_;  // outlives remoting, which writes to it
+  const std::shared_ptr<net::Reactor> reactor_;
   const std::unique_ptr<ActorSystem> system_;
   const std::unique_ptr<Remoting> remoting_;
   std::shared_ptr<datacenter::Datacenters> datacenters_;

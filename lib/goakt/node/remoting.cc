@@ -16,19 +16,12 @@
 #include "goakt/remoting/service.h"
 #include "goakt/remoting/socket_dialer.h"
 
-#include <algorithm>
 #include <optional>
-#include <thread>
 #include <utility>
 
 namespace goakt::node {
 
 namespace {
-
-// The number of I/O threads. Half of the processors are left to actors.
-std::size_t loop_count() {
-  return std::clamp<std::size_t>(std::thread::hardware_concurrency() / 2, 1, 8);
-}
 
 remoting::ProtocolOptions protocols_of(const config::Settings& settings) {
   remoting::ProtocolOptions options;
@@ -117,13 +110,13 @@ remoting::ClientOptions client_options(const config::Settings& settings) {
 }
 
 struct Remoting::Parts {
-  Parts(const config::Settings& given, Logger logger)
-      : settings(given), log(std::move(logger)), loops(loop_count(), {.name = "goakt-remoting"}) {}
+  Parts(const config::Settings& given, std::shared_ptr<net::Reactor> reactor, Logger logger)
+      : settings(given), log(std::move(logger)), loops(std::move(reactor)) {}
 
   const config::Settings settings;
   const Logger log;
   PeerTls tls;
-  net::Loops loops;
+  net::LoopGroup loops;
   std::optional<remoting::Server> server;
   std::shared_ptr<remoting::Client> client;
   std::shared_ptr<remoting::Client> unpooled_client;
@@ -135,8 +128,9 @@ struct Remoting::Parts {
 };
 
 Result<std::unique_ptr<Remoting>> Remoting::open(const config::Settings& settings,
+                                                 std::shared_ptr<net::Reactor> reactor,
                                                  const Logger& log) {
-  auto parts = std::make_unique<Parts>(settings, log);
+  auto parts = std::make_unique<Parts>(settings, std::move(reactor), log);
   GOAKT_TRY(parts->tls, PeerTls::open(settings));
   const auto port = static_cast<std::uint16_t>(settings.number("remoting.port"));
   std::string ip = settings.text("remoting.bind");
@@ -229,7 +223,7 @@ void Remoting::try_connect(const std::string& ip, std::uint16_t port, Duration t
                            std::function<void(Status)> done) {
   auto endpoint = net::Endpoint::parse(ip, port);
   if (!endpoint) return done(unexpected(std::move(endpoint).error()));
-  net::try_connect(parts_->loops.next(), *endpoint, timeout, std::move(done));
+  net::try_connect(parts_->loops.make(), *endpoint, timeout, std::move(done));
 }
 
 std::size_t Remoting::inbound_connections() const {

@@ -20,6 +20,10 @@ namespace goakt {
 class Extension;
 }
 
+namespace goakt::net {
+class Reactor;
+}
+
 namespace goakt::observe {
 class AuditLog;
 }
@@ -45,6 +49,7 @@ class GOAKT_API Remoting {
   // Binds the port. If the default port is in use, any free one is taken instead. Errors:
   // address_in_use and others of net::Listener, invalid_tls_configuration.
   [[nodiscard]] static Result<std::unique_ptr<Remoting>> open(const config::Settings& settings,
+                                                              std::shared_ptr<net::Reactor> reactor,
                                                               const Logger& log);
   ~Remoting();
   Remoting(const Remoting&) = delete;

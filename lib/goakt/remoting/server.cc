@@ -46,9 +46,10 @@ class Server::ServiceSlot {
   std::shared_ptr<Service> service_ GOAKT_GUARDED_BY(mutex_);
 };
 
-Result<Server> Server::open(net::Loops& loops, const ServerOptions& options) {
+Result<Server> Server::open(const net::LoopGroup& loops, const ServerOptions& options) {
   auto slot = std::make_shared<ServiceSlot>();
-  const auto accept = [slot, codec = options.compression](net::Connection connection, net::Loop&) {
+  const auto accept = [slot, codec = options.compression](net::Connection connection,
+                                                          const net::Loop&) {
     const auto service = slot->get();
     if (!service) return;
     const net::Endpoint peer = connection.remote();
@@ -62,7 +63,7 @@ Result<Server> Server::open(net::Loops& loops, const ServerOptions& options) {
   return Server(std::move(slot), std::move(listener));
 }
 
-Result<Server> Server::open(net::Loops& loops, std::shared_ptr<Service> service,
+Result<Server> Server::open(const net::LoopGroup& loops, std::shared_ptr<Service> service,
                             const ServerOptions& options) {
   GOAKT_TRY(Server server, open(loops, options));
   server.serve(std::move(service));

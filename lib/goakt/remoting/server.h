@@ -31,16 +31,18 @@ struct ServerOptions {
   Logger logger = {};
 };
 
-// Accepts connections from other nodes and hands them to a Service. The loops must be stopped
-// before the service is destroyed. Thread-safe.
+// Accepts connections from other nodes and hands them to a Service, each with a loop of its own.
+// The loops must be stopped before the service is destroyed. Thread-safe.
 class GOAKT_API Server {
  public:
   // Binds the port before a service exists, because the addresses of a node's actors contain it.
   // Until serve() is called, connections are closed as soon as they are accepted. Errors: those of
   // net::Listener::open.
-  [[nodiscard]] static Result<Server> open(net::Loops& loops, const ServerOptions& options);
+  [[nodiscard]] static Result<Server> open(const net::LoopGroup& loops,
+                                           const ServerOptions& options);
   // Opens the server and calls serve().
-  [[nodiscard]] static Result<Server> open(net::Loops& loops, std::shared_ptr<Service> service,
+  [[nodiscard]] static Result<Server> open(const net::LoopGroup& loops,
+                                           std::shared_ptr<Service> service,
                                            const ServerOptions& options);
 
   void serve(std::shared_ptr<Service> service);

@@ -10,7 +10,7 @@
 
 namespace goakt::remoting {
 
-SocketDialer::SocketDialer(net::Loops& loops, SocketDialerOptions options)
+SocketDialer::SocketDialer(const net::LoopGroup& loops, SocketDialerOptions options)
     : loops_(loops), options_(std::move(options)) {}
 
 void SocketDialer::dial(const std::string& host, std::uint16_t port,
@@ -21,9 +21,9 @@ void SocketDialer::dial(const std::string& host, std::uint16_t port,
   connect.connection.keep_alive = options_.keep_alive;
   connect.connection.read_timeout = options_.read_timeout;
   connect.connection.read_limit = duplex::kHeaderSize + wire::kLargestMaxFrameSize;
-  const net::Loop& loop = loops_.next();
+  const net::Loop loop = loops_.make();
   net::resolve(loop, host, port,
-               [&loop, connect, codec = options_.compression,
+               [loop, connect, codec = options_.compression,
                 done = std::move(done)](Result<std::vector<net::Endpoint>> endpoints) mutable {
                  if (!endpoints) return done(unexpected(std::move(endpoints).error()));
                  net::connect(

@@ -23,16 +23,16 @@ struct SocketDialerOptions {
   std::shared_ptr<net::TlsContext> tls = nullptr;  // null: no encryption
 };
 
-// Connects by TCP and distributes the connections over the loops, which must outlive it.
+// Connects by TCP. Each connection gets a new loop of the group, which must outlive the dialer.
 class GOAKT_API SocketDialer final : public Dialer {
  public:
-  SocketDialer(net::Loops& loops, SocketDialerOptions options);
+  SocketDialer(const net::LoopGroup& loops, SocketDialerOptions options);
 
   void dial(const std::string& host, std::uint16_t port,
             net::Function<void(Result<std::unique_ptr<Transport>>)> done) override;
 
  private:
-  net::Loops& loops_;
+  const net::LoopGroup& loops_;
   const SocketDialerOptions options_;
 };
 

@@ -16,7 +16,8 @@ namespace goakt::remoting {
 
 // A byte stream to a peer, as remoting uses it: a socket in a node, a queue of bytes in tests.
 //
-// Call all methods except post() on the transport's thread.
+// Call all methods except post() on the transport's thread. That of a socket is the thread that is
+// running its loop, which may be another one in each turn.
 class Transport {
  public:
   Transport() = default;

@@ -90,7 +90,7 @@ struct TestNode {
 
   std::unique_ptr<ActorSystem> system;
   std::shared_ptr<remoting::Service> service;
-  net::Loops loops{1};
+  net::LoopGroup loops;
   std::optional<remoting::Server> server;
   std::string address;
 };

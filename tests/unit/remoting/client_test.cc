@@ -514,7 +514,7 @@ TEST_CASE("an actor that watches an actor of a failed node is notified once") {
 
 TEST_CASE("nodes communicate over sockets, with and without compression") {
   for (const auto compression : {net::Compression::none, net::Compression::zstd}) {
-    net::Loops loops(2);
+    net::LoopGroup loops;
     const auto cable = std::make_shared<Cable>();
     Node b(cable, 9002);
     auto opened =
@@ -524,7 +524,7 @@ TEST_CASE("nodes communicate over sockets, with and without compression") {
     // Connects to the actual port of the node, whose addresses have port 9002.
     class PortMapper final : public Dialer {
      public:
-      PortMapper(net::Loops& on, net::Compression compressed, std::uint16_t real)
+      PortMapper(const net::LoopGroup& on, net::Compression compressed, std::uint16_t real)
           : sockets_(on, {.compression = compressed}), port_(real) {}
 
       void dial(const std::string& host, std::uint16_t,

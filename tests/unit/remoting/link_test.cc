@@ -29,20 +29,20 @@ struct Echo final : Actor {
 // Refuses all connections until it is opened.
 class Firewall final : public Dialer {
  public:
-  explicit Firewall(net::Loops& loops) : loops_(loops), sockets_(loops, {}) {}
+  explicit Firewall(const net::LoopGroup& loops) : refusals(loops.make()), sockets_(loops, {}) {}
 
   void dial(const std::string& host, std::uint16_t port,
             net::Function<void(Result<std::unique_ptr<Transport>>)> done) override {
     ++dials;
     if (is_open) return sockets_.dial(host, port, std::move(done));
-    loops_.next().post([done = std::move(done)]() mutable { done(fail(ErrorCode::unreachable)); });
+    refusals.post([done = std::move(done)]() mutable { done(fail(ErrorCode::unreachable)); });
   }
 
+  const net::Loop refusals;
   std::atomic<bool> is_open = false;
   std::atomic<int> dials = 0;
 
  private:
-  net::Loops& loops_;
   SocketDialer sockets_;
 };
 
@@ -67,7 +67,7 @@ TEST_CASE(
   CHECK(!call().get());
   auto waiting = call();
   std::promise<void> settled;
-  near.loops[0].post([&] { settled.set_value(); });
+  firewall->refusals.post([&] { settled.set_value(); });
   settled.get_future().wait();
   CHECK(firewall->dials == 2);
 

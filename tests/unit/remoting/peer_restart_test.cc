@@ -103,7 +103,7 @@ class RestartingNode {
   RestartingNode& operator=(const RestartingNode&) = delete;
 
   void open() {
-    loops_ = std::make_unique<net::Loops>(1);
+    loops_ = std::make_unique<net::LoopGroup>();
     auto opened = Server::open(*loops_, std::make_shared<Service>(*system_),
                                {.endpoint = net::Endpoint::loopback(port_.number())});
     REQUIRE(opened);
@@ -134,7 +134,7 @@ class RestartingNode {
   std::array<Ledger, kThreads * kActors> ledgers_;
   std::atomic<std::uint64_t> all_{0};
   std::unique_ptr<ActorSystem> system_;
-  std::unique_ptr<net::Loops> loops_;
+  std::unique_ptr<net::LoopGroup> loops_;
   std::unique_ptr<Server> server_;
 };
 

@@ -60,7 +60,7 @@ struct Fixture {
     net::ConnectOptions connect;
     connect.connection.compression = compression;
     std::promise<void> done;
-    net::connect(loops[0], server->local(), connect, [&](Result<net::Connection> connection) {
+    net::connect(loops.make(), server->local(), connect, [&](Result<net::Connection> connection) {
       REQUIRE(connection);
       client->connection = *std::move(connection);
       client->connection.start(client);
@@ -76,7 +76,7 @@ struct Fixture {
   }
 
   std::unique_ptr<ActorSystem> system;
-  net::Loops loops{2};
+  net::LoopGroup loops;
   std::unique_ptr<Server> server;
   std::shared_ptr<Client> client = std::make_shared<Client>();
 };

@@ -1,6 +1,8 @@
 #pragma once
 
+#include "goakt/actor/remote/remote.h"
 #include "goakt/net/loop.h"
+#include "goakt/net/reactor.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/server.h"
 #include "goakt/remoting/socket_dialer.h"
@@ -19,7 +21,7 @@ using net::RawSocket;
 
 inline constexpr auto kNever = std::chrono::hours(1);
 
-// A node with a server on 127.0.0.1.
+// A node with a server on 127.0.0.1, whose workers run its connections.
 class SocketNode {
  public:
   explicit SocketNode(const ServerOptions& server_options = {}, ClientOptions client_options = {},
@@ -29,7 +31,8 @@ class SocketNode {
     REQUIRE(opened);
     server = std::make_unique<Server>(*std::move(opened));
     options.port = server->local().port();
-    auto made = ActorSystem::create("sys", std::move(options));
+    auto made =
+        RemoteAccess::create_system("sys", std::move(options), {.poller = reactor->poller()});
     REQUIRE(made);
     system = *std::move(made);
     REQUIRE(system->start());
@@ -71,7 +74,8 @@ class SocketNode {
     return "goakt://sys@127.0.0.1:" + std::to_string(port) + '/' + name;
   }
 
-  net::Loops loops{1};
+  const std::shared_ptr<net::Reactor> reactor = std::make_shared<net::Reactor>();
+  net::LoopGroup loops{reactor};
   std::unique_ptr<Server> server;
   std::unique_ptr<ActorSystem> system;
   std::shared_ptr<Client> client;

@@ -245,6 +245,8 @@ class ParkedTells final : public std::enable_shared_from_this<ParkedTells> {
   void deliver() {
     next_ = TellBatchDelivery(*node_, is_from_goaktd_, context_, missing_)
                 .deliver(batch_, next_, waiting_);
+    // The connection's loop delivers the next tells, which must not overtake the timer's lane.
+    if (next_ == batch_.messages.size()) node_->runtime.flush_tells();
   }
 
   // Returns false if the sender has replaced the connection.
@@ -258,8 +260,6 @@ class ParkedTells final : public std::enable_shared_from_this<ParkedTells> {
       if (congested != stream.returned.end() && --congested->second == 0)
         stream.returned.erase(congested);
     }
-    // Another thread delivers the next tells.
-    if (next_ == batch_.messages.size()) node_->runtime.flush_tells();
     return true;
   }
 
