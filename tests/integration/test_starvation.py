@@ -5,15 +5,18 @@ import os
 import pathlib
 import re
 import signal
+import time
 
 import pytest
 
 from support import build
 from support.actors import actors_of
-from support.admin import create_actor, get, metric
-from support.cluster import Cluster, three_nodes, wait_for_members, wait_for_partitions
+from support.admin import create_actor, get, metric, post
+from support.api import Api
+from support.cluster import PATIENT_MAP, Cluster, events, three_nodes, wait_for_members, wait_for_partitions
 from support.etcd import SHORT_LEASE
-from support.waiting import eventually
+from support.ports import free_ports
+from support.waiting import DEADLINE, eventually
 
 
 @contextlib.contextmanager
@@ -102,6 +105,59 @@ def test_failover_moves_and_spawns_do_not_need_the_blocking_pool(folder):
         first.ctl("actor", "move", "remote", "--to", cluster.id(0))
         assert "remote" in actors_of(first)
         assert metric(first, 'goakt_pool_threads{pool="blocking"}') == 64
+
+
+# On a busy machine, any member can be suspected for a moment, so only the run with the optimized build forbids that.
+@pytest.mark.slow
+@pytest.mark.parametrize("is_strict", [False, pytest.param(True, marks=pytest.mark.release)])
+def test_a_node_whose_workers_are_all_blocked_keeps_its_membership_and_lease_and_serves_the_map_and_http(folder, is_strict):
+    def value_of(node, name):
+        """Unlike metric(), it does not wait until the node is ready."""
+        return float(re.search(rf"^{re.escape(name)} (.+)$", get(node, "/metrics")[1], re.MULTILINE)[1])
+
+    def ask(name, timeout="60000"):
+        return api.post(f"/v1/actors/{name}/ask/google.protobuf.StringValue", "hello", {"Request-Timeout": timeout})
+
+    def settled_ask(name):
+        return eventually("a status other than 503", lambda: (response := ask(name)).status != 503 and response)
+
+    (port,) = free_ports(1)
+    api = Api(port)
+    gate = folder / "gate"
+    renewals = 'goakt_store_request_seconds_count{operation="renew"}'
+    cluster = Cluster(folder, 2, f"--plugin={build.plugin('neighbour_plugin')}", "--demo.kinds=true", *PATIENT_MAP)
+    flags = "--system.dispatcher-workers=2", "--system.stall-timeout=1s", f"--api.listen=127.0.0.1:{port}"
+    with cluster.start(0, *flags).ready() as node, cluster.start(1).ready() as other:
+        for one in (node, other):
+            wait_for_members(one, [cluster.id(0), cluster.id(1)])
+        wait_for_partitions(node, other)
+        for name in "first", "second":
+            create_actor(node, {"name": name, "kind": "neighbour.staller", "placement": "local", "ifAbsent": True})
+        for name in "first", "second":
+            post(node, f"/v1/actors/{name}/messages", {"type": "google.protobuf.StringValue", "message": str(gate)})
+        eventually("all workers are blocked", lambda: value_of(node, "goakt_dispatcher_stalled_workers") == 2)
+        begin, renewed = time.monotonic(), value_of(node, renewals)
+        suspicions = value_of(other, "goakt_gossip_suspicions_total")
+
+        # The blocked node owns half of the partitions, and has a copy of the others.
+        names = [f"echo-{number}" for number in range(8)]
+        for name in names:
+            create_actor(other, {"name": name, "kind": "demo.echo", "placement": "local", "ifAbsent": True})
+        assert [settled_ask(name).json() for name in names] == ["hello"] * len(names)
+        assert settled_ask("nobody").problem() == (404, "actor-not-found")
+        assert ask("first", timeout="50").problem() == (504, "ask-timeout")
+        assert [api.get(path).status for path in ("/livez", "/readyz", "/nothing")] == [200, 503, 404]
+
+        # That is longer than the lease, so the node would have paused its actors without these renewals.
+        eventually("30 s with renewals", lambda: time.monotonic() - begin >= 30 and value_of(node, renewals) >= renewed + 4, 30 + DEADLINE)
+        assert value_of(node, "goakt_actors_paused") == 0
+        assert value_of(node, "goakt_dispatcher_stalled_workers") == 2
+        assert sorted(actors_of(other)) == names
+        assert events(other, "node.failed") == []
+        if is_strict:
+            assert value_of(other, "goakt_gossip_suspicions_total") == suspicions
+        gate.touch()
+        eventually("the node is ready", lambda: api.get("/readyz").status == 200)
 
 
 def test_every_thread_has_a_name_that_the_documentation_lists(folder):
