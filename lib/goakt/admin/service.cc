@@ -6,6 +6,7 @@
 #include "goakt/admin/routes/routes.h"
 #include "goakt/admin/settings_check.h"
 #include "goakt/config/settings.h"
+#include "goakt/net/reactor.h"
 #include "goakt/net/tls.h"
 #include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
@@ -41,7 +42,8 @@ Result<net::ServerSocket> listen_tcp(const net::Endpoint& at, bool is_default, b
 
 Service::Service(const config::Settings& settings, node::Node& node)
     : node_(node),
-      admin_metrics_(static_cast<std::size_t>(settings.number("admin.max-streams")), kMaxWaits) {
+      admin_metrics_(static_cast<std::size_t>(settings.number("admin.max-streams")), kMaxWaits),
+      reactor_(std::make_shared<net::Reactor>(net::ReactorOptions{.name = "goakt-admin"})) {
   add_routes(router_, node, admin_metrics_);
   add_startup_routes(startup_routes_, node, admin_metrics_);
 }
@@ -76,6 +78,7 @@ Result<config::PreparedReload> Service::prepare_reload(const config::Settings& f
 
 Status Service::serve(net::ServerSocket listener, const config::Settings& settings) {
   HttpServer::Options options;
+  options.reactor = reactor_;
   // Streams and waiting requests occupy threads. Their numbers are limited, so that admin.threads
   // remain for all other requests.
   options.threads = static_cast<std::size_t>(settings.number("admin.threads")) +

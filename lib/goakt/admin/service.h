@@ -16,8 +16,9 @@ class Settings;
 }
 
 namespace goakt::net {
+class Reactor;
 class TlsContext;
-}
+}  // namespace goakt::net
 
 namespace goakt::config {
 struct PreparedReload;
@@ -75,6 +76,9 @@ class Service {
   Router startup_routes_;
   std::unique_ptr<RequestPipeline> pipeline_;
   std::shared_ptr<net::TlsContext> tls_;
+  // It is not the node's reactor, because health checks must not wait for the loops of
+  // applications.
+  const std::shared_ptr<net::Reactor> reactor_;
   std::vector<std::unique_ptr<HttpServer>> servers_;
   std::vector<std::string> urls_;
   bool moved_ = false;

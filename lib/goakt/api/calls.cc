@@ -196,11 +196,11 @@ void Calls::read_body(std::unique_ptr<Call> call) {
 void Calls::send_after_lookup(std::unique_ptr<Call> call) {
   const std::string name = *call->to.name();
   const TimePoint deadline = call->deadline;
-  auto post = call->exchange.responder().executor();
+  const net::Loop loop = call->exchange.responder().loop();
   const auto waiting = std::make_shared<std::unique_ptr<Call>>(std::move(call));
   const auto resume = std::make_shared<std::function<void(Result<const Kind*>)>>(
-      [this, waiting, post = std::move(post)](Result<const Kind*> kind) {
-        post([this, waiting, kind = std::move(kind)] {
+      [this, waiting, loop](Result<const Kind*> kind) {
+        loop.post([this, waiting, kind = std::move(kind)] {
           if (*waiting) send_with_kind(std::move(*waiting), kind);
         });
       });
@@ -231,7 +231,7 @@ void Calls::send(std::unique_ptr<Call> call, const Kind* kind) {
   Call::send(std::move(call), node_.system());
 }
 
-// It continues on the connection's loop, because the threads of remoting must not parse messages.
+// It continues on the connection's loop, because the loops of remoting must not parse messages.
 void Calls::send_after_conversion(std::unique_ptr<Call> call, const Kind* kind) {
   const Call& unparsed = *call;
   const auto waiting = std::make_shared<std::unique_ptr<Call>>(std::move(call));
@@ -243,9 +243,10 @@ void Calls::send_after_conversion(std::unique_ptr<Call> call, const Kind* kind) 
   rest::Converter(node_, unparsed.body.types)
       .parse_elsewhere(
           unparsed.body, unparsed.kind_name(kind), unparsed.deadline - runtime_.clock().now(),
-          [resume, post = unparsed.exchange.responder().executor()](
-              rest::OrProblem<UnknownMessage> converted) {
-            post([resume, result = std::move(converted)]() mutable { resume(std::move(result)); });
+          [resume,
+           loop = unparsed.exchange.responder().loop()](rest::OrProblem<UnknownMessage> converted) {
+            loop.post(
+                [resume, result = std::move(converted)]() mutable { resume(std::move(result)); });
           });
 }
 

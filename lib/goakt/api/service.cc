@@ -24,15 +24,12 @@ namespace {
 
 rest::HttpServer::Options server_options(const config::Settings& settings) {
   rest::HttpServer::Options options;
-  options.name = "goakt-api";
-  options.loops = static_cast<std::size_t>(settings.number("api.threads"));
   // Only the readiness and the OpenAPI document need a worker.
   options.threads = 1;
   options.limits.connections = static_cast<std::size_t>(settings.number("api.max-connections"));
   options.limits.body = static_cast<std::size_t>(settings.number("api.max-body"));
   options.body_hint = "api.max-body sets the limit";
-  options.limits.unfinished =
-      std::max(options.limits.unfinished, 2 * options.limits.body * options.loops);
+  options.limits.unfinished = std::max(options.limits.unfinished, 2 * options.limits.body);
   options.limits.stop = Calls::kMaxTimeout + options.limits.write;
   return options;
 }
@@ -77,6 +74,7 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
   auto socket = net::ServerSocket::tcp(at);
   if (!socket) return unexpected(std::move(socket).error().while_doing("api.listen"));
   rest::HttpServer::Options options = server_options(settings);
+  options.reactor = node.reactor();
   options.tls = service->tls_;
   Service* const self = service.get();
   options.admit = [self](const httpd::Request& head,

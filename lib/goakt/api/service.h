@@ -68,7 +68,7 @@ class Service {
   template <class Start>
   void add_async(std::string_view method, std::string_view path, Start start);
 
-  // These run on the threads of the server.
+  // These run on the loops of the connections, or on the worker of the server.
   std::optional<rest::ProblemDetails> find_refusal(const httpd::Request& head,
                                                    rest::Request& request) const;
   rest::OrProblem<rest::Grant> authorize(const httpd::Request& head,

@@ -263,6 +263,9 @@ std::vector<Diagnostic> find_warnings(const Settings& settings) {
     checks.report("state.postgres.schema", "has no effect unless state.engine is \"postgres\"");
   if (!settings.text("state.postgres.url").empty() && settings.text("state.engine") != "postgres")
     checks.report("state.postgres.url", "has no effect unless state.engine is \"postgres\"");
+  if (!settings.is_default("api.threads"))
+    checks.report("api.threads",
+                  "has no effect, because the workers serve the connections; remove it");
   if (settings.text("admin.listen").empty() && settings.text("admin.socket").empty())
     checks.report("admin.listen",
                   "admin.listen and admin.socket are empty: goaktctl cannot reach this node");

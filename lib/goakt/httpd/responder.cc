@@ -8,8 +8,8 @@ namespace goakt::httpd {
 
 using internal::Session;
 
-// All steps of a stream are posted, also on the loop's thread. That keeps them in order when the
-// handle changes threads, and no callback runs within a method of the handle.
+// All steps of a stream are posted, also on the connection's loop. That keeps them in order when
+// the handle changes threads, and no callback runs within a method of the handle.
 
 Stream& Stream::operator=(Stream&& other) noexcept {
   Stream taken(std::move(other));
@@ -52,7 +52,7 @@ Responder::~Responder() {
 void Responder::send(Response response) {
   const auto answered = std::move(session_);
   if (!answered) return;
-  if (answered->is_current()) return answered->respond(std::move(response));
+  if (answered->loop().is_current()) return answered->respond(std::move(response));
   answered->post([response = std::move(response)](Session& session) mutable {
     session.respond(std::move(response));
   });
@@ -69,14 +69,8 @@ Stream Responder::stream(Response head, net::Function<void()> canceled) {
   return stream;
 }
 
-net::Loop& Responder::loop() const {
+net::Loop Responder::loop() const {
   return session_->loop();
-}
-
-std::function<void(net::Function<void()>)> Responder::executor() const {
-  return [session = session_](net::Function<void()> task) {
-    session->post([task = std::move(task)](Session&) mutable { task(); });
-  };
 }
 
 }  // namespace goakt::httpd

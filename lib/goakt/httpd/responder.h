@@ -2,14 +2,10 @@
 
 #include "goakt/httpd/message.h"
 #include "goakt/net/function.h"
+#include "goakt/net/loop.h"
 
-#include <functional>
 #include <memory>
 #include <string>
-
-namespace goakt::net {
-class Loop;
-}
 
 namespace goakt::httpd {
 
@@ -27,7 +23,7 @@ class Stream {
   Stream& operator=(Stream&& other) noexcept;
   ~Stream();
 
-  // Sends a piece of the body. `ready` is called on the loop's thread when the next piece may
+  // Sends a piece of the body. `ready` is called on the connection's loop when the next piece may
   // follow, or when the client has gone; it is destroyed without a call if the server has stopped
   // or the stream has ended. A writer that does not wait for it loses the connection if the client
   // falls behind by 16 MiB.
@@ -58,19 +54,16 @@ class Responder {
   // Returns false if the handle is empty, as it is after send() and stream().
   explicit operator bool() const noexcept { return session_ != nullptr; }
 
-  // Sends the whole response. Responses from other threads wake the loop once per burst.
+  // Sends the whole response.
   void send(Response response);
   // Sends the head, with headers that keep proxies from storing or delaying the stream, and its
-  // body as the first piece. `canceled` is called at most once, on the loop's thread, when
+  // body as the first piece. `canceled` is called at most once, on the connection's loop, when
   // Stream::is_canceled() becomes true; possibly before stream() has returned, if that is called on
   // another thread.
   Stream stream(Response head, net::Function<void()> canceled = {});
 
-  // The loop of the connection, for timers. Valid until the server is destroyed.
-  net::Loop& loop() const;
-  // Returns a function that runs tasks on that loop. It is thread-safe and may outlive the server;
-  // the tasks are then destroyed without a call.
-  std::function<void(net::Function<void()>)> executor() const;
+  // The loop of the connection. It runs tasks until the server stops, also if the client has gone.
+  net::Loop loop() const;
 
  private:
   std::shared_ptr<internal::Session> session_;

@@ -1,23 +1,28 @@
 #include "goakt/httpd/server.h"
 
-#include "goakt/httpd/internal/session_table.h"
+#include "goakt/httpd/internal/session.h"
 #include "goakt/net/listener.h"
 #include "goakt/net/loop.h"
+#include "goakt/net/reactor.h"
 
-#include <algorithm>
-#include <latch>
+#include <future>
 #include <limits>
-#include <map>
 #include <mutex>
 #include <optional>
 
 namespace goakt::httpd {
 
+using internal::Session;
+
 namespace {
+
+// For a client that is connected when the server stops to send its request.
+constexpr std::chrono::milliseconds kLastRequestTimeout{200};
+constexpr std::chrono::milliseconds kStopCheckInterval{5};
 
 net::ListenOptions listen_options(const ServerOptions& options) {
   net::ListenOptions listen;
-  // The session tables limit the connections, including those that never finish a TLS handshake.
+  // The session table limits the connections, including those that never finish a TLS handshake.
   listen.max_connections = std::numeric_limits<std::size_t>::max();
   listen.accept_before_handshake = true;
   listen.tls = options.tls;
@@ -40,30 +45,53 @@ struct Server::Impl {
   Impl(net::ServerSocket listening, ServerOptions options, Admit admit)
       : socket(std::move(listening)),
         shared{std::move(options), std::move(admit)},
-        loops(shared.options.loops, {.name = shared.options.name}) {
-    for (std::size_t i = 0; i < loops.size(); ++i) tables.try_emplace(&loops[i], shared, loops[i]);
-  }
+        loops(shared.options.reactor) {}
 
   void stop() {
-    std::latch stopped(static_cast<std::ptrdiff_t>(tables.size()));
-    loops[0].post([this, &stopped] {
-      // A client cannot tell whether a request on a reset connection was executed, but it can take
-      // a refused one to another node.
-      if (listener) listener->accept_rest_and_close();
-      for (auto& [loop, table] : tables)
-        loop->post(
-            [table = &table, &stopped] { table->stop([&stopped] { stopped.count_down(); }); });
-    });
-    stopped.wait();
+    if (listener) {
+      const std::future<void> finished = drained.get_future();
+      listener->loop().post([this] { begin_drain(); });
+      finished.wait();
+    }
     loops.stop();
+  }
+
+  // These two run on the listener's loop.
+  void begin_drain() {
+    // A client cannot tell whether a request on a reset connection was executed, but it can take a
+    // refused one to another node.
+    listener->accept_rest_and_close();
+    // A session that becomes busy later sees this flag itself.
+    shared.is_stopping = true;
+    for (const auto& busy : shared.table.busy())
+      busy->post([](Session& session) {
+        if (session.state() == Session::State::streaming) session.cancel_stream();
+      });
+    drain_timer.emplace(listener->loop());
+    drain(SystemClock::instance().now());
+  }
+
+  void drain(TimePoint begin) {
+    const Duration waited = SystemClock::instance().now() - begin;
+    const bool is_late = waited >= kLastRequestTimeout;
+    // The listener also counts the connections that have not reached the table yet.
+    if (listener->connections() == 0 || (is_late && waited >= shared.options.limits.stop))
+      return drained.set_value();
+    if (is_late)
+      for (const auto& waiting : shared.table.waiting())
+        waiting->post([](Session& session) {
+          if (session.is_waiting() && !session.has_unsent()) session.drop();
+        });
+    drain_timer->start(kStopCheckInterval, [this, begin] { drain(begin); });
   }
 
   const net::ServerSocket socket;
   internal::Shared shared;
-  net::Loops loops;
-  std::map<net::Loop*, internal::SessionTable> tables;
+  net::LoopGroup loops;
   std::optional<net::Listener> listener;
   std::once_flag once;
+  std::optional<net::Timer> drain_timer;
+  std::promise<void> drained;
 };
 
 Server::Server(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -74,13 +102,13 @@ Server::~Server() {
 
 Result<std::unique_ptr<Server>> Server::start(net::ServerSocket socket, ServerOptions options,
                                               Admit admit) {
-  options.loops = std::max<std::size_t>(options.loops, 1);
+  if (!options.reactor) options.reactor = std::make_shared<net::Reactor>();
   options.limits.connections = net::connection_limit(options.limits.connections);
   std::unique_ptr<Server> server(
       new Server(std::make_unique<Impl>(std::move(socket), std::move(options), std::move(admit))));
   Impl& impl = *server->impl_;
-  const auto accept = [&impl](net::Connection connection, net::Loop& loop) {
-    impl.tables.at(&loop).accept(std::move(connection));
+  const auto accept = [&impl](net::Connection connection, const net::Loop&) {
+    std::make_shared<Session>(impl.shared, std::move(connection))->start();
   };
   GOAKT_TRY(impl.listener, net::Listener::open(impl.loops, impl.socket,
                                                listen_options(impl.shared.options), accept));
@@ -101,7 +129,7 @@ std::string Server::url() const {
 }
 
 std::size_t Server::connections() const {
-  return impl_->shared.connections;
+  return impl_->shared.table.size();
 }
 
 }  // namespace goakt::httpd

@@ -14,13 +14,14 @@
 #include <string>
 
 namespace goakt::net {
+class Reactor;
 class TlsContext;
-}
+}  // namespace goakt::net
 
 namespace goakt::httpd {
 
 struct Limits {
-  // At this limit, a new connection replaces the one of its loop that has waited longest for a
+  // At this limit, a new connection replaces the one that has waited longest for a
   // request or for the rest of one, so clients that never finish their requests cannot keep others
   // out. The new one is closed if all others have a request that is being answered.
   std::size_t connections = 1024;
@@ -35,16 +36,16 @@ struct Limits {
 };
 
 struct ServerOptions {
-  std::string name = "goakt-http";  // of the threads
-  std::size_t loops = 1;            // threads, over which connections are distributed in turn
+  // Runs the loops of the connections. Null: the server has a reactor and a thread of its own.
+  std::shared_ptr<net::Reactor> reactor = nullptr;
   Limits limits = {};
   std::shared_ptr<net::TlsContext> tls = nullptr;  // null for plain HTTP
-  // Makes the response to a request that cannot be read, on a loop's thread. Without it, the body
-  // is the reason.
+  // Makes the response to a request that cannot be read, on the connection's loop. Without it, the
+  // body is the reason.
   std::function<Response(const InvalidRequest&)> reject = {};
 };
 
-// Serves HTTP/1.1 (RFC 9110 and 9112) on one socket, with event loops of its own. Neither
+// Serves HTTP/1.1 (RFC 9110 and 9112) on one socket, with a loop for each connection. Neither
 // connections nor requests occupy a thread. A connection has one request at a time: the next one is
 // passed to the handler after the response to the previous one.
 class Server {
@@ -58,7 +59,7 @@ class Server {
   // a refused request is not asked for with status 100, and is not stored: unless it has arrived
   // with the head, the connection is closed after the response.
   //
-  // This function and the handlers run on the thread of the connection's loop, and must not block.
+  // This function and the handlers run on the connection's loop, and must not block.
   // Several loops may call it at the same time.
   using Admit = std::function<Admission(const Request& head)>;
 
@@ -70,7 +71,7 @@ class Server {
 
   // Refuses new connections, gives the others a moment to send a last request, cancels streams,
   // waits for the responses and ends the loops. No handler is called afterwards. Do not call
-  // it on a loop's thread. Further calls have no effect.
+  // it on a loop. Further calls have no effect.
   void stop();
 
   const net::ServerSocket& socket() const;

@@ -93,6 +93,10 @@ Loop Connection::loop() const {
   return Loop(core_->loop);
 }
 
+TimePoint Connection::established_at() const noexcept {
+  return core_->established_at;
+}
+
 const Endpoint& Connection::local() const noexcept {
   return core_->local;
 }

@@ -138,6 +138,9 @@ class GOAKT_API Connection {
   // Thread-safe.
   Loop loop() const;
 
+  // When it was accepted or connected. Loops may start the connections of a listener in another
+  // order.
+  TimePoint established_at() const noexcept;
   // 0.0.0.0:0 on a unix socket.
   const Endpoint& local() const noexcept;
   const Endpoint& remote() const noexcept;

@@ -143,6 +143,7 @@ class ListenerCore final : public LoopResource, public std::enable_shared_from_t
   void open_connection(const Loop& target, Descriptor accepted, std::shared_ptr<InboundSlot> slot) {
     auto core =
         std::make_shared<ConnectionCore>(target.core(), std::move(accepted), options_.connection);
+    core->established_at = slot->accepted_at;
     slot->connection = core;
     core->on_socket_closed([held = slot]() mutable { held.reset(); });
     core->on_peer_heard([weak = std::weak_ptr(slot)] {

@@ -97,7 +97,7 @@ HttpServer::HttpServer(ListenerKind kind, Options options, Handle handle)
 Result<std::unique_ptr<HttpServer>> HttpServer::start(net::ServerSocket socket, Options options,
                                                       Handle handle) {
   httpd::ServerOptions served{
-      .name = options.name, .loops = options.loops, .limits = options.limits, .tls = options.tls};
+      .reactor = options.reactor, .limits = options.limits, .tls = options.tls};
   served.reject = [limits = options.limits,
                    hint = options.body_hint](const httpd::InvalidRequest& invalid) {
     return rejection(invalid, limits, hint);

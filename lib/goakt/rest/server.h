@@ -13,16 +13,15 @@
 
 namespace goakt::rest {
 
-// A listener of either port. Asynchronous routes start on its event loops. All other requests go to
-// `handle`, which may block and is called by several workers at the same time. A worker is occupied
-// only while it handles a request or sends a BodyStream.
+// A listener of either port. Asynchronous routes start on the loops of their connections. All other
+// requests go to `handle`, which may block and is called by several workers at the same time. A
+// worker is occupied only while it handles a request or sends a BodyStream.
 class HttpServer {
  public:
   struct Options {
-    std::string name = "goakt-admin";  // of the event loops
-    std::size_t loops = 1;
-    Role role = Role::none;    // of every caller, before credentials are checked
-    std::size_t threads = 64;  // workers
+    std::shared_ptr<net::Reactor> reactor = {};  // see httpd::ServerOptions
+    Role role = Role::none;                      // of every caller, before credentials are checked
+    std::size_t threads = 64;                    // workers
     // The bytes of the requests that have a thread or wait for one. Further ones get status 429.
     std::size_t max_request_bytes = Quota::kRequestBytes;
     httpd::Limits limits = {};

@@ -282,6 +282,7 @@ TEST_CASE("settings without effect are reported, with and without a cluster") {
                 {"cluster.store", "none"},
                 {"cluster.split-brain.quorum", "3"}}),
       "--cluster.split-brain.quorum: has no effect unless cluster.store is");
+  has(warnings({{"api.threads", "4"}}), "--api.threads: has no effect");
 }
 
 TEST_CASE("nodes that accept clients without a certificate are reported") {

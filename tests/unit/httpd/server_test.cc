@@ -1,6 +1,7 @@
 #include "goakt/httpd/server.h"
 
 #include "goakt/net/loop.h"
+#include "goakt/net/reactor.h"
 #include "tests/unit/net/raw_socket.h"
 
 #include <doctest/doctest.h>
@@ -134,7 +135,7 @@ struct Signal {
 }  // namespace
 
 TEST_CASE("requests of many connections wait without threads, and other threads answer them") {
-  Served served({.loops = 3});
+  Served served;
   std::list<RawSocket> clients;
   std::vector<Responder> responders;
   for (int i = 0; i < 60; ++i) {
@@ -156,12 +157,12 @@ TEST_CASE("requests of many connections wait without threads, and other threads 
   }
 }
 
-TEST_CASE("a response on the loop's thread does not call the handler from within send()") {
+TEST_CASE("a response on the connection's loop does not call the handler from within send()") {
   Served served;
   const RawSocket client = served.connect(ask("/later") + ask("/next"));
   Responder responder = served.take();
   std::atomic<int> calls_after_send = 0;
-  net::Loop& loop = responder.loop();
+  net::Loop loop = responder.loop();
   loop.post([&] {
     responder.send({.body = "first"});
     calls_after_send = served.calls.load();
@@ -253,7 +254,7 @@ TEST_CASE("the writer of a stream waits for a slow client, and learns that it ha
   Served served;
   RawSocket client = served.connect(ask("/later"));
   Responder responder = served.take();
-  const net::Loop& loop = responder.loop();
+  const net::Loop loop = responder.loop();
   Signal canceled;
   Stream stream = responder.stream({}, canceled.callback());
   Signal ready;
@@ -293,6 +294,40 @@ TEST_CASE("at the limit of connections, none is replaced while its request is ha
   CHECK(read_body(busy) == "done");
   CHECK(read_body(served.connect(ask("/new"))) == "/new");
   CHECK(read_rest(busy).empty());
+}
+
+TEST_CASE(
+    "at the limit of connections, the one that has waited longest for a request is replaced") {
+  Served served({.limits = {.connections = 3}});
+  const RawSocket busy = served.connect(ask("/later"));
+  Responder responder = served.take();
+  const RawSocket recent = served.connect(ask("/1"));
+  CHECK(read_body(recent) == "/1");
+  const RawSocket idle = served.connect(ask("/2"));
+  CHECK(read_body(idle) == "/2");
+  recent.write(ask("/3"));
+  CHECK(read_body(recent) == "/3");
+
+  const RawSocket newcomer = served.connect(ask("/4"));
+  CHECK(read_body(newcomer) == "/4");
+  CHECK(read_rest(idle).empty());
+  CHECK(served.server->connections() == 3);
+  recent.write(ask("/5"));
+  CHECK(read_body(recent) == "/5");
+  responder.send({.body = "done"});
+  CHECK(read_body(busy) == "done");
+}
+
+TEST_CASE("a server that stops leaves the others on its reactor running") {
+  const auto reactor = std::make_shared<net::Reactor>();
+  Served stopping({.reactor = reactor});
+  Served staying({.reactor = reactor});
+  const RawSocket client = staying.connect(ask("/later"));
+  Responder responder = staying.take();
+  CHECK(read_body(stopping.connect(ask("/last"))) == "/last");
+  stopping.server.reset();
+  responder.send({.body = "done"});
+  CHECK(read_body(client) == "done");
 }
 
 TEST_CASE("at the limit of bytes in unfinished requests, the largest one is closed") {

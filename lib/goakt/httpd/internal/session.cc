@@ -2,6 +2,7 @@
 
 #include "goakt/base/limits.h"
 
+#include <algorithm>
 #include <exception>
 
 namespace goakt::httpd::internal {
@@ -23,15 +24,19 @@ void call_once(net::Function<void()>& callback) {
 
 }  // namespace
 
-Session::Session(SessionTable& table, net::Connection connection)
-    : table_(table),
-      loop_(table.loop),
+Session::Session(Shared& shared, net::Connection connection)
+    : shared_(shared),
+      loop_(connection.loop()),
       connection_(std::move(connection)),
       peer_(peer_of(connection_)),
-      parser_({table.shared.options.limits.head, table.shared.options.limits.body}) {}
+      parser_({shared.options.limits.head, shared.options.limits.body}),
+      waiting_since_(connection_.established_at()) {}
 
 void Session::start() {
+  if (!shared_.table.add(shared_from_this(), waiting_since_)) return;
   connection_.start(shared_from_this());
+  timer_.emplace(loop_);
+  check_time_limit();
 }
 
 void Session::close() {
@@ -43,14 +48,34 @@ void Session::drop() {
   if (state_ == State::closed) return;
   state_ = State::closed;
   connection_.abort();
-  table_.remove(*this);
+  timer_.reset();
+  shared_.table.remove(entry);
   cancel_stream();
   call_once(on_ready_);
 }
 
 void Session::enter(State state) {
+  if (state_ == State::closed) return;
   state_ = state;
-  table_.update(*this);
+  if (is_waiting()) {
+    waiting_since_ = SystemClock::instance().now();
+    if (!entry.set_waiting(waiting_since_)) drop();
+  } else if (!shared_.table.hold(entry, 0) || !entry.set_busy()) {
+    drop();
+  }
+}
+
+// No limit that begins later can end before the timer fires, so requests need not restart it.
+void Session::check_time_limit() {
+  const Limits& limits = shared_.options.limits;
+  Duration delay = std::min(limits.idle, limits.request);
+  if (is_receiving()) {
+    const Duration limit = state_ == State::idle ? limits.idle : limits.request;
+    const Duration left = limit - (SystemClock::instance().now() - waiting_since_);
+    if (left <= Duration::zero()) return close();
+    delay = std::min(delay, left);
+  }
+  timer_->start(delay, [this] { check_time_limit(); });
 }
 
 std::size_t Session::on_data(std::string_view bytes) {
@@ -86,7 +111,7 @@ void Session::advance() {
   if (parser_.should_send_continue()) send("HTTP/1.1 100 Continue\r\n\r\n");
   if (state_ == State::idle && parser_.has_begun()) enter(State::unfinished);
   connection_.resume();
-  table_.hold(*this, parser_.size());
+  if (!shared_.table.hold(entry, parser_.size())) drop();
 }
 
 void Session::admit(Request& head) {
@@ -94,7 +119,7 @@ void Session::admit(Request& head) {
   head.certificate = connection_.peer_subject();
   Response refusal{.status = 500};
   try {
-    Server::Admission admission = table_.shared.admit(head);
+    Server::Admission admission = shared_.admit(head);
     if (admission) {
       handler_ = *std::move(admission);
       return;
@@ -114,9 +139,10 @@ void Session::dispatch() {
   Server::Handler handler = std::exchange(handler_, {});
   auto request = parser_.take();
   begin_response(request ? &*request : nullptr);
+  if (state_ == State::closed) return;
   if (!request) {
     const InvalidRequest& invalid = request.error();
-    if (const auto& reject = table_.shared.options.reject) return respond(reject(invalid));
+    if (const auto& reject = shared_.options.reject) return respond(reject(invalid));
     return respond({.status = invalid.status, .body = invalid.reason});
   }
   try {
@@ -154,7 +180,7 @@ void Session::begin_stream(Response head, net::Function<void()> canceled) {
   write(std::move(head.body), {});
   // Reads again, to notice when the client goes.
   if (!parser_.has_begun()) connection_.resume();
-  if (!sends_body_ || table_.is_stopping()) cancel_stream();
+  if (!sends_body_ || shared_.is_stopping) cancel_stream();
 }
 
 void Session::write(std::string piece, net::Function<void()> ready) {
@@ -187,7 +213,7 @@ void Session::cancel_stream() {
 void Session::send_head(const Response& response, Framing framing) {
   thread_local std::string head;
   head.clear();
-  keep_alive_ = keep_alive_ && !table_.is_stopping();
+  keep_alive_ = keep_alive_ && !shared_.is_stopping;
   append_head(head, response, framing, keep_alive_);
   (void)connection_.send(head);
 }
@@ -206,7 +232,7 @@ void Session::finish_response() {
     enter(State::draining);
     return connection_.pause();
   }
-  if (!keep_alive_ || table_.is_stopping()) return close();
+  if (!keep_alive_ || shared_.is_stopping) return close();
   enter(State::idle);
   if (is_advancing_) return;
   // The next request must not be passed on from within Responder::send().

@@ -4,19 +4,29 @@
 #include "goakt/httpd/internal/request_parser.h"
 #include "goakt/httpd/internal/response_head.h"
 #include "goakt/httpd/internal/session_table.h"
+#include "goakt/httpd/server.h"
 #include "goakt/net/connection.h"
+#include "goakt/net/loop.h"
 
 #include <atomic>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
-#include <thread>
 #include <utility>
 
 namespace goakt::httpd::internal {
 
-// HTTP on one connection. Call on the loop's thread, unless a method is marked as thread-safe. A
-// Responder or Stream can keep a closed session beyond the end of its table, which it then no
+// What the sessions of a server have in common.
+struct Shared {
+  const ServerOptions options;
+  const Server::Admit admit;
+  SessionTable table{options.limits};
+  std::atomic<bool> is_stopping = false;
+};
+
+// HTTP on one connection. Call on the connection's loop, unless a method is marked as thread-safe.
+// A Responder or Stream can keep a closed session beyond the end of its server, which it then no
 // longer uses.
 class Session final : public net::ConnectionHandler, public std::enable_shared_from_this<Session> {
  public:
@@ -31,8 +41,9 @@ class Session final : public net::ConnectionHandler, public std::enable_shared_f
     closed,
   };
 
-  Session(SessionTable& table, net::Connection connection);
+  Session(Shared& shared, net::Connection connection);
 
+  // Has no effect if the table has no room for the session.
   void start();
   // Closes the connection when the client has read what was sent.
   void close();
@@ -49,19 +60,19 @@ class Session final : public net::ConnectionHandler, public std::enable_shared_f
 
   bool is_receiving() const { return state_ == State::idle || state_ == State::unfinished; }
 
+  // Returns true if the session has no request to answer.
+  bool is_waiting() const { return is_receiving() || state_ == State::closing; }
+
   bool has_unsent() const { return connection_.unsent() != 0; }
 
-  // The next four are thread-safe.
-  bool is_current() const { return std::this_thread::get_id() == thread_; }
-
+  // The next three are thread-safe.
   bool is_canceled() const { return is_canceled_.load(std::memory_order_acquire); }
 
-  net::Loop& loop() const { return loop_; }
+  const net::Loop& loop() const { return loop_; }
 
   template <class Task>
   void post(Task task) {
-    connection_.post(
-        [self = shared_from_this(), task = std::move(task)]() mutable { task(*self); });
+    loop_.post([self = shared_from_this(), task = std::move(task)]() mutable { task(*self); });
   }
 
   SessionTable::Entry entry;
@@ -71,7 +82,9 @@ class Session final : public net::ConnectionHandler, public std::enable_shared_f
   void on_drained() override;
   void on_close(Status why) override;
 
+  // Drops the session instead if it has been evicted.
   void enter(State state);
+  void check_time_limit();
   void advance();
   void admit(Request& head);
   void dispatch();
@@ -80,13 +93,15 @@ class Session final : public net::ConnectionHandler, public std::enable_shared_f
   void send(std::string bytes);
   void finish_response();
 
-  SessionTable& table_;
-  net::Loop& loop_;
-  const std::thread::id thread_ = std::this_thread::get_id();
+  Shared& shared_;
+  const net::Loop loop_;
   net::Connection connection_;
   const std::string peer_;
   RequestParser parser_;
   State state_ = State::idle;
+  TimePoint waiting_since_;  // in that state, if it is_waiting()
+  // Only while the session is open, because any thread may destroy a closed one.
+  std::optional<net::Timer> timer_;
   bool is_advancing_ = false;
 
   // About the current request.

@@ -5,101 +5,77 @@
 
 #include <algorithm>
 #include <utility>
-#include <vector>
 
 namespace goakt::httpd::internal {
 
-namespace {
-
-using namespace std::chrono_literals;
-
-// For a client that is connected when the server stops to send its request.
-constexpr Duration kLastRequestTimeout = 200ms;
-
-// A copy, because ending a session changes the lists.
-std::vector<Session*> copy_of(const std::list<Session*>& sessions) {
-  return {sessions.begin(), sessions.end()};
+bool SessionTable::add(const std::shared_ptr<Session>& session, TimePoint since) {
+  MutexLock lock(mutex_);
+  if (at_limit(Limit::http_connections, sessions_.size() >= limits_.connections) &&
+      !evict_longest_waiting())
+    return false;
+  session->entry.since_ = since;
+  session->entry.position_ = sessions_.emplace_hint(sessions_.end(), since, session);
+  return true;
 }
 
-}  // namespace
-
-SessionTable::SessionTable(Shared& of_server, net::Loop& own_loop)
-    : shared(of_server), loop(own_loop), timer_(own_loop) {}
-
-void SessionTable::accept(net::Connection connection) {
-  if (at_limit(Limit::http_connections,
-               shared.connections.fetch_add(1) >= shared.options.limits.connections)) {
-    if (waiting_.empty()) {
-      --shared.connections;
-      return;
-    }
-    waiting_.front()->drop();
+bool SessionTable::hold(Entry& entry, std::size_t bytes) {
+  if (bytes == entry.held_) return true;
+  MutexLock lock(mutex_);
+  if (!entry.position_) return false;
+  held_ = held_ - std::exchange(entry.held_, bytes) + bytes;
+  const auto bytes_of = [](const Sessions::value_type& one) { return one.second->entry.held_; };
+  while (at_limit(Limit::http_incomplete_requests, held_ > limits_.unfinished)) {
+    Session& largest = *std::ranges::max_element(sessions_, {}, bytes_of)->second;
+    // It is not busy, because it would have needed the mutex to give up its bytes first.
+    largest.entry.since_ = Entry::kEvicted;
+    evict(largest);
   }
-  const auto session = std::make_shared<Session>(*this, std::move(connection));
-  session->entry.at = waiting_.insert(waiting_.end(), session.get());
-  update(*session);
-  session->start();
-  if (!is_sweep_due_) sweep_later();
+  return entry.position_.has_value();
 }
 
-void SessionTable::update(Session& session) {
-  Entry& entry = session.entry;
-  std::list<Session*>& from = list_of(entry);
-  entry.is_waiting = session.is_receiving() || session.state() == Session::State::closing;
-  std::list<Session*>& to = list_of(entry);
-  to.splice(to.end(), from, entry.at);
-  if (entry.is_waiting)
-    entry.since = SystemClock::instance().now();
-  else
-    held_ -= std::exchange(entry.held, 0);
+void SessionTable::remove(Entry& entry) {
+  MutexLock lock(mutex_);
+  if (entry.position_) erase(entry);
 }
 
-void SessionTable::hold(Session& session, std::size_t bytes) {
-  held_ = held_ - std::exchange(session.entry.held, bytes) + bytes;
-  const auto holds_less = [](Session* a, Session* b) { return a->entry.held < b->entry.held; };
-  while (at_limit(Limit::http_incomplete_requests,
-                  held_ > shared.options.limits.unfinished / shared.options.loops))
-    (*std::max_element(waiting_.begin(), waiting_.end(), holds_less))->drop();
+std::size_t SessionTable::size() const {
+  MutexLock lock(mutex_);
+  return sessions_.size();
 }
 
-void SessionTable::remove(Session& session) {
-  list_of(session.entry).erase(session.entry.at);
-  held_ -= session.entry.held;
-  --shared.connections;
+std::vector<std::shared_ptr<Session>> SessionTable::select(bool is_busy) const {
+  std::vector<std::shared_ptr<Session>> selected;
+  MutexLock lock(mutex_);
+  for (const auto& [key, session] : sessions_)
+    if ((session->entry.since_.load() == Entry::kBusy) == is_busy) selected.push_back(session);
+  return selected;
 }
 
-void SessionTable::stop(net::Function<void()> stopped) {
-  stopping_since_ = SystemClock::instance().now();
-  stopped_ = std::move(stopped);
-  for (Session* session : copy_of(busy_))
-    if (session->state() == Session::State::streaming) session->cancel_stream();
-  sweep();
-}
-
-// One timer for all sessions costs a request nothing.
-void SessionTable::sweep() {
-  const Limits& limits = shared.options.limits;
+bool SessionTable::evict_longest_waiting() {
   const TimePoint now = SystemClock::instance().now();
-  const bool is_late = is_stopping() && now - *stopping_since_ >= kLastRequestTimeout;
-  const bool is_over = is_late && now - *stopping_since_ >= limits.stop;
-  for (Session* session : copy_of(waiting_)) {
-    const Duration limit = session->state() == Session::State::idle ? limits.idle : limits.request;
-    if (is_over || (is_late && !session->has_unsent()))
-      session->drop();
-    else if (session->is_receiving() && now - session->entry.since >= limit)
-      session->close();
+  while (!sessions_.empty() && sessions_.begin()->first < now) {
+    Session& session = *sessions_.begin()->second;
+    TimePoint since = sessions_.begin()->first;
+    if (session.entry.since_.compare_exchange_strong(since, Entry::kEvicted)) {
+      evict(session);
+      return true;
+    }
+    auto outdated = sessions_.extract(sessions_.begin());
+    outdated.key() = std::min(since, now);
+    session.entry.position_ = sessions_.insert(std::move(outdated));
   }
-  while (is_over && !busy_.empty()) busy_.front()->drop();
-  is_sweep_due_ = false;
-  if (!waiting_.empty() || !busy_.empty()) return sweep_later();
-  if (auto stopped = std::move(stopped_)) stopped();
+  return false;
 }
 
-void SessionTable::sweep_later() {
-  const Limits& limits = shared.options.limits;
-  const Duration pause = std::clamp<Duration>(std::min(limits.idle, limits.request) / 8, 10ms, 1s);
-  is_sweep_due_ = true;
-  timer_.start(is_stopping() ? Duration(5ms) : pause, [this] { sweep(); });
+// The connection keeps the session alive until it has been dropped.
+void SessionTable::evict(Session& session) {
+  session.post([](Session& evicted) { evicted.drop(); });
+  erase(session.entry);
+}
+
+void SessionTable::erase(Entry& entry) {
+  held_ -= entry.held_;
+  sessions_.erase(*std::exchange(entry.position_, std::nullopt));
 }
 
 }  // namespace goakt::httpd::internal

@@ -1,68 +1,83 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/mutex.h"
 #include "goakt/httpd/server.h"
-#include "goakt/net/connection.h"
-#include "goakt/net/loop.h"
 
 #include <atomic>
 #include <cstddef>
-#include <list>
+#include <map>
+#include <memory>
 #include <optional>
+#include <vector>
 
 namespace goakt::httpd::internal {
 
 class Session;
 
-// What the loops of a server have in common.
-struct Shared {
-  const ServerOptions options;
-  const Server::Admit admit;
-  std::atomic<std::size_t> connections = 0;
-};
-
-// The sessions of one loop. Decides which of them must end: for their time limits, to make room for
-// others, or because the server stops. Call on the loop's thread.
+// The sessions of a server, each of which has a loop of its own. Evicts sessions that wait for
+// their clients, to make room for others. Thread-safe; a request that arrives at once takes no
+// lock.
 class SessionTable {
+  // By a time that is no later than the start of the session's current wait. Only a search for the
+  // longest wait brings the keys up to date.
+  using Sessions = std::multimap<TimePoint, std::shared_ptr<Session>>;
+
  public:
   // What the table knows about a session.
-  struct Entry {
-    std::list<Session*>::iterator at;
-    bool is_waiting = true;
-    TimePoint since;       // in its present state, if it is waiting
-    std::size_t held = 0;  // bytes of its unfinished request
+  class Entry {
+   public:
+    // Both return false if the session has been evicted. Call them on its loop.
+    [[nodiscard]] bool set_waiting(TimePoint since) { return set(since); }
+
+    [[nodiscard]] bool set_busy() { return set(kBusy); }
+
+   private:
+    friend class SessionTable;
+
+    static constexpr TimePoint kBusy = TimePoint::max();
+    static constexpr TimePoint kEvicted = TimePoint::min();
+
+    bool set(TimePoint since) {
+      TimePoint former = since_.load();
+      return former != kEvicted && since_.compare_exchange_strong(former, since);
+    }
+
+    // The session and the table both change it by compare-and-swap, so a session either begins to
+    // handle a request or is evicted, but never both.
+    std::atomic<TimePoint> since_{};
+    // These two change only with the table's mutex held, and the second only on the session's loop.
+    std::optional<Sessions::iterator> position_;
+    std::size_t held_ = 0;  // bytes of its unfinished request; 0 while it is busy
   };
 
-  SessionTable(Shared& of_server, net::Loop& own_loop);
+  explicit SessionTable(const Limits& limits) : limits_(limits) {}
 
-  void accept(net::Connection connection);
-  // Calls `stopped` when no session is left.
-  void stop(net::Function<void()> stopped);
+  // Adds a session that has waited since that time. Returns false if there is no room for it.
+  [[nodiscard]] bool add(const std::shared_ptr<Session>& session, TimePoint since);
+  // The session's unfinished request has this size now. Returns false if the session has been
+  // evicted, which this call can cause for any session that holds bytes.
+  [[nodiscard]] bool hold(Entry& entry, std::size_t bytes);
+  void remove(Entry& entry);
 
-  bool is_stopping() const { return stopping_since_.has_value(); }
+  std::size_t size() const;
 
-  // The state of the session has changed.
-  void update(Session& session);
-  // The session's unfinished request has this size now. May drop any waiting session.
-  void hold(Session& session, std::size_t bytes);
-  void remove(Session& session);
+  // Returns the sessions that wait for their clients, or those that do not.
+  std::vector<std::shared_ptr<Session>> waiting() const { return select(false); }
 
-  Shared& shared;
-  net::Loop& loop;
+  std::vector<std::shared_ptr<Session>> busy() const { return select(true); }
 
  private:
-  std::list<Session*>& list_of(const Entry& entry) { return entry.is_waiting ? waiting_ : busy_; }
+  std::vector<std::shared_ptr<Session>> select(bool is_busy) const;
+  // Returns false if all sessions are busy.
+  bool evict_longest_waiting() GOAKT_REQUIRES(mutex_);
+  void evict(Session& session) GOAKT_REQUIRES(mutex_);
+  void erase(Entry& entry) GOAKT_REQUIRES(mutex_);
 
-  void sweep();
-  void sweep_later();
-
-  std::list<Session*> waiting_;  // without a request to answer; the longest waiting first
-  std::list<Session*> busy_;
-  std::size_t held_ = 0;
-  net::Timer timer_;
-  bool is_sweep_due_ = false;
-  std::optional<TimePoint> stopping_since_;
-  net::Function<void()> stopped_;
+  const Limits limits_;
+  mutable Mutex mutex_;
+  Sessions sessions_ GOAKT_GUARDED_BY(mutex_);
+  std::size_t held_ GOAKT_GUARDED_BY(mutex_) = 0;  // their sum
 };
 
 }  // namespace goakt::httpd::internal

@@ -76,6 +76,7 @@ class ConnectionCore final : public LoopResource,
   const std::shared_ptr<LoopCore> loop;
   const Endpoint local;
   const Endpoint remote;
+  TimePoint established_at = SystemClock::instance().now();
   std::uint64_t bytes_read = 0;
   std::string peer_subject;
   bool is_guest = false;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/clock.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
 #include "goakt/net/function.h"
@@ -88,6 +89,7 @@ class InboundSlot : public std::enable_shared_from_this<InboundSlot> {
     unlist(all);
   }
 
+  const TimePoint accepted_at = SystemClock::instance().now();
   // Only for the thread of the connection's loop.
   std::weak_ptr<ConnectionCore> connection;
   bool is_displaced = false;
