@@ -2,6 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/goakt_version.h"
+#include "goakt/dmap/entry_group.h"
 
 #include <chrono>
 #include <cstddef>
@@ -39,6 +40,8 @@ struct Config {
   bool shares_time = false;
   // Selects the form of events and of routing tables. 4.6 contains Olric 0.3.24.
   GoaktVersion goakt_version = GoaktVersion::v4_4;
+  // Null: the entries have no groups.
+  GroupOf group_of = nullptr;
 };
 
 }  // namespace goakt::dmap

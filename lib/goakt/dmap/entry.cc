@@ -1,5 +1,6 @@
 #include "goakt/dmap/entry.h"
 
+#include "goakt/dmap/hash.h"
 #include "goakt/dmap/internal/format.h"
 
 namespace goakt::dmap {
@@ -8,6 +9,13 @@ namespace {
 
 // Expiry, timestamp, last access and the size of the value, between the key and the value.
 constexpr std::size_t kEntryNumbers = 8 + 8 + 8 + 4;
+
+// The finalizer of SplitMix64.
+std::uint64_t scramble(std::uint64_t bits) noexcept {
+  bits = (bits ^ bits >> 30) * 0xbf58476d1ce4e5b9;
+  bits = (bits ^ bits >> 27) * 0x94d049bb133111eb;
+  return bits ^ bits >> 31;
+}
 
 }  // namespace
 
@@ -47,6 +55,11 @@ std::string Entry::encode() const {
   out.reserve(size());
   append_to(out);
   return out;
+}
+
+std::uint64_t Entry::checksum() const noexcept {
+  const std::uint64_t version = scramble(xxh64(key) + static_cast<std::uint64_t>(timestamp));
+  return scramble(scramble(version + static_cast<std::uint64_t>(expiry)) + xxh3(value));
 }
 
 bool Entry::is_expired(WallTime now) const noexcept {

@@ -40,6 +40,10 @@ struct GOAKT_API Entry {
 
   bool is_expired(WallTime now) const noexcept;
 
+  // Returns a hash of everything but `last_access`. The checksum of several entries is the sum of
+  // theirs, so it can follow each change, and does not depend on their order.
+  std::uint64_t checksum() const noexcept;
+
   bool operator==(const Entry&) const = default;
 };
 

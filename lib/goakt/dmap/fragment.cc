@@ -35,13 +35,47 @@ std::optional<Entry> Fragment::find(std::uint64_t hash, std::string_view key) co
   return at ? std::optional(entry_at(slots_[*at].offset)) : std::nullopt;
 }
 
+std::optional<EntryGroup> Fragment::group_of(const Entry& entry) const {
+  if (group_of_ == nullptr) return std::nullopt;
+  return group_of_(entry.key, entry.value);
+}
+
+void Fragment::count_in(const Entry& entry) {
+  if (entry.expiry != 0) ++expiring_;
+  const std::uint64_t checksum = entry.checksum();
+  checksum_ += checksum;
+  const auto group = group_of(entry);
+  if (!group) return;
+  GroupTotal& total = groups_[*group];
+  ++total.entries;
+  total.checksum += checksum;
+}
+
+void Fragment::count_out(const Entry& entry) {
+  if (entry.expiry != 0) --expiring_;
+  const std::uint64_t checksum = entry.checksum();
+  checksum_ -= checksum;
+  const auto group = group_of(entry);
+  if (!group) return;
+  GroupTotal& total = groups_.at(*group);
+  total.checksum -= checksum;
+  if (--total.entries == 0) groups_.erase(*group);
+}
+
+std::uint64_t Fragment::checksum_of_label(std::uint64_t label) const noexcept {
+  std::uint64_t checksum = 0;
+  for (const auto& [group, total] : groups_)
+    if (group.label == label) checksum += total.checksum;
+  return checksum;
+}
+
 void Fragment::put(std::uint64_t hash, const Entry& entry) {
   // A copy, because the views of the entry may refer to entries_.
   const std::string bytes = entry.encode();
-  if (entry.expiry != 0) ++expiring_;
+  count_in(entry);
   if (const auto at = index_of(hash, entry.key)) {
     auto& offset = slots_[*at].offset;
-    if (entry_at(offset).expiry != 0) --expiring_;
+    count_out(entry_at(offset));
     const std::size_t replaced = entry_at(offset).size();
     if (replaced == bytes.size()) {
       entries_.replace(offset, replaced, bytes);
@@ -73,18 +107,26 @@ bool Fragment::replicate(std::uint64_t hash, const Entry& entry) {
   return true;
 }
 
+void Fragment::absorb(Fragment other) {
+  if (empty())
+    *this = std::move(other);
+  else
+    other.scan(0, other.size(),
+               [this](std::uint64_t hash, const Entry& entry) { merge(hash, entry); });
+}
+
 bool Fragment::erase(std::uint64_t hash, std::string_view key) {
   const auto found = index_of(hash, key);
   if (!found) return false;
   if (size_ == 1) {
     // A plain assignment would keep the memory of entries_.
-    (void)std::exchange(*this, Fragment());
+    (void)std::exchange(*this, Fragment(group_of_));
     return true;
   }
   if (key.starts_with(kIndexedPrefix)) indexed_.erase(std::string(key));
   std::size_t at = *found;
   garbage_ += entry_at(slots_[at].offset).size();
-  if (entry_at(slots_[at].offset).expiry != 0) --expiring_;
+  count_out(entry_at(slots_[at].offset));
   --size_;
   for (; !slots_[at + 1].is_empty() && home(slots_[at + 1].hash) <= at; ++at)
     slots_[at] = slots_[at + 1];
@@ -120,6 +162,21 @@ std::vector<Entry> Fragment::with_prefix(std::string_view prefix) const {
       if (entry.key.starts_with(prefix)) entries.push_back(entry);
     });
   }
+  return entries;
+}
+
+std::vector<Entry> Fragment::in_groups(std::string_view prefix,
+                                       const std::vector<std::uint64_t>& omitted) const {
+  const auto is_wanted = [&](const EntryGroup& group) {
+    return group.prefix == prefix && !std::ranges::binary_search(omitted, group.label);
+  };
+  if (std::ranges::none_of(groups_, [&](const auto& item) { return is_wanted(item.first); }))
+    return {};
+  std::vector<Entry> entries = with_prefix(prefix);
+  std::erase_if(entries, [&](const Entry& entry) {
+    const auto group = group_of(entry);
+    return !group || !is_wanted(*group);
+  });
   return entries;
 }
 

@@ -2,6 +2,7 @@
 
 #include "goakt/base/export.h"
 #include "goakt/dmap/entry.h"
+#include "goakt/dmap/entry_group.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -29,6 +30,8 @@ class GOAKT_API Fragment {
   // and lists them every few seconds.
   static constexpr std::string_view kIndexedPrefix = "goaktd.";
 
+  explicit Fragment(GroupOf group_of = nullptr) : group_of_(group_of) {}
+
   // Number of entries, including expired ones.
   std::size_t size() const noexcept { return size_; }
 
@@ -36,6 +39,12 @@ class GOAKT_API Fragment {
 
   // Returns true if an entry has an expiry, which may have passed.
   bool has_expiring() const noexcept { return expiring_ != 0; }
+
+  // Returns the checksum of all entries, and that of the groups with a label. Neither reads
+  // entries.
+  std::uint64_t checksum() const noexcept { return checksum_; }
+
+  std::uint64_t checksum_of_label(std::uint64_t label) const noexcept;
 
   // The views are valid until the next change.
   std::optional<Entry> find(std::uint64_t hash, std::string_view key) const;
@@ -47,6 +56,8 @@ class GOAKT_API Fragment {
   // The same for what the owner has just written. Its renewal counts even if it expires earlier,
   // because the clock of the map may have gone back.
   bool replicate(std::uint64_t hash, const Entry& entry);
+  // Merges all entries of another fragment, which has the same kind of groups.
+  void absorb(Fragment other);
   // Returns true if the entry existed.
   bool erase(std::uint64_t hash, std::string_view key);
 
@@ -61,6 +72,10 @@ class GOAKT_API Fragment {
   // Returns the entries whose keys start with `prefix`, in any order. Reads all entries, unless the
   // prefix starts with kIndexedPrefix. The views are valid until the next change.
   std::vector<Entry> with_prefix(std::string_view prefix) const;
+  // The same for the entries of the groups that have this prefix and none of these labels, which
+  // are sorted. Reads no entry if there is no such group.
+  std::vector<Entry> in_groups(std::string_view prefix,
+                               const std::vector<std::uint64_t>& omitted) const;
 
   // Bytes of the entries, and those of removed and replaced ones.
   std::size_t used() const noexcept { return entries_.size() - garbage_; }
@@ -81,6 +96,16 @@ class GOAKT_API Fragment {
     bool is_empty() const noexcept { return offset == kEmpty; }
   };
 
+  struct GroupTotal {
+    std::size_t entries = 0;
+    std::uint64_t checksum = 0;
+  };
+
+  std::optional<EntryGroup> group_of(const Entry& entry) const;
+  // These update the totals for an entry that is being stored, and for one that is being removed.
+  void count_in(const Entry& entry);
+  void count_out(const Entry& entry);
+
   // Returns the slot in which the hash is unless others have displaced it.
   std::size_t home(std::uint64_t hash) const noexcept { return hash >> shift_; }
 
@@ -95,6 +120,7 @@ class GOAKT_API Fragment {
   // Reclaims the space of removed and replaced entries if there is enough.
   void compact();
 
+  GroupOf group_of_;
   std::string entries_;
   std::size_t garbage_ = 0;
   // Empty if there are no entries.
@@ -103,6 +129,9 @@ class GOAKT_API Fragment {
   int shift_ = 64;
   std::size_t size_ = 0;
   std::size_t expiring_ = 0;
+  std::uint64_t checksum_ = 0;
+  // Only the groups that have entries.
+  std::map<EntryGroup, GroupTotal> groups_;
   // The hashes of the keys with kIndexedPrefix.
   std::map<std::string, std::uint64_t, std::less<>> indexed_;
 };

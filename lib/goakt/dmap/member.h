@@ -63,9 +63,13 @@ struct MapStatus {
 //       reply of both: [1 if the condition was met, else 0; the encoded entry after that, or null]
 //   goaktd.renew MAP KEY PX milliseconds                   sets the expiry and keeps the version
 //       reply: 1, or 0 if there is no entry
-//   goaktd.list MAP PARTITION PREFIX [AFTER [OWNER]]       only keys that are greater than AFTER
+//   goaktd.list MAP PARTITION PREFIX [AFTER [OMITTED [OWNER]]]   only keys greater than AFTER
 //       reply: an array of encoded entries, ordered by key; if they have kListPageBytes or more,
-//       further ones may follow
+//       further ones may follow. Unless OMITTED is empty, it may be limited to the groups that have
+//       this PREFIX and none of these labels, each of which is 8 bytes in big-endian order.
+//   goaktd.checksum MAP PARTITION LABEL [OWNER]
+//       reply: the checksum of the groups with this label, as text; null if the owner knows no
+//       groups; the error INCOMPLETE while it collects the partition
 //
 // Members written in C++ also use these among each other:
 //
@@ -77,6 +81,12 @@ struct MapStatus {
 //   goaktd.epoch                 reply: the signature of the routing table, after the end of all
 //                                writes that have begun with an earlier one
 //   goaktd.maps PARTITION        reply: the names of maps with entries in this partition
+//   goaktd.compare MAP PARTITION PRIMARY|BACKUP READ|WRITE ENTRIES CHECKSUM
+//                                reply: null if the copy has this checksum, else the checksums of
+//                                its buckets (Selection). With WRITE, a member that cannot take the
+//                                differences now replies with an error.
+//   goaktd.fetch MAP PARTITION PRIMARY|BACKUP SELECTION CURSOR
+//                                reply: the next cursor, or 0; the encoded entries of one page
 //   goaktd.report COORDINATOR    reply: a LeftOverReport of the partitions that the member owns,
 //                                backs up or has entries of; 1 if it is about to leave, else 0
 //   goaktd.leave MEMBER          to the coordinator: the member should have no partitions

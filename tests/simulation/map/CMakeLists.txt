@@ -11,9 +11,6 @@ goakt_planted_fault(former-owners-ignored dmap/internal/collector.cc
   "informed_.contains(owner.id)" "true")
 goakt_planted_fault(complete-too-early dmap/internal/core.cc
   "had_all || !has_others(next.backups)" "true")
-# Only about one seed in a thousand reveals this fault, so the sweep begins shortly before one.
-goakt_planted_fault(removals-not-repeated dmap/internal/balancer.cc
-  "static_cast<std::size_t>(length->integer) <= count_entries(own)" "true" --from 2001)
 goakt_planted_fault(version-ignored dmap/internal/key_command.cc
   "(current != nullptr ? current->timestamp : 0) == command.version" "true")
 goakt_planted_fault(version-goes-back dmap/internal/key_command.cc
@@ -28,10 +25,14 @@ goakt_planted_fault(changed-entry-removed dmap/internal/balancer.cc
   "stored->timestamp != sent->timestamp" "false")
 goakt_planted_fault(own-entries-removed dmap/internal/balancer.cc
   "core_.owns(transfer.partition)" "false")
+goakt_planted_fault(removals-not-repeated dmap/internal/balancer.cc
+  "static_cast<std::size_t>(length->integer) <= count_entries(own)" "true")
 goakt_planted_fault(earlier-table-accepted dmap/member.cc
   "update != updates_" "false")
 
 goakt_planted_fault(backup-not-promoted dmap/internal/core.cc
-  "primary.merge(hash, entry)" "false")
+  "std::move(backup)" "Fragment()")
+goakt_planted_fault(differences-ignored dmap/internal/member_commands.cc
+  "arguments[6] == std::to_string(own.checksum())" "!arguments[6].empty()")
 
 goakt_fault_tests(map LINK faulty_dmap goakt_cluster_members)

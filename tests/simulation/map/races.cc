@@ -1,12 +1,16 @@
 #include "tests/simulation/map/races.h"
 
+#include "goakt/dmap/entry.h"
 #include "goakt/dmap/hash.h"
 #include "goakt/dmap/member.h"
 #include "goakt/dmap/routing_table.h"
 #include "tests/simulation/world.h"
 
 #include <chrono>
+#include <functional>
+#include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -17,12 +21,22 @@ namespace {
 
 namespace dmap = goakt::dmap;
 
+dmap::Reply bulk(std::string text) {
+  return {.kind = dmap::Reply::Kind::bulk, .text = std::move(text)};
+}
+
 // A member of a map with one partition, which it owns at first, and one entry. The other member is
 // the coordinator.
 class ScriptedMember final : public dmap::Peers {
  public:
   const dmap::MemberRecord other = dmap::MemberRecord::make("other:1", 2, "{}");
   const dmap::MemberRecord self = dmap::MemberRecord::make("self:1", 3, "{}");
+
+  // The replies of the other member, by command. Its copies are empty unless a test changes them.
+  std::map<std::string, dmap::Reply, std::less<>> replies{
+      {"goaktd.compare", bulk(std::string(8, '\0'))}};
+  // The keys that it was asked to remove.
+  std::set<std::string> removed;
 
   ScriptedMember() {
     member_.set_members({other});
@@ -46,7 +60,12 @@ class ScriptedMember final : public dmap::Peers {
       clock_.advance(std::chrono::milliseconds(50));
       member_.tick();
       for (auto& [bytes, done] : std::exchange(calls_, {})) {
-        if (bytes.find("movefragment") != std::string::npos)
+        dmap::Arguments words;
+        if (!dmap::parse_request(bytes, words)) throw Violation("protocol", bytes);
+        if (words[0] == "dm.delentry") removed.emplace(words[2]);
+        if (const auto scripted = replies.find(words[0]); scripted != replies.end())
+          done(scripted->second);
+        else if (bytes.find("movefragment") != std::string::npos)
           transfer_ = std::move(done);
         else if (bytes.find("getentry") != std::string::npos)
           done(goakt::fail(goakt::ErrorCode::request_timeout));
@@ -57,8 +76,9 @@ class ScriptedMember final : public dmap::Peers {
     return *reply;
   }
 
-  void send_table(std::vector<dmap::MemberRecord> owners, const dmap::MemberRecord& coordinator) {
-    table_ = dmap::RoutingTable{{{std::move(owners), {}}}}.encode(0, false);
+  void send_table(std::vector<dmap::MemberRecord> owners, const dmap::MemberRecord& coordinator,
+                  std::vector<dmap::MemberRecord> backups = {}) {
+    table_ = dmap::RoutingTable{{{std::move(owners), std::move(backups)}}}.encode(0, false);
     request({"internal.node.updaterouting", table_, std::to_string(coordinator.id)});
   }
 
@@ -73,9 +93,7 @@ class ScriptedMember final : public dmap::Peers {
 
  private:
   // The text is the reply to goaktd.epoch.
-  dmap::Reply ok() const {
-    return {.kind = dmap::Reply::Kind::bulk, .text = std::to_string(dmap::xxh64(table_))};
-  }
+  dmap::Reply ok() const { return bulk(std::to_string(dmap::xxh64(table_))); }
 
   goakt::FakeClock clock_;
   std::string table_;
@@ -111,6 +129,25 @@ void entry_changes_during_transfer() {
     throw Violation("entry", "an entry was removed although only its old value has been sent");
 }
 
+void backup_has_missed_a_removal() {
+  using Kind = dmap::Reply::Kind;
+  ScriptedMember one;
+  one.replies["internal.node.movefragment"] = bulk("OK");
+  one.replies["internal.node.lengthofpart"] = {.kind = Kind::integer, .integer = 0};
+  one.send_table({one.self}, one.other, {one.other});
+  one.request({"ping"});
+  // The backup is written again because it refuses an entry, and has one that the owner has not.
+  one.replies["dm.putentry"] = {.kind = Kind::error, .text = "ERR"};
+  one.replies["internal.node.lengthofpart"].integer = 2;
+  one.replies["goaktd.maps"] = {.kind = Kind::array, .items = {bulk("map")}};
+  one.replies["goaktd.fetch"] = {.kind = Kind::array,
+                                 .items = {bulk("0"), bulk(dmap::Entry{.key = "gone"}.encode())}};
+  one.request({"dm.put", "map", "key", "new"});
+  for (int step = 0; step < 20; ++step) one.request({"ping"});
+  if (one.removed != std::set<std::string>{"gone"})
+    throw Violation("place", "a backup keeps an entry that the owner has removed");
+}
+
 void table_waits_for_its_coordinator() {
   ScriptedMember one;
   const auto oldest = dmap::MemberRecord::make("oldest:1", 1, "{}");
@@ -128,6 +165,7 @@ void play_races() {
   former_owner_does_not_respond();
   partition_returns_during_transfer();
   entry_changes_during_transfer();
+  backup_has_missed_a_removal();
   table_waits_for_its_coordinator();
 }
 

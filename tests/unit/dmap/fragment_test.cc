@@ -4,8 +4,10 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <random>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -196,6 +198,43 @@ TEST_CASE("a fragment finds the current entries with a prefix, with and without 
   CHECK(fragment.with_prefix("goaktd.").size() == 2);
   CHECK(fragment.with_prefix("goaktd.nodes::").size() == 1);
   CHECK(fragment.with_prefix("").size() == 3);
+}
+
+TEST_CASE("the checksums of a fragment and of its groups depend only on its current entries") {
+  // The value is the label.
+  const GroupOf by_value = [](std::string_view key, std::string_view value) {
+    return key.starts_with("a") ? std::optional(EntryGroup{"a", value.size()}) : std::nullopt;
+  };
+  Fragment fragment(by_value), other(by_value);
+  fragment.put(1, entry_of("a1", "x"));
+  fragment.put(2, entry_of("a2", "x"));
+  fragment.put(3, entry_of("a3", "xxx"));
+  fragment.put(4, entry_of("b", "x"));
+  fragment.put(2, entry_of("a2", "xx", 2));
+  fragment.erase(3, "a3");
+  other.put(4, entry_of("b", "x"));
+  other.put(2, entry_of("a2", "xx", 2));
+  other.put(1, entry_of("a1", "x"));
+  CHECK(fragment.checksum() == other.checksum());
+  CHECK(fragment.checksum_of_label(1) == entry_of("a1", "x").checksum());
+  CHECK(fragment.checksum_of_label(3) == 0);
+  CHECK(fragment.in_groups("a", {1}) == std::vector{entry_of("a2", "xx", 2)});
+  CHECK(fragment.in_groups("a", {1, 2}).empty());
+
+  Entry changed = entry_of("b", "x");
+  SUBCASE("another value") {
+    changed.value = "y";
+  }
+  SUBCASE("another version") {
+    ++changed.timestamp;
+  }
+  SUBCASE("a renewal") {
+    ++changed.expiry;
+  }
+  other.put(4, changed);
+  CHECK(fragment.checksum() != other.checksum());
+  fragment.absorb(other);
+  CHECK(fragment.checksum() == other.checksum());
 }
 
 }  // namespace fragment_test

@@ -11,8 +11,15 @@ namespace goakt::dmap::internal {
 
 namespace {
 
-// The bytes of entries in one request, about.
-constexpr std::size_t kPackSize = std::size_t{1024} * 1024;
+// Before a new owner is asked again whether it has collected a partition.
+constexpr Duration kOwnerPollInterval = std::chrono::milliseconds(100);
+
+std::vector<std::string> maps_with_entries(const Partition::Maps& maps) {
+  std::vector<std::string> names;
+  for (const auto& [name, fragment] : maps)
+    if (!fragment.empty()) names.push_back(name);
+  return names;
+}
 
 }  // namespace
 
@@ -29,11 +36,13 @@ Task<> Balancer::run() {
   is_running_ = true;
   while (is_requested_) {
     is_requested_ = false;
+    waits_for_owner_ = false;
     if (!core_.is_ready()) break;
     const std::uint64_t signature = core_.signature;
     if (co_await balance() && core_.signature == signature) on_balanced_(signature);
   }
   next_ = core_.clock.now() + core_.config.balance_interval;
+  if (waits_for_owner_) next_ = std::min(next_, core_.clock.now() + kOwnerPollInterval);
   is_running_ = false;
 }
 
@@ -58,12 +67,8 @@ Task<bool> Balancer::balance() {
 Task<bool> Balancer::balance(std::size_t index) {
   if (core_.owns(index)) co_return co_await write_backups(index);
   Partition& partition = core_.partitions[index];
-  const auto table = core_.table;
-  const Route& route = table->routes[index];
   if (count_entries(partition.primary) > 0) {
-    Transfer primary{.partition = index, .removes = true};
-    primary.targets.push_back(route.owner());
-    if (!co_await send(std::move(primary))) co_return false;
+    if (!co_await give_away(index)) co_return false;
   }
   if (count_entries(partition.backup) == 0 || !collector_.has_go_members())
     partition.former_owners.clear();
@@ -71,6 +76,30 @@ Task<bool> Balancer::balance(std::size_t index) {
     co_return false;
   // Entries that have changed in the meantime go with the next transfer.
   co_return count_entries(partition.primary) == 0;
+}
+
+Task<bool> Balancer::give_away(std::size_t index) {
+  const MemberRecord owner = core_.route(index).owner();
+  const Partition::Maps& primary = core_.partitions[index].primary;
+  const std::vector<std::string> maps = maps_with_entries(primary);
+  for (const std::string& map : maps) {
+    const RemoteCopy target{owner, index, CopyKind::primary, map};
+    const auto differences = co_await collector_.compare(target, Purpose::give_away);
+    if (!differences) {
+      if (differences.error().is(ErrorCode::relocation_in_progress)) waits_for_owner_ = true;
+      co_return false;
+    }
+    Transfer transfer{.partition = index, .removes = true, .selection = *differences};
+    transfer.targets.push_back(owner);
+    FragmentPack equal{.partition = index, .map = map};
+    const Fragment& own = entries_of(primary, map);
+    own.scan(0, own.size(), [&](std::uint64_t hash, const Entry& entry) {
+      if (!transfer.selection.contains(hash)) equal.add(hash, entry);
+    });
+    remove_sent(transfer, equal);
+    if (!co_await send_map(transfer, map)) co_return false;
+  }
+  co_return true;
 }
 
 Task<bool> Balancer::send_backup(std::size_t index) {
@@ -99,21 +128,34 @@ Task<bool> Balancer::write_backups(std::size_t index) {
   if (!partition.needs_backup) co_return true;
   const auto table = core_.table;
   const Route& route = table->routes[index];
-  Transfer backup{.partition = index, .to = CopyKind::backup};
-  backup.targets = core_.holders(route, CopyKind::backup);
   // The others may return with old entries.
   if (!core_.are_alive(route.backups)) co_return false;
-  const std::vector<MemberRecord> backups = backup.targets;
   // Writes that fail while this is in progress set it again.
   partition.needs_backup = false;
-  bool is_done = co_await send(std::move(backup));
-  for (const MemberRecord& member : backups)
-    is_done = is_done && co_await erase_removed(index, member.name);
+  std::vector<Pending<bool>> writes;
+  for (const MemberRecord& member : core_.holders(route, CopyKind::backup))
+    writes.push_back(core_.scope->spawn(write_backup(index, member)));
+  bool is_done = true;
+  for (auto& write : writes) is_done = co_await write && is_done;
   if (!is_done) partition.needs_backup = true;
   co_return is_done;
 }
 
-Task<bool> Balancer::erase_removed(std::size_t index, std::string address) {
+Task<bool> Balancer::write_backup(std::size_t index, MemberRecord member) {
+  const std::vector<std::string> maps = maps_with_entries(core_.partitions[index].primary);
+  for (const std::string& map : maps) {
+    const RemoteCopy target{member, index, CopyKind::backup, map};
+    const auto differences = co_await collector_.compare(target, Purpose::back_up);
+    if (!differences) co_return false;
+    Transfer transfer{.partition = index, .to = CopyKind::backup, .selection = *differences};
+    transfer.targets.push_back(member);
+    if (!co_await send_map(transfer, map)) co_return false;
+  }
+  co_return co_await erase_removed(index, member);
+}
+
+Task<bool> Balancer::erase_removed(std::size_t index, MemberRecord member) {
+  const std::string& address = member.name;
   const auto length = co_await core_.ask_length(address, index, CopyKind::backup);
   if (!length || length->kind != Reply::Kind::integer) co_return false;
   const auto& own = core_.partitions[index].primary;
@@ -121,14 +163,12 @@ Task<bool> Balancer::erase_removed(std::size_t index, std::string address) {
   const auto maps = co_await collector_.maps(address, index);
   if (!maps) co_return false;
   for (const std::string& map : *maps) {
-    const auto keys = co_await collector_.keys(address, index, CopyKind::backup, map);
+    const RemoteCopy backup{member, index, CopyKind::backup, map};
+    const auto keys = co_await collector_.differing_keys(backup);
     if (!keys) co_return false;
     for (const std::string& key : *keys) {
       const std::uint64_t hash = hash_key(map, key);
-      const auto exists = [&] {
-        const auto fragment = own.find(map);
-        return fragment != own.end() && fragment->second.find(hash, key).has_value();
-      };
+      const auto exists = [&] { return entries_of(own, map).find(hash, key).has_value(); };
       if (exists()) continue;
       // A write may be in progress, which begins with the backups.
       const auto lock = co_await core_.key_locks.acquire(hash, Locks::Mode::exclusive);
@@ -143,31 +183,27 @@ Task<bool> Balancer::erase_removed(std::size_t index, std::string address) {
 
 Task<bool> Balancer::send(Transfer transfer) {
   if (transfer.targets.empty() && !transfer.removes) co_return true;
-  std::vector<std::string> maps;
-  for (const auto& [name, fragment] : core_.partitions[transfer.partition].copy(transfer.from))
-    if (!fragment.empty()) maps.push_back(name);
+  const auto maps = maps_with_entries(core_.partitions[transfer.partition].copy(transfer.from));
   for (const std::string& map : maps)
     if (!co_await send_map(transfer, map)) co_return false;
   co_return true;
 }
 
 Task<bool> Balancer::send_map(Transfer transfer, std::string map) {
+  if (transfer.selection.is_empty()) co_return true;
   std::uint64_t from = 0;
   do {
     const auto lock =
         co_await core_.transfer_locks.acquire(transfer.partition, Locks::Mode::exclusive);
     const auto& maps = core_.partitions[transfer.partition].copy(transfer.from);
-    const auto fragment = maps.find(map);
-    if (fragment == maps.end() || fragment->second.empty()) co_return true;
-
     FragmentPack pack;
     pack.partition = transfer.partition;
     pack.kind = transfer.to;
     pack.map = map;
-    const std::size_t entry_size = fragment->second.used() / fragment->second.size() + 1;
-    from = fragment->second.scan(
-        from, std::max<std::size_t>(kPackSize / entry_size, 1),
+    from = transfer.selection.scan_page(
+        entries_of(maps, map), from,
         [&](std::uint64_t hash, const Entry& entry) { pack.add(hash, entry); });
+    if (pack.offsets.empty()) continue;
 
     std::string request = encode_request({"internal.node.movefragment", pack.encode()});
     std::vector<Pending<Result<Reply>>> calls;
@@ -198,7 +234,7 @@ void Balancer::remove_sent(const Transfer& transfer, const FragmentPack& pack) {
     const auto stored = fragment.find(hash, sent->key);
     // An entry that has changed since goes with the next transfer.
     if (!stored || stored->timestamp != sent->timestamp) continue;
-    if (is_backup) partition.backup[pack.map].merge(hash, *stored);
+    if (is_backup) core_.fragment(partition.backup, pack.map).merge(hash, *stored);
     fragment.erase(hash, sent->key);
   }
 }
@@ -216,8 +252,8 @@ Task<> Balancer::hand_over(TimePoint limit) {
 
     std::vector<std::pair<std::size_t, Pending<bool>>> transfers;
     for (std::size_t i = 0; i < core_.partitions.size(); ++i) {
-      if (are_sent[i] || !core_.owns(i) || count_entries(core_.partitions[i].primary) == 0)
-        continue;
+      // This includes former partitions whose owners have not finished collecting them.
+      if (are_sent[i] || count_entries(core_.partitions[i].primary) == 0) continue;
       Transfer transfer{.partition = i};
       transfer.targets.push_back(others[ring.owner(i)]);
       transfers.emplace_back(i, core_.scope->spawn(send(std::move(transfer))));

@@ -3,6 +3,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/dmap/internal/collector.h"
 #include "goakt/dmap/internal/core.h"
+#include "goakt/dmap/internal/selection.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -14,6 +15,9 @@ namespace goakt::dmap::internal {
 
 // Moves entries to the members that should have them, again and again until all are in their
 // places, and then reports that to the coordinator.
+//
+// Between members written in C++, an entry travels once to each member that lacks it: the owner
+// collects a partition and passes it on to its backups, and each step compares the copies first.
 class Balancer {
  public:
   // `on_balanced` is called with the signature of each routing table for which there is nothing
@@ -37,20 +41,24 @@ class Balancer {
     std::vector<MemberRecord> targets = {};
     // Remove the entries here when all targets have them.
     bool removes = false;
+    Selection selection = Selection::all();
   };
 
   Task<> run();
   // Returns true if everything is in its place.
   Task<bool> balance();
   Task<bool> balance(std::size_t partition);
+  // Sends the owner what it lacks of the primary copy on this member, and removes that copy.
+  Task<bool> give_away(std::size_t partition);
   // Sends a backup to members written in Go, which do not collect backups from others, and removes
   // it if this member should have none. Otherwise it remains here until the coordinator removes
   // this member from the routing table, because all others have got what they need.
   Task<bool> send_backup(std::size_t partition);
   // Sends the entries of an own partition to its backups if these may lack some.
   Task<bool> write_backups(std::size_t partition);
+  Task<bool> write_backup(std::size_t partition, MemberRecord member);
   // Removes entries from a backup that were removed here while it did not respond.
-  Task<bool> erase_removed(std::size_t partition, std::string address);
+  Task<bool> erase_removed(std::size_t partition, MemberRecord member);
   // Returns false if a target did not accept all entries.
   Task<bool> send(Transfer transfer);
   Task<bool> send_map(Transfer transfer, std::string map);
@@ -61,6 +69,8 @@ class Balancer {
   const std::function<void(std::uint64_t)> on_balanced_;
   bool is_running_ = false;
   bool is_requested_ = false;
+  // In the current run, a new owner was still collecting a partition of this member.
+  bool waits_for_owner_ = false;
   TimePoint next_{};
 };
 

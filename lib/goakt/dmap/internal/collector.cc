@@ -13,10 +13,16 @@ namespace goakt::dmap::internal {
 
 namespace {
 
-// Entries that are requested at the same time.
+// Entries that are requested at the same time from a member written in Go.
 constexpr std::size_t kPage = 100;
+// More at once would keep the requests of clients waiting, and take memory for their replies.
+constexpr std::size_t kParallelPartitions = 4;
 // The map of GoAkt. Members written in Go have no other.
 constexpr std::string_view kGoAktMap = "goakt.dmap";
+
+std::string_view argument_for(CopyKind kind) {
+  return kind == CopyKind::primary ? "PRIMARY" : "BACKUP";
+}
 
 }  // namespace
 
@@ -105,7 +111,7 @@ Task<bool> Collector::load(std::string map, std::string key, std::uint64_t hash)
     if (reply && reply->kind == Reply::Kind::bulk) {
       const auto entry = Entry::decode(reply->text);
       if (entry && entry->key == key && core_.owns(index))
-        core_.partitions[index].primary[map].merge(hash, *entry);
+        core_.fragment(core_.partitions[index].primary, map).merge(hash, *entry);
     }
     const bool has_answered = reply && (!reply->is_error() || reply->is_error("KEYNOTFOUND"));
     copies += has_answered ? 1 : 0;
@@ -121,10 +127,13 @@ Task<bool> Collector::collect(std::size_t partition) {
   const auto table = core_.table;
   const Route& route = table->routes[partition];
   if (!co_await wait_for_owners(route)) co_return false;
+  if (core_.table != table) co_return false;
+  // What this member has as a backup need not be sent.
+  core_.promote(partition);
   for (const CopyKind kind : {CopyKind::primary, CopyKind::backup}) {
     const auto holders = core_.holders(route, kind);
     for (const MemberRecord& member : holders)
-      if (!co_await collect_from(member.name, partition, kind)) co_return false;
+      if (!co_await collect_from(member, partition, kind)) co_return false;
   }
   if (core_.table != table) co_return false;
   core_.promote(partition);
@@ -133,19 +142,113 @@ Task<bool> Collector::collect(std::size_t partition) {
   co_return true;
 }
 
-Task<bool> Collector::collect_from(std::string address, std::size_t partition, CopyKind kind) {
-  const auto length = co_await core_.ask_length(address, partition, kind);
+Task<bool> Collector::collect_from(MemberRecord member, std::size_t partition, CopyKind kind) {
+  const auto length = co_await core_.ask_length(member.name, partition, kind);
   if (!length || length->kind != Reply::Kind::integer) co_return false;
   if (length->integer == 0) co_return true;
-  const auto names = co_await maps(address, partition);
+  const auto names = co_await maps(member.name, partition);
   if (!names) co_return false;
-  for (const std::string& map : *names)
-    if (!co_await collect_map(address, partition, kind, map)) co_return false;
+  const bool is_go = !co_await is_native(member);
+  for (const std::string& map : *names) {
+    const RemoteCopy source{member, partition, kind, map};
+    auto collected = is_go ? collect_map_of_go_member(source) : collect_map(source);
+    if (!co_await collected) co_return false;
+  }
   co_return true;
 }
 
-Task<bool> Collector::collect_map(std::string address, std::size_t partition, CopyKind kind,
-                                  std::string map) {
+void Collector::merge(const RemoteCopy& source, const Entry& entry) {
+  const std::uint64_t hash = hash_key(source.map, entry.key);
+  if (hash % core_.config.partitions == source.partition)
+    core_.fragment(core_.partitions[source.partition].primary, source.map).merge(hash, entry);
+}
+
+Task<bool> Collector::collect_map(RemoteCopy source) {
+  const auto table = core_.table;
+  const auto reader =
+      co_await readers_.acquire(source.partition % kParallelPartitions, Locks::Mode::exclusive);
+  if (core_.table != table) co_return false;
+  const auto selection = co_await compare(source, Purpose::read);
+  if (!selection) co_return false;
+  if (selection->is_empty()) co_return true;
+  const std::function<void(const Entry&)> keep = [&](const Entry& entry) { merge(source, entry); };
+  std::optional<std::uint64_t> from = 0;
+  do {
+    // An entry that is removed now must not return.
+    const auto lock =
+        co_await core_.transfer_locks.acquire(source.partition, Locks::Mode::exclusive);
+    // The next owner may have removed entries here that others still have.
+    if (!core_.owns(source.partition)) co_return false;
+    from = co_await fetch(source, *selection, *from, keep);
+  } while (from && *from != 0);
+  co_return from.has_value();
+}
+
+Task<Result<Selection>> Collector::compare(RemoteCopy other, Purpose purpose) {
+  if (!co_await is_native(other.member)) co_return Selection::all();
+  const Partition::Maps& own = core_.partitions[other.partition].primary;
+  const std::string partition = std::to_string(other.partition);
+  const std::string size = std::to_string(entries_of(own, other.map).size());
+  // A reply that only confirms the checksum says nothing about the entries that arrive meanwhile.
+  std::string checksum;
+  if (purpose != Purpose::give_away)
+    checksum = std::to_string(entries_of(own, other.map).checksum());
+  const std::string_view intent = purpose == Purpose::read ? "READ" : "WRITE";
+  const auto reply = co_await core_.ask(other.member.name, "goaktd.compare", other.map, partition,
+                                        argument_for(other.kind), intent, size, checksum);
+  if (!reply) co_return fail(reply.error().code());
+  if (reply->is_error(kIncomplete)) co_return fail(ErrorCode::relocation_in_progress);
+  if (reply->kind == Reply::Kind::null && !checksum.empty()) co_return Selection::none();
+  if (reply->kind != Reply::Kind::bulk) co_return fail(ErrorCode::invalid_response);
+  auto selection = Selection::of_differences(entries_of(own, other.map), reply->text);
+  if (!selection) co_return fail(ErrorCode::invalid_response);
+  co_return *std::move(selection);
+}
+
+Task<std::optional<std::uint64_t>> Collector::fetch(
+    const RemoteCopy& source, const Selection& selection, std::uint64_t from,
+    const std::function<void(const Entry&)>& visit) {
+  const std::string partition = std::to_string(source.partition);
+  const std::string cursor = std::to_string(from);
+  std::string request = encode_request({"goaktd.fetch", source.map, partition,
+                                        argument_for(source.kind), selection.encode(), cursor});
+  const auto reply =
+      co_await core_.call(source.member.name, std::move(request), core_.config.move_timeout);
+  if (!reply || reply->items.size() != 2) co_return std::nullopt;
+  const auto next = parse_number<std::uint64_t>(reply->items[0].text, "ParseUint");
+  if (!next || (*next != 0 && *next <= from)) co_return std::nullopt;  // Would never end.
+  for (std::string_view rest = reply->items[1].text; !rest.empty();) {
+    const auto entry = Entry::decode_first(rest);
+    if (!entry) co_return std::nullopt;
+    visit(*entry);
+    rest.remove_prefix(entry->size());
+  }
+  co_return *next;
+}
+
+Task<Collector::Names> Collector::differing_keys(RemoteCopy other) {
+  if (!co_await is_native(other.member))
+    co_return co_await keys(other.member.name, other.partition, other.kind, other.map);
+  const auto selection = co_await compare(other, Purpose::read);
+  if (!selection) co_return std::nullopt;
+  std::vector<std::string> found;
+  if (selection->is_empty()) co_return found;
+  const std::function<void(const Entry&)> note = [&](const Entry& entry) {
+    found.emplace_back(entry.key);
+  };
+  std::optional<std::uint64_t> from = 0;
+  do {
+    from = co_await fetch(other, *selection, *from, note);
+  } while (from && *from != 0);
+  if (!from) co_return std::nullopt;
+  co_return found;
+}
+
+Task<bool> Collector::collect_map_of_go_member(RemoteCopy source) {
+  const std::string& address = source.member.name;
+  const std::string& map = source.map;
+  const std::size_t partition = source.partition;
+  const CopyKind kind = source.kind;
   const auto all = co_await keys(address, partition, kind, map);
   if (!all) co_return false;
   for (std::size_t first = 0; first < all->size(); first += kPage) {
@@ -164,11 +267,7 @@ Task<bool> Collector::collect_map(std::string address, std::size_t partition, Co
       // The entry may have been removed or have expired since.
       has_failed = has_failed || !reply;
       if (!reply || reply->kind != Reply::Kind::bulk) continue;
-      const auto entry = Entry::decode(reply->text);
-      if (!entry) continue;
-      const std::uint64_t hash = hash_key(map, entry->key);
-      if (hash % core_.config.partitions == partition)
-        core_.partitions[partition].primary[map].merge(hash, *entry);
+      if (const auto entry = Entry::decode(reply->text)) merge(source, *entry);
     }
     if (has_failed) co_return false;
   }

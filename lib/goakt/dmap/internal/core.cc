@@ -24,6 +24,12 @@ std::size_t count_entries(const Partition::Maps& maps) {
   return count;
 }
 
+const Fragment& entries_of(const Partition::Maps& maps, std::string_view map) {
+  static const Fragment kNoEntries;
+  const auto found = maps.find(map);
+  return found == maps.end() ? kNoEntries : found->second;
+}
+
 Core::Core(const Config& map_config, MemberRecord record, Peers& connections, Clock& time)
     : config(map_config),
       self(std::move(record)),
@@ -114,13 +120,16 @@ bool Core::has_room(const Partition::Maps& copy, std::string_view map, std::uint
   return !at_limit(Limit::map_size, !may_use_reserve || used >= kReserveFactor * part);
 }
 
+Fragment& Core::fragment(Partition::Maps& maps, std::string_view map) const {
+  const auto found = maps.find(map);
+  if (found != maps.end()) return found->second;
+  return maps.try_emplace(std::string(map), config.group_of).first->second;
+}
+
 void Core::promote(std::size_t partition) {
   Partition& promoted = partitions[partition];
-  for (auto& [name, fragment] : promoted.backup) {
-    Fragment& primary = promoted.primary[name];
-    fragment.scan(0, fragment.size(),
-                  [&](std::uint64_t hash, const Entry& entry) { primary.merge(hash, entry); });
-  }
+  for (auto& [name, backup] : promoted.backup)
+    fragment(promoted.primary, name).absorb(std::move(backup));
   promoted.backup.clear();
 }
 

@@ -48,6 +48,9 @@ struct Partition {
 
 std::size_t count_entries(const Partition::Maps& maps);
 
+// Returns the entries of a map, of which there may be none.
+const Fragment& entries_of(const Partition::Maps& maps, std::string_view map);
+
 // A client writes through the owner of a partition; a member sends copies.
 enum class Writer : std::uint8_t { client, member };
 
@@ -101,6 +104,9 @@ class Core {
   // that another member has accepted. An entry that takes no more space always fits.
   bool has_room(const Partition::Maps& copy, std::string_view map, std::uint64_t hash,
                 const Entry& entry, Writer writer) const;
+
+  // Returns the entries of a map for a change. Only this function adds a map.
+  Fragment& fragment(Partition::Maps& maps, std::string_view map) const;
 
   // Merges the backup into the primary copy, because this member owns the partition now. Earlier
   // owners must not write any more: they still consider the backup as one.

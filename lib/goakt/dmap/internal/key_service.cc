@@ -67,11 +67,10 @@ std::string_view KeyService::refusal_of(const KeyCommand& command, std::uint64_t
 
 void KeyService::apply(const KeyCommand& command, std::uint64_t hash, const Change& change) {
   auto& maps = core_.partitions[hash % core_.config.partitions].primary;
-  auto map = maps.find(command.map);
   if (change.kind == Change::Kind::store) {
-    if (map == maps.end()) map = maps.try_emplace(std::string(command.map)).first;
-    map->second.put(hash, change.entry);
-  } else if (change.kind == Change::Kind::erase && map != maps.end()) {
+    core_.fragment(maps, command.map).put(hash, change.entry);
+  } else if (const auto map = maps.find(command.map);
+             change.kind == Change::Kind::erase && map != maps.end()) {
     map->second.erase(hash, command.key);
   }
 }

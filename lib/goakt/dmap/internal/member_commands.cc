@@ -2,8 +2,10 @@
 
 #include "goakt/base/text.h"
 #include "goakt/dmap/hash.h"
+#include "goakt/dmap/internal/format.h"
 #include "goakt/dmap/internal/member_stats.h"
 #include "goakt/dmap/internal/replies.h"
+#include "goakt/dmap/internal/selection.h"
 #include "goakt/dmap/member.h"
 
 #include <algorithm>
@@ -26,6 +28,20 @@ constexpr std::size_t kMaxPage = 10'000;
 // The argument AFTER of goaktd.list.
 std::string_view list_cursor(const Arguments& arguments) {
   return arguments.size() > 4 ? arguments[4] : std::string_view();
+}
+
+// The argument OMITTED of goaktd.list.
+std::string_view omitted_labels(const Arguments& arguments) {
+  return arguments.size() > 5 ? arguments[5] : std::string_view();
+}
+
+// Returns them sorted.
+std::vector<std::uint64_t> decode_labels(std::string_view bytes) {
+  std::vector<std::uint64_t> labels;
+  for (; bytes.size() >= sizeof(std::uint64_t); bytes.remove_prefix(sizeof(std::uint64_t)))
+    labels.push_back(load_big_endian<std::uint64_t>(bytes.data()));
+  std::ranges::sort(labels);
+  return labels;
 }
 
 bool is_listed(std::string_view key, const Arguments& arguments) {
@@ -98,6 +114,8 @@ const MemberCommands::Command MemberCommands::kCommands[] = {
     {"pubsub", 2, kAny, &MemberCommands::pubsub},
     {"stats", 1, kAny, &MemberCommands::stats},
     {"goaktd.maps", 2, kAny, &MemberCommands::maps},
+    {"goaktd.compare", 7, 7, &MemberCommands::compare},
+    {"goaktd.fetch", 6, 6, &MemberCommands::fetch},
     {"goaktd.report", 2, kAny, &MemberCommands::report},
     {"goaktd.leave", 2, kAny, &MemberCommands::leave},
 };
@@ -119,10 +137,10 @@ bool MemberCommands::try_execute(const Arguments& arguments, std::string& reply)
 
 Task<std::string> MemberCommands::execute(const Arguments& arguments) {
   const std::string name = lower_case(arguments[0]);
-  const std::size_t least = name == "dm.delentry" || name == "publish" ? 3
-                            : name == "dm.destroy"                     ? 2
-                            : name == "goaktd.list"                    ? 4
-                                                                       : 1;
+  const std::size_t least = name == "dm.delentry" || name == "publish"           ? 3
+                            : name == "dm.destroy"                               ? 2
+                            : name == "goaktd.list" || name == "goaktd.checksum" ? 4
+                                                                                 : 1;
   Result<std::string> reply = reply_error("ERR unknown command '" + name + "'");
   if (arguments.size() < least)
     reply = wrong_arguments(arguments);
@@ -134,6 +152,8 @@ Task<std::string> MemberCommands::execute(const Arguments& arguments) {
     reply = co_await destroy(arguments);
   else if (name == "goaktd.epoch")
     reply = co_await epoch();
+  else if (name == "goaktd.checksum")
+    reply = co_await checksum(arguments);
   else if (name == "goaktd.list")
     reply = co_await list(arguments);
   if (reply) co_return std::move(*reply);
@@ -288,7 +308,7 @@ Status MemberCommands::put_entry(const Arguments& arguments, std::string& reply)
   if (!core_.owns(index) || !partition.is_complete) {
     if (!core_.has_room(partition.backup, arguments[1], hash, *entry, Writer::member))
       return reply_error(std::string(kMapFull));
-    partition.backup[std::string(arguments[1])].replicate(hash, *entry);
+    core_.fragment(partition.backup, arguments[1]).replicate(hash, *entry);
   }
   append_simple(reply, "OK");
   return {};
@@ -337,7 +357,8 @@ Status MemberCommands::move_fragment(const Arguments& arguments, std::string& re
     // The sender keeps its entries, and tries again.
     if (!core_.has_room(copy, pack.map, hash, *entry, Writer::member))
       return reply_error(std::string(kMapFull));
-    if (copy[pack.map].merge(hash, *entry) && is_primary) partition.needs_backup = true;
+    if (core_.fragment(copy, pack.map).merge(hash, *entry) && is_primary)
+      partition.needs_backup = true;
   }
   append_simple(reply, "OK");
   return {};
@@ -356,6 +377,49 @@ Status MemberCommands::maps(const Arguments& arguments, std::string& reply) {
     for (const auto& [name, fragment] : *copy) names.insert(name);
   append_array(reply, names.size());
   for (const std::string_view name : names) append_bulk(reply, name);
+  return {};
+}
+
+Status MemberCommands::compare(const Arguments& arguments, std::string& reply) {
+  const std::string_view map = arguments[1];
+  GOAKT_TRY(const std::size_t index, parse_partition(arguments[2]));
+  const CopyKind kind = copy_kind(arguments[3] == "BACKUP");
+  GOAKT_TRY(const auto size, parse_number<std::size_t>(arguments[5], "ParseUint"));
+  Partition& partition = core_.partitions[index];
+  if (arguments[4] == "WRITE") {
+    // The same entries are on their way here, because this member is reading them.
+    if (kind == CopyKind::primary && !(core_.owns(index) && partition.is_complete))
+      return reply_error(std::string(kIncomplete));
+    if (!core_.is_holder(index, kind)) return not_holder(index, kind);
+    // A former owner that stays as a backup has the entries, also before it has given them away.
+    const Fragment& primary = entries_of(partition.primary, map);
+    if (!primary.empty() && core_.is_backup(core_.route(index), core_.self))
+      core_.fragment(partition.backup, map).absorb(primary);
+  }
+  const Fragment& own = entries_of(partition.copy(kind), map);
+  if (arguments[6] == std::to_string(own.checksum()))
+    append_null(reply);
+  else
+    append_bulk(reply, bucket_checksums(own, size));
+  return {};
+}
+
+Status MemberCommands::fetch(const Arguments& arguments, std::string& reply) {
+  GOAKT_TRY(const std::size_t index, parse_partition(arguments[2]));
+  const auto& maps = core_.partitions[index].copy(copy_kind(arguments[3] == "BACKUP"));
+  const auto selection = Selection::decode(arguments[4]);
+  if (!selection) return reply_error("ERR syntax error");
+  GOAKT_TRY(const auto cursor, parse_number<std::uint64_t>(arguments[5], "ParseUint"));
+  const WallTime now = core_.map_clock.wall();
+  std::string entries;
+  const std::uint64_t next = selection->scan_page(entries_of(maps, arguments[1]), cursor,
+                                                  [&](std::uint64_t, const Entry& entry) {
+                                                    if (!entry.is_expired(now))
+                                                      entry.append_to(entries);
+                                                  });
+  append_array(reply, 2);
+  append_bulk(reply, std::to_string(next));
+  append_bulk(reply, entries);
   return {};
 }
 
@@ -435,6 +499,34 @@ Task<Result<std::string>> MemberCommands::epoch() {
   co_return reply;
 }
 
+Task<Result<std::string>> MemberCommands::checksum(const Arguments& arguments) {
+  GOAKT_CO_TRY(const std::size_t index, parse_partition(arguments[2]));
+  GOAKT_CO_TRY(const auto label, parse_number<std::uint64_t>(arguments[3], "ParseUint"));
+  GOAKT_CO_TRY(const bool is_for_owner, parse_flag(arguments, 4, "OWNER"));
+  std::string reply;
+  if (core_.owns(index)) {
+    const Partition& partition = core_.partitions[index];
+    if (!partition.is_complete) co_return reply_error(std::string(kIncomplete));
+    const auto sum = entries_of(partition.primary, arguments[1]).checksum_of_label(label);
+    if (core_.config.group_of == nullptr)
+      append_null(reply);
+    else
+      append_bulk(reply, std::to_string(sum));
+    co_return reply;
+  }
+  if (is_for_owner) co_return reply_error(std::string(kNotOwner));
+  const MemberRecord owner = core_.route(index).owner();
+  if (!co_await collector_.is_native(owner)) {
+    append_null(reply);
+    co_return reply;
+  }
+  const auto answer = co_await core_.ask(owner.name, "goaktd.checksum", arguments[1], arguments[2],
+                                         arguments[3], "OWNER");
+  if (!answer) co_return reply_error("OPERATIONTIMEOUT operation timeout");
+  append_reply(reply, *answer);
+  co_return reply;
+}
+
 Task<Result<std::string>> MemberCommands::list_of_go_member(std::string address,
                                                             std::size_t partition,
                                                             const Arguments& arguments) {
@@ -458,7 +550,7 @@ Task<Result<std::string>> MemberCommands::list_of_go_member(std::string address,
 Task<Result<std::string>> MemberCommands::list(const Arguments& arguments) {
   const auto partition = parse_partition(arguments[2]);
   if (!partition) co_return unexpected(partition.error().clone());
-  const auto is_for_owner = parse_flag(arguments, 5, "OWNER");
+  const auto is_for_owner = parse_flag(arguments, 6, "OWNER");
   if (!is_for_owner) co_return unexpected(is_for_owner.error().clone());
   const TimePoint limit = core_.clock.now() + core_.config.bootstrap_timeout;
   do {
@@ -479,8 +571,9 @@ Task<Result<std::string>> MemberCommands::list_of_owner(std::size_t partition,
   const MemberRecord owner = core_.route(partition).owner();
   if (!co_await collector_.is_native(owner))
     co_return co_await list_of_go_member(owner.name, partition, arguments);
-  const auto reply = co_await core_.ask(owner.name, "goaktd.list", arguments[1], arguments[2],
-                                        arguments[3], list_cursor(arguments), "OWNER");
+  const auto reply =
+      co_await core_.ask(owner.name, "goaktd.list", arguments[1], arguments[2], arguments[3],
+                         list_cursor(arguments), omitted_labels(arguments), "OWNER");
   if (!reply) co_return reply_error("OPERATIONTIMEOUT operation timeout");
   std::string bytes;
   if (!reply->is_error(kNotOwner)) append_reply(bytes, *reply);
@@ -496,15 +589,15 @@ Task<Result<std::string>> MemberCommands::list_as_owner(std::size_t partition,
     if (!is_collected && core_.table == table)
       co_return reply_error("READQUORUM read quorum cannot be reached");
   }
-  std::vector<Entry> entries;
-  const auto& maps = core_.partitions[partition].primary;
-  if (const auto map = maps.find(arguments[1]); map != maps.end()) {
-    const WallTime now = core_.map_clock.wall();
-    entries = map->second.with_prefix(arguments[3]);
-    std::erase_if(entries, [&](const Entry& entry) {
-      return !is_listed(entry.key, arguments) || entry.is_expired(now);
-    });
-  }
+  const Fragment& own = entries_of(core_.partitions[partition].primary, arguments[1]);
+  const auto omitted = decode_labels(omitted_labels(arguments));
+  std::vector<Entry> entries = omitted.empty() || core_.config.group_of == nullptr
+                                   ? own.with_prefix(arguments[3])
+                                   : own.in_groups(arguments[3], omitted);
+  const WallTime now = core_.map_clock.wall();
+  std::erase_if(entries, [&](const Entry& entry) {
+    return !is_listed(entry.key, arguments) || entry.is_expired(now);
+  });
   std::ranges::sort(entries, {}, &Entry::key);
   ListPage page;
   for (const Entry& entry : entries)

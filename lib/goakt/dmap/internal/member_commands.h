@@ -49,6 +49,8 @@ class MemberCommands {
   Status move_fragment(const Arguments& arguments, std::string& reply);
   Status stats(const Arguments& arguments, std::string& reply);
   Status maps(const Arguments& arguments, std::string& reply);
+  Status compare(const Arguments& arguments, std::string& reply);
+  Status fetch(const Arguments& arguments, std::string& reply);
   Status report(const Arguments& arguments, std::string& reply);
   Status leave(const Arguments& arguments, std::string& reply);
 
@@ -56,6 +58,7 @@ class MemberCommands {
   Task<Result<std::string>> publish(const Arguments& arguments);
   Task<Result<std::string>> destroy(const Arguments& arguments);
   Task<Result<std::string>> epoch();
+  Task<Result<std::string>> checksum(const Arguments& arguments);
   Task<Result<std::string>> list(const Arguments& arguments);
   // These return nothing if another member owns the partition now.
   Task<Result<std::string>> list_as_owner(std::size_t partition, const Arguments& arguments);

@@ -15,6 +15,9 @@ namespace goakt::dmap::internal {
 // The reply of a member that does not own the partition, to a command for the owner only.
 inline constexpr std::string_view kNotOwner = "NOTOWNER another member owns the partition";
 
+// The reply of a member that does not have all entries of a partition, or does not own it, yet.
+inline constexpr std::string_view kIncomplete = "INCOMPLETE the partition is being collected";
+
 // The reply of the coordinator to a member that wants to leave, if all others do, too.
 inline constexpr std::string_view kNoSuccessor = "NOSUCCESSOR all members are about to leave";
 

@@ -110,6 +110,8 @@ const SocketPeers::RequestKind SocketPeers::kRequestKinds[] = {
     {"internal.node.updaterouting", tables},
     {"goaktd.report", tables},
     {"internal.", transfers},
+    {"goaktd.compare", transfers},
+    {"goaktd.fetch", transfers},
     {"dm.getentry", copies},
     {"dm.putentry", copies},
     {"dm.scan", copies},
