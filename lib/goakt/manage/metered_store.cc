@@ -63,6 +63,15 @@ void MeteredStore::list(std::string prefix, Callback<std::vector<cluster::StoreE
   store_->list(std::move(prefix), metered(kList, std::move(done)));
 }
 
+void MeteredStore::scan(cluster::StoreScan request, Callback<cluster::StorePage> done) {
+  store_->scan(std::move(request), metered(kList, std::move(done)));
+}
+
+void MeteredStore::checksum(std::size_t partition, cluster::OwnerLabel owner,
+                            Callback<std::optional<std::uint64_t>> done) {
+  store_->checksum(partition, owner, std::move(done));
+}
+
 void MeteredStore::increment(std::string key, Callback<std::uint64_t> done) {
   store_->increment(std::move(key), metered(kWrite, std::move(done)));
 }

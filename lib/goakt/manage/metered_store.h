@@ -6,6 +6,7 @@
 #include "goakt/observe/exposition.h"
 
 #include <array>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -49,6 +50,13 @@ class GOAKT_API MeteredStore final : public cluster::Store {
               Callback<cluster::StoreWrite> done) override;
   void renew(std::string key, Callback<bool> done) override;
   void list(std::string prefix, Callback<std::vector<cluster::StoreEntry>> done) override;
+  void scan(cluster::StoreScan request, Callback<cluster::StorePage> done) override;
+
+  cluster::Partitioning partitioning() const override { return store_->partitioning(); }
+
+  // This is not counted, because it fails regularly while partitions move.
+  void checksum(std::size_t partition, cluster::OwnerLabel owner,
+                Callback<std::optional<std::uint64_t>> done) override;
   void increment(std::string key, Callback<std::uint64_t> done) override;
   std::unique_ptr<cluster::StoreWatch> watch(
       std::string prefix, cluster::WatchedChanges changes,

@@ -24,7 +24,6 @@
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
-#include "goakt/cluster/store/io/map_store.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/cluster/topics/remote_topics.h"
 #include "goakt/node/internal/clustering.h"
@@ -421,13 +420,7 @@ cluster::ClusterParts ClusterServices::parts() const {
 void ClusterServices::start_placement() {
   if (!directory_) return placer_->open({environment_.members, environment_.client});
   grains_->open(parts());
-  cluster::Partitioning partitioning;
-  if (environment_.resolver) {
-    const auto count = static_cast<std::size_t>(settings_.number("cluster.partition-count"));
-    partitioning = {count, std::bind_front(&cluster::partition_of_key, count)};
-  }
-  relocator_ = std::make_unique<cluster::RelocationService>(system_, environment_.bulk, parts(),
-                                                            std::move(partitioning));
+  relocator_ = std::make_unique<cluster::RelocationService>(system_, environment_.bulk, parts());
   environment_.members->on_change([this] { relocator_->wake(); });
   placer_->open(parts());
   balancer_ = std::make_unique<cluster::GrainBalancer>(

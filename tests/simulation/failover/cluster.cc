@@ -53,6 +53,7 @@ Cluster::Cluster(std::uint64_t seed, bool has_moves)
   // With the map, a firewall that rejects defeats the resolver.
   world.cuts_refuse = options_.uses_etcd && seed % 8 == 0;
   workload.ledger.uses_map = !options_.uses_etcd;
+  options_.map.group_of = &cluster::group_of_record;
   options_.map.partitions = 3 + random.below(5);
   options_.split_brain.strategy.kind = static_cast<Strategy>(random.below(5) % 4);
   // With the longer timeout, gossip reports a failure before the failed member has paused.

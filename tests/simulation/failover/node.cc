@@ -233,11 +233,7 @@ void Node::start_relocator() {
   options.view = [this] { return view(); };
   options.rules = [] { return std::make_shared<const cluster::PlacementRules>(); };
   options.trusts_gossip = !options_.uses_etcd;
-  if (!options_.uses_etcd) {
-    const std::size_t count = options_.map.partitions;
-    options.partitioning = {count, std::bind_front(&cluster::partition_of_key, count)};
-    options.singletons = runtime_.singletons();
-  }
+  if (!options_.uses_etcd) options.singletons = runtime_.singletons();
   options.on_partitions_lost = [this](std::size_t lost) {
     log("finds that " + std::to_string(lost) + " partitions are lost");
   };

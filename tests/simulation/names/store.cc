@@ -87,8 +87,10 @@ class StoreClient::Requests final : public etcd::Api {
     client_.call(std::move(done), [key](EtcdModel& store, bool) { return store.get(key); });
   }
 
-  void list(std::string prefix, goakt::Callback<std::vector<etcd::KeyValue>> done) override {
-    client_.call(std::move(done), [prefix](EtcdModel& store, bool) { return store.list(prefix); });
+  void list_after(std::string prefix, std::string after, std::size_t count,
+                  goakt::Callback<std::vector<etcd::KeyValue>> done) override {
+    client_.call(std::move(done),
+                 [=](EtcdModel& store, bool) { return store.list(prefix, after, count); });
   }
 
   void commit(etcd::Transaction transaction,

@@ -6,10 +6,13 @@
 #include "goakt/base/result.h"
 
 #include <chrono>
+#include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 namespace goakt::etcd {
@@ -49,8 +52,16 @@ class GOAKT_API Api {
   virtual ~Api() = default;
 
   virtual void get(std::string key, Callback<std::optional<KeyValue>> done) = 0;
+
   // Returns all keys that start with `prefix`, in order, as they were at one moment.
-  virtual void list(std::string prefix, Callback<std::vector<KeyValue>> done) = 0;
+  void list(std::string prefix, Callback<std::vector<KeyValue>> done) {
+    list_after(std::move(prefix), {}, SIZE_MAX, std::move(done));
+  }
+
+  // The same for the first `count` of them that are greater than `after`, which is empty or starts
+  // with `prefix`.
+  virtual void list_after(std::string prefix, std::string after, std::size_t count,
+                          Callback<std::vector<KeyValue>> done) = 0;
   virtual void commit(Transaction transaction, Callback<TransactionResult> done) = 0;
 
   // Creates a lease. etcd may extend the time.

@@ -176,19 +176,23 @@ std::size_t next_page_size(const std::vector<KeyValue>& page, std::size_t max_si
   return std::clamp<std::size_t>(kPageBytes * page.size() / bytes, 1, max_size);
 }
 
-Result<std::vector<KeyValue>> read_all(Gateway& gateway, const std::string& prefix,
-                                       TimePoint limit) {
+Result<std::vector<KeyValue>> read_range(Gateway& gateway, const std::string& prefix,
+                                         const std::string& after, std::size_t count,
+                                         TimePoint limit) {
   std::vector<KeyValue> entries;
   Revision revision = 0;
   std::size_t size = kFirstPageSize;
   std::size_t max_size = kMaxPageSize;
-  for (std::string start;;) {
+  for (;;) {
+    // The smallest key that is greater than the last one.
+    const std::string& last = entries.empty() ? after : entries.back().key;
+    const std::string start = last.empty() ? last : last + '\0';
+    size = std::min(size, count - entries.size());
     const auto body = gateway.post(
         "/v3/kv/range", encode_page(prefix, start, revision, static_cast<int>(size)), limit);
     if (!body && is_compacted(body.error()) && SystemClock::instance().now() < limit) {
       entries.clear();
       revision = 0;
-      start.clear();
       continue;
     }
     // Large entries may follow small ones, so that the page cannot be read in time.
@@ -200,10 +204,8 @@ Result<std::vector<KeyValue>> read_all(Gateway& gateway, const std::string& pref
     GOAKT_TRY(Page page, decode_page(*body));
     size = next_page_size(page.entries, max_size);
     std::move(page.entries.begin(), page.entries.end(), std::back_inserter(entries));
-    if (!page.more || entries.empty()) return entries;
+    if (!page.more || entries.empty() || entries.size() >= count) return entries;
     if (revision == 0) revision = page.revision;
-    // The smallest key that is greater than the last one.
-    start = entries.back().key + '\0';
   }
 }
 
@@ -272,11 +274,12 @@ void Client::get(std::string key, Callback<std::optional<KeyValue>> done) {
   impl_->reads.add({impl_->limit(), std::move(key), std::move(done)});
 }
 
-void Client::list(std::string prefix, Callback<std::vector<KeyValue>> done) {
+void Client::list_after(std::string prefix, std::string after, std::size_t count,
+                        Callback<std::vector<KeyValue>> done) {
   const TimePoint limit = impl_->limit();
   impl_->lists.add({limit, [=](Result<Gateway*> gateway) {
                       if (!gateway) return done(unexpected(std::move(gateway).error()));
-                      done(read_all(**gateway, prefix, limit));
+                      done(read_range(**gateway, prefix, after, count, limit));
                     }});
 }
 

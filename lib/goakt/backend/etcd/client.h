@@ -31,7 +31,8 @@ class GOAKT_API Client final : public Api {
   ~Client() override;
 
   void get(std::string key, Callback<std::optional<KeyValue>> done) override;
-  void list(std::string prefix, Callback<std::vector<KeyValue>> done) override;
+  void list_after(std::string prefix, std::string after, std::size_t count,
+                  Callback<std::vector<KeyValue>> done) override;
   void commit(Transaction transaction, Callback<TransactionResult> done) override;
   void grant(std::chrono::seconds ttl, Callback<LeaseId> done) override;
   // Restarts the time of a lease. The result is false if it has expired.

@@ -120,6 +120,11 @@ bool DepartedGoNodes::is_waiting() {
   return is_waiting_;
 }
 
+bool DepartedGoNodes::has_sent_records() {
+  MutexLock lock(mutex_);
+  return !leaving_.empty();
+}
+
 void DepartedGoNodes::forget_departed(const std::vector<NodeAddress>& present) {
   MutexLock lock(mutex_);
   const std::unordered_set<NodeAddress> members(present.begin(), present.end());

@@ -58,6 +58,10 @@ class GOAKT_API DepartedGoNodes {
   // Returns true if update() must be called again although the members have not changed.
   bool is_waiting();
 
+  // Returns true if a node has sent records. update() then needs those of all nodes, and otherwise
+  // only those of GoAkt nodes.
+  bool has_sent_records();
+
   // Drops what nodes have sent that are not present. For all but the leader, which has received it
   // too.
   void forget_departed(const std::vector<NodeAddress>& present);

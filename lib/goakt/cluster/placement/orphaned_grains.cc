@@ -1,76 +1,124 @@
 #include "goakt/cluster/placement/orphaned_grains.h"
 
 #include "goakt/cluster/go/go_records.h"
-#include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/keys.h"
+#include "goakt/cluster/store/owner_label.h"
+#include "goakt/cluster/timing.h"
 
 #include <algorithm>
-#include <unordered_map>
+#include <optional>
+#include <string>
 #include <utility>
 
 namespace goakt::cluster {
 
-namespace {
+OrphanedGrains::OrphanedGrains(Store& store, std::function<void(const GrainId&)> activate)
+    : store_(store), activate_(std::move(activate)) {}
 
-coro::Task<Status> remove_grain_records(Store& store, std::vector<const StoreEntry*> entries) {
-  constexpr std::size_t kRemovalsAtOnce = 256;
-  std::vector<DepartedGoNodes::Change> removals;
-  for (const StoreEntry* entry : entries) {
-    removals.push_back({.key = entry->key, .version = entry->version});
-    if (removals.size() < kRemovalsAtOnce) continue;
-    auto removal = write_changes(store, std::exchange(removals, {}));
-    GOAKT_CO_CHECK(co_await removal);
-  }
-  co_return co_await write_changes(store, std::move(removals));
+void OrphanedGrains::update(std::vector<NodeSession> sessions, std::vector<NodeAddress> present,
+                            bool has_go_nodes) {
+  set_sessions(std::move(sessions));
+  present_ = std::move(present);
+  has_go_nodes_ = has_go_nodes;
+  if (std::erase_if(watched_, std::bind_front(&OrphanedGrains::has_failed, this)) != 0)
+    is_due_ = true;
+  coro::Strand& strand = coro::Strand::current();
+  if (is_running_) return;
+  if (strand.now() >= next_) is_due_ = true;
+  if (is_due_) strand.start(run());
 }
 
-}  // namespace
+void OrphanedGrains::set_sessions(std::vector<NodeSession> sessions) {
+  sessions_ = std::move(sessions);
+  for (const NodeSession& session : sessions_) watch(session);
+}
 
-coro::Task<Result<std::size_t>> clear_orphaned_grains(
-    Store& store, std::vector<NodeAddress> present, bool has_go_nodes,
-    std::function<void(const GrainId&)> activate) {
-  constexpr std::size_t kRecordsAtOnce = 10'000;
-  GOAKT_CO_TRY(const auto grains, co_await store.list(kGrainPrefix));
-  if (grains.empty()) co_return 0;
-  // Afterwards, because an owner's session may have begun during the first list.
-  GOAKT_CO_TRY(const auto entries, co_await store.list(kSessionPrefix));
-  std::unordered_multimap<NodeAddress, NodeSession> sessions;
-  for (const StoreEntry& entry : entries)
-    if (const auto session =
-            NodeSession::parse(std::string_view(entry.key).substr(kSessionPrefix.size())))
-      sessions.emplace(session->node, *session);
-  const auto has_failed = [&](const NodeSession& owner) {
-    const bool is_present = std::ranges::count(present, owner.node) != 0;
-    if (!owner.is_goaktd()) return !is_present && !has_go_nodes;
-    // A member without a session has only lost the store, and will register its grains again.
-    const auto [first, last] = sessions.equal_range(owner.node);
-    if (first == last) return !is_present;
-    return std::none_of(first, last,
-                        [&](const auto& one) { return one.second.is_same_process(owner); });
-  };
+bool OrphanedGrains::has_failed(const NodeSession& owner) const {
+  const bool is_present = std::ranges::count(present_, owner.node) != 0;
+  if (!owner.is_goaktd()) return !is_present && !has_go_nodes_;
+  // A member without a session has only lost the store, and will register its grains again.
+  if (std::ranges::count(sessions_, owner.node, &NodeSession::node) == 0) return !is_present;
+  return std::ranges::none_of(sessions_,
+                              [&](const NodeSession& one) { return one.is_same_process(owner); });
+}
 
+void OrphanedGrains::watch(const NodeSession& owner) {
+  const auto is_owner = [&](const NodeSession& one) { return one.is_same_process(owner); };
+  if (std::ranges::none_of(watched_, is_owner)) watched_.push_back(owner);
+}
+
+coro::Task<> OrphanedGrains::run() {
+  is_running_ = true;
+  while (std::exchange(is_due_, false)) {
+    const auto in_vain = co_await sweep();
+    next_ = coro::Strand::current().now();
+    if (!in_vain) break;  // The next update tries again.
+    // Beside Go nodes, the relocator reads all grains anyway, and has intervals to match.
+    if (!has_go_nodes_) next_ += kIdleTimePerRecord * static_cast<std::ptrdiff_t>(*in_vain);
+  }
+  is_running_ = false;
+}
+
+coro::Task<Result<std::size_t>> OrphanedGrains::sweep() {
+  Sweep found{labels_of(sessions_)};
+  const std::size_t partitions = std::max<std::size_t>(store_.partitioning().count, 1);
+  StoreScan request{std::string(kGrainPrefix), found.live};
+  while (request.partition < partitions) {
+    GOAKT_CO_TRY(const StorePage page, co_await store_.scan(request));
+    GOAKT_CO_CHECK(co_await examine(page, found));
+    request.after = page.has_more ? page.entries.back().key : std::string();
+    if (!page.has_more) ++request.partition;
+  }
+  // Last, because this takes long if the node had many grains.
+  GOAKT_CO_CHECK(co_await remove(std::move(found.removals)));
+  co_return found.in_vain;
+}
+
+coro::Task<Status> OrphanedGrains::examine(const StorePage& page, Sweep& found) {
   std::vector<GrainId> eager;
-  std::vector<const StoreEntry*> eager_of_go, others;
-  std::size_t decoded = 0;
-  for (const StoreEntry& entry : grains) {
-    // The relocation of actors shares the strand.
-    if (++decoded % kRecordsAtOnce == 0) co_await coro::Strand::current().yield();
-    const auto record = ActorRecord::decode(entry.value);
-    if (!record || !record->is_grain() || !has_failed(record->owner)) continue;
-    // The record of an eager grain remains until its claim replaces it, so that it is not
-    // forgotten. No claim replaces that of a Go node, however.
-    if (record->is_eager) {
-      eager.push_back(*GrainId::from_path(record->name()));
-      if (!record->owner.is_goaktd()) eager_of_go.push_back(&entry);
+  Removals eager_of_go;
+  bool are_sessions_read = false;
+  for (const StoreEntry& entry : page.entries) {
+    const OwnerLabel label = label_of_record(entry.key, entry.value);
+    std::optional<ActorRecord> record;
+    if (!std::ranges::binary_search(found.live, label)) record = ActorRecord::decode(entry.value);
+    if (record && record->is_grain() && !found.have_failed.contains(label)) {
+      // After the page, because the owner's session may have begun just before.
+      if (!std::exchange(are_sessions_read, true)) {
+        GOAKT_CO_TRY(const auto sessions, co_await store_.list(kSessionPrefix));
+        set_sessions(sessions_in(sessions));
+      }
+      found.have_failed[label] = has_failed(record->owner);
+      if (!found.have_failed[label]) watch(record->owner);
+    }
+    if (!record || !record->is_grain() || !found.have_failed.at(label)) {
+      ++found.in_vain;
+    } else if (!record->is_eager) {
+      found.removals.push_back({.key = entry.key, .version = entry.version});
     } else {
-      others.push_back(&entry);
+      // The record of an eager grain remains until its claim replaces it, so that it is not
+      // forgotten. No claim replaces that of a Go node, however.
+      eager.push_back(*GrainId::from_path(record->name()));
+      if (!record->owner.is_goaktd())
+        eager_of_go.push_back({.key = entry.key, .version = entry.version});
     }
   }
-  GOAKT_CO_CHECK(co_await remove_grain_records(store, std::move(eager_of_go)));
-  coro::Strand::current().output([activate, eager] { std::ranges::for_each(eager, activate); });
-  // Last, because this takes long if the node had many grains.
-  GOAKT_CO_CHECK(co_await remove_grain_records(store, std::move(others)));
-  co_return grains.size();
+  if (eager.empty()) co_return Status();
+  GOAKT_CO_CHECK(co_await remove(std::move(eager_of_go)));
+  coro::Strand::current().output(
+      [activate = activate_, eager] { std::ranges::for_each(eager, activate); });
+  co_return Status();
+}
+
+coro::Task<Status> OrphanedGrains::remove(Removals removals) {
+  constexpr std::size_t kRemovalsAtOnce = 256;
+  while (!removals.empty()) {
+    const std::size_t rest = removals.size() - std::min(removals.size(), kRemovalsAtOnce);
+    Removals some(removals.begin() + static_cast<std::ptrdiff_t>(rest), removals.end());
+    removals.resize(rest);
+    GOAKT_CO_CHECK(co_await write_changes(store_, std::move(some)));
+  }
+  co_return Status();
 }
 
 }  // namespace goakt::cluster

@@ -1,23 +1,76 @@
 #pragma once
 
 #include "goakt/base/async/strand.h"
+#include "goakt/base/clock.h"
 #include "goakt/base/grain_id.h"
+#include "goakt/cluster/go/departed_go_nodes.h"
+#include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/node_address.h"
 #include "goakt/cluster/store/store.h"
 
 #include <cstddef>
 #include <functional>
+#include <unordered_map>
 #include <vector>
 
 namespace goakt::cluster {
 
-// Removes the records that grains of failed nodes have left, and calls `activate` for the eager
-// ones. Other grains need neither, because their next message replaces the record, but it may never
-// come. The grains of GoAkt (Go) nodes are left to DepartedGoNodes while `has_go_nodes`. Returns
-// the number of all records. Errors: those of the store.
-coro::Task<Result<std::size_t>> clear_orphaned_grains(Store& store,
-                                                      std::vector<NodeAddress> present,
-                                                      bool has_go_nodes,
-                                                      std::function<void(const GrainId&)> activate);
+// Removes the records that grains of failed nodes have left, and activates the eager ones. Other
+// grains need neither, because their next message replaces the record, but it may never come. The
+// grains of GoAkt (Go) nodes are left to DepartedGoNodes while one of these is present.
+//
+// A sweep reads the records page by page, and asks the store to omit those of live sessions. One
+// begins after each failure. Further ones find the records that were written late or were being
+// moved; the more records of living nodes a sweep had to read, the later the next one begins.
+//
+// Runs inside the strand of the relocator, on the member on duty.
+class OrphanedGrains {
+ public:
+  OrphanedGrains(Store& store, std::function<void(const GrainId&)> activate);
+
+  // Takes the current sessions, and the members that are present. Begins a sweep if one is due, and
+  // does not wait for it.
+  void update(std::vector<NodeSession> sessions, std::vector<NodeAddress> present,
+              bool has_go_nodes);
+
+  // Makes a sweep due, because failures may have been missed.
+  void suspect_all() { is_due_ = true; }
+
+ private:
+  using Removals = std::vector<DepartedGoNodes::Change>;
+
+  // What one sweep has found so far.
+  struct Sweep {
+    // Sorted.
+    std::vector<OwnerLabel> live;
+    // Whether the other owners have failed.
+    std::unordered_map<OwnerLabel, bool> have_failed = {};
+    Removals removals = {};
+    // The records that were read although their nodes live.
+    std::size_t in_vain = 0;
+  };
+
+  void set_sessions(std::vector<NodeSession> sessions);
+  bool has_failed(const NodeSession& owner) const;
+  void watch(const NodeSession& owner);
+  coro::Task<> run();
+  // Returns Sweep::in_vain.
+  coro::Task<Result<std::size_t>> sweep();
+  coro::Task<Status> examine(const StorePage& page, Sweep& found);
+  coro::Task<Status> remove(Removals removals);
+
+  Store& store_;
+  const std::function<void(const GrainId&)> activate_;
+
+  std::vector<NodeSession> sessions_;
+  std::vector<NodeAddress> present_;
+  bool has_go_nodes_ = false;
+  // The processes that may have records, and had not failed at the last update.
+  std::vector<NodeSession> watched_;
+  bool is_due_ = true;
+  bool is_running_ = false;
+  // When a sweep is due without a failure.
+  TimePoint next_{};
+};
 
 }  // namespace goakt::cluster

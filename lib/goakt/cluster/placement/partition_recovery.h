@@ -14,14 +14,6 @@
 
 namespace goakt::cluster {
 
-// How a store that can lose some of its entries divides them. Plain value.
-struct Partitioning {
-  // 0 for other stores.
-  std::size_t count = 0;
-  // Returns the partition of a key, which is less than `count`.
-  std::function<std::size_t(const std::string& key)> partition_of = {};
-};
-
 // Finds the partitions of the distributed map that have lost all their copies, and restores the
 // records of singletons in them (docs/design/019-lost-partitions.md). Runs on the leader, inside
 // the strand of `store`.

@@ -4,8 +4,9 @@
 #include "goakt/cluster/go/go_requests.h"
 #include "goakt/cluster/placement/eager_grains.h"
 #include "goakt/cluster/placement/ended_sessions.h"
-#include "goakt/cluster/placement/orphaned_grains.h"
 #include "goakt/cluster/store/keys.h"
+#include "goakt/cluster/store/owner_label.h"
+#include "goakt/cluster/store/scan.h"
 #include "goakt/cluster/timing.h"
 
 #include <algorithm>
@@ -20,9 +21,10 @@ Relocator::Relocator(Clock& clock, Executor executor, Store& store, wire::Caller
       peers_(peers),
       options_(std::move(options)),
       reporter_(*strand_, peers_, *options_.singletons, options_.log),
-      recovery_(store_, options_.partitioning, *options_.singletons,
+      recovery_(store_, store_.partitioning(), *options_.singletons,
                 std::bind_front(&Relocator::report_loss, this)),
       relocation_(peers.max_batch_bytes()),
+      grains_(store_, options_.activate_grain),
       wakeup_(*strand_),
       looked_at_(clock.now()) {
   strand_->after(kBusyRelocatorInterval, [this] { strand_->start(run()); });
@@ -79,8 +81,9 @@ coro::Task<Duration> Relocator::step() {
   delay_ = find_delay();
   if (!delay_ || was_on_duty != is_on_duty()) {
     relocation_.clear();
+    grains_.suspect_all();
     note_change();
-    looked_at_ = strand_->now();
+    ended_at_ = looked_at_ = strand_->now();
   }
   if (!view_.is_settled) {
     note_change();
@@ -154,9 +157,13 @@ TimePoint Relocator::next_read() const {
   if (relocation_.is_in_grace_period() || options_.departed_go_nodes->is_waiting())
     return doubling_up_to(kGraceReadInterval);
   if (relocation_.has_missing()) return doubling_up_to(kRetryReadInterval);
-  if (is_on_duty() && unchanged_for < kUnsettledTime) return doubling_up_to(kIdleReadInterval);
-  return *read_at_ +
-         std::max(kIdleReadInterval, kIdleTimePerRecord * (record_count_ + grain_count_));
+  const Duration cost = kIdleTimePerRecord * (record_count_ + grain_count_);
+  if (!is_on_duty() || unchanged_for >= kUnsettledTime)
+    return *read_at_ + std::max(kIdleReadInterval, cost);
+  // If no entries move and no session has ended, the last read has hardly missed a record.
+  if (store_.partitioning().count == 0 && *read_at_ >= ended_at_ + kUnsettledTime)
+    return std::max(doubling_up_to(kIdleReadInterval), *read_at_ + cost);
+  return doubling_up_to(kIdleReadInterval);
 }
 
 TimePoint Relocator::next_look() const {
@@ -168,25 +175,42 @@ TimePoint Relocator::next_look() const {
 coro::Task<Status> Relocator::look() {
   if (strand_->now() < next_look()) co_return Status();
   looked_at_ = strand_->now();
-  GOAKT_CO_TRY(const auto sessions, co_await store_.list(kSessionPrefix));
+  GOAKT_CO_TRY(auto sessions, co_await store_.list(kSessionPrefix));
   if (options_.trusts_gossip) co_await end_sessions(sessions);
   if (sessions != sessions_ || present_nodes() != present_) note_change();
+  set_sessions(std::move(sessions));
   present_ = present_nodes();
   if (strand_->now() < next_read()) co_return Status();
   co_return co_await read_records();
 }
 
-coro::Task<> Relocator::end_sessions(const std::vector<StoreEntry>& sessions) {
+coro::Task<> Relocator::end_sessions(std::vector<StoreEntry>& sessions) {
   std::vector<KnownNode> nodes;
   for (const KnownMember& member : view_.members)
     nodes.push_back({member.address(), member.birthdate, !member.is_present()});
   for (const StoreEntry& session : find_ended_sessions(sessions, nodes)) {
     if (const auto removed = co_await store_.remove(session.key, session.version); !removed)
       continue;
+    std::erase(sessions, session);
     note_change();
     options_.log.info("the names of a node are free, because it is no longer a member",
                       {{"node", id_of(NodeAddress(session.value))}});
   }
+}
+
+bool Relocator::set_sessions(std::vector<StoreEntry> sessions) {
+  const bool has_ended =
+      !std::ranges::includes(sessions, sessions_, {}, &StoreEntry::key, &StoreEntry::key);
+  if (has_ended) ended_at_ = strand_->now();
+  sessions_ = std::move(sessions);
+  return has_ended;
+}
+
+coro::Task<Result<std::vector<StoreEntry>>> Relocator::list_actors() {
+  std::vector<OwnerLabel> omitted;
+  if (present_go_nodes().empty() && !options_.departed_go_nodes->has_sent_records())
+    omitted = labels_of(sessions_in(sessions_));
+  return scan_store(store_, std::string(kActorPrefix), std::move(omitted));
 }
 
 coro::Task<Status> Relocator::read_records() {
@@ -195,23 +219,27 @@ coro::Task<Status> Relocator::read_records() {
   if (read_at_ && open_requests_ == 0) GOAKT_CO_CHECK(co_await restore_record_copies(store_));
   if (!relocation_.is_busy()) recovery_.forget_old_losses();
   GOAKT_CO_CHECK(co_await recovery_.recover(view_.members));
-  GOAKT_CO_TRY(auto records, co_await store_.list(kActorPrefix));
+  GOAKT_CO_TRY(auto records, co_await list_actors());
   GOAKT_CO_CHECK(co_await adopt_go_actors(records));
   GOAKT_CO_CHECK(co_await register_go_actors(records));
   // Again, because an owner's session may have begun after the first list.
-  GOAKT_CO_TRY(sessions_, co_await store_.list(kSessionPrefix));
+  GOAKT_CO_TRY(auto sessions, co_await store_.list(kSessionPrefix));
+  const bool lacks_records = set_sessions(std::move(sessions));
   const std::size_t were_missing = relocation_.missing_count();
   const auto departed =
       relocation_.update(records, sessions_, present_, strand_->now(), options_.check_restart);
   const bool has_stalled = departed.empty() && relocation_.missing_count() == were_missing;
   if (is_on_duty()) {
     report_missing(departed);
-    if (options_.activate_grain && !is_clearing_grains_) strand_->start(clear_grains());
+    if (options_.activate_grain)
+      grains_.update(sessions_in(sessions_), present_, !present_go_nodes().empty());
   } else if (!has_stalled) {
     relocation_.postpone();
   }
   record_count_ = std::ssize(records);
   read_at_ = strand_->now();
+  // Those of a session that has ended during the read may have been omitted.
+  if (lacks_records) note_change();
   co_return Status();
 }
 
@@ -238,11 +266,12 @@ coro::Task<Status> Relocator::adopt_go_actors(std::vector<StoreEntry>& records) 
       has_go_leader ? kGoLeaderTime : Duration::zero());
   if (!changes.empty()) {
     GOAKT_CO_CHECK(co_await write_changes(store_, std::move(changes)));
-    GOAKT_CO_TRY(records, co_await store_.list(kActorPrefix));
+    GOAKT_CO_TRY(records, co_await list_actors());
     if (has_go_nodes) {
       GOAKT_CO_TRY(grains, co_await store_.list(kGrainPrefix));
     }
   }
+  grain_count_ = std::ssize(grains);
   if (!grains.empty() && !is_activating_grains_)
     strand_->start(activate_grains(std::move(grains), present_go_nodes()));
   co_return Status();
@@ -259,17 +288,6 @@ coro::Task<> Relocator::activate_grains(std::vector<StoreEntry> grains,
                       {{"actor", GrainId(id).text()}, {"reason", reason}});
 }
 
-coro::Task<> Relocator::clear_grains() {
-  is_clearing_grains_ = true;
-  const TimePoint changed_at = changed_at_;
-  const auto count = co_await clear_orphaned_grains(store_, present_, !present_go_nodes().empty(),
-                                                    options_.activate_grain);
-  // After an error, or a change that this pass has not seen, the number of grains must not
-  // postpone the next one. With a million of them, it would do so for hours.
-  grain_count_ = count && changed_at == changed_at_ ? static_cast<std::ptrdiff_t>(*count) : 0;
-  is_clearing_grains_ = false;
-}
-
 coro::Task<Status> Relocator::register_go_actors(std::vector<StoreEntry>& records) {
   std::vector<coro::Pending<Result<std::vector<Address>>>> lists;
   for (const NodeAddress& node : present_go_nodes())
@@ -283,7 +301,7 @@ coro::Task<Status> Relocator::register_go_actors(std::vector<StoreEntry>& record
   auto changes = yield_to_go_actors(records, running);
   if (changes.empty()) co_return Status();
   GOAKT_CO_CHECK(co_await write_changes(store_, std::move(changes)));
-  GOAKT_CO_TRY(records, co_await store_.list(kActorPrefix));
+  GOAKT_CO_TRY(records, co_await list_actors());
   co_return Status();
 }
 
@@ -373,7 +391,7 @@ void Relocator::report() {
 void Relocator::report_loss(std::size_t partitions) {
   options_.log.error(
       "partitions of the map have lost all copies; actors of failed nodes may not restart",
-      {{"lost", partitions}, {"partitions", options_.partitioning.count}});
+      {{"lost", partitions}, {"partitions", store_.partitioning().count}});
   options_.on_partitions_lost(partitions);
 }
 

@@ -6,6 +6,7 @@
 #include "goakt/base/log.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/placement/known_singletons.h"
+#include "goakt/cluster/placement/orphaned_grains.h"
 #include "goakt/cluster/placement/partition_recovery.h"
 #include "goakt/cluster/placement/relocation.h"
 #include "goakt/cluster/placement/singleton_reporter.h"
@@ -53,8 +54,7 @@ struct RelocatorOptions {
   bool trusts_gossip = false;
   // Has what GoAkt nodes have sent before they left.
   std::shared_ptr<DepartedGoNodes> departed_go_nodes = std::make_shared<DepartedGoNodes>();
-  // These two are for a store that can lose partitions.
-  Partitioning partitioning = {};
+  // For a store that can lose partitions.
   std::shared_ptr<KnownSingletons> singletons = std::make_shared<KnownSingletons>();
   // Sends a message to an eager grain of a node that has failed. If it is empty, the records of
   // such nodes' grains are not cleared.
@@ -137,16 +137,18 @@ class Relocator {
   TimePoint next_look() const;
   // Reads the sessions and, if that is due, the records.
   coro::Task<Status> look();
-  // Removes the sessions that have ended according to gossip.
-  coro::Task<> end_sessions(const std::vector<StoreEntry>& sessions);
+  // Removes the sessions that have ended according to gossip, from the store and from `sessions`.
+  coro::Task<> end_sessions(std::vector<StoreEntry>& sessions);
+  // Replaces `sessions_`. Returns true if one of them has ended.
+  bool set_sessions(std::vector<StoreEntry> sessions);
   coro::Task<Status> read_records();
+  // The store may omit the records of `sessions_`, unless GoAkt nodes are involved.
+  coro::Task<Result<std::vector<StoreEntry>>> list_actors();
   void report_missing(const std::map<NodeAddress, std::size_t>& departed);
   // Lets the actors of GoAkt nodes that have left be relocated like all others, and begins to
   // activate their eager grains.
   coro::Task<Status> adopt_go_actors(std::vector<StoreEntry>& records);
   coro::Task<> activate_grains(std::vector<StoreEntry> grains, std::vector<NodeAddress> go_nodes);
-  // Does not delay the actors, because there may be millions of grains.
-  coro::Task<> clear_grains();
   // Gives the names of actors that run on GoAkt nodes to these.
   coro::Task<Status> register_go_actors(std::vector<StoreEntry>& records);
 
@@ -168,6 +170,7 @@ class Relocator {
   SingletonReporter reporter_;
   PartitionRecovery recovery_;
   Relocation relocation_;
+  OrphanedGrains grains_;
   // Of the current step.
   ClusterView view_;
   std::optional<Duration> delay_;
@@ -175,7 +178,6 @@ class Relocator {
   bool have_members_changed_ = false;
   std::size_t open_requests_ = 0;
   bool is_activating_grains_ = false;
-  bool is_clearing_grains_ = false;
   // They wait for the next step, because records that are being read may be older than they are.
   std::vector<Response> responses_;
 
@@ -187,8 +189,11 @@ class Relocator {
   std::string look_error_;
   // When these have changed last.
   TimePoint changed_at_{};
+  // When a session has ended last, or may have.
+  TimePoint ended_at_{};
   // When the records were read. Empty if that was before the last change.
   std::optional<TimePoint> read_at_;
+  // The numbers of records that this read has returned.
   std::ptrdiff_t record_count_ = 0;
   std::ptrdiff_t grain_count_ = 0;
 };

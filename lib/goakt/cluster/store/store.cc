@@ -31,6 +31,18 @@ void Store::put_guarded(std::string key, std::string value, Expected expected, s
   replace(std::move(key), std::move(value), std::move(expected), std::move(done));
 }
 
+void Store::scan(StoreScan request, Callback<StorePage> done) {
+  list(std::move(request.prefix),
+       [done = std::move(done)](Result<std::vector<StoreEntry>> entries) {
+         if (!entries) return done(unexpected(std::move(entries).error()));
+         done(StorePage{*std::move(entries)});
+       });
+}
+
+void Store::checksum(std::size_t, OwnerLabel, Callback<std::optional<std::uint64_t>> done) {
+  done(std::nullopt);
+}
+
 coro::Pending<Result<std::optional<StoreEntry>>> Store::get(std::string key) {
   return store_request<std::optional<StoreEntry>>(
       [this, key = std::move(key)](auto done) mutable { get(std::move(key), std::move(done)); });
@@ -39,6 +51,18 @@ coro::Pending<Result<std::optional<StoreEntry>>> Store::get(std::string key) {
 coro::Pending<Result<std::vector<StoreEntry>>> Store::list(std::string_view prefix) {
   return store_request<std::vector<StoreEntry>>(
       [this, prefix = std::string(prefix)](auto done) { list(prefix, std::move(done)); });
+}
+
+coro::Pending<Result<StorePage>> Store::scan(StoreScan request) {
+  return store_request<StorePage>([this, request = std::move(request)](auto done) mutable {
+    scan(std::move(request), std::move(done));
+  });
+}
+
+coro::Pending<Result<std::optional<std::uint64_t>>> Store::checksum(std::size_t partition,
+                                                                    OwnerLabel owner) {
+  return store_request<std::optional<std::uint64_t>>(
+      [this, partition, owner](auto done) { checksum(partition, owner, std::move(done)); });
 }
 
 coro::Pending<Result<StoreWrite>> Store::create(std::string key, std::string value, Duration ttl) {

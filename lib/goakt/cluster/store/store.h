@@ -6,6 +6,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -60,6 +61,39 @@ struct StoreWrite {
   // of a create() is applied if there is no entry then, even if this result is `applied`, too.
   bool is_repeated = false;
   Guard guard = Guard::unchecked;
+};
+
+// How a store that can lose some of its entries divides them. Plain value.
+struct Partitioning {
+  // 0 for other stores.
+  std::size_t count = 0;
+  // Returns the partition of a key, which is less than `count`.
+  std::function<std::size_t(const std::string& key)> partition_of = {};
+  // Returns what a record adds to Store::checksum().
+  std::function<std::uint64_t(std::string_view key, std::string_view value, Version)> checksum_of =
+      {};
+};
+
+// A hash of the session that a record of an actor or grain names (owner_label.h).
+using OwnerLabel = std::uint64_t;
+
+// A request for some of the entries of one partition.
+struct StoreScan {
+  std::string prefix;
+  // The caller does not need the records of these sessions, so an engine omits them if that saves
+  // work. Empty unless `prefix` is that of actors or of grains.
+  std::vector<OwnerLabel> omitted = {};
+  // A store without partitions has all entries in 0.
+  std::size_t partition = 0;
+  // The page has only greater keys.
+  std::string after = {};
+};
+
+struct StorePage {
+  // Ordered by key.
+  std::vector<StoreEntry> entries = {};
+  // Further entries may follow the last one. The page is not empty then.
+  bool has_more = false;
 };
 
 // A change that a StoreWatch reports.
@@ -147,6 +181,18 @@ class GOAKT_API Store {
   // moment, if the engine can provide it.
   virtual void list(std::string prefix, Callback<std::vector<StoreEntry>> done) = 0;
 
+  // Returns the next of the entries that list() would return, as many as suit the engine. By
+  // default, the first page has all. See also scan.h.
+  virtual void scan(StoreScan request, Callback<StorePage> done);
+
+  // The result never changes.
+  virtual Partitioning partitioning() const { return {}; }
+
+  // Returns the sum of the checksums of the records of a session in one partition, at a cost that
+  // does not depend on their number. The result is empty if the engine cannot do that there.
+  virtual void checksum(std::size_t partition, OwnerLabel owner,
+                        Callback<std::optional<std::uint64_t>> done);
+
   // Adds 1 to the counter `key`, which starts at 0, and returns the new value. An increment whose
   // response is lost may count twice.
   virtual void increment(std::string key, Callback<std::uint64_t> done) = 0;
@@ -164,6 +210,9 @@ class GOAKT_API Store {
 
   coro::Pending<Result<std::optional<StoreEntry>>> get(std::string key);
   coro::Pending<Result<std::vector<StoreEntry>>> list(std::string_view prefix);
+  coro::Pending<Result<StorePage>> scan(StoreScan request);
+  coro::Pending<Result<std::optional<std::uint64_t>>> checksum(std::size_t partition,
+                                                               OwnerLabel owner);
   coro::Pending<Result<StoreWrite>> create(std::string key, std::string value, Duration ttl);
   coro::Pending<Result<StoreWrite>> create_expiring(std::string key, std::string value,
                                                     Duration ttl);

@@ -63,6 +63,7 @@ dmap::Config map_config(const config::Settings& settings) {
   config.partitions = number("cluster.partition-count");
   config.max_size = number("cluster.max-map-size");
   config.shares_time = true;
+  config.group_of = &cluster::group_of_record;
   config.goakt_version = config::goakt_version(settings);
   config.replicas = number("cluster.replica-count");
   config.member_quorum = number("cluster.minimum-peers-quorum");

@@ -9,10 +9,11 @@ std::optional<etcd::KeyValue> EtcdModel::get(const std::string& key) const {
   return found == state_.keys.end() ? std::nullopt : std::optional(found->second);
 }
 
-std::vector<etcd::KeyValue> EtcdModel::list(std::string_view prefix) const {
+std::vector<etcd::KeyValue> EtcdModel::list(std::string_view prefix, std::string_view after,
+                                            std::size_t count) const {
   std::vector<etcd::KeyValue> entries;
   for (const auto& [key, entry] : state_.keys)
-    if (key.starts_with(prefix)) entries.push_back(entry);
+    if (key.starts_with(prefix) && key > after && entries.size() < count) entries.push_back(entry);
   return entries;
 }
 

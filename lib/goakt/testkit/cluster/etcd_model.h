@@ -20,7 +20,8 @@ class EtcdModel {
   explicit EtcdModel(Clock& clock) : clock_(clock) {}
 
   std::optional<etcd::KeyValue> get(const std::string& key) const;
-  std::vector<etcd::KeyValue> list(std::string_view prefix) const;
+  std::vector<etcd::KeyValue> list(std::string_view prefix, std::string_view after = {},
+                                   std::size_t count = SIZE_MAX) const;
   Result<etcd::TransactionResult> commit(const etcd::Transaction& transaction);
 
   etcd::LeaseId grant(Duration ttl);

@@ -19,8 +19,9 @@ class Servers::EtcdClient final : public etcd::Api {
     call(std::move(done), [this, key] { return etcd_.get(key); });
   }
 
-  void list(std::string prefix, Callback<std::vector<etcd::KeyValue>> done) override {
-    call(std::move(done), [this, prefix] { return etcd_.list(prefix); });
+  void list_after(std::string prefix, std::string after, std::size_t count,
+                  Callback<std::vector<etcd::KeyValue>> done) override {
+    call(std::move(done), [=, this] { return etcd_.list(prefix, after, count); });
   }
 
   void commit(etcd::Transaction transaction, Callback<etcd::TransactionResult> done) override {

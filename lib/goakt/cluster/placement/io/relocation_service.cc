@@ -39,12 +39,10 @@ std::string describe_failures(const std::vector<wire::NotRelocated>& failures) {
 
 }  // namespace
 
-RelocationService::RelocationService(ActorSystem& system, Executor bulk, ClusterParts cluster,
-                                     Partitioning partitioning)
+RelocationService::RelocationService(ActorSystem& system, Executor bulk, ClusterParts cluster)
     : system_(system),
       clock_(RemoteAccess(system).clock()),
       cluster_(std::move(cluster)),
-      partitioning_(std::move(partitioning)),
       relocator_(std::make_unique<Relocator>(clock_, std::move(bulk), *cluster_.store,
                                              *cluster_.client, relocator_options())) {}
 
@@ -60,7 +58,6 @@ RelocatorOptions RelocationService::relocator_options() {
   options.rules = std::bind_front(&SharedRules::cached, cluster_.rules);
   options.trusts_gossip = cluster_.resolver != nullptr;
   options.departed_go_nodes = cluster_.departed_go_nodes;
-  options.partitioning = partitioning_;
   options.singletons = cluster_.singletons;
   options.activate_grain = [this](const GrainId& id) {
     static_cast<void>(RemoteAccess(system_).tell(id, Message::make<ActivateGrain>(), {}));
@@ -89,7 +86,8 @@ RelocatorOptions RelocationService::relocator_options() {
     last_loss_ = clock_.wall();
     lost_partitions_ += lost;
     cluster_.on_event("partitions.lost", "",
-                      std::to_string(lost) + " of " + std::to_string(partitioning_.count) +
+                      std::to_string(lost) + " of " +
+                          std::to_string(cluster_.store->partitioning().count) +
                           " partitions have lost all copies");
   };
   return options;

@@ -6,7 +6,6 @@
 #include "goakt/base/result.h"
 #include "goakt/cluster/placement/io/cluster_parts.h"
 #include "goakt/cluster/placement/io/waiting_actors.h"
-#include "goakt/cluster/placement/partition_recovery.h"
 #include "goakt/cluster/placement/relocator.h"
 
 #include <atomic>
@@ -29,8 +28,7 @@ struct RelocatorOptions;
 class GOAKT_API RelocationService {
  public:
   // `system` must outlive it. `bulk` runs the relocator.
-  RelocationService(ActorSystem& system, Executor bulk, ClusterParts cluster,
-                    Partitioning partitioning);
+  RelocationService(ActorSystem& system, Executor bulk, ClusterParts cluster);
   ~RelocationService();
 
   // Looks for missing actors at once, because the members have changed.
@@ -64,7 +62,6 @@ class GOAKT_API RelocationService {
   ActorSystem& system_;
   Clock& clock_;
   const ClusterParts cluster_;
-  const Partitioning partitioning_;
   std::atomic<std::uint64_t> relocated_{0};
   std::atomic<std::uint64_t> failed_{0};
   std::atomic<std::uint64_t> lost_partitions_{0};

@@ -185,6 +185,19 @@ void EtcdStore::list(std::string prefix, Callback<std::vector<StoreEntry>> done)
                });
 }
 
+void EtcdStore::scan(StoreScan request, Callback<StorePage> done) {
+  constexpr std::size_t kPageEntries = 4'000;
+  const std::string after = request.after.empty() ? std::string() : prefix_ + request.after;
+  client_.list_after(prefix_ + request.prefix, after, kPageEntries,
+                     [this, done = std::move(done)](Result<std::vector<etcd::KeyValue>> found) {
+                       if (!found) return done(unexpected(std::move(found).error()));
+                       StorePage page{.has_more = found->size() >= kPageEntries};
+                       for (const etcd::KeyValue& entry : *found)
+                         page.entries.push_back(entry_of(entry));
+                       done(std::move(page));
+                     });
+}
+
 void EtcdStore::increment(std::string key, Callback<std::uint64_t> done) {
   std::vector<Callback<std::uint64_t>> calls;
   {

@@ -42,6 +42,7 @@ class GOAKT_API EtcdStore : public Store {
   void remove(std::string key, Expected expected, Callback<StoreWrite> done) override;
   void renew(std::string key, Callback<bool> done) override;
   void list(std::string prefix, Callback<std::vector<StoreEntry>> done) override;
+  void scan(StoreScan request, Callback<StorePage> done) override;
   void increment(std::string key, Callback<std::uint64_t> done) override;
   std::unique_ptr<StoreWatch> watch(std::string prefix, WatchedChanges changes,
                                     std::function<void(const StoreChange&)> on_change) override;

@@ -2,20 +2,20 @@
 
 #include "goakt/base/async/strand.h"
 #include "goakt/cluster/store/keys.h"
+#include "goakt/cluster/store/owner_label.h"
+#include "goakt/cluster/store/scan.h"
 #include "goakt/dmap/entry.h"
 #include "goakt/dmap/hash.h"
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/dmap/member.h"
 
 #include <algorithm>
+#include <charconv>
 #include <utility>
 
 namespace goakt::cluster {
 
 namespace {
-
-// The number of partitions that list() asks at the same time.
-constexpr std::size_t kParallelRequests = 32;
 
 struct ReplyError {
   std::string_view prefix;
@@ -33,6 +33,8 @@ constexpr ReplyError kReplyErrors[] = {
     {"ERR failed to find enough peers to create quorum", ErrorCode::cluster_quorum},
     {"OPERATIONTIMEOUT", ErrorCode::request_timeout},
     {"LOCKNOTACQUIRED", ErrorCode::unreachable},
+    {"INCOMPLETE", ErrorCode::unreachable},
+    {"NOTOWNER", ErrorCode::unreachable},
     {"SERVERGONE", ErrorCode::unreachable},
     {"ERR too many requests for this key", ErrorCode::unreachable},
 };
@@ -76,6 +78,22 @@ Result<StoreWrite> decode_write(const std::string& key, const dmap::Reply& reply
   return StoreWrite{applied, *std::move(entry)};
 }
 
+// Reads the reply to goaktd.list.
+Result<StorePage> decode_list_page(const dmap::Reply& reply, const std::string& after) {
+  StorePage page;
+  std::size_t bytes = 0;
+  for (const dmap::Reply& item : reply.items) {
+    auto entry = decode_entry(item.text);
+    if (!entry) return unexpected(invalid_reply());
+    page.entries.push_back(*std::move(entry));
+    bytes += item.text.size();
+  }
+  page.has_more = bytes >= dmap::kListPageBytes;
+  // The list would never end.
+  if (page.has_more && page.entries.back().key <= after) return unexpected(invalid_reply());
+  return page;
+}
+
 std::string milliseconds(Duration time) {
   return std::to_string(std::chrono::ceil<std::chrono::milliseconds>(time).count());
 }
@@ -96,11 +114,11 @@ std::size_t partition_of_key(std::size_t partitions, std::string_view key) {
   return dmap::hash_key(kMapName, key) % partitions;
 }
 
-struct MapStore::Listing {
-  std::string prefix;
-  std::size_t next_partition = 0;
-  std::vector<StoreEntry> entries = {};
-};
+std::optional<dmap::EntryGroup> group_of_record(std::string_view key, std::string_view value) {
+  for (const std::string_view prefix : {kActorPrefix, kGrainPrefix})
+    if (key.starts_with(prefix)) return dmap::EntryGroup{prefix, label_of_record(key, value)};
+  return std::nullopt;
+}
 
 MapStore::MapStore(std::shared_ptr<dmap::MapService> service, MapStoreOptions options)
     : MapStore(std::bind_front(&dmap::MapService::call, std::move(service)), std::move(options)) {}
@@ -237,55 +255,43 @@ void MapStore::list(std::string prefix, Callback<std::vector<StoreEntry>> done) 
   const Executor at_once = [](Duration, const std::function<void()>& task) { task(); };
   std::make_shared<coro::Strand>(SystemClock::instance(), at_once)
       ->serve<std::vector<StoreEntry>>(std::move(done),
-                                       [&] { return list_all(std::move(prefix)); });
+                                       [&] { return scan_store(*this, std::move(prefix), {}); });
 }
 
-coro::Task<Result<std::vector<StoreEntry>>> MapStore::list_all(std::string prefix) {
-  Listing listing{std::move(prefix)};
-  std::vector<coro::Pending<Status>> readers;
-  for (std::size_t i = 0; i < kParallelRequests; ++i)
-    readers.push_back(coro::Strand::current().spawn(list_partitions(listing)));
-  // All of them must end, because they refer to the listing.
-  Status status;
-  for (auto& reader : readers) {
-    Status read = co_await reader;
-    if (status) status = std::move(read);
-  }
-  GOAKT_CO_CHECK(std::move(status));
-  std::ranges::sort(listing.entries, {}, &StoreEntry::key);
-  co_return std::move(listing.entries);
+void MapStore::scan(StoreScan request, Callback<StorePage> done) {
+  std::string omitted;
+  for (const OwnerLabel label : request.omitted)
+    for (int shift = 56; shift >= 0; shift -= 8)
+      omitted += static_cast<char>(label >> shift & 0xff);
+  call({"goaktd.list", kMapName, std::to_string(request.partition), request.prefix, request.after,
+        omitted},
+       options_.read_timeout,
+       [after = request.after, done = std::move(done)](Result<dmap::Reply> reply) {
+         if (!reply) return done(unexpected(std::move(reply).error()));
+         done(decode_list_page(*reply, after));
+       });
 }
 
-coro::Task<Status> MapStore::list_partitions(Listing& listing) {
-  while (listing.next_partition < options_.partitions) {
-    const std::size_t partition = listing.next_partition++;
-    Status listed = co_await list_partition(listing, partition);
-    if (listed) continue;
-    listing.next_partition = options_.partitions;
-    co_return std::move(listed);
-  }
-  co_return Status();
+Partitioning MapStore::partitioning() const {
+  const auto checksum_of = [](std::string_view key, std::string_view value, Version version) {
+    return dmap::Entry{.key = key, .timestamp = static_cast<std::int64_t>(version), .value = value}
+        .checksum();
+  };
+  return {options_.partitions, std::bind_front(&partition_of_key, options_.partitions),
+          checksum_of};
 }
 
-coro::Task<Status> MapStore::list_partition(Listing& listing, std::size_t partition) {
-  for (std::string after;; after = listing.entries.back().key) {
-    auto response = coro::Strand::current().call<dmap::Reply>(
-        std::bind_front(&MapStore::call_encoded, this,
-                        dmap::encode_request({"goaktd.list", kMapName, std::to_string(partition),
-                                              listing.prefix, after}),
-                        options_.read_timeout));
-    GOAKT_CO_TRY(const dmap::Reply page, co_await response);
-    std::size_t bytes = 0;
-    for (const dmap::Reply& item : page.items) {
-      auto entry = decode_entry(item.text);
-      if (!entry) co_return unexpected(invalid_reply());
-      listing.entries.push_back(*std::move(entry));
-      bytes += item.text.size();
-    }
-    if (bytes < dmap::kListPageBytes) co_return Status();
-    // The list would never end.
-    if (listing.entries.back().key <= after) co_return unexpected(invalid_reply());
-  }
+void MapStore::checksum(std::size_t partition, OwnerLabel owner,
+                        Callback<std::optional<std::uint64_t>> done) {
+  call({"goaktd.checksum", kMapName, std::to_string(partition), std::to_string(owner)},
+       options_.read_timeout, [done = std::move(done)](Result<dmap::Reply> reply) {
+         if (!reply) return done(unexpected(std::move(reply).error()));
+         const std::string& text = reply->text;
+         std::uint64_t sum = 0;
+         if (std::from_chars(text.data(), text.data() + text.size(), sum).ec != std::errc())
+           return done(std::nullopt);
+         done(std::optional(sum));
+       });
 }
 
 void MapStore::increment(std::string key, Callback<std::uint64_t> done) {

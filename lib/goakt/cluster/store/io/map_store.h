@@ -1,16 +1,17 @@
 #pragma once
 
-#include "goakt/base/async/task.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/goakt_version.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/store/store.h"
+#include "goakt/dmap/entry_group.h"
 #include "goakt/dmap/resp.h"
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <initializer_list>
 #include <memory>
@@ -31,6 +32,10 @@ inline constexpr std::string_view kMapName = "goakt.dmap";
 
 // Returns the partition of a key in that map.
 GOAKT_API std::size_t partition_of_key(std::size_t partitions, std::string_view key);
+
+// For dmap::Config::group_of: the records of actors and of grains are grouped by their OwnerLabel.
+GOAKT_API std::optional<dmap::EntryGroup> group_of_record(std::string_view key,
+                                                          std::string_view value);
 
 struct MapStoreOptions {
   // The number of partitions of the map.
@@ -69,20 +74,15 @@ class GOAKT_API MapStore final : public Store {
   void remove(std::string key, Expected expected, Callback<StoreWrite> done) override;
   void renew(std::string key, Callback<bool> done) override;
   void list(std::string prefix, Callback<std::vector<StoreEntry>> done) override;
+  void scan(StoreScan request, Callback<StorePage> done) override;
+  Partitioning partitioning() const override;
+  void checksum(std::size_t partition, OwnerLabel owner,
+                Callback<std::optional<std::uint64_t>> done) override;
   void increment(std::string key, Callback<std::uint64_t> done) override;
   std::unique_ptr<StoreWatch> watch(std::string prefix, WatchedChanges changes,
                                     std::function<void(const StoreChange&)> on_change) override;
 
  private:
-  struct Listing;
-
-  // Asks all partitions for their entries, several at a time.
-  coro::Task<Result<std::vector<StoreEntry>>> list_all(std::string prefix);
-  // Takes one partition after another, until none is left or one has failed.
-  coro::Task<Status> list_partitions(Listing& listing);
-  // Reads one partition, page by page.
-  coro::Task<Status> list_partition(Listing& listing, std::size_t partition);
-
   // Sends a request to the own member. `done` gets error replies as errors.
   void call(std::initializer_list<std::string_view> request, Duration timeout,
             Callback<dmap::Reply> done);
