@@ -72,8 +72,13 @@ static_assert(kExampleTimes.ttl < kExampleTimes.start_timeout());
 inline constexpr int kInDoubtReads = 6;
 inline constexpr Duration kInDoubtInterval = std::chrono::seconds(5);
 
-// If the store has no watch, a node reads its records in rounds, which begin at most this often.
+// If the store has no watch, a node compares the checksums of its records this often. It reads the
+// records of the partitions that differ in rounds.
 inline constexpr Duration kAuditInterval = std::chrono::seconds(5);
+// A claim or a release in progress lets a checksum differ, too, so that is asked for several times.
+inline constexpr int kChecksumAttempts = 8;
+inline constexpr Duration kChecksumRetryDelay = std::chrono::milliseconds(25);
+static_assert(kChecksumAttempts * kChecksumRetryDelay < kAuditInterval);
 // The map loses records when its members change. For kUnsettledTime afterwards, a round takes
 // kAuditSteps; otherwise a step reads at most kSettledReads records, however many there are.
 inline constexpr Duration kUnsettledTime = std::chrono::seconds(60);

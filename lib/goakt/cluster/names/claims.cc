@@ -222,6 +222,7 @@ void Claims::hold(const std::string& name, Name& claim) {
   claim.is_disputed = false;
   claim.last_version = std::max(claim.last_version, claim.version);
   session_.note_version(claim.version);
+  checksums_.replace(claim.share, name, claim.value, claim.version);
   if (claim.release)
     strand_.start(give_up(name, claim));
   else if (singletons_.contains(name))
@@ -303,6 +304,7 @@ void Claims::erase_silently(const std::string& name) {
   auto erased = names_.extract(name);
   uses.unlock();
   GOAKT_ASSERT(!erased.empty());
+  checksums_.remove(erased.mapped().share);
   if (moving_version(name) == 0) forget_singleton(name);
   erased.mapped().released.finish(strand_, Status());
 }

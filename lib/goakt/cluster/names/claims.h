@@ -4,6 +4,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/members/heartbeat.h"
+#include "goakt/cluster/names/record_checksums.h"
 #include "goakt/cluster/names/session.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/store.h"
@@ -16,6 +17,7 @@
 #include <string>
 #include <unordered_map>
 #include <unordered_set>
+#include <utility>
 #include <vector>
 
 namespace goakt::cluster {
@@ -162,6 +164,8 @@ class GOAKT_API Claims {
     // The record to restore if the actor does not start; empty if there is none.
     std::string fallback = {};
     coro::Waiters<void> released = {};
+    // That of the record with which the name was last held.
+    RecordChecksums::Share share = {};
   };
 
   // A name for which the store may have, or still get, a record of this node without an actor.
@@ -219,6 +223,10 @@ class GOAKT_API Claims {
   // Removes a record of this node that has no actor, or replaces it with the corrected one.
   coro::Task<> correct(const std::string& name, const StoreEntry& left);
   coro::Task<> compare_all();
+  // Puts the name in doubt if the record is one of this process and has no actor.
+  void doubt_if_stray(const std::string& name, const StoreEntry& entry);
+  // Compares the checksums, and begins a round of reads unless one is still in progress.
+  coro::Task<> plan_round();
   void suspect_next_records();
   coro::Task<> verify(std::string name, Version version);
   coro::Task<> register_again(std::string name, Name& claim, std::optional<StoreEntry> conflict);
@@ -255,9 +263,12 @@ class GOAKT_API Claims {
   // The names whose records the next step of the audit reads.
   std::unordered_set<std::string> suspects_;
   bool is_all_suspect_ = false;
-  // Without a watch, the names that remain in this round of reads.
-  std::vector<std::string> round_;
-  // When all records may be read again.
+  RecordChecksums checksums_{store_};
+  // Without a watch, the names that remain in this round of reads, with their partitions.
+  std::vector<std::pair<std::string, std::size_t>> round_;
+  // Lets the partitions that have records without an actor take turns.
+  std::size_t stray_searches_ = 0;
+  // When all records may be compared again.
   TimePoint next_round_{};
   TimePoint unsettled_until_{};
   // The other members at the last step, sorted.

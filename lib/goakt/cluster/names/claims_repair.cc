@@ -1,6 +1,7 @@
 #include "goakt/base/assert.h"
 #include "goakt/cluster/names/claims.h"
 #include "goakt/cluster/store/keys.h"
+#include "goakt/cluster/store/scan.h"
 
 #include <algorithm>
 #include <iterator>
@@ -102,10 +103,12 @@ coro::Task<> Claims::audit() {
       if (std::exchange(members_, *members) != *members) on_members_changed();
     }
     if (!session_.can_claim() || is_stopping_) continue;
-    if (!session_.has_watch())
+    if (!session_.has_watch()) {
+      if (strand_.now() >= next_round_) co_await plan_round();
       suspect_next_records();
-    else if (strand_.now() >= next_round_ && std::exchange(is_all_suspect_, false))
+    } else if (strand_.now() >= next_round_ && std::exchange(is_all_suspect_, false)) {
       co_await compare_all();
+    }
     const std::unordered_set<std::string> suspects = std::exchange(suspects_, {});
     std::vector<coro::Pending<bool>> reads;
     for (const std::string& name : suspects) {
@@ -124,9 +127,10 @@ coro::Task<> Claims::audit() {
 }
 
 coro::Task<> Claims::compare_all() {
-  auto entries = co_await store_.list(kActorPrefix);
+  const std::vector<OwnerLabel> none;
+  auto entries = co_await scan_store(store_, std::string(kActorPrefix), none);
   if (entries && has_had_grains_) {
-    auto grains = co_await store_.list(kGrainPrefix);
+    auto grains = co_await scan_store(store_, std::string(kGrainPrefix), none);
     if (grains) std::ranges::move(*entries, std::back_inserter(*grains));
     entries = std::move(grains);
   }
@@ -143,24 +147,52 @@ coro::Task<> Claims::compare_all() {
     if (const auto found = names_.find(name); found != names_.end()) {
       if (found->second.version == entry.version && found->second.value == entry.value)
         suspects_.erase(name);
-    } else if (entry.value.find(session_.id().node.text()) !=
-                   std::string::npos &&  // cheaper than decoding
-               is_own(ActorRecord::decode(entry.value))) {
-      doubt(name, entry.value, {});
+    } else {
+      doubt_if_stray(name, entry);
     }
+  }
+}
+
+void Claims::doubt_if_stray(const std::string& name, const StoreEntry& entry) {
+  // The search is cheaper than decoding.
+  if (!contains(name) && entry.value.find(session_.id().node.text()) != std::string::npos &&
+      is_own(ActorRecord::decode(entry.value)))
+    doubt(name, entry.value, {});
+}
+
+coro::Task<> Claims::plan_round() {
+  next_round_ = strand_.now() + kAuditInterval;
+  const std::vector<std::size_t> with_strays = co_await checksums_.compare(session_.id());
+  if (!checksums_.has_suspects()) {
+    round_.clear();
+    round_.shrink_to_fit();
+    co_return;
+  }
+  co_await strand_.yield();
+  std::erase_if(round_, [this](const auto& one) { return !checksums_.is_suspect(one.second); });
+  if (round_.empty())
+    for (const auto& [name, claim] : names_)
+      if (checksums_.is_suspect(claim.share.partition))
+        round_.emplace_back(name, claim.share.partition);
+  // One in each round, because this reads the records of all nodes.
+  if (with_strays.empty()) co_return;
+  StoreScan request{.partition = with_strays[stray_searches_++ % with_strays.size()]};
+  for (const std::string_view prefix : kRecordPrefixes) {
+    request.prefix = prefix;
+    const auto entries = co_await scan_partition(store_, request);
+    co_await strand_.yield();
+    if (!entries) co_return;
+    for (const StoreEntry& entry : *entries)
+      if (const auto name = name_in_key(entry.key)) doubt_if_stray(*name, entry);
   }
 }
 
 void Claims::suspect_next_records() {
   const TimePoint now = strand_.now();
-  if (round_.empty() && now >= next_round_) {
-    next_round_ = now + kAuditInterval;
-    for (const auto& [name, claim] : names_) round_.push_back(name);
-  }
   std::size_t reads = names_.size() / kAuditSteps + 1;
   if (now >= unsettled_until_) reads = std::min(reads, kSettledReads);
   for (; reads > 0 && !round_.empty(); --reads) {
-    suspect(round_.back());
+    suspect(round_.back().first);
     round_.pop_back();
   }
 }

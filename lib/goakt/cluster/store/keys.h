@@ -13,6 +13,7 @@ namespace goakt::cluster {
 inline constexpr std::string_view kActorPrefix = "actors::";
 // Followed by KIND/NAME of a grain, as in GoAkt. The value is an ActorRecord.
 inline constexpr std::string_view kGrainPrefix = "grains::";
+inline constexpr std::string_view kRecordPrefixes[] = {kActorPrefix, kGrainPrefix};
 // Followed by a NodeSession. The entry exists while that session lasts.
 inline constexpr std::string_view kSessionPrefix = "goaktd.nodes::";
 // Followed by a number. Each partition of the distributed map has one such entry.

@@ -79,7 +79,7 @@ using OwnerLabel = std::uint64_t;
 
 // A request for some of the entries of one partition.
 struct StoreScan {
-  std::string prefix;
+  std::string prefix = {};
   // The caller does not need the records of these sessions, so an engine omits them if that saves
   // work. Empty unless `prefix` is that of actors or of grains.
   std::vector<OwnerLabel> omitted = {};

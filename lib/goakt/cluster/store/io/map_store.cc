@@ -115,7 +115,7 @@ std::size_t partition_of_key(std::size_t partitions, std::string_view key) {
 }
 
 std::optional<dmap::EntryGroup> group_of_record(std::string_view key, std::string_view value) {
-  for (const std::string_view prefix : {kActorPrefix, kGrainPrefix})
+  for (const std::string_view prefix : kRecordPrefixes)
     if (key.starts_with(prefix)) return dmap::EntryGroup{prefix, label_of_record(key, value)};
   return std::nullopt;
 }
