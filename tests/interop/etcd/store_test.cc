@@ -264,6 +264,19 @@ TEST_CASE("100,000 names are claimed, and listed while etcd deletes its history"
   compactor.join();
   REQUIRE_MESSAGE(listed, (listed ? "" : listed.error().message()));
   CHECK(listed->size() == kNames);
+
+  INFO("a scan returns the same in several pages");
+  std::vector<StoreEntry> scanned;
+  StoreScan request{"actors::"};
+  for (bool has_more = true; has_more; request.after = scanned.back().key) {
+    const auto page = wait<StorePage>([&](auto done) { store.scan(request, done); });
+    REQUIRE(page);
+    CHECK(page->entries.size() < listed->size());
+    scanned.insert(scanned.end(), page->entries.begin(), page->entries.end());
+    REQUIRE_FALSE(scanned.empty());
+    has_more = page->has_more;
+  }
+  CHECK(scanned == *listed);
 }
 
 TEST_CASE("a watch that has missed changes says so") {

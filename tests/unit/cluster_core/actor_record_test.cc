@@ -1,9 +1,14 @@
 #include "goakt/cluster/store/actor_record.h"
 
 #include "goakt/base/text.h"
+#include "goakt/cluster/store/keys.h"
+#include "goakt/cluster/store/owner_label.h"
+#include "goakt/wire/grain_message.h"
 
 #include <doctest/doctest.h>
 
+#include <cstddef>
+#include <set>
 #include <string>
 
 namespace actor_record_test {
@@ -67,6 +72,28 @@ TEST_CASE("GoAkt's records have no session") {
   REQUIRE(record);
   CHECK(record->owner.node == "10.0.0.4:3320");
   CHECK(record->owner.birthdate == 0);
+}
+
+TEST_CASE("a record has the label of its owner's session, and of no other") {
+  const NodeSession sessions[] = {{"a:1", 5, 0}, {"a:1", 5, 1}, {"a:1", 5, NodeSession::kNone},
+                                  {"a:1", 6, 0}, {"a:2", 5, 0}, {"b:1", 5, 0}};
+  std::set<OwnerLabel> labels;
+  for (const NodeSession& session : sessions) {
+    labels.insert(label_of(session));
+    const HostPort node = session.node;
+    const Address grain =
+        wire::grain_address(GrainId("cart", "x@y/z"), "sys", node.host, node.port);
+    for (const Address& address :
+         {grain, *Address::parse("goakt://sys@" + session.node.text() + "/x")}) {
+      const ActorRecord record{.address = address, .kind = "cart", .owner = session};
+      const std::string key = actor_key(record.name()), value = record.encode();
+      CHECK(label_of_record(key, value) == label_of(session));
+      // The birthdate is in the second half.
+      for (std::size_t size = 0; size < value.size() / 2; ++size)
+        CHECK(label_of_record(key, value.substr(0, size)) != label_of(session));
+    }
+  }
+  CHECK(labels.size() == std::size(sessions));
 }
 
 }  // namespace actor_record_test

@@ -4,6 +4,7 @@
 
 #include <doctest/doctest.h>
 
+#include <algorithm>
 #include <optional>
 #include <set>
 #include <thread>
@@ -59,6 +60,19 @@ class Waiting {
 
   std::vector<StoreEntry> list(const std::string& prefix) {
     return *wait<std::vector<StoreEntry>>([&](auto done) { store_.list(prefix, done); });
+  }
+
+  // Joins the first pages of all partitions.
+  std::vector<StoreEntry> scan(const std::string& prefix) {
+    std::vector<StoreEntry> entries;
+    StoreScan request{prefix};
+    do {
+      const auto page = wait<StorePage>([&](auto done) { store_.scan(request, done); });
+      CHECK_FALSE(page->has_more);
+      entries.insert(entries.end(), page->entries.begin(), page->entries.end());
+    } while (++request.partition < store_.partitioning().count);
+    std::ranges::sort(entries, {}, &StoreEntry::key);
+    return entries;
   }
 
   std::uint64_t increment(const std::string& key) {
@@ -143,6 +157,7 @@ void check_lists(Waiting store) {
   }
   CHECK(keys == std::vector<std::string>{"list/a", "list/b", "list/c"});
   CHECK(store.list("nothing").empty());
+  CHECK(store.scan("list/") == store.list("list/"));
 }
 
 void check_ttl(Waiting store, const std::function<void(Duration)>& pass, Duration ttl) {

@@ -4,6 +4,7 @@
 #include "goakt/dmap/member.h"
 
 #include <algorithm>
+#include <cstddef>
 #include <deque>
 #include <functional>
 #include <map>
@@ -78,14 +79,24 @@ class MapCluster {
     return result;
   }
 
+  // Passes on an encoded request in the next run().
+  void send(const std::string& name, std::string request, Peers::Done done) {
+    messages_.push_back([this, name, bytes = std::move(request), done = std::move(done)] {
+      deliver(name, bytes, done);
+    });
+  }
+
   Member& member(const std::string& name) { return *nodes_.at(name)->member; }
 
   FakeClock& clock() { return clock_; }
 
   void shift_clock(const std::string& name, Duration shift) { shifts_[name] = shift; }
 
-  // Is called with each request of one member to another.
+  // Is called with each request of one member to another, and with those of send().
   std::function<void(const Arguments&)> on_request = [](const Arguments&) {};
+
+  // The bytes of all requests and replies between members.
+  std::size_t traffic = 0;
 
   // Handles all requests and replies that are on their way.
   void run() {
@@ -115,9 +126,14 @@ class MapCluster {
 
     void call(const std::string& address, std::string request, Duration /*timeout*/,
               Done done) override {
-      cluster.messages_.push_back([this, address, bytes = std::move(request),
-                                   done = std::move(done),
-                                   &all = cluster] { all.deliver(address, bytes, done); });
+      cluster.traffic += request.size();
+      cluster.send(address, std::move(request),
+                   [&all = cluster, done = std::move(done)](Result<Reply> reply) {
+                     std::string bytes;
+                     if (reply) append_reply(bytes, *reply);
+                     all.traffic += bytes.size();
+                     done(std::move(reply));
+                   });
     }
 
     void disconnect(const std::string& /*address*/) override {}
