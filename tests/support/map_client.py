@@ -7,8 +7,11 @@ from support.waiting import DEADLINE
 class MapClient:
     """A connection to a member. Sends requests in RESP."""
 
-    def __init__(self, port):
-        self.socket = socket.create_connection(("127.0.0.1", port), timeout=DEADLINE)
+    def __init__(self, port, host=None):
+        """Connects to loopback, or to a Host of a Network."""
+        self.socket = host.socket() if host else socket.socket()
+        self.socket.settimeout(DEADLINE)
+        self.socket.connect((host.address if host else "127.0.0.1", port))
         self.input = self.socket.makefile("rb")
 
     def __enter__(self):

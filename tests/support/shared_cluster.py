@@ -29,18 +29,20 @@ PAUSE_MESSAGES = "the store of names does not respond; actors wait until it does
 class SharedCluster:
     """Three nodes on hosts of their own, and a fourth host with PostgreSQL and etcd. Requires root. `stack` stops them all.
 
-    With the engine "sqlite", the nodes share one file, and `database` is None.
+    With the engine "sqlite", the nodes share one file, and `database` is None. There are hosts for `spares` further nodes.
     """
 
-    def __init__(self, stack, folder, store, flags=(), engine="postgres"):
+    def __init__(self, stack, folder, store, flags=(), engine="postgres", spares=0):
         self.folder, self.history = folder, folder / "history"
         self.history.touch()
-        *self.hosts, servers = stack.enter_context(Network(len(NODES) + 1)).hosts
+        *self.hosts, servers = stack.enter_context(Network(len(NODES) + spares + 1)).hosts
         self.database = stack.enter_context(Postgres(folder, host=servers)) if engine == "postgres" else None
         self.engine_flags = (f"--state.engine={engine}", f"--state.postgres.url={self.database.url}" if self.database else
                              f"--state.sqlite.path={folder}/state.db")
         store_flags = stack.enter_context(Etcd(folder, host=servers)).store_flags if store == "etcd" else ()
-        self.nodes = [stack.enter_context(self.start(number, *store_flags, *flags)).ready() for number in NODES]
+        self.stack, self.flags, self.nodes = stack, (*store_flags, *flags), []
+        for _ in NODES:
+            self.add_node().ready()
         eventually("the cluster has formed", lambda: all(
             request(node, "GET", "/v1/cluster")[1]["members"]["active"] == len(NODES) for node in self.nodes))
         wait_for_partitions(*self.nodes)
@@ -48,6 +50,11 @@ class SharedCluster:
         # The nodes that no fault has hit.
         self.healthy = list(NODES)
         self.tasks = set()
+
+    def add_node(self):
+        """Starts a node on the next host, and does not wait for it."""
+        self.nodes.append(self.stack.enter_context(self.start(len(self.nodes), *self.flags)))
+        return self.nodes[-1]
 
     def start(self, number, *flags):
         seeds = ",".join(f"{host.address}:{PORTS['gossip']}" for host in self.hosts[:number + 1])
