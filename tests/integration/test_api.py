@@ -100,7 +100,7 @@ def test_large_bodies_wait_only_for_each_other(folder):
     with serving(folder) as (node, api), concurrent.futures.ThreadPoolExecutor(8) as clients:
         def call(_):
             return api.post("/v1/grains/tally/a/ask/api.Sample", body, {"Request-Timeout": "1"}).problem()
-        # The thread of the connections takes the other calls while one body is parsed, so they expire unparsed.
+        # The workers take the other calls while one body is parsed, so they expire unparsed.
         assert (429, "rate-limited") in list(clients.map(call, range(8)))
         assert api.post("/v1/grains/tally/a/ask/api.Sample", body).problem() == (400, "invalid-message")
         node.stop()
