@@ -126,21 +126,26 @@ void Channel::reject(std::uint64_t correlation, const wire::RemoteError& error,
 }
 
 Status Channel::send(const Message& message, net::Bytes owner, Order order) {
-  SendQueue::Item item{.kind = message.kind,
-                       .expects_reply = message.kind == FrameType::data && message.correlation != 0,
-                       .group = message.correlation != 0 ? message.correlation : next_correlation(),
-                       .payload = message.payload,
-                       .owner = std::move(owner)};
-  append_head(item.head, message, agreed_.lane, outbound_, output_);
+  head_.clear();
+  append_head(head_, message, agreed_.lane, outbound_, output_);
+  const std::size_t size = head_.size() + message.payload.size();
   std::uint64_t limit = agreed_.max_message_size;
   if (agreed_.revision < kChunksRevision)
     limit = std::min<std::uint64_t>(limit, kHeaderSize + agreed_.max_frame_size);
-  if (item.size() > limit)
-    return fail(ErrorCode::invalid_message,
-                "invalid message: it has " + std::to_string(item.size()) +
-                    " bytes, more than the peer's limit of " + std::to_string(limit));
-  if (at_limit(Limit::unwritten_messages, queue_.bytes() + item.size() > kMaxQueuedBytes))
+  if (size > limit)
+    return fail(ErrorCode::invalid_message, "invalid message: it has " + std::to_string(size) +
+                                                " bytes, more than the peer's limit of " +
+                                                std::to_string(limit));
+  if (at_limit(Limit::unwritten_messages, queue_.bytes() + size > kMaxQueuedBytes))
     return fail(ErrorCode::remote_send_backpressure);
+  if (queue_.try_copy(message.kind, head_.view(), message.payload)) return {};
+  SendQueue::Item item{.kind = message.kind,
+                       .expects_reply = message.kind == FrameType::data && message.correlation != 0,
+                       .group = message.correlation != 0 ? message.correlation : next_correlation(),
+                       .head = std::move(head_),
+                       .payload = message.payload,
+                       .owner = std::move(owner)};
+  if (item.owner.size() == 0) item.head.append(std::exchange(item.payload, {}));
   queue_.push(std::move(item), order);
   return {};
 }
@@ -165,6 +170,7 @@ void Channel::ping() {
 // arrived.
 bool Channel::tick() {
   if (++silent_ticks_ > kMaxSilentTicks) return false;
+  queue_.trim();
   ping();
   return true;
 }

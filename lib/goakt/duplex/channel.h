@@ -67,8 +67,8 @@ class GOAKT_API Channel {
   // Returns a number that no other request of this side has.
   std::uint64_t next_correlation() noexcept { return ++last_correlation_; }
 
-  // Queues a message, whose payload must be a part of `owner`. Errors: invalid_message if it is too
-  // large for the peer; remote_send_backpressure if the queue is full.
+  // Queues a message, whose payload is a part of `owner`, or is copied if that is empty. Errors:
+  // invalid_message if it is too large for the peer; remote_send_backpressure if the queue is full.
   [[nodiscard]] Status send(const Message& message, net::Bytes owner, Order order);
   // Answers a request with an ERROR frame.
   void send_error(std::uint64_t correlation, const wire::RemoteError& error);
@@ -76,7 +76,7 @@ class GOAKT_API Channel {
   void grant(std::size_t cost);
   // Asks the peer for a sign of life.
   void ping();
-  // Sends a ping. Returns false if the peer has been silent for too long.
+  // Sends a ping, and frees unused memory. Returns false if the peer has been silent for too long.
   [[nodiscard]] bool tick();
 
   // Returns the next bytes to write: all frames that need no credit, and about `budget` bytes of
@@ -102,7 +102,9 @@ class GOAKT_API Channel {
   Reassembler reassembler_;
   SendQueue queue_;
   wire::Buffer output_;  // frames that pass the queue
-  wire::Batch tells_;    // kept for its memory
+  // These two are kept for their memory.
+  wire::Buffer head_;
+  wire::Batch tells_;
   std::uint64_t last_correlation_ = 0;
   std::uint64_t ungranted_ = 0;  // bytes that have been handled since the last CREDIT
   int silent_ticks_ = 0;

@@ -16,6 +16,11 @@ constexpr std::int64_t kMaxCredit = std::int64_t{1} << 60;
 // The memory of a queued message beyond its frame, in bytes.
 constexpr std::size_t kItemOverhead = 640;
 
+// For a larger frame, the second copy costs more than an Item.
+constexpr std::size_t kMaxCopiedFrame = 4096;
+// write() returns the copied frames at once, so they may exceed its budget by this much.
+constexpr std::size_t kMaxReadyBytes = 512 * 1024;
+
 std::size_t usable_chunk_size(const Hello& limits, std::size_t wanted) {
   if (limits.revision < kChunksRevision) return std::numeric_limits<std::size_t>::max();
   // A receiver keeps up to a quarter of the window, so a frame near its size could wait for ever.
@@ -40,6 +45,21 @@ SendQueue::SendQueue(const Hello& limits, std::size_t chunk_size)
       chunk_size_(usable_chunk_size(limits, chunk_size)),
       credit_(static_cast<std::int64_t>(limits.window)) {}
 
+bool SendQueue::try_copy(FrameType kind, std::string_view head, std::string_view payload) {
+  const std::size_t size = head.size() + payload.size();
+  if (size > std::min(chunk_size_, kMaxCopiedFrame) || ready_.size() >= kMaxReadyBytes ||
+      !in_order_.items.empty())
+    return false;
+  if (kind == FrameType::data && !take_credit(size)) return false;
+  ready_.append(head);
+  ready_.append(payload);
+  return true;
+}
+
+void SendQueue::trim() {
+  if (ready_.empty()) ready_ = {};
+}
+
 void SendQueue::push(Item item, Order order) {
   bytes_ += item.size() + kItemOverhead;
   // Each sequence has at most one group open.
@@ -55,6 +75,8 @@ void SendQueue::add_credit(std::uint64_t bytes) noexcept {
 
 void SendQueue::write(wire::Buffer& out, std::size_t budget) {
   if (out.size() >= budget) return;
+  out.append(ready_.view());
+  ready_.clear();
   // Each call writes one chunk of a large message at least, so that small ones cannot starve it.
   while (out.size() < budget && write_next(in_order_, out)) continue;
   while (write_next(large_, out) && out.size() < budget) continue;

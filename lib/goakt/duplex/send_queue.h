@@ -35,6 +35,9 @@ class GOAKT_API SendQueue {
   // Frames of more than `chunk_size` bytes are chunked. The limits of the peer may reduce it.
   SendQueue(const Hello& limits, std::size_t chunk_size);
 
+  // Queues a copy of a small frame, which needs no Item. Returns false, and does nothing, if the
+  // frame is large, or has to wait for credit or for an Item.
+  [[nodiscard]] bool try_copy(FrameType kind, std::string_view head, std::string_view payload);
   void push(Item item, Order order);
   // Adds the bytes of a CREDIT frame to the window.
   void add_credit(std::uint64_t bytes) noexcept;
@@ -42,7 +45,10 @@ class GOAKT_API SendQueue {
   void write(wire::Buffer& out, std::size_t budget);
 
   // The memory of all messages that have not been written completely.
-  std::size_t bytes() const noexcept { return bytes_; }
+  std::size_t bytes() const noexcept { return ready_.size() + bytes_; }
+
+  // Frees the memory that is kept for later messages.
+  void trim();
 
  private:
   // Messages that are sent one after the other.
@@ -62,9 +68,10 @@ class GOAKT_API SendQueue {
   const Hello limits_;
   const std::size_t chunk_size_;
   std::int64_t credit_;  // negative after a frame that is larger than the window
+  wire::Buffer ready_;   // whole frames whose credit has been taken; they precede in_order_
   Sequence in_order_;
   Sequence large_;
-  std::size_t bytes_ = 0;
+  std::size_t bytes_ = 0;  // of the two sequences
 };
 
 }  // namespace goakt::duplex

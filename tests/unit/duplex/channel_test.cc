@@ -155,6 +155,28 @@ TEST_CASE("messages wait for credit without loss, while pings pass") {
   CHECK(acceptor.received.size() == 100);
 }
 
+TEST_CASE("messages without an owner are copied, and keep their order while they wait") {
+  Side dialer(Role::dialer, {.window = 4096});
+  Side acceptor(Role::acceptor, {.window = 4096});
+  Texts sent;
+  for (std::size_t i = 0; i < 30; ++i) {
+    const std::string payload(i % 10 == 9 ? 3000 : 500, static_cast<char>('A' + i));
+    REQUIRE(dialer.channel.send(
+        {.receiver = "a", .serializer = Serializer::custom, .payload = payload}, {}, Order::keep));
+    sent.push_back("a:" + payload);
+  }
+  // A congested transport takes the new entry of the table, but no message.
+  REQUIRE(acceptor.receive(dialer.channel.take_output(0).view()));
+  CHECK(acceptor.received.empty());
+  for (int round = 0; round < 30; ++round) {
+    REQUIRE(acceptor.receive(dialer.output()));
+    acceptor.channel.grant(std::exchange(acceptor.costs, 0));
+    REQUIRE(dialer.receive(acceptor.output()));
+  }
+  CHECK(acceptor.received == sent);
+  CHECK(dialer.channel.queued_bytes() == 0);
+}
+
 TEST_CASE("chunked replies of more than a window do not stall") {
   Side dialer(Role::dialer, {.window = 4096});
   Side acceptor(Role::acceptor, {.window = 4096});
