@@ -12,11 +12,11 @@ class MessageCursor : public Cursor {
   MessageCursor(std::string_view bytes, const InboundTables& tables)
       : Cursor(bytes), tables_(tables) {}
 
-  std::string_view reference(TableKind kind) {
+  InboundTables::Entry reference(TableKind kind) {
     const std::uint64_t id = varint();
-    if (id == 0) return text();
-    const std::string_view found = tables_.find(kind, id);
-    if (found.empty()) {
+    if (id == 0) return {text()};
+    const InboundTables::Entry found = tables_.find(kind, id);
+    if (found.text.empty()) {
       error_ = MessageError::unknown_reference;
       invalidate();
     }
@@ -31,7 +31,7 @@ class MessageCursor : public Cursor {
 };
 
 bool has_valid_type(const Message& message) {
-  if (message.serializer == Serializer::custom) return message.type.empty();
+  if (message.serializer >= Serializer::returnable) return message.type.empty();
   return message.serializer <= Serializer::cbor && !message.type.empty();
 }
 
@@ -43,10 +43,14 @@ tl::expected<Message, MessageError> parse_message(const Frame& frame, const Inbo
   if (frame.type == FrameType::reply || (frame.flags & kExpectsReply) != 0)
     message.correlation = frame.correlation;
   if (frame.type == FrameType::data) {
-    message.sender = cursor.reference(TableKind::address);
-    message.receiver = cursor.reference(TableKind::address);
+    const InboundTables::Entry sender = cursor.reference(TableKind::address);
+    const InboundTables::Entry receiver = cursor.reference(TableKind::address);
+    message.sender = sender.text;
+    message.sender_entry = sender.number;
+    message.receiver = receiver.text;
+    message.receiver_entry = receiver.number;
   }
-  message.type = cursor.reference(TableKind::type);
+  message.type = cursor.reference(TableKind::type).text;
   message.serializer = static_cast<Serializer>(cursor.big_endian<std::uint8_t>());
   if ((frame.flags & kHasMetadata) != 0)
     message.metadata = cursor.bytes(cursor.big_endian<std::uint32_t>());
@@ -90,8 +94,8 @@ tl::expected<void, MessageError> parse_tell_batch(std::string_view payload,
   MessageCursor cursor(payload, tables);
   for (auto left = cursor.big_endian<std::uint32_t>(); left > 0 && cursor.is_valid(); --left) {
     wire::RemoteMessage& message = into.messages.emplace_back();
-    message.sender = cursor.reference(TableKind::address);
-    message.receiver = cursor.reference(TableKind::address);
+    message.sender = cursor.reference(TableKind::address).text;
+    message.receiver = cursor.reference(TableKind::address).text;
     const std::uint64_t headers = cursor.varint();
     if (headers > kMaxHeaders || into.messages.size() + into.headers.size() > max_entries)
       cursor.invalidate();

@@ -23,6 +23,9 @@ enum class Serializer : std::uint8_t {
   protobuf = 1,
   json = 2,
   cbor = 3,
+  // Our addition, for an ask between goaktd nodes. It is like `custom`, but a node that does not
+  // have the receiving grain reports it as missing, instead of finding or activating it.
+  returnable = 254,
   custom = 255,  // the type is empty
 };
 
@@ -39,6 +42,9 @@ struct Message {
   Serializer serializer = Serializer::internal;
   std::string_view metadata = {};  // the block of wire::Metadata, or empty
   std::string_view payload = {};
+  // Of a received message: InboundTables::Entry::number of its addresses, or 0 if they have none.
+  std::uint32_t sender_entry = 0;
+  std::uint32_t receiver_entry = 0;
 
   friend bool operator==(const Message&, const Message&) = default;
 };

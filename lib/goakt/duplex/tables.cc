@@ -37,18 +37,18 @@ Status InboundTables::add(std::string_view body) {
     return malformed("invalid table entry");
   auto& texts = texts_[kind];
   if (const auto found = texts.find(id); found != texts.end()) {
-    if (found->second != text) return malformed("a table entry has changed");
+    if (found->second.text != text) return malformed("a table entry has changed");
     return {};
   }
   if (texts.size() == kTableSize) return malformed("a table is full");
-  texts.emplace(id, text);
+  texts.emplace(id, Text{std::string(text), static_cast<std::uint32_t>(texts.size() + 1)});
   return {};
 }
 
-std::string_view InboundTables::find(TableKind kind, std::uint64_t id) const {
+InboundTables::Entry InboundTables::find(TableKind kind, std::uint64_t id) const {
   const auto& texts = texts_[static_cast<std::size_t>(kind)];
   const auto found = texts.find(id);
-  return found == texts.end() ? std::string_view() : found->second;
+  return found == texts.end() ? Entry() : Entry{found->second.text, found->second.number};
 }
 
 }  // namespace goakt::duplex

@@ -44,13 +44,24 @@ class GOAKT_API OutboundTables {
 // The texts that the peer has announced.
 class GOAKT_API InboundTables {
  public:
+  struct Entry {
+    std::string_view text = {};  // lives as long as the tables
+    // Unlike the ids, which the peer chooses, these count from 1 up to at most kTableSize.
+    std::uint32_t number = 0;
+  };
+
   // Adds the entry in the body of a TABLE frame. Error: invalid_remote_message.
   [[nodiscard]] Status add(std::string_view body);
-  // Returns an empty view if the id is unknown. Other views live as long as this object.
-  std::string_view find(TableKind kind, std::uint64_t id) const;
+  // Returns an empty entry if the id is unknown.
+  Entry find(TableKind kind, std::uint64_t id) const;
 
  private:
-  std::array<std::unordered_map<std::uint64_t, std::string>, 2> texts_;
+  struct Text {
+    std::string text;
+    std::uint32_t number;
+  };
+
+  std::array<std::unordered_map<std::uint64_t, Text>, 2> texts_;
 };
 
 }  // namespace goakt::duplex

@@ -163,6 +163,8 @@ class Link : public std::enable_shared_from_this<Link<Connection, Work, kThreads
  private:
   // A search for expired work visits all queues, so deadlines that are close share one.
   static constexpr std::chrono::milliseconds kDeadlineScanInterval{50};
+  // The next batch of work probably has the size of the last, for which a queue keeps room.
+  static constexpr std::size_t kMaxReserved = 256;
 
   class GOAKT_SCOPED_CAPABILITY NoLock {
    public:
@@ -335,6 +337,7 @@ class Link : public std::enable_shared_from_this<Link<Connection, Work, kThreads
       Lock lock(mutex_);
       if (connection != slot.connection.get()) return;
       due.swap(slot.queue);
+      slot.queue.reserve(std::min(due.size(), kMaxReserved));
       subtract(due);
       slot.state = State::ready;
       if (counts_calls()) slot.in_flight += due.size();

@@ -24,11 +24,11 @@ ClientOptions complete(ClientOptions options) {
   return options;
 }
 
-using CallOutcome = CertainResult<std::string>;
+using CallOutcome = CertainResult<duplex::Message>;
 
 ClientConnection::ResponseHandler report_to(std::shared_ptr<CallOutcome> outcome) {
-  return [outcome = std::move(outcome)](Result<std::string_view> response) {
-    outcome->report(std::move(response).map([](auto frame) { return std::string(frame); }));
+  return [outcome = std::move(outcome)](Result<duplex::Message> response) {
+    outcome->report(std::move(response));
   };
 }
 
@@ -77,8 +77,9 @@ void Client::begin(const HostPort& node, std::shared_ptr<wire::AnyCall> call, Du
   if (!messages) return call->finish(unexpected(std::move(messages).error()));
   auto frame = request_frame(*messages->request, std::move(messages->headers), timeout, options_);
   if (!frame) return call->finish(unexpected(std::move(frame).error()));
-  const auto pending = std::make_shared<CallOutcome>(
-      [call = std::move(call), response = messages->response](const Result<std::string>& received) {
+  const auto pending =
+      std::make_shared<CallOutcome>([call = std::move(call), response = messages->response](
+                                        const Result<duplex::Message>& received) {
         call->finish(read_response(received, *response));
       });
   const TimePoint deadline = time_after(runtime_.clock().now(), timeout);
@@ -98,7 +99,7 @@ bool Client::prepare_wait(const std::function<bool()>& is_ready, Duration timeou
 
 void Client::send(const std::string& host, std::uint16_t port,
                   const google::protobuf::MessageLite& request, Duration timeout,
-                  Callback<std::string> done, const MessageContext* context) {
+                  Callback<duplex::Message> done, const MessageContext* context) {
   auto frame = request_frame(request, wire::headers_of(context), timeout, options_);
   if (!frame) return done(unexpected(std::move(frame).error()));
   endpoints_->find_or_add(host, port)

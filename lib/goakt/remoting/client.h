@@ -7,6 +7,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
+#include "goakt/duplex/message.h"
 #include "goakt/net/function.h"
 #include "goakt/remoting/protocol.h"
 #include "goakt/remoting/transport.h"
@@ -97,11 +98,11 @@ class GOAKT_API Client final : public wire::Caller {
   bool prepare_wait(const std::function<bool()>& is_ready, Duration timeout) override;
 
   // Sends a request that carries a message of an application, and returns at once. The values of
-  // `context`, which may be null, become the headers. Calls `done` once with the frame of the
-  // response, on any thread. Other requests use call().
+  // `context`, which may be null, become the headers. Calls `done` once on any thread, with the
+  // response, whose views are valid during that call. Other requests use call().
   void send(const std::string& host, std::uint16_t port,
             const google::protobuf::MessageLite& request, Duration timeout,
-            Callback<std::string> done, const MessageContext* context = nullptr);
+            Callback<duplex::Message> done, const MessageContext* context = nullptr);
 
   const wire::Serializers& serializers() const { return *options_.serializers; }
 

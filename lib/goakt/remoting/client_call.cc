@@ -4,7 +4,6 @@
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/internal/payloads.h"
 #include "goakt/remoting/internal/response.h"
-#include "goakt/wire/frame.h"
 #include "goakt/wire/remote_error.h"
 
 #include <chrono>
@@ -29,15 +28,15 @@ ClientAttempt read_refusal(std::string_view body) {
   return attempt;
 }
 
-ClientAttempt read_attempt(const wire::Serializers& serializers, const Result<std::string>& bytes) {
+ClientAttempt read_attempt(const wire::Serializers& serializers,
+                           const Result<duplex::Message>& received) {
   using enum ClientAttempt::Outcome;
-  if (!bytes)
-    return {bytes.error().code() == ErrorCode::unreachable ? not_begun : unanswered,
-            unexpected(bytes.error().clone())};
-  const auto frame = wire::parse_frame(*bytes, wire::FrameKind::response);
-  if (frame && frame->type_name == wire::kErrorType) return read_refusal(frame->body);
+  if (!received)
+    return {received.error().code() == ErrorCode::unreachable ? not_begun : unanswered,
+            unexpected(received.error().clone())};
+  if (has_type(*received, wire::kErrorType)) return read_refusal(received->payload);
   goaktd::v1::ClientResponse response;
-  if (Status read = read_response(bytes, response); !read)
+  if (Status read = read_response(received, response); !read)
     return {completed, unexpected(std::move(read).error())};
   ClientAttempt attempt{.is_cordoned = response.is_cordoned()};
   if (!response.address().empty()) attempt.result = Message::of(response.address());
@@ -54,7 +53,7 @@ void attempt_call(Client& client, const HostPort& node, const ClientCall& call, 
     client.send(
         node.host, node.port, request, saturated_sum(timeout, kTimeToReportTimeout),
         [&serializers = client.serializers(), done = std::move(done)](
-            const Result<std::string>& bytes) { done(read_attempt(serializers, bytes)); },
+            const Result<duplex::Message>& received) { done(read_attempt(serializers, received)); },
         call.message ? call.message.get()->context : nullptr);
   };
   if (call.type == ClientCall::Type::spawn) {

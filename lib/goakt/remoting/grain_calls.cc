@@ -97,15 +97,16 @@ class GoGrainRoute final : public RemoteRoute, public std::enable_shared_from_th
     wire::write_grain(to, *request.mutable_grain());
     request.set_message(std::move(payload));
     wire::set_duration(*request.mutable_request_timeout(), timeout);
-    const auto answer = [client = client_](const Result<std::string>& frame) -> Result<Message> {
+    const auto answer = [client =
+                             client_](const Result<duplex::Message>& received) -> Result<Message> {
       internalpb::RemoteAskGrainResponse response;
-      GOAKT_CHECK(read_response(frame, response));
+      GOAKT_CHECK(read_response(received, response));
       return decode(client->serializers(), response.message(), wire::UnknownTypes::keep);
     };
     client_->send(
         std::string(to.host()), port_of(to), request, timeout,
-        [answer, origin = message.get()->origin](const Result<std::string>& frame) {
-          RemoteAccess::answer(origin, answer(frame));
+        [answer, origin = message.get()->origin](const Result<duplex::Message>& received) {
+          RemoteAccess::answer(origin, answer(received));
         },
         message.get()->context);
   }
@@ -118,10 +119,10 @@ class GoGrainRoute final : public RemoteRoute, public std::enable_shared_from_th
     const auto on_response =
         [self = shared_from_this(), to,
          sender = client_->runtime().sender_of(*message.get()).path(),
-         type = std::string(message.type_name())](const Result<std::string>& frame) {
+         type = std::string(message.type_name())](const Result<duplex::Message>& received) {
           const RemoteAccess& runtime = self->client_->runtime();
           internalpb::RemoteTellGrainResponse response;
-          if (const Status taken = read_response(frame, response); !taken)
+          if (const Status taken = read_response(received, response); !taken)
             runtime.record_dead_letter(sender, to.text(), type, taken.error().message());
           // Not on this stack, because a request can fail before send() returns.
           runtime.run_in(ThreadPool::delivery, [self, to] { self->send_held(to); });
@@ -148,9 +149,9 @@ void request_activation(Client& client, const Address& grain, const std::string&
   if (request.only_here())
     request.set_message_type(client.serializers().payload_name(cause.message_type));
   client.send(std::string(grain.host()), port_of(grain), request, timeout,
-              [done = std::move(done)](const Result<std::string>& frame) {
+              [done = std::move(done)](const Result<duplex::Message>& received) {
                 internalpb::RemoteActivateGrainResponse response;
-                done(read_response(frame, response));
+                done(read_response(received, response));
               });
 }
 

@@ -39,7 +39,7 @@ void Service::accept(std::unique_ptr<Transport> transport, const net::Endpoint& 
   if (identity == PeerIdentity::node) handlers = handlers_;
   Acceptor::start(node_->runtime, std::move(handlers), std::move(transport),
                   {options.protocols,
-                   {options.max_frame_size, peer},
+                   {node_.get(), options.max_frame_size, peer, identity == PeerIdentity::client},
                    identity == PeerIdentity::node ? &node_->tell_streams : nullptr});
 }
 

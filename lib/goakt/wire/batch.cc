@@ -171,6 +171,10 @@ std::string_view find_invalid_utf8(std::string_view sender, std::string_view rec
   return {};
 }
 
+tl::unexpected<Error> not_utf8(std::string_view what) {
+  return fail(ErrorCode::invalid_argument, "the " + std::string(what) + " is not UTF-8 text");
+}
+
 tl::unexpected<Error> too_large(std::size_t size, std::uint32_t limit) {
   return unexpected(Error(ErrorCode::invalid_message,
                           "invalid message: it requires a frame of " + std::to_string(size) +
@@ -226,7 +230,7 @@ Result<bool> BatchWriter::add(std::string_view sender, std::string_view receiver
   if (!is_ascii(block)) {
     if (const auto what = find_invalid_utf8(sender, receiver, headers); !what.empty()) {
       out_->truncate(start);
-      return fail(ErrorCode::invalid_argument, "the " + std::string(what) + " is not UTF-8 text");
+      return not_utf8(what);
     }
   }
   ++count_;
@@ -261,6 +265,27 @@ Status append_ask_response(Buffer& out, std::span<const OutgoingPayload> replies
     reply.write(put_length(out.extend(size), 1, reply.size()));
   }
   return frame.close(max_frame_size);
+}
+
+Status check_addresses(std::string_view sender, std::string_view receiver) {
+  if (const auto what = find_invalid_utf8(sender, receiver, {}); !what.empty())
+    return not_utf8(what);
+  return {};
+}
+
+Status check_ask_size(std::string_view sender, std::string_view receiver, std::size_t metadata_size,
+                      std::size_t payload_size, std::uint32_t max_frame_size) {
+  const std::size_t message = text_size(sender) + text_size(receiver) + field_size(payload_size);
+  const std::size_t total =
+      kMetadataHeader + kAskType.size() + metadata_size + field_size(message) + kTimeoutSize;
+  if (total > max_frame_size) return too_large(total, max_frame_size);
+  return {};
+}
+
+Status check_reply_size(std::size_t payload_size) {
+  const std::size_t total = kPlainHeader + kAskResponseType.size() + field_size(payload_size);
+  if (total > kLargestMaxFrameSize) return too_large(total, kLargestMaxFrameSize);
+  return {};
 }
 
 }  // namespace goakt::wire

@@ -50,6 +50,7 @@ struct Batch {
 };
 
 inline constexpr std::string_view kTellType = "internalpb.RemoteTellRequest";
+inline constexpr std::string_view kTellResponseType = "internalpb.RemoteTellResponse";
 inline constexpr std::string_view kAskType = "internalpb.RemoteAskRequest";
 inline constexpr std::string_view kAskResponseType = "internalpb.RemoteAskResponse";
 // The frame of an empty RemoteTellResponse, which acknowledges almost every RemoteTellRequest.
@@ -105,5 +106,14 @@ class GOAKT_API BatchWriter {
 [[nodiscard]] GOAKT_API Status
 append_ask_response(Buffer& out, std::span<const OutgoingPayload> replies,
                     std::uint32_t max_frame_size = kLargestMaxFrameSize);
+
+// The duplex protocol sends an ask without a batch, but within the same limits. These functions
+// return the errors that BatchWriter::add and append_ask_response have for a single message.
+
+[[nodiscard]] GOAKT_API Status check_addresses(std::string_view sender, std::string_view receiver);
+[[nodiscard]] GOAKT_API Status check_ask_size(std::string_view sender, std::string_view receiver,
+                                              std::size_t metadata_size, std::size_t payload_size,
+                                              std::uint32_t max_frame_size);
+[[nodiscard]] GOAKT_API Status check_reply_size(std::size_t payload_size);
 
 }  // namespace goakt::wire

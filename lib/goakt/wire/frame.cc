@@ -13,8 +13,6 @@ namespace goakt::wire {
 
 namespace {
 
-constexpr std::size_t kPlainHeader = 8;
-constexpr std::size_t kMetadataHeader = 12;
 constexpr std::size_t kLongestResponseName = 255;
 
 tl::unexpected<Error> corrupt_frame(std::string what) {

@@ -28,6 +28,10 @@ namespace goakt::wire {
 inline constexpr std::uint32_t kSmallestMaxFrameSize = 16 * 1024;
 inline constexpr std::uint32_t kLargestMaxFrameSize = 16 * 1024 * 1024;  // and the default
 
+// The sizes of the lengths with which the two forms begin.
+inline constexpr std::size_t kPlainHeader = 8;
+inline constexpr std::size_t kMetadataHeader = 12;
+
 // A parsed frame, with views into the bytes that it was parsed from.
 struct Frame {
   std::string_view type_name;  // full protobuf name

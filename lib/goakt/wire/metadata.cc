@@ -114,4 +114,8 @@ char* Metadata::write(char* to) const noexcept {
   return store_big_endian(to, left);
 }
 
+void Metadata::set_remaining(char* end, std::chrono::nanoseconds remaining) noexcept {
+  store_big_endian(end - kRemainingSize, std::max<std::int64_t>(remaining.count(), 1));
+}
+
 }  // namespace goakt::wire

@@ -54,6 +54,9 @@ struct GOAKT_API Metadata {
 
   // Writes size() bytes to `to` and returns a pointer to their end.
   char* write(char* to) const noexcept;
+
+  // Replaces the remaining time, by at least a nanosecond, in a written block that ends at `end`.
+  static void set_remaining(char* end, std::chrono::nanoseconds remaining) noexcept;
 };
 
 }  // namespace goakt::wire

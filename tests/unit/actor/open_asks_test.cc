@@ -46,8 +46,6 @@ class Caller final : public Actor {
 };
 
 struct Outcome final : RemoteAskHandler {
-  void on_started(std::uint64_t) override {}
-
   void on_reply(Result<Message> reply) override {
     if (!reply) errors.push_back(reply.error().code());
   }

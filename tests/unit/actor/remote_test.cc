@@ -1,6 +1,7 @@
 #include "goakt/actor/remote/remote.h"
 
 #include "goakt/actor/messages.h"
+#include "goakt/actor/remote/ask_group.h"
 #include "goakt/actor/remote/handle_table.h"
 #include "tests/unit/actor/seeded_system.h"
 
@@ -85,13 +86,12 @@ struct Fixture {
 };
 
 struct Answers final : RemoteAskHandler {
-  void on_started(std::uint64_t origin) override { open = origin; }
+  using RemoteAskHandler::RemoteAskHandler;
 
   void on_reply(Result<Message> reply) override {
     texts.push_back(reply ? reply->as<Text>()->text : reply.error().message());
   }
 
-  std::uint64_t open = 0;
   std::vector<std::string> texts;
 };
 
@@ -305,17 +305,32 @@ TEST_CASE("a remote ask handler gets the reply or the timeout, once") {
   CHECK(answers.texts.size() == 1);
 }
 
-TEST_CASE("a remote ask can be completed by its origin") {
+TEST_CASE("a closed group fails its open and its later asks once, and no others") {
   Fixture f;
   const auto slow = f.seeded.system->spawn<Slow>("slow");
   REQUIRE(slow);
-  Answers answers;
-  f.access.ask(*slow, Message::of(Text{"hi"}), {}, f.seeded.clock->now() + std::chrono::seconds(1),
-               answers);
+  const auto ask = [&](Answers& handler) {
+    f.access.ask(*slow, Message::of(Text{"hi"}), {},
+                 f.seeded.clock->now() + std::chrono::seconds(1), handler);
+  };
+  AskGroup group(ErrorCode::remoting_disabled);
+  Answers member(&group);
+  Answers stranger;
+  // The stranger's ask reuses the slot of the group's first one.
+  ask(member);
+  f.seeded.advance(std::chrono::seconds(2));
+  ask(stranger);
+  ask(member);
   f.seeded.run();
-  RemoteAccess::answer(answers.open, fail(ErrorCode::remoting_disabled));
-  RemoteAccess::answer(answers.open, fail(ErrorCode::remoting_disabled));
-  CHECK(answers.texts == std::vector<std::string>{"remoting is not enabled"});
+  group.close();
+  group.close();
+  ask(member);
+  CHECK(member.texts == std::vector<std::string>{"request timed out", "remoting is not enabled",
+                                                 "remoting is not enabled"});
+  CHECK(stranger.texts.empty());
+  f.seeded.advance(std::chrono::seconds(2));
+  CHECK(member.texts.size() == 3);
+  CHECK(stranger.texts.size() == 1);
 }
 
 TEST_CASE("a remote ask whose deadline has passed fails at once") {

@@ -434,8 +434,6 @@ TEST_CASE("the time for which an ask waits behind tells counts towards its deadl
       });
 
   struct Handler final : RemoteAskHandler {
-    void on_started(std::uint64_t) override {}
-
     void on_reply(Result<Message>) override { has_ended = true; }
 
     std::atomic<bool> has_ended = false;

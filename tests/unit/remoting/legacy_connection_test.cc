@@ -39,12 +39,13 @@ TEST_CASE("a failed send closes the connection, unless it fails by back-pressure
   REQUIRE(system);
   for (const auto why : {ErrorCode::connection_lost, ErrorCode::remote_send_backpressure}) {
     const bool is_end = why == ErrorCode::connection_lost;
-    const auto connection = LegacyConnection::start(
-        RemoteAccess(**system), std::make_unique<FailingTransport>(why), Traffic::requests);
+    const auto connection =
+        LegacyConnection::start(RemoteAccess(**system), std::make_unique<FailingTransport>(why),
+                                Traffic::requests, nullptr);
     std::string calls;
     connection->on_closed([&calls] { calls += "closed "; });
     connection->send(net::Bytes::constant("frame"), TimePoint(),
-                     [&calls, why](Result<std::string_view> response) {
+                     [&calls, why](Result<duplex::Message> response) {
                        REQUIRE(!response);
                        CHECK(response.error().code() == why);
                        calls += "response";

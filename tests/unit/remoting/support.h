@@ -50,8 +50,19 @@ inline StringValue words(std::string text) {
 inline std::future<Result<std::string>> send_message(Client& client, std::uint16_t port,
                                                      const google::protobuf::MessageLite& request,
                                                      Duration timeout = kTimeout) {
-  return begin_call<std::string>(
-      [&](auto done) { client.send("127.0.0.1", port, request, timeout, std::move(done)); });
+  const auto to_frame = [](const duplex::Message& response) {
+    wire::Buffer bytes;
+    wire::OpenFrame frame(bytes, response.type);
+    bytes.append(response.payload);
+    static_cast<void>(frame.close());
+    return std::string(bytes.view());
+  };
+  return begin_call<std::string>([&](auto done) {
+    client.send("127.0.0.1", port, request, timeout,
+                [to_frame, done = std::move(done)](Result<duplex::Message> response) mutable {
+                  done(std::move(response).map(to_frame));
+                });
+  });
 }
 
 // The connection of a session without a socket. The test runs the session on its own thread,

@@ -223,7 +223,7 @@ Result<Pid> current_receiver(System& system, RefView to) {
 
 std::string path_of(const System& system, RefView to) {
   if (to.grain() != nullptr) return system.address_prefix() + to.grain()->path();
-  return to.is_name() ? system.address_prefix().append(to.name()) : to.handle()->path();
+  return to.is_name() ? system.address_prefix() + std::string(to.name()) : to.handle()->path();
 }
 
 Status deliver(System& system, RefView to, Envelope* message) {

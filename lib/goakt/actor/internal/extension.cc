@@ -31,12 +31,20 @@ void delete_object(Cell& cell) {
   if (const ActorFactory* factory = std::exchange(cell.factory, nullptr)) factory->release();
 }
 
+void append_path(const Cell& cell, std::string& out) {
+  out += cell.system->address_prefix();
+  if (!is_top_level(cell)) {
+    // Grains of different kinds may have the same name.
+    if (cell.parent->has(kGrain)) out.append(cell.parent->parent->name()).append("/");
+    out.append(cell.parent->name()).append("/");
+  }
+  out += cell.name();
+}
+
 std::string path_of(const Cell& cell) {
-  std::string path = cell.system->address_prefix();
-  if (is_top_level(cell)) return path.append(cell.name());
-  // Grains of different kinds may have the same name.
-  if (cell.parent->has(kGrain)) path.append(cell.parent->parent->name()).append("/");
-  return path.append(cell.parent->name()).append("/").append(cell.name());
+  std::string path;
+  append_path(cell, path);
+  return path;
 }
 
 Duration init_timeout_of(const Cell& cell) {

@@ -176,6 +176,7 @@ inline Pid pid_of(Cell& cell) {
 }
 
 std::string path_of(const Cell& cell);
+void append_path(const Cell& cell, std::string& out);
 
 // Both require a cell with the flag kGrain.
 GrainId grain_id_of(const Cell& cell);

@@ -13,8 +13,10 @@
 #include <sched.h>
 #include <string>
 #include <sys/syscall.h>
+#include <thread>
 #include <type_traits>
 #include <unistd.h>
+#include <utility>
 #include <vector>
 
 namespace goakt::internal {
@@ -38,22 +40,15 @@ struct Table {
   bool is_frozen GOAKT_GUARDED_BY(mutex) = false;
   std::atomic<ReplySlot*> chunk[kChunks] = {};
 
-  ReplySlot* take() {
-    MutexLock lock(mutex);
+  ReplySlot* take() GOAKT_REQUIRES(mutex) {
     if (free == nullptr) {
       if (at_limit(Limit::open_asks, chunks == kChunks || is_frozen)) return nullptr;
       grow();
     }
-    ReplySlot* slot = free;
-    free = slot->next_free;
-    return slot;
+    return std::exchange(free, free->next_free);
   }
 
-  void give(ReplySlot* slot) {
-    MutexLock lock(mutex);
-    slot->next_free = free;
-    free = slot;
-  }
+  void give(ReplySlot* slot) GOAKT_REQUIRES(mutex) { slot->next_free = std::exchange(free, slot); }
 
  private:
   void grow() GOAKT_REQUIRES(mutex) {
@@ -84,6 +79,7 @@ struct LocalSlots {
 // Returns the slots to the table when the thread ends.
 struct LocalSlotsOwner {
   ~LocalSlotsOwner() {
+    MutexLock lock(table.mutex);
     while (local.head != nullptr) table.give(std::exchange(local.head, local.head->next_free));
     local.count = kLocalSlots;  // slots released later go to the table
   }
@@ -92,6 +88,32 @@ struct LocalSlotsOwner {
 [[gnu::noinline]] void own_slots() {
   static thread_local LocalSlotsOwner owner;
   local.is_owned = true;
+}
+
+// Remote asks are often opened by one thread and ended by another. These two functions therefore
+// leave the thread with half of its limit, which spares the following asks the mutex.
+
+[[gnu::noinline]] ReplySlot* take_from_table() {
+  if (!local.is_owned) own_slots();
+  MutexLock lock(table.mutex);
+  ReplySlot* const taken = table.take();
+  for (; local.count < kLocalSlots / 2 && table.free != nullptr; ++local.count) {
+    ReplySlot* const spare = table.take();
+    spare->next_free = std::exchange(local.head, spare);
+  }
+  return taken;
+}
+
+[[gnu::noinline]] void give_to_table(ReplySlot& slot) {
+  MutexLock lock(table.mutex);
+  table.give(&slot);
+  for (; local.count > kLocalSlots / 2 && local.head != nullptr; --local.count)
+    table.give(std::exchange(local.head, local.head->next_free));
+}
+
+std::uint64_t origin_at(const ReplySlot& slot, std::uint64_t word) {
+  return (ReplySlot::generation_of(word) & kGenerationMask) << 26 | std::uint64_t{slot.index} << 2 |
+         static_cast<std::uint64_t>(OriginKind::slot);
 }
 
 std::uint64_t with_state(std::uint64_t word, ReplySlot::State state) {
@@ -177,7 +199,7 @@ ReplySlot* acquire_slot() {
     local.head = slot->next_free;
     --local.count;
   } else {
-    slot = table.take();
+    slot = take_from_table();
     if (slot == nullptr) return nullptr;
   }
   const std::uint64_t generation =
@@ -210,15 +232,12 @@ void release_slot(ReplySlot& slot) noexcept {
     local.head = &slot;
     ++local.count;
   } else {
-    table.give(&slot);
+    give_to_table(slot);
   }
 }
 
 std::uint64_t origin_of(const ReplySlot& slot) {
-  const std::uint64_t generation =
-      ReplySlot::generation_of(slot.word.load(std::memory_order_relaxed));
-  return (generation & kGenerationMask) << 26 | std::uint64_t{slot.index} << 2 |
-         static_cast<std::uint64_t>(OriginKind::slot);
+  return origin_at(slot, slot.word.load(std::memory_order_relaxed));
 }
 
 bool abandon(ReplySlot& slot) noexcept {
@@ -328,49 +347,53 @@ namespace {
 
 using Word = std::atomic<std::int64_t>;
 
-// One word per slot. 0: no deadline; positive: the deadline in nanoseconds of the clock; negative:
-// a timeout that has not been converted to a deadline yet.
-struct Words {
-  static constexpr std::uint32_t kPerChunk = 1024;
-  static constexpr std::uint32_t kChunks = 1u << 14;  // enough for all slots
+// What is known about an ask beyond the cache line of its slot.
+struct AskTerms {
+  // 0: no deadline; positive: the deadline in nanoseconds of the clock; negative: a timeout that
+  // has not been converted to a deadline yet.
+  Word deadline;
+  std::atomic<const void*> group;
+};
 
+struct AllTerms {
   // Allocated for the first ask of the chunk and never freed.
-  std::array<std::atomic<Word*>, kChunks> chunks{};
+  std::array<std::atomic<AskTerms*>, kChunks> chunks{};
 
-  Word& of(std::uint32_t index) {
-    std::atomic<Word*>& chunk = chunks[index / kPerChunk];
-    Word* words = chunk.load(std::memory_order_acquire);
-    if (words == nullptr) words = make(chunk);
-    return words[index % kPerChunk];
+  AskTerms& of(std::uint32_t index) {
+    std::atomic<AskTerms*>& chunk = chunks[index / kSlotsPerChunk];
+    AskTerms* terms = chunk.load(std::memory_order_acquire);
+    if (terms == nullptr) terms = make(chunk);
+    return terms[index % kSlotsPerChunk];
   }
 
  private:
-  static Word* make(std::atomic<Word*>& chunk) {
-    Word* made = new Word[kPerChunk]();
-    Word* there = nullptr;
+  static AskTerms* make(std::atomic<AskTerms*>& chunk) {
+    AskTerms* made = new AskTerms[kSlotsPerChunk]();
+    AskTerms* there = nullptr;
     if (chunk.compare_exchange_strong(there, made, std::memory_order_acq_rel)) return made;
     delete[] made;
     return there;
   }
 };
 
-constinit Words words;
+constinit AllTerms ask_terms;
 
 }  // namespace
 
 // Release: a thread that reads the word of a later ask also sees that the slot has a new
 // generation.
 void set_ask_deadline(const ReplySlot& slot, std::optional<TimePoint> deadline) {
-  words.of(slot.index)
-      .store(deadline ? deadline->time_since_epoch().count() : 0, std::memory_order_release);
+  ask_terms.of(slot.index)
+      .deadline.store(deadline ? deadline->time_since_epoch().count() : 0,
+                      std::memory_order_release);
 }
 
 void set_ask_timeout(const ReplySlot& slot, std::chrono::nanoseconds timeout) {
-  words.of(slot.index).store(-timeout.count(), std::memory_order_release);
+  ask_terms.of(slot.index).deadline.store(-timeout.count(), std::memory_order_release);
 }
 
 std::optional<TimePoint> ask_deadline(std::uint64_t origin, const Clock& clock) {
-  Word& word = words.of(slot_of(origin).index);
+  Word& word = ask_terms.of(slot_of(origin).index).deadline;
   std::int64_t value = word.load(std::memory_order_acquire);
   if (!is_waiting(origin)) return clock.now();
   if (value == 0) return {};
@@ -382,6 +405,31 @@ std::optional<TimePoint> ask_deadline(std::uint64_t origin, const Clock& clock) 
     if (value <= 0) return {};
   }
   return TimePoint(Duration(value));
+}
+
+void set_ask_group(const ReplySlot& slot, const void* group) {
+  ask_terms.of(slot.index).group.store(group, std::memory_order_seq_cst);
+}
+
+void clear_ask_group(const ReplySlot& slot) {
+  ask_terms.of(slot.index).group.store(nullptr, std::memory_order_release);
+}
+
+void fail_ask_group(const void* group, ErrorCode why) {
+  MutexLock lock(table.mutex);
+  const std::uint32_t slots = table.chunks * kSlotsPerChunk;
+  lock.unlock();
+  for (std::uint32_t index = 0; index < slots; ++index) {
+    const std::atomic<const void*>& mark = ask_terms.of(index).group;
+    while (mark.load() == group) {
+      const ReplySlot& slot = slot_of(std::uint64_t{index} << 2);
+      const std::uint64_t origin = origin_at(slot, slot.word.load(std::memory_order_acquire));
+      // The mark that is read now belongs to that use of the slot, or else the use is over. If the
+      // slot takes no reply, another thread is about to open or to release it.
+      if (mark.load() != group || !complete_with_error(origin, Error(why)))
+        std::this_thread::yield();
+    }
+  }
 }
 
 }  // namespace goakt::internal

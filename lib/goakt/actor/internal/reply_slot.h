@@ -113,4 +113,13 @@ void set_ask_timeout(const ReplySlot& slot, std::chrono::nanoseconds timeout);
 // Returns no value if the ask has no deadline, and the current time if the ask is over.
 std::optional<TimePoint> ask_deadline(std::uint64_t origin, const Clock& clock);
 
+// An ask can be marked as the member of a group, which is any address. The waiting side sets the
+// mark before the slot takes replies, and clears it as soon as the slot is done.
+
+// Sequentially consistent, as is the search for marks.
+void set_ask_group(const ReplySlot& slot, const void* group);
+void clear_ask_group(const ReplySlot& slot);
+// Completes all asks with that mark. It visits every slot of the process.
+void fail_ask_group(const void* group, ErrorCode why);
+
 }  // namespace goakt::internal

@@ -105,10 +105,6 @@ System::~System() {
   if (root != nullptr && root->has(kRunning)) discard_unstopped(*root);
 }
 
-std::string System::address_prefix() const {
-  return "goakt://" + name + "@" + options.host + ":" + std::to_string(options.port) + "/";
-}
-
 KindInfo& System::kind(const std::type_info& type, std::string_view class_name,
                        std::string_view kind_name) {
   // Most spawns of a thread use the same kind, whose name is a literal or that of a registration:

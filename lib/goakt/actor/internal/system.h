@@ -93,6 +93,8 @@ class System {
   ActorSystem* facade = nullptr;
   const std::string name;
   const SystemOptions options;
+  const std::string prefix =
+      "goakt://" + name + "@" + options.host + ":" + std::to_string(options.port) + "/";
   // Turns do more than call handlers: they are timed or traced, or they screen messages.
   std::atomic<bool> is_instrumented{options.metrics || options.tracer != nullptr};
   std::atomic<bool> screens_messages{false};  // see QuarantineHooks
@@ -117,7 +119,8 @@ class System {
     return static_cast<std::uint32_t>(clock.coarse_ms() - started_coarse_ms);
   }
 
-  std::string address_prefix() const;  // "goakt://NAME@HOST:PORT/"
+  // Returns the text with which the addresses of its actors begin.
+  const std::string& address_prefix() const { return prefix; }
 
   // -- Components
   std::atomic<State> state{State::created};

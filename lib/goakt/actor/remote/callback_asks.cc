@@ -1,7 +1,4 @@
-#include "goakt/actor/remote/callback_asks.h"
-
 #include "goakt/actor/internal/delivery.h"
-#include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/internal/tracing.h"
@@ -15,54 +12,26 @@
 #include <memory>
 #include <utility>
 
+// The asks of ActorSystem::ask_async.
+
 namespace goakt {
 
 namespace internal {
-
-void CallbackAsks::add(std::uint64_t origin) {
-  MutexLock lock(mutex_);
-  origins_.insert(origin);
-}
-
-void CallbackAsks::remove(std::uint64_t origin) {
-  MutexLock lock(mutex_);
-  origins_.erase(origin);
-}
-
-bool CallbackAsks::is_closed() {
-  MutexLock lock(mutex_);
-  return is_closed_;
-}
-
-void CallbackAsks::close() {
-  MutexLock lock(mutex_);
-  is_closed_ = true;
-  const auto open = std::exchange(origins_, {});
-  lock.unlock();
-  for (const std::uint64_t origin : open)
-    complete_with_error(origin, Error(ErrorCode::system_shutting_down));
-}
 
 namespace {
 
 // Passes the result of an ask, which owns it, to the callback.
 class CallbackAsk final : public RemoteAskHandler {
  public:
-  // `origin` is set before the ask is sent, and stays 0 if too many asks are open.
   CallbackAsk(System& system, std::function<void(Result<Message>)> callback,
-              std::unique_ptr<Span> span, std::uint64_t& origin)
-      : runtime_(system),
+              std::unique_ptr<Span> span)
+      : RemoteAskHandler(&remotes_of(system).callback_asks),
+        runtime_(system),
         callback_(std::move(callback)),
-        span_(std::move(span)),
-        started_(origin) {}
-
-  void on_started(std::uint64_t origin) override {
-    remotes_of(runtime_).callback_asks.add(started_ = origin_ = origin);
-  }
+        span_(std::move(span)) {}
 
   void on_reply(Result<Message> reply) override {
     const std::unique_ptr<CallbackAsk> self(this);
-    remotes_of(runtime_).callback_asks.remove(origin_);
     end_span(span_, reply ? nullptr : &reply.error());
     // A control thread can end an ask by making it a dead letter.
     if (thread_role != ThreadRole::control) return callback_(std::move(reply));
@@ -73,8 +42,6 @@ class CallbackAsk final : public RemoteAskHandler {
   System& runtime_;
   const std::function<void(Result<Message>)> callback_;
   std::unique_ptr<Span> span_;
-  std::uint64_t& started_;
-  std::uint64_t origin_ = 0;
 };
 
 }  // namespace
@@ -108,12 +75,8 @@ void RemoteAccess::ask_async(RefView to, Message message, const Pid& from, Durat
     return callback(fail(ErrorCode::system_shutting_down));
   std::unique_ptr<Span> span;
   if (message.get()->context != nullptr) span = internal::begin_ask_span(facade_, *message.get());
-  std::uint64_t origin = 0;
-  auto& handler = *new internal::CallbackAsk(system, std::move(callback), std::move(span), origin);
+  auto& handler = *new internal::CallbackAsk(system, std::move(callback), std::move(span));
   ask(to, std::move(message), from, time_after(system.clock.now(), timeout), handler);
-  // The system may have stopped before the ask was open.
-  if (origin != 0 && remotes_of(system).callback_asks.is_closed())
-    internal::complete_with_error(origin, Error(ErrorCode::system_shutting_down));
 }
 
 }  // namespace goakt

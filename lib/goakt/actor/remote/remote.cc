@@ -11,6 +11,7 @@
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/remote/ask_group.h"
 #include "goakt/actor/remote/remote_cell.h"
 #include "goakt/actor/remote/remote_watches.h"
 #include "goakt/base/names.h"
@@ -18,6 +19,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <utility>
 
 namespace goakt {
@@ -101,6 +103,19 @@ std::shared_ptr<const RemoteActor> RemoteAccess::pin(const Pid& pid) {
   return internal::remote_actor(pid);
 }
 
+bool RemoteAccess::renew(const Pid& pid) {
+  if (!pid.is_local()) return internal::mark_used(pid);
+  const Cell& cell = *internal::PidAccess::cell(pid);
+  return !cell.has(internal::kDeparting) && cell.accepts(internal::PidAccess::generation(pid));
+}
+
+void RemoteAccess::append_path(const Pid& pid, std::string& out) {
+  if (const auto remote = internal::remote_actor(pid))
+    out += remote->address.text();
+  else if (pid.is_local() && !pid.name().empty())
+    internal::append_path(*internal::PidAccess::cell(pid), out);
+}
+
 bool RemoteAccess::tell_if_room(const Pid& to, Message& message, const Pid& from) const {
   const internal::NonBlockingScope non_blocking;
   message.get()->origin = internal::origin_of_actor(from);
@@ -153,6 +168,7 @@ void RemoteAccess::ask(RefView to, Message message, const Pid& from, TimePoint l
   slot.waiter = &handler;
   slot.notify = [](internal::ReplySlot& done, std::uint64_t, Cell&, std::uint32_t) {
     auto& waiting = *static_cast<RemoteAskHandler*>(done.waiter);
+    if (waiting.group_ != nullptr) internal::clear_ask_group(done);
     Result<Message> reply = internal::take_reply(done);
     waiting.system_->timers.cancel(waiting.timer_);
     waiting.on_reply(std::move(reply));
@@ -169,8 +185,13 @@ void RemoteAccess::ask(RefView to, Message message, const Pid& from, TimePoint l
     internal::complete_with_error(origin, Error(ErrorCode::request_timeout));
   };
   handler.timer_ = system_.timers.at(limit, time_out);
-  handler.on_started(origin);
+  std::optional<ErrorCode> refusal;
+  if (const AskGroup* const group = handler.group_) {
+    internal::set_ask_group(slot, group);
+    if (group->is_closed()) refusal = group->why_closed();
+  }
   slot.word.store(word, std::memory_order_release);
+  if (refusal) return static_cast<void>(internal::complete_with_error(origin, Error(*refusal)));
   if (system.clock.now() < limit) return send_remote_ask(system, to, std::move(message), origin);
   // The timer may have fired while the slot was closed.
   system.expired_asks.fetch_add(1, std::memory_order_relaxed);

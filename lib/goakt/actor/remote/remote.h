@@ -35,6 +35,7 @@ class Poller;
 }
 
 class ActorSystem;
+class AskGroup;
 class Directory;
 class GrainDirectory;
 class Placer;
@@ -60,6 +61,9 @@ enum class RemoteCommand : std::uint8_t {
 // The outbound side of remoting for one peer. Implemented by remoting/. Must be thread-safe.
 class RemoteRoute {
  public:
+  // Gets an ask that has found no actor at that address.
+  using OnMissing = std::function<void(const Address& to, Message ask)>;
+
   RemoteRoute() = default;
   RemoteRoute(const RemoteRoute&) = delete;
   RemoteRoute& operator=(const RemoteRoute&) = delete;
@@ -74,9 +78,9 @@ class RemoteRoute {
   virtual Status deliver_held(const Address& to, Envelope* message) { return deliver(to, message); }
 
   // As deliver(), for an ask that may have another receiver. If the node has no actor at `to`, the
-  // ask stays open and goes to `on_missing`, on any thread. After an error, `ask` is unchanged.
-  virtual Status deliver_or_return(const Address&, Message& /*ask*/,
-                                   std::function<void(Message)> /*on_missing*/) {
+  // ask stays open and goes to `on_missing`, on any thread. That node does not pass the ask on to
+  // a grain, or activate one. After an error, `ask` is unchanged.
+  virtual Status deliver_or_return(const Address&, Message& /*ask*/, OnMissing) {
     return fail(ErrorCode::remoting_disabled);
   }
 
@@ -98,19 +102,21 @@ class RemoteRoute {
 class RemoteAskHandler {
  public:
   RemoteAskHandler() = default;
+
+  // The asks of the handler belong to that group.
+  explicit RemoteAskHandler(const AskGroup* group) : group_(group) {}
+
   RemoteAskHandler(const RemoteAskHandler&) = delete;
   RemoteAskHandler& operator=(const RemoteAskHandler&) = delete;
   virtual ~RemoteAskHandler() = default;
 
-  // Called before the ask is sent, with its origin, which RemoteAccess::answer takes. It is not
-  // called if the process has too many open asks.
-  virtual void on_started(std::uint64_t origin) = 0;
   // Called once per ask, on any thread, possibly before ask() returns. Must be short.
   virtual void on_reply(Result<Message> reply) = 0;
 
  private:
   friend class RemoteAccess;
 
+  const AskGroup* const group_ = nullptr;
   internal::System* system_ = nullptr;
   std::uint64_t timer_ = 0;
 };
@@ -185,6 +191,12 @@ class GOAKT_API RemoteAccess {
   [[nodiscard]] Result<Pid> make_pid(Address address, std::shared_ptr<RemoteRoute> route) const;
   // Keeps a handle from being evicted while the result exists. Returns null for a local actor.
   static std::shared_ptr<const RemoteActor> pin(const Pid& pid);
+  // For caches of handles. Returns true if the actor's address still leads to this handle: a local
+  // actor accepts messages and is not moving, or a remote handle has not been evicted. For the
+  // latter, this counts as a use.
+  static bool renew(const Pid& pid);
+  // Appends Pid::path(), without a temporary text.
+  static void append_path(const Pid& pid, std::string& out);
 
   // As ReceiveContext::tell of the actor `from`, for threads that must not block. Returns false if
   // the target has a full mailbox that blocks its senders; the message is then unchanged.
@@ -197,8 +209,8 @@ class GOAKT_API RemoteAccess {
 
   // Sends an ask with `from` as the sender. The reply or the error goes to `handler`, which must
   // exist until then; at `limit` the error is request_timeout. An empty message only waits for the
-  // limit. When the system stops, asks of that kind are not completed. Never blocks: a full mailbox
-  // refuses the message.
+  // limit. When the system stops, asks of that kind are not completed, except by an AskGroup. Never
+  // blocks: a full mailbox refuses the message.
   void ask(RefView to, Message message, const Pid& from, TimePoint limit,
            RemoteAskHandler& handler) const;
   // As ActorSystem::ask_async, with `from` as the sender.

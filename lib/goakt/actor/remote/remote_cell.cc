@@ -56,8 +56,10 @@ std::shared_ptr<const RemoteActor> remote_actor(const Pid& pid) {
   return actor;
 }
 
-void mark_used(const Pid& pid) {
-  visit_handle(pid, [](RemoteHandle& handle) { handle.is_used = true; });
+bool mark_used(const Pid& pid) {
+  bool exists = false;
+  visit_handle(pid, [&](RemoteHandle& handle) { exists = handle.is_used = true; });
+  return exists;
 }
 
 bool release_if_unused(const Pid& pid) {

@@ -3,7 +3,7 @@
 #include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/pid.h"
-#include "goakt/actor/remote/callback_asks.h"
+#include "goakt/actor/remote/ask_group.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/actor/remote/remote_watches.h"
 
@@ -35,7 +35,7 @@ class Remotes final : public RemoteHooks {
   void remove_watcher(Cell& actor, const Pid& watcher) override;
 
   RemoteWatches watches;
-  CallbackAsks callback_asks;
+  AskGroup callback_asks{ErrorCode::system_shutting_down};
   std::shared_ptr<Placer> placer;  // constant after the start
 
  private:
@@ -57,8 +57,9 @@ std::shared_ptr<const RemoteActor> remote_actor(const Pid& pid);
 Status route_or_dead_letter(System& system, RemoteRoute& route, const Address& to,
                             Envelope* message, bool was_held);
 
-// Does nothing unless the handle refers to a remote actor.
-void mark_used(const Pid& pid);
+// Returns false, and does nothing, unless the handle refers to a remote actor and has not been
+// evicted.
+bool mark_used(const Pid& pid);
 
 // Ends a remote handle and returns true, unless it is pinned or has been used since the last call.
 bool release_if_unused(const Pid& pid);

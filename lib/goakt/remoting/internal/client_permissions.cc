@@ -34,17 +34,10 @@ Status permit_none(std::string_view) {
 
 template <Status (*kParse)(std::string_view, wire::Batch&)>
 Status permit_messages(std::string_view body) {
-  constexpr std::string_view kNoSenderOfGo = "goakt://@:0/";
   wire::Batch batch;
   GOAKT_CHECK(kParse(body, batch));
-  for (const wire::RemoteMessage& message : batch.messages) {
-    // The receiver would trust the sender, and this node would connect to it with its own identity.
-    if (!message.sender.empty() && message.sender != kNoSenderOfGo) return deny("name a sender");
-    GOAKT_TRY(const Address receiver, Address::parse(message.receiver));
-    if (receiver.text() != message.receiver || has_reserved_part(receiver.qualified_name()))
-      return deny("send messages to that address");
-    GOAKT_CHECK(check_client_payload(message.payload));
-  }
+  for (const wire::RemoteMessage& message : batch.messages)
+    GOAKT_CHECK(check_client_message(message.sender, message.receiver, message.payload));
   return {};
 }
 
@@ -102,6 +95,17 @@ std::shared_ptr<const Handlers> handlers_of_clients(std::shared_ptr<const Handle
                      (*all->find(permission.request))(request, std::move(responder));
                    });
   return permitted;
+}
+
+Status check_client_message(std::string_view sender, std::string_view receiver,
+                            std::string_view payload) {
+  constexpr std::string_view kNoSenderOfGo = "goakt://@:0/";
+  // The receiver would trust the sender, and this node would connect to it with its own identity.
+  if (!sender.empty() && sender != kNoSenderOfGo) return deny("name a sender");
+  GOAKT_TRY(const Address address, Address::parse(receiver));
+  if (address.text() != receiver || has_reserved_part(address.qualified_name()))
+    return deny("send messages to that address");
+  return check_client_payload(payload);
 }
 
 Status check_client_payload(std::string_view payload) {

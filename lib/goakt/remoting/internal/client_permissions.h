@@ -13,6 +13,10 @@ namespace goakt::remoting {
 // and GoAkt's client need to `all`, and have none for the others.
 std::shared_ptr<const Handlers> handlers_of_clients(std::shared_ptr<const Handlers> all);
 
+// Checks a tell or an ask. Errors: permission_denied; those of an invalid address of the receiver.
+Status check_client_message(std::string_view sender, std::string_view receiver,
+                            std::string_view payload);
+
 // Error: permission_denied, unless the payload is a message of an application.
 Status check_client_payload(std::string_view payload);
 

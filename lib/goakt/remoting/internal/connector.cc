@@ -24,6 +24,7 @@ Connector::Connector(const RemoteAccess& runtime, std::shared_ptr<Dialer> dialer
       dialer_(std::move(dialer)),
       protocols_(options.protocols),
       max_silence_(options.tell_timeout),
+      serializers_(options.serializers),
       host_(std::move(host)),
       port_(port),
       stream_(Rng::local()() | 1),
@@ -40,7 +41,8 @@ void Connector::connect_duplex(Traffic traffic, Done done) {
     }
     done(std::move(made));
   };
-  DuplexConnection::Options options{traffic, protocols_.allow_duplex_with_goakt, max_silence_};
+  DuplexConnection::Options options{traffic, protocols_.allow_duplex_with_goakt, max_silence_,
+                                    serializers_};
   if (traffic == Traffic::tells) {
     options.stream = stream_;
     options.attempt = ++attempts_;
@@ -58,15 +60,15 @@ void Connector::connect_duplex(Traffic traffic, Done done) {
 }
 
 void Connector::connect_legacy(Traffic traffic, Done done) {
-  dialer_->dial(
-      host_, port_,
-      [self = shared_from_this(), traffic,
-       done = std::move(done)](Result<std::unique_ptr<Transport>> dialed) mutable {
-        if (dialed)
-          return done(LegacyConnection::start(self->runtime_, *std::move(dialed), traffic));
-        self->on_legacy_failure();
-        done(unexpected(std::move(dialed).error()));
-      });
+  dialer_->dial(host_, port_,
+                [self = shared_from_this(), traffic,
+                 done = std::move(done)](Result<std::unique_ptr<Transport>> dialed) mutable {
+                  if (dialed)
+                    return done(LegacyConnection::start(self->runtime_, *std::move(dialed), traffic,
+                                                        self->serializers_));
+                  self->on_legacy_failure();
+                  done(unexpected(std::move(dialed).error()));
+                });
 }
 
 void Connector::connect(Traffic traffic, Done done) {

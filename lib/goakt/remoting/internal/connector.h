@@ -42,6 +42,7 @@ class Connector final : public std::enable_shared_from_this<Connector> {
   const std::shared_ptr<Dialer> dialer_;
   const ProtocolOptions protocols_;
   const Duration max_silence_;
+  const std::shared_ptr<const wire::Serializers> serializers_;
   const std::string host_;
   const std::uint16_t port_;
   // See duplex::Hello.

@@ -1,8 +1,8 @@
 #include "goakt/remoting/internal/duplex_connection.h"
 
 #include "goakt/remoting/internal/call_at.h"
-#include "goakt/remoting/internal/duplex_stream.h"
-#include "goakt/wire/payload.h"
+#include "goakt/wire/batch.h"
+#include "goakt/wire/frame.h"
 
 #include <algorithm>
 #include <utility>
@@ -16,36 +16,6 @@ constexpr std::size_t kTellChunkSize = 4 * 1024 * 1024;
 constexpr std::string_view kEmptyMetadata("\0\0\0\0\0\0\0\0\0\0", 10);
 // Each check of the deadlines reads all requests, so it is not repeated more often than this.
 constexpr std::chrono::milliseconds kMinCheckInterval{10};
-
-// Converts the frame of a legacy request. The result has views into it.
-Result<duplex::Message> message_of(std::string_view request) {
-  GOAKT_TRY(const wire::Frame frame, wire::parse_frame(request, wire::FrameKind::request));
-  duplex::Message message{.type = frame.type_name,
-                          .metadata = frame.metadata.empty() ? kEmptyMetadata : frame.metadata,
-                          .payload = frame.body};
-  if (frame.type_name != wire::kAskType) return message;
-  wire::Batch batch;
-  GOAKT_CHECK(wire::parse_ask(frame.body, batch));
-  if (batch.messages.size() != 1)
-    return fail(ErrorCode::invalid_argument, "the duplex protocol has no batches of asks");
-  const wire::RemoteMessage& ask = batch.messages.front();
-  return duplex::Message{.sender = ask.sender,
-                         .receiver = ask.receiver,
-                         .serializer = duplex::Serializer::custom,
-                         .metadata = message.metadata,
-                         .payload = ask.payload};
-}
-
-// Writes the frame of the legacy response that a reply stands for.
-Status append_response(wire::Buffer& out, const duplex::Message& reply) {
-  if (reply.serializer != duplex::Serializer::internal) {
-    const auto payload = wire::OutgoingPayload::raw_view(reply.payload);
-    return wire::append_ask_response(out, {&payload, 1});
-  }
-  wire::OpenFrame frame(out, reply.type);
-  out.append(reply.payload);
-  return frame.close();
-}
 
 }  // namespace
 
@@ -119,48 +89,69 @@ void DuplexConnection::send(net::Bytes frame, TimePoint deadline, ResponseHandle
 }
 
 void DuplexConnection::enqueue(net::Bytes frame, TimePoint deadline, ResponseHandler on_response) {
-  if (state_ == State::closed) return on_response(fail(ErrorCode::connection_lost));
-  auto message = message_of(frame.view());
-  if (!message) return on_response(unexpected(std::move(message).error()));
-  const bool is_tell = message->type == wire::kTellType;
-  const std::uint64_t correlation = channel_->next_correlation();
-  if (!is_tell || channel_->agreed().is_goaktd) message->correlation = correlation;
-  Status queued = channel_->send(*message, std::move(frame),
-                                 is_tell ? duplex::Order::keep : duplex::Order::any);
-  if (!queued) return on_response(unexpected(std::move(queued).error()));
-  if (message->correlation == 0) unwritten_tells_.push_back(correlation);
-  if (is_tell) deadline = TimePoint::max();
+  Call call{deadline, std::move(on_response)};
+  auto parts = wire::parse_frame(frame.view(), wire::FrameKind::request);
+  if (!parts) return finish(call, unexpected(std::move(parts).error()));
+  open(std::move(call),
+       {.type = parts->type_name,
+        .metadata = parts->metadata.empty() ? kEmptyMetadata : parts->metadata,
+        .payload = parts->body},
+       std::move(frame));
+}
+
+void DuplexConnection::ask(OutgoingAsk ask, TimePoint deadline) {
+  if (ask.is_returnable() && !is_goaktd()) return ask.give_back(runtime_);
+  const duplex::Message message = ask.message();
+  net::Bytes owner = ask.release_payload();
+  open({deadline, std::move(ask)}, message, std::move(owner));
+}
+
+void DuplexConnection::open(Call call, duplex::Message message, net::Bytes owner) {
+  if (state_ == State::closed) return finish(call, fail(ErrorCode::connection_lost));
+  const bool is_tell = message.type == wire::kTellType;
+  const std::uint64_t correlation = calls_.reserve(*channel_);
+  if (!is_tell || channel_->agreed().is_goaktd) message.correlation = correlation;
+  Status queued =
+      channel_->send(message, std::move(owner), is_tell ? duplex::Order::keep : duplex::Order::any);
+  if (!queued) return finish(call, unexpected(std::move(queued).error()));
+  if (message.correlation == 0) unwritten_tells_.push_back(correlation);
+  if (is_tell) call.deadline = TimePoint::max();
   if (!is_waiting()) silent_since_ = runtime_.clock().now();
   is_answer_due_ = true;
-  in_flight_.emplace_hint(in_flight_.end(), correlation,
-                          InFlightRequest{deadline, std::move(on_response)});
-  wake_at(deadline);
-  if (in_flight_.size() == 1) wake_at(silent_since_ + options_.max_silence / 2);
+  wake_at(call.deadline);
+  calls_.add(correlation, std::move(call));
+  if (calls_.size() == 1) wake_at(silent_since_ + options_.max_silence / 2);
 }
 
 void DuplexConnection::flush() {
   if (state_ == State::closed || !channel_) return;
-  if (Status written = write_output(*channel_, *transport_); !written) return end(written.error());
+  if (Status written = output_.write(*channel_, *transport_); !written) return end(written.error());
   if (channel_->queued_bytes() == 0)
     for (const std::uint64_t tells : std::exchange(unwritten_tells_, {}))
-      complete(tells, wire::kEmptyTellResponse);
-  if (state_ == State::retired && in_flight_.empty()) close();
+      complete(tells,
+               duplex::Message{.kind = duplex::FrameType::reply, .type = wire::kTellResponseType});
+  if (state_ == State::retired && calls_.empty()) close();
 }
 
 void DuplexConnection::on_message(const duplex::Message& reply, std::size_t /*cost*/) {
-  wire::Buffer frame;
-  if (!append_response(frame, reply))
-    return complete(reply.correlation, fail(ErrorCode::invalid_response));
-  complete(reply.correlation, frame.view());
+  complete(reply.correlation, reply);
 }
 
 void DuplexConnection::on_error(std::uint64_t correlation, const wire::RemoteError& error) {
   complete(correlation, unexpected(wire::from_remote(error)));
 }
 
-void DuplexConnection::complete(std::uint64_t correlation, Result<std::string_view> response) {
-  if (auto request = in_flight_.extract(correlation))
-    request.mapped().on_response(std::move(response));
+void DuplexConnection::complete(std::uint64_t correlation, Result<duplex::Message> response) {
+  // The call leaves the table first, because its handler may open others.
+  if (auto call = calls_.take(correlation)) finish(*call, std::move(response));
+}
+
+void DuplexConnection::finish(Call& call, Result<duplex::Message> response) {
+  if (!response) report_failure(response.error());
+  auto* const asked = std::get_if<OutgoingAsk>(&call.caller);
+  if (asked == nullptr) return std::get<ResponseHandler>(call.caller)(std::move(response));
+  if (!response) return asked->fail(std::move(response).error());
+  asked->finish(runtime_, *options_.serializers, *response);
 }
 
 void DuplexConnection::wake_at(TimePoint time) {
@@ -185,13 +176,10 @@ void DuplexConnection::check_deadlines() {
     channel_->ping();
     next = silent_since_ + options_.max_silence;
   }
-  std::vector<std::uint64_t> expired;
-  for (const auto& [correlation, request] : in_flight_) {
-    if (request.deadline <= now)
-      expired.push_back(correlation);
-    else
-      next = std::min(next, request.deadline);
-  }
+  const auto expired = calls_.select([&](const Call& call) {
+    if (call.deadline > now) next = std::min(next, call.deadline);
+    return call.deadline <= now;
+  });
   wake_at(std::max(next, now + kMinCheckInterval));
   for (const std::uint64_t correlation : expired)
     complete(correlation, fail(ErrorCode::request_timeout));
@@ -207,6 +195,8 @@ void DuplexConnection::tick() {
   if (state_ == State::closed) return;
   if (!channel_->tick()) return end(Error(ErrorCode::request_timeout));
   flush();
+  output_.trim();
+  calls_.trim();
   schedule_tick();
 }
 
@@ -240,14 +230,14 @@ void DuplexConnection::end(const Error& why) {
   // A request that is reported as failed must not be sent later by the kernel.
   const bool is_silent =
       is_answer_due_ && runtime_.clock().now() >= silent_since_ + options_.max_silence;
-  if (in_flight_.empty() && !is_silent)
+  if (calls_.empty() && !is_silent)
     transport_->close();
   else
     transport_->reset();
   if (auto opened = std::exchange(opened_, {})) opened(unexpected(why.clone()));
   report_closed();
-  for (auto& [correlation, request] : std::exchange(in_flight_, {}))
-    request.on_response(unexpected(why.clone()));
+  for (const std::uint64_t correlation : calls_.select([](const Call&) { return true; }))
+    complete(correlation, unexpected(why.clone()));
 }
 
 }  // namespace goakt::remoting

@@ -3,12 +3,16 @@
 #include "goakt/actor/remote/remote.h"
 #include "goakt/duplex/channel.h"
 #include "goakt/net/alarm.h"
+#include "goakt/remoting/internal/call_table.h"
 #include "goakt/remoting/internal/client_connection.h"
+#include "goakt/remoting/internal/duplex_stream.h"
+#include "goakt/remoting/internal/outgoing_ask.h"
 #include "goakt/remoting/transport.h"
+#include "goakt/wire/serializers.h"
 
-#include <map>
 #include <memory>
 #include <optional>
+#include <variant>
 #include <vector>
 
 namespace goakt::remoting {
@@ -24,6 +28,7 @@ class DuplexConnection final : public ClientConnection, private duplex::Receiver
     Traffic traffic;
     bool allow_goakt;
     Duration max_silence;  // also of the handshake
+    std::shared_ptr<const wire::Serializers> serializers;
     // See duplex::Hello.
     std::uint64_t stream = 0;
     std::uint64_t attempt = 0;
@@ -54,6 +59,7 @@ class DuplexConnection final : public ClientConnection, private duplex::Receiver
   void close() override;
 
   void enqueue(net::Bytes frame, TimePoint deadline, ResponseHandler on_response) override;
+  void ask(OutgoingAsk ask, TimePoint deadline) override;
   void flush() override;
   void retire() override;
 
@@ -66,12 +72,20 @@ class DuplexConnection final : public ClientConnection, private duplex::Receiver
  private:
   enum class State : std::uint8_t { handshaking, open, retired, closed };
 
+  struct Call {
+    TimePoint deadline;
+    std::variant<ResponseHandler, OutgoingAsk> caller;
+  };
+
   std::size_t handshake(std::string_view bytes);
+  // Queues the message, with a new correlation if the peer responds to it.
+  void open(Call call, duplex::Message message, net::Bytes owner);
   void on_message(const duplex::Message& reply, std::size_t cost) override;
   void on_error(std::uint64_t correlation, const wire::RemoteError& error) override;
-  void complete(std::uint64_t correlation, Result<std::string_view> response);
+  void complete(std::uint64_t correlation, Result<duplex::Message> response);
+  void finish(Call& call, Result<duplex::Message> response);
 
-  bool is_waiting() const { return is_answer_due_ || !in_flight_.empty(); }
+  bool is_waiting() const { return is_answer_due_ || !calls_.empty(); }
 
   void wake_at(TimePoint time);
   void check_deadlines();
@@ -86,8 +100,9 @@ class DuplexConnection final : public ClientConnection, private duplex::Receiver
   const Options options_;
   Opened opened_;
   State state_ = State::handshaking;
-  std::optional<duplex::Channel> channel_;              // after the handshake
-  std::map<std::uint64_t, InFlightRequest> in_flight_;  // by correlation
+  std::optional<duplex::Channel> channel_;  // after the handshake
+  DuplexOutput output_;
+  CallTable<Call> calls_;
   // Tells to GoAkt, which acknowledges none. They count as delivered when they have been written.
   std::vector<std::uint64_t> unwritten_tells_;
   TimePoint silent_since_;  // the peer was last heard, or the first request in flight was sent

@@ -4,10 +4,15 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/base/limits.h"
 #include "goakt/remoting/internal/call_at.h"
-#include "goakt/remoting/internal/duplex_stream.h"
+#include "goakt/remoting/internal/client_permissions.h"
+#include "goakt/remoting/internal/handlers/incoming_ask.h"
+#include "goakt/remoting/internal/payloads.h"
+#include "goakt/remoting/internal/response.h"
+#include "goakt/wire/batch.h"
 #include "goakt/wire/payload.h"
 
-#include <optional>
+#include <memory>
+#include <string>
 #include <utility>
 
 namespace goakt::remoting {
@@ -19,55 +24,67 @@ constexpr std::size_t kMaxOpenBytes = 256 * 1024 * 1024;
 // Credit does not limit tells that arrive in chunks. Beyond this, the connection is not read. A
 // goaktd never has that much in flight.
 constexpr std::size_t kMaxHeldBytes = 160 * 1024 * 1024;
+// An entry of the table keeps a buffer of up to this size for its next reply.
+constexpr std::size_t kMaxKeptReply = 1024;
 
-// Writes the legacy request that has the same effect as the messages, and returns its body.
-Result<std::string_view> write_batch(wire::Buffer& out, std::string_view type,
-                                     const wire::Batch& batch) {
-  wire::BatchWriter writer(out, type);
+// Writes a RemoteTellRequest with these messages, and returns its body.
+Result<std::string_view> append_tells(wire::Buffer& out, const wire::Batch& tells) {
+  wire::BatchWriter writer(out, wire::kTellType);
   const std::size_t header_size = out.size();
-  for (const wire::RemoteMessage& message : batch.messages) {
+  for (const wire::RemoteMessage& message : tells.messages) {
     GOAKT_TRY(const bool fits, writer.add(message.sender, message.receiver,
                                           wire::OutgoingPayload::raw_view(message.payload),
-                                          batch.headers_of(message)));
+                                          tells.headers_of(message)));
     if (!fits) return fail(ErrorCode::invalid_message, "the message is too large");
   }
-  GOAKT_CHECK(writer.finish(batch.timeout));
+  GOAKT_CHECK(writer.finish());
   return out.view().substr(header_size);
-}
-
-// Converts the frame of a legacy response. The result has views into it.
-std::optional<duplex::Message> reply_of(std::string_view response, bool is_ask) {
-  const auto frame = wire::parse_frame(response, wire::FrameKind::response);
-  if (!frame) return std::nullopt;
-  duplex::Message reply{.kind = duplex::FrameType::reply};
-  if (!is_ask || frame->type_name != wire::kAskResponseType) {
-    reply.type = frame->type_name;
-    reply.payload = frame->body;
-    return reply;
-  }
-  std::vector<std::string_view> payloads;
-  if (!wire::parse_ask_response(frame->body, payloads) || payloads.empty()) return std::nullopt;
-  reply.serializer = duplex::Serializer::custom;
-  reply.payload = payloads.front();
-  return reply;
 }
 
 }  // namespace
 
-class DuplexSession::Writer final : public ResponseWriter {
+// An entry in the table of open asks and requests. From open_call() until respond(), it belongs to
+// the thread that produces its response.
+class DuplexSession::Call final : public IncomingAsk, public ResponseWriter {
  public:
-  Writer(std::shared_ptr<DuplexSession> session, Origin origin)
-      : session_(std::move(session)), origin_(origin) {}
+  explicit Call(DuplexSession& session) : IncomingAsk(*session.options_.node), session_(session) {}
 
-  void write(net::Bytes frame) override { session_->respond({origin_, std::move(frame)}); }
+  // Passes the duty to respond, and with it `owner`, to the result.
+  Responder responder() {
+    return Responder({std::move(owner), static_cast<ResponseWriter*>(this)});
+  }
+
+  std::shared_ptr<DuplexSession> owner;  // until there is a response
+  Origin origin;
+  // The response is the payload of an actor's reply, or else a frame. Both are empty if a handler
+  // has not responded.
+  wire::Buffer reply;
+  net::Bytes frame;
+  Call* next = nullptr;  // among the unused or the answered calls
+
+ private:
+  void write(net::Bytes bytes) override {
+    frame = std::move(bytes);
+    session_.respond(*this);
+  }
 
   void abort() override { write({}); }
 
-  bool is_abandoned() const override { return session_->is_abandoned(); }
+  bool is_abandoned() const override { return session_.is_abandoned(); }
 
- private:
-  const std::shared_ptr<DuplexSession> session_;
-  const Origin origin_;
+  // The reply is encoded here, so that a large one does not hold up the connection.
+  void on_success(Message message) override {
+    const auto payload = encode(node_.serializers(), message);
+    if (!payload) return fail_to_reply(payload.error());
+    if (const Status fits = wire::check_reply_size(payload->size()); !fits)
+      return fail_to_reply(fits.error());
+    payload->write(reply.extend(payload->size()));
+    std::exchange(owner, nullptr)->respond(*this);
+  }
+
+  void on_failure(const wire::RemoteError& error) override { responder().fail(error); }
+
+  DuplexSession& session_;
 };
 
 std::shared_ptr<DuplexSession> DuplexSession::start(const RemoteAccess& runtime,
@@ -90,6 +107,8 @@ DuplexSession::DuplexSession(const RemoteAccess& runtime, std::shared_ptr<const 
       options_(options),
       channel_(duplex::Role::acceptor, agreed) {}
 
+DuplexSession::~DuplexSession() = default;
+
 std::size_t DuplexSession::on_data(std::string_view bytes) {
   if (!is_open_) return bytes.size();
   {
@@ -106,49 +125,56 @@ std::size_t DuplexSession::on_data(std::string_view bytes) {
 
 void DuplexSession::on_message(const duplex::Message& message, std::size_t cost) {
   const bool is_internal = message.serializer == duplex::Serializer::internal;
-  const bool is_tell = is_internal ? message.type == wire::kTellType : message.correlation == 0;
-  Origin origin{.kind = Kind::tells, .correlation = message.correlation, .cost = cost};
-  if (!is_tell) {
-    origin.kind = is_internal ? Kind::request : Kind::ask;
-    channel_.grant(std::exchange(origin.cost, 0));
-  }
-  if (!is_internal) {
+  if (is_internal && message.type == wire::kTellType)
+    return handle_tells(message.metadata, message.payload,
+                        {.is_tell = true, .correlation = message.correlation, .cost = cost});
+  if (!is_internal && message.correlation == 0) {
     wire::Batch one;
     one.messages.push_back({message.sender, message.receiver, message.payload});
-    return handle_batch(one, message.metadata, origin);
+    return handle_goakt_tells(one, message.metadata, cost);
   }
-  if (is_tell) return handle_tells(message.metadata, message.payload, origin);
-  handle(message.type, message.metadata, message.payload, origin);
+  channel_.grant(cost);
+  if (!is_internal) return handle_ask(message);
+  handle(message.type, message.metadata, message.payload, {.correlation = message.correlation});
 }
 
 void DuplexSession::on_tells(const wire::Batch& tells, const duplex::Message& message,
                              std::size_t cost) {
-  handle_batch(tells, message.metadata, {.kind = Kind::tells, .cost = cost});
+  handle_goakt_tells(tells, message.metadata, cost);
 }
 
-void DuplexSession::handle_batch(const wire::Batch& batch, std::string_view metadata,
-                                 Origin origin) {
-  const bool is_ask = origin.kind == Kind::ask;
-  wire::Batch timed;
-  if (is_ask) {
-    // The timeout of an ask travels only in its metadata.
-    timed = batch;
-    timed.timeout = wire::Metadata::parse(metadata).value_or(wire::Metadata()).remaining;
-  }
+void DuplexSession::handle_ask(const duplex::Message& ask) {
+  if (const Status valid = wire::check_addresses(ask.sender, ask.receiver); !valid)
+    return channel_.send_error(ask.correlation,
+                               wire::to_remote(RemoteCode::invalid_argument, valid.error()));
+  Call& call = open_call({.correlation = ask.correlation,
+                          .size = ask.sender.size() + ask.receiver.size() + ask.payload.size()});
+  const auto metadata = admit(call.origin, ask.metadata);
+  if (!metadata) return refuse(call, metadata.error());
+  if (options_.is_client)
+    if (const Status allowed = check_client_message(ask.sender, ask.receiver, ask.payload);
+        !allowed)
+      return refuse(call, wire::to_remote_whole(allowed.error()));
+  const LocalNode& node = *options_.node;
+  if (const auto enabled = node.check_enabled(); !enabled) return refuse(call, enabled.error());
+  const bool is_from_goaktd = channel_.agreed().is_goaktd;
+  auto context = node.context_of(metadata->headers, is_from_goaktd);
+  if (!context) return refuse(call, context.error());
+  IncomingAsk::Terms terms{*std::move(context), metadata->remaining, {}, is_from_goaktd};
+  // This protocol has one field for the timeout and the deadline. Only GoAkt's texts of errors tell
+  // them apart.
+  if (metadata->remaining && !is_from_goaktd)
+    terms.deadline = time_after(runtime_.clock().now(), *metadata->remaining);
+  call.start(ask, terms, handles_);
+}
+
+void DuplexSession::handle_goakt_tells(const wire::Batch& tells, std::string_view metadata,
+                                       std::size_t cost) {
   wire::Buffer frame;
-  const auto body = is_ask ? write_batch(frame, wire::kAskType, timed)
-                           : write_batch(frame, wire::kTellType, batch);
-  if (!body) {
-    channel_.grant(origin.cost);
-    if (is_ask)
-      channel_.send_error(origin.correlation,
-                          {wire::RemoteCode::invalid_argument, body.error().message()});
-    else
-      log_dropped_tells(body.error().message());
-    return;
-  }
-  if (is_ask) return handle(wire::kAskType, metadata, *body, origin);
-  handle_tells(metadata, *body, origin);
+  const auto body = append_tells(frame, tells);
+  if (body) return handle_tells(metadata, *body, {.is_tell = true, .cost = cost});
+  channel_.grant(cost);
+  log_dropped_tells(body.error().message());
 }
 
 void DuplexSession::handle_tells(std::string_view metadata, std::string_view body, Origin origin) {
@@ -165,20 +191,13 @@ void DuplexSession::handle_tells(std::string_view metadata, std::string_view bod
 
 void DuplexSession::handle(std::string_view type, std::string_view metadata, std::string_view body,
                            Origin origin) {
-  using enum wire::RemoteCode;
   origin.size = body.size();
-  ++open_requests_;
-  open_bytes_ += origin.size;
-  if (origin.kind != Kind::tells &&
-      at_limit(Limit::open_requests,
-               open_requests_ > kMaxOpenRequests || open_bytes_ > kMaxOpenBytes))
-    return reject(origin, resource_exhausted, "too many requests are in flight");
+  Call& call = open_call(origin);
+  auto parsed = admit(origin, metadata);
+  if (!parsed) return refuse(call, parsed.error());
   const Handler* handler = handlers_->find(type);
-  if (handler == nullptr) return reject(origin, invalid_argument, "unknown request type");
-  if (body.size() > options_.max_request_size)
-    return reject(origin, invalid_argument, "the request exceeds remoting.max-frame-size");
-  auto parsed = metadata.empty() ? wire::Metadata() : wire::Metadata::parse(metadata);
-  if (!parsed) return reject(origin, invalid_argument, "invalid metadata");
+  if (handler == nullptr)
+    return refuse(call, {RemoteCode::invalid_argument, "unknown request type"});
   Request request{.body = body,
                   .metadata = *std::move(parsed),
                   .deadline = {},
@@ -187,13 +206,36 @@ void DuplexSession::handle(std::string_view type, std::string_view metadata, std
                   .source = options_.source.stream ? &options_.source : nullptr};
   if (request.metadata.remaining)
     request.deadline = time_after(runtime_.clock().now(), *request.metadata.remaining);
-  (*handler)(request, Responder(std::make_shared<Writer>(shared_from_this(), origin)));
+  (*handler)(request, call.responder());
 }
 
-void DuplexSession::reject(Origin origin, wire::RemoteCode code, std::string why) {
-  if (origin.correlation == 0) log_dropped_tells(why);
-  Responder(std::make_shared<Writer>(shared_from_this(), origin))
-      .fail({.code = code, .message = std::move(why)});
+DuplexSession::Call& DuplexSession::open_call(Origin origin) {
+  if (unused_calls_ == nullptr)
+    unused_calls_ = calls_.emplace_back(std::make_unique<Call>(*this)).get();
+  Call& call = *std::exchange(unused_calls_, unused_calls_->next);
+  call.owner = shared_from_this();
+  call.origin = origin;
+  ++open_requests_;
+  open_bytes_ += origin.size;
+  return call;
+}
+
+RequestResult<wire::Metadata> DuplexSession::admit(const Origin& origin,
+                                                   std::string_view metadata) const {
+  if (!origin.is_tell && at_limit(Limit::open_requests,
+                                  open_requests_ > kMaxOpenRequests || open_bytes_ > kMaxOpenBytes))
+    return reject(RemoteCode::resource_exhausted, "too many requests are in flight");
+  if (origin.size > options_.max_request_size)
+    return reject(RemoteCode::invalid_argument, "the request exceeds remoting.max-frame-size");
+  if (metadata.empty()) return wire::Metadata();
+  auto parsed = wire::Metadata::parse(metadata);
+  if (!parsed) return reject(RemoteCode::invalid_argument, "invalid metadata");
+  return *std::move(parsed);
+}
+
+void DuplexSession::refuse(Call& call, const wire::RemoteError& why) {
+  if (call.origin.correlation == 0) log_dropped_tells(why.message);
+  call.responder().fail(why);
 }
 
 void DuplexSession::log_dropped_tells(std::string_view why) const {
@@ -203,48 +245,59 @@ void DuplexSession::log_dropped_tells(std::string_view why) const {
 
 // -- responses
 
-void DuplexSession::respond(Response response) {
+void DuplexSession::respond(Call& call) {
+  call.next = nullptr;
   {
     MutexLock lock(mutex_);
-    responses_.push_back(std::move(response));
+    *std::exchange(answered_end_, &call.next) = &call;
     if (std::exchange(is_send_due_, true)) return;
   }
   transport_->post([self = shared_from_this()] { self->send_responses(); });
 }
 
 void DuplexSession::send_responses() {
-  std::vector<Response> due;
   // Held tells that are delivered meanwhile add responses.
   for (bool had_held = true; had_held;) {
-    {
-      MutexLock lock(mutex_);
-      due.swap(responses_);
-      is_send_due_ = false;
-    }
-    had_held = !held_.empty() && !due.empty();
-    for (Response& response : due) send(std::move(response));
-    due.clear();
+    MutexLock lock(mutex_);
+    Call* due = std::exchange(answered_, nullptr);
+    answered_end_ = &answered_;
+    is_send_due_ = false;
+    lock.unlock();
+    had_held = !held_.empty() && due != nullptr;
+    while (due != nullptr) close_call(*std::exchange(due, due->next));
   }
   flush();
 }
 
-void DuplexSession::send(Response response) {
-  if (is_abandoned()) return;
-  const Origin origin = response.origin;
+void DuplexSession::close_call(Call& call) {
+  const Origin origin = call.origin;
+  const bool is_wanted = !is_abandoned();
+  if (is_wanted && origin.correlation != 0) send_response(call);
   --open_requests_;
   open_bytes_ -= origin.size;
-  if (origin.correlation != 0) {
-    auto reply = reply_of(response.frame.view(), origin.kind == Kind::ask);
-    Status sent = fail(ErrorCode::connection_lost);  // as in the legacy protocol
-    if (reply) {
-      reply->correlation = origin.correlation;
-      sent = channel_.send(*reply, std::move(response.frame), duplex::Order::any);
-    }
-    if (!sent)
-      channel_.send_error(origin.correlation,
-                          {wire::RemoteCode::internal_error, sent.error().message()});
+  call.frame = {};
+  call.reply.clear();
+  if (call.reply.capacity() > kMaxKeptReply) call.reply = {};
+  call.next = std::exchange(unused_calls_, &call);
+  if (is_wanted && origin.is_tell) on_tells_delivered(origin.cost);
+}
+
+void DuplexSession::send_response(Call& call) {
+  Result<duplex::Message> response = duplex::Message{.kind = duplex::FrameType::reply,
+                                                     .serializer = duplex::Serializer::custom,
+                                                     .payload = call.reply.view()};
+  if (call.reply.empty())
+    response = response_in_frame(call.frame.view());
+  else if (call.reply.size() > kMaxKeptReply)
+    call.frame = net::Bytes::own(std::move(call.reply));
+  Status sent = fail(ErrorCode::connection_lost);  // as in the legacy protocol
+  if (response) {
+    response->correlation = call.origin.correlation;
+    sent = channel_.send(*response, std::move(call.frame), duplex::Order::any);
   }
-  if (origin.kind == Kind::tells) on_tells_delivered(origin.cost);
+  if (!sent)
+    channel_.send_error(call.origin.correlation,
+                        {RemoteCode::internal_error, sent.error().message()});
 }
 
 void DuplexSession::on_tells_delivered(std::size_t cost) {
@@ -259,7 +312,7 @@ void DuplexSession::on_tells_delivered(std::size_t cost) {
 }
 
 void DuplexSession::flush() {
-  if (is_open_ && !write_output(channel_, *transport_)) close();
+  if (is_open_ && !output_.write(channel_, *transport_)) close();
 }
 
 void DuplexSession::schedule_tick() {
@@ -274,6 +327,11 @@ void DuplexSession::tick() {
   else if (!channel_.tick())
     return close();
   flush();
+  output_.trim();
+  if (open_requests_ == 0) {
+    calls_.clear();
+    unused_calls_ = nullptr;
+  }
   schedule_tick();
 }
 

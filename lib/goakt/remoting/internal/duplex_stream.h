@@ -29,40 +29,48 @@ inline Status send_hello(Transport& transport, duplex::FrameType type, const dup
   return transport.send(net::Bytes::own(std::move(frame)));
 }
 
-// Bytes that a connection is sending; see net::Bytes::own. Each thread keeps a few of these
-// buffers. If they were freed, malloc would return their pages to the kernel after each burst of
-// tells.
-struct OutputBuffer {
+// Writes the output of a channel, and reuses its buffers. If these were freed, malloc would return
+// their pages to the kernel after each burst of tells.
+class DuplexOutput {
+ public:
+  // Messages stay in the channel's queue while the transport is congested, so that small ones can
+  // still pass large ones.
+  Status write(duplex::Channel& channel, Transport& transport) {
+    for (;;) {
+      SharedBuffer output = unused();
+      wire::Buffer& bytes = *output.bytes;
+      bytes = channel.take_output(transport.is_congested() ? 0 : kBudget, std::move(bytes));
+      if (bytes.empty()) return {};
+      GOAKT_CHECK(transport.send(net::Bytes::own(std::move(output))));
+    }
+  }
+
+  // Frees the buffers, so that an idle connection has none.
+  void trim() { kept_ = {}; }
+
+ private:
+  static constexpr std::size_t kBudget = 256 * 1024;
   // Only the unchunked messages for some GoAkt (Go) nodes need more.
   static constexpr std::size_t kMaxKept = 1024 * 1024;
 
-  static OutputBuffer unused() {
-    static thread_local std::array<std::shared_ptr<wire::Buffer>, 4> kept;
-    for (auto& buffer : kept) {
+  // The transport releases its share on its own thread; see net::Bytes::own.
+  struct SharedBuffer {
+    const char* data() const { return bytes->data(); }
+
+    std::size_t size() const { return bytes->size(); }
+
+    std::shared_ptr<wire::Buffer> bytes;
+  };
+
+  SharedBuffer unused() {
+    for (auto& buffer : kept_) {
       if (!buffer || buffer->capacity() > kMaxKept) buffer = std::make_shared<wire::Buffer>();
       if (buffer.use_count() == 1) return {buffer};
     }
     return {std::make_shared<wire::Buffer>()};
   }
 
-  const char* data() const { return bytes->data(); }
-
-  std::size_t size() const { return bytes->size(); }
-
-  std::shared_ptr<wire::Buffer> bytes;
+  std::array<std::shared_ptr<wire::Buffer>, 4> kept_;
 };
-
-// Writes the output of the channel. Messages stay in its queue while the transport is congested, so
-// that small ones can still pass large ones.
-inline Status write_output(duplex::Channel& channel, Transport& transport) {
-  constexpr std::size_t kBudget = 256 * 1024;
-  for (;;) {
-    OutputBuffer output = OutputBuffer::unused();
-    wire::Buffer& bytes = *output.bytes;
-    bytes = channel.take_output(transport.is_congested() ? 0 : kBudget, std::move(bytes));
-    if (bytes.empty()) return {};
-    GOAKT_CHECK(transport.send(net::Bytes::own(std::move(output))));
-  }
-}
 
 }  // namespace goakt::remoting

@@ -1,38 +1,91 @@
 #include "goakt/remoting/internal/legacy_connection.h"
 
 #include "goakt/remoting/internal/call_at.h"
+#include "goakt/remoting/internal/response.h"
+#include "goakt/wire/batch.h"
 #include "goakt/wire/frame.h"
+#include "goakt/wire/metadata.h"
+#include "goakt/wire/payload.h"
 
 #include <utility>
+#include <vector>
 
 namespace goakt::remoting {
 
-std::shared_ptr<LegacyConnection> LegacyConnection::start(const RemoteAccess& runtime,
-                                                          std::unique_ptr<Transport> transport,
-                                                          Traffic traffic) {
+namespace {
+
+Status append_batch_of(wire::Buffer& out, const duplex::Message& ask) {
+  GOAKT_TRY(const wire::Metadata metadata, wire::Metadata::parse(ask.metadata));
+  wire::BatchWriter writer(out, wire::OpenFrame(out, wire::kAskType, ask.metadata),
+                           wire::kLargestMaxFrameSize);
+  GOAKT_CHECK(writer.add(ask.sender, ask.receiver, wire::OutgoingPayload::raw_view(ask.payload)));
+  return writer.finish(metadata.remaining);
+}
+
+// Returns the first reply in the response to a batch. Any other response is returned as it is.
+duplex::Message first_reply(const duplex::Message& response) {
+  std::vector<std::string_view> payloads;
+  if (!has_type(response, wire::kAskResponseType) ||
+      !wire::parse_ask_response(response.payload, payloads) || payloads.empty())
+    return response;
+  return {.kind = duplex::FrameType::reply,
+          .serializer = duplex::Serializer::custom,
+          .payload = payloads.front()};
+}
+
+}  // namespace
+
+std::shared_ptr<LegacyConnection> LegacyConnection::start(
+    const RemoteAccess& runtime, std::unique_ptr<Transport> transport, Traffic traffic,
+    std::shared_ptr<const wire::Serializers> serializers) {
   Transport& started = *transport;
-  auto connection = std::make_shared<LegacyConnection>(runtime, std::move(transport), traffic);
+  auto connection = std::make_shared<LegacyConnection>(runtime, std::move(transport), traffic,
+                                                       std::move(serializers));
   started.start_compression(started.compression());
   started.start(connection);
   return connection;
 }
 
 LegacyConnection::LegacyConnection(const RemoteAccess& runtime,
-                                   std::unique_ptr<Transport> transport, Traffic traffic)
-    : runtime_(runtime), transport_(std::move(transport)), traffic_(traffic) {}
+                                   std::unique_ptr<Transport> transport, Traffic traffic,
+                                   std::shared_ptr<const wire::Serializers> serializers)
+    : runtime_(runtime),
+      transport_(std::move(transport)),
+      traffic_(traffic),
+      serializers_(std::move(serializers)) {}
 
 void LegacyConnection::send(net::Bytes frame, TimePoint deadline, ResponseHandler on_response) {
-  if (!is_open_) return on_response(fail(ErrorCode::connection_lost));
+  if (!is_open_) return respond(on_response, fail(ErrorCode::connection_lost));
   if (Status sent = transport_->send(std::move(frame)); !sent) {
     const Error why = std::move(sent).error();
     // The transport calls on_close() only in a later task of its thread. Until then, callers that
     // keep sending, possibly in an endless loop within this task, must find the connection closed.
     if (why.code() != ErrorCode::remote_send_backpressure) end(why);
     report_answered();
-    return on_response(unexpected(why.clone()));
+    return respond(on_response, unexpected(why.clone()));
   }
   in_flight_.push_back({deadline, std::move(on_response)});
   schedule_timeout();
+}
+
+void LegacyConnection::ask(OutgoingAsk ask, TimePoint deadline) {
+  wire::Buffer frame;
+  if (Status written = append_batch_of(frame, ask.message()); !written) {
+    report_answered();
+    return ask.fail(std::move(written).error());
+  }
+  ask.release_payload();
+  // The connection calls its handlers, so it exists then.
+  send(net::Bytes::own(std::move(frame)), deadline,
+       [this, open = std::move(ask)](Result<duplex::Message> response) mutable {
+         if (!response) return open.fail(std::move(response).error());
+         open.finish(runtime_, *serializers_, first_reply(*response));
+       });
+}
+
+void LegacyConnection::respond(ResponseHandler& on_response, Result<duplex::Message> response) {
+  if (!response) report_failure(response.error());
+  on_response(std::move(response));
 }
 
 void LegacyConnection::schedule_timeout() {
@@ -64,7 +117,7 @@ std::size_t LegacyConnection::on_data(std::string_view bytes) {
     InFlightRequest request = std::move(in_flight_.front());
     in_flight_.pop_front();
     report_answered();
-    request.on_response(*frame);
+    respond(request.on_response, response_in_frame(*frame));
     if (is_retired_ && in_flight_.empty()) close();
   }
   return is_open_ ? consumed : bytes.size();
@@ -91,7 +144,7 @@ void LegacyConnection::end(const Error& why) {
     in_flight_.empty() ? transport_->close() : transport_->reset();
   report_closed();
   for (InFlightRequest& request : std::exchange(in_flight_, {}))
-    request.on_response(unexpected(why.clone()));
+    respond(request.on_response, unexpected(why.clone()));
 }
 
 }  // namespace goakt::remoting

@@ -8,6 +8,7 @@
 #include "goakt/net/function.h"
 #include "goakt/remoting/internal/client_connection.h"
 #include "goakt/remoting/transport.h"
+#include "goakt/wire/serializers.h"
 
 #include <deque>
 #include <memory>
@@ -19,16 +20,18 @@ namespace goakt::remoting {
 // their order. Any error closes the connection, because after it the order is lost.
 class LegacyConnection final : public ClientConnection {
  public:
-  static std::shared_ptr<LegacyConnection> start(const RemoteAccess& runtime,
-                                                 std::unique_ptr<Transport> transport,
-                                                 Traffic traffic);
+  static std::shared_ptr<LegacyConnection> start(
+      const RemoteAccess& runtime, std::unique_ptr<Transport> transport, Traffic traffic,
+      std::shared_ptr<const wire::Serializers> serializers);
 
   // Use start(); public for std::make_shared.
   LegacyConnection(const RemoteAccess& runtime, std::unique_ptr<Transport> transport,
-                   Traffic traffic);
+                   Traffic traffic, std::shared_ptr<const wire::Serializers> serializers);
 
   // If there is no response by `deadline`, the connection is closed.
   void send(net::Bytes frame, TimePoint deadline, ResponseHandler on_response) override;
+  // Sends the ask as a batch of one.
+  void ask(OutgoingAsk ask, TimePoint deadline) override;
 
   bool is_open() const override { return is_open_; }
 
@@ -43,6 +46,12 @@ class LegacyConnection final : public ClientConnection {
   void on_close(Status why) override;
 
  private:
+  struct InFlightRequest {
+    TimePoint deadline;
+    ResponseHandler on_response;
+  };
+
+  void respond(ResponseHandler& on_response, Result<duplex::Message> response);
   void end(const Error& why);
   void schedule_timeout();
   void check_deadline();
@@ -50,6 +59,7 @@ class LegacyConnection final : public ClientConnection {
   const RemoteAccess runtime_;
   const std::unique_ptr<Transport> transport_;
   const Traffic traffic_;
+  const std::shared_ptr<const wire::Serializers> serializers_;
   std::deque<InFlightRequest> in_flight_;  // in the order in which they were sent
   bool is_open_ = true;
   bool is_retired_ = false;

@@ -24,56 +24,71 @@ Link::Link(const RemoteAccess& runtime, std::shared_ptr<Connector> connector,
 
 void Link::call(net::Bytes frame, TimePoint deadline, ClientConnection::ResponseHandler on_response,
                 Audience audience) {
-  LinkWork work{.frame = std::move(frame),
-                .deadline = deadline,
-                .on_response = std::move(on_response),
-                .audience = audience};
+  begin({deadline, LinkWork::Request{std::move(frame), std::move(on_response), audience}});
+}
+
+void Link::ask(OutgoingAsk ask, TimePoint deadline) {
+  begin({deadline, std::move(ask)});
+}
+
+void Link::begin(LinkWork work) {
   if (connector_->is_legacy()) return call_legacy(std::move(work));
   submit(std::move(work));
 }
 
 void Link::call_legacy(LinkWork work) {
   connector_->on_legacy_use();
-  if (work.audience == Audience::goaktd) return work.on_response(fail(kNotGoaktd));
-  work.on_response = [connector = connector_, on_response = std::move(work.on_response)](
-                         Result<std::string_view> response) mutable {
-    if (!response && !response.error().is(ErrorCode::request_timeout))
-      connector->on_legacy_failure();
-    on_response(std::move(response));
-  };
+  if (auto* request = std::get_if<LinkWork::Request>(&work.what);
+      request != nullptr && request->audience == Audience::goaktd)
+    return request->on_response(fail(kNotGoaktd));
+  if (auto* asked = std::get_if<OutgoingAsk>(&work.what);
+      asked != nullptr && asked->is_returnable())
+    return asked->give_back(runtime_);
   legacy_->submit(std::move(work));
 }
 
-void Link::fail_call(ClientConnection::ResponseHandler& on_response, Error why) {
+void Link::count_unsent(const Error& why) {
   ++requests_;
+  count_failure(why);
+}
+
+void Link::count_failure(const Error& why) {
   ++failed_requests_;
-  on_response(unexpected(std::move(why)));
+  const bool has_legacy_calls = traffic_ != Traffic::tells && !legacy_;
+  if (has_legacy_calls && !why.is(ErrorCode::request_timeout)) connector_->on_legacy_failure();
 }
 
 void Link::dial(TimePoint /*deadline*/, Dialed done) {
   if (traffic_ == Traffic::tells) return connector_->connect(traffic_, std::move(done));
-  if (legacy_) return connector_->connect_duplex(traffic_, std::move(done));
-  connector_->connect_legacy(traffic_, std::move(done));
+  Dialed observed = [weak = weak_from_this(),
+                     done = std::move(done)](Result<ConnectionPtr> made) mutable {
+    if (made && *made)
+      (*made)->on_failure([weak](const Error& why) {
+        if (const auto self = weak.lock()) static_cast<Link&>(*self).count_failure(why);
+      });
+    done(std::move(made));
+  };
+  if (legacy_) return connector_->connect_duplex(traffic_, std::move(observed));
+  connector_->connect_legacy(traffic_, std::move(observed));
 }
 
 void Link::send(ClientConnection* connection, LinkWork& work) {
   if (connection == nullptr) return call_legacy(std::move(work));
-  if (work.task) return work.task(connection);
-  if (work.audience == Audience::goaktd && !connection->is_goaktd())
-    return work.on_response(fail(kNotGoaktd));
+  if (auto* task = std::get_if<LinkWork::Task>(&work.what)) return (*task)(connection);
+  auto* const request = std::get_if<LinkWork::Request>(&work.what);
+  if (request != nullptr && request->audience == Audience::goaktd && !connection->is_goaktd())
+    return request->on_response(fail(kNotGoaktd));
   ++requests_;
-  connection->enqueue(
-      std::move(work.frame), work.deadline,
-      [self = std::static_pointer_cast<Link>(shared_from_this()),
-       on_response = std::move(work.on_response)](Result<std::string_view> response) mutable {
-        if (!response) ++self->failed_requests_;
-        on_response(std::move(response));
-      });
+  if (request == nullptr)
+    return connection->ask(std::get<OutgoingAsk>(std::move(work.what)), work.deadline);
+  connection->enqueue(std::move(request->frame), work.deadline, std::move(request->on_response));
 }
 
 void Link::reject(LinkWork& work, const Error& why) {
-  if (work.task) return work.task(unexpected(why.clone()));
-  fail_call(work.on_response, why.clone());
+  if (auto* task = std::get_if<LinkWork::Task>(&work.what)) return (*task)(unexpected(why.clone()));
+  count_unsent(why);
+  if (auto* asked = std::get_if<OutgoingAsk>(&work.what)) return asked->fail(why.clone());
+  std::get<LinkWork::Request>(work.what).on_response(unexpected(why.clone()));
 }
 
 void Link::on_lost(const ClientConnection& connection) {

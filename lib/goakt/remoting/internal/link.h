@@ -6,16 +6,18 @@
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/internal/client_connection.h"
 #include "goakt/remoting/internal/connector.h"
+#include "goakt/remoting/internal/outgoing_ask.h"
 
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <variant>
 
 namespace goakt::remoting {
 
-// A call, or a task that needs the connection.
+// A request, an ask, or a task that needs the connection.
 struct LinkWork {
   // Gets the connection, on its thread, or the reason why there is none, on any thread.
   using Task = net::Function<void(Result<ClientConnection*>)>;
@@ -23,13 +25,20 @@ struct LinkWork {
   // The peers that understand a request.
   enum class Audience : std::uint8_t { any, goaktd };
 
-  std::size_t size() const { return frame.size(); }
+  struct Request {
+    net::Bytes frame;
+    ClientConnection::ResponseHandler on_response;
+    Audience audience;
+  };
 
-  net::Bytes frame = {};
-  TimePoint deadline = TimePoint::max();
-  ClientConnection::ResponseHandler on_response = {};
-  Audience audience = Audience::any;
-  Task task = {};
+  std::size_t size() const {
+    if (const auto* ask = std::get_if<OutgoingAsk>(&what)) return ask->size();
+    const auto* request = std::get_if<Request>(&what);
+    return request != nullptr ? request->frame.size() : 0;
+  }
+
+  TimePoint deadline;
+  std::variant<Request, OutgoingAsk, Task> what;
 };
 
 // The link to a peer for one kind of traffic. Thread-safe.
@@ -51,11 +60,13 @@ class Link final : public net::Link<ClientConnection, LinkWork, net::Threads::an
   // which must not block. Errors: those of submit(), Dialer::dial and ClientConnection::send.
   void call(net::Bytes frame, TimePoint deadline, ClientConnection::ResponseHandler on_response,
             Audience audience = Audience::any);
-  // Ends a call that has not reached a connection, and counts it as failed.
-  void fail_call(ClientConnection::ResponseHandler& on_response, Error why);
+  // The same for an ask.
+  void ask(OutgoingAsk ask, TimePoint deadline);
+  // Counts a call that has failed before it has reached a connection.
+  void count_unsent(const Error& why);
 
   // Calls the task once, possibly before it returns. Only for the link of tells.
-  void run(LinkWork::Task task) { submit({.task = std::move(task)}); }
+  void run(LinkWork::Task task) { submit({TimePoint::max(), std::move(task)}); }
 
   // Counts the connections that have ended although this side still wanted them.
   std::uint64_t lost_connections() const { return lost_connections_; }
@@ -73,7 +84,9 @@ class Link final : public net::Link<ClientConnection, LinkWork, net::Threads::an
   void wake_at(TimePoint time, std::function<void()> task) override;
   bool has_timers() const override;
 
+  void begin(LinkWork work);
   void call_legacy(LinkWork work);
+  void count_failure(const Error& why);
 
   const RemoteAccess runtime_;
   const Traffic traffic_;

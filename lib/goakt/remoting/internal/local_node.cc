@@ -106,29 +106,8 @@ Pid LocalNode::sender(std::string_view address) {
   return senders_.find_or_add(parsed->text(), without_route).value_or(Pid());
 }
 
-void LocalNode::ask_opened(const RemoteAskHandler& asker, std::uint64_t origin) {
-  MutexLock lock(asks_mutex_);
-  asks_.insert_or_assign(&asker, origin);
-}
-
-void LocalNode::ask_closed(const RemoteAskHandler& asker) {
-  MutexLock lock(asks_mutex_);
-  asks_.erase(&asker);
-}
-
-void LocalNode::close() {
-  closed_.store(true, std::memory_order_relaxed);
-  std::unordered_map<const RemoteAskHandler*, std::uint64_t> open;
-  {
-    MutexLock lock(asks_mutex_);
-    open = asks_;
-  }
-  for (const auto& [asker, origin] : open)
-    RemoteAccess::answer(origin, fail(ErrorCode::remoting_disabled));
-}
-
 RequestResult<void> LocalNode::check_enabled() const {
-  if (closed_.load(std::memory_order_relaxed) || !system.is_running())
+  if (asks.is_closed() || !system.is_running())
     return reject(RemoteCode::failed_precondition, Error(ErrorCode::remoting_disabled));
   return {};
 }

@@ -1,11 +1,11 @@
 #pragma once
 
 #include "goakt/actor/pid.h"
+#include "goakt/actor/remote/ask_group.h"
 #include "goakt/actor/remote/handle_table.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/async/quota.h"
-#include "goakt/base/mutex.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/internal/tell_stream.h"
 #include "goakt/remoting/request.h"
@@ -18,7 +18,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 
 namespace goakt::remoting {
 
@@ -46,6 +45,8 @@ class LocalNode : public std::enable_shared_from_this<LocalNode> {
   const RemoteAccess runtime;
   const ServiceOptions options;
   TellStreams tell_streams{runtime};
+  // The asks that this node runs for its peers.
+  AskGroup asks{ErrorCode::remoting_disabled};
   // The requests that wait for room in a mailbox, and their tells.
   std::atomic<std::size_t> parked_frames{0};
   std::atomic<std::size_t> parked_tells{0};
@@ -89,21 +90,14 @@ class LocalNode : public std::enable_shared_from_this<LocalNode> {
   RequestResult<ContextRef> context_of(std::span<const wire::Header> headers,
                                        bool is_from_goaktd = false) const;
 
-  // Pending asks are registered, so that close() can fail them. The system does not do that when it
-  // stops.
-  void ask_opened(const RemoteAskHandler& asker, std::uint64_t origin);
-  void ask_closed(const RemoteAskHandler& asker);
-
-  void close();
+  // Rejects further requests, and fails the open asks.
+  void close() { asks.close(); }
 
  private:
   const std::string prefix_;
   const std::string host_port_;
-  std::atomic<bool> closed_{false};
   // The handles of remote senders, if there is no client.
   HandleTable senders_{runtime, Client::kKeptHandles};
-  Mutex asks_mutex_;
-  std::unordered_map<const RemoteAskHandler*, std::uint64_t> asks_ GOAKT_GUARDED_BY(asks_mutex_);
 };
 
 // Each registers the handlers of one group of requests.

@@ -7,14 +7,13 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/limits.h"
+#include "goakt/remoting/internal/outgoing_ask.h"
 #include "goakt/remoting/internal/payloads.h"
 #include "goakt/remoting/internal/response.h"
 #include "goakt/wire/batch.h"
-#include "goakt/wire/big_endian.h"
 #include "goakt/wire/metadata.h"
 #include "goakt/wire/sentinel.h"
 
-#include <algorithm>
 #include <chrono>
 #include <internal/remoting.pb.h>
 #include <utility>
@@ -26,21 +25,18 @@ namespace {
 
 // Time beyond a request's timeout in which the peer can report the timeout itself.
 constexpr auto kGracePeriod = std::chrono::seconds(1);
-// The timeout of asks that have none.
-constexpr auto kMaxAskTime = std::chrono::hours(1);
 
 // Replaces the time until the deadline, with which the metadata of a request ends.
 void set_remaining(wire::Buffer& frame, Duration remaining) {
   const std::string_view block =
       wire::parse_frame(frame.view(), wire::FrameKind::request)->metadata;
-  char* const end = frame.data() + (block.data() - frame.data()) + block.size();
-  wire::store_big_endian(end - sizeof(std::int64_t), std::max<std::int64_t>(remaining.count(), 1));
+  wire::Metadata::set_remaining(frame.data() + (block.data() - frame.data()) + block.size(),
+                                remaining);
 }
 
 // Returns an error unless there is a response of that type.
-Status check_response(Result<std::string_view> response, std::string_view type) {
-  GOAKT_TRY(const std::string_view bytes, std::move(response));
-  GOAKT_CHECK(parse_response(bytes, type));
+Status check_response(const Result<duplex::Message>& response, std::string_view type) {
+  GOAKT_CHECK(response_body(response, type));
   return {};
 }
 
@@ -55,14 +51,6 @@ Error note_missing_actor(const RemoteAccess& runtime, const Address& actor) {
   if (const auto& directory = runtime.ports().directory)
     directory->forget_name(actor.qualified_name());
   return errors::actor_not_found(actor.text());
-}
-
-Result<Message> first_reply(const wire::Serializers& serializers, std::string_view bytes) {
-  GOAKT_TRY(const wire::Frame frame, parse_response(bytes, wire::kAskResponseType));
-  std::vector<std::string_view> payloads;
-  GOAKT_CHECK(wire::parse_ask_response(frame.body, payloads));
-  if (payloads.empty()) return fail(ErrorCode::invalid_response);
-  return decode(serializers, payloads.front(), wire::UnknownTypes::keep);
 }
 
 }  // namespace
@@ -117,7 +105,7 @@ Status RemoteEndpoint::send_terminated(const Address& watcher, const std::string
   GOAKT_CHECK(writer.add(ended, watcher.text(), payload, headers));
   GOAKT_CHECK(writer.finish());
   auto log_failure = [logger = runtime_.options().logger, ended,
-                      path = watcher.text()](Result<std::string_view> response) {
+                      path = watcher.text()](const Result<duplex::Message>& response) {
     if (!response)
       logger.warn("cannot notify a remote watcher",
                   {{"actor", ended}, {"watcher", path}, {"reason", response.error().message()}});
@@ -137,42 +125,22 @@ Status RemoteEndpoint::send_terminated(const Address& watcher, const std::string
 // -- requests
 
 Status RemoteEndpoint::deliver_or_return(const Address& to, Message& message,
-                                         std::function<void(Message)> on_missing) {
-  GOAKT_TRY(const wire::OutgoingPayload payload, encode(*options_.serializers, message));
-  const TimePoint now = runtime_.clock().now();
-  const auto limit = runtime_.ask_limit(*message.get());
-  const TimePoint deadline = limit.value_or(now + kMaxAskTime);
-  wire::Metadata metadata;
-  metadata.headers = wire::headers_of(message.get()->context);
-  metadata.remaining = deadline - now;
-  wire::Buffer frame;
-  GOAKT_TRY(wire::OpenFrame open, wire::OpenFrame::with_metadata(frame, wire::kAskType, metadata));
-  wire::BatchWriter writer(frame, open, options_.max_frame_size);
-  GOAKT_CHECK(writer.add(runtime_.sender_of(*message.get()).path(), to.text(), payload));
-  GOAKT_CHECK(writer.finish(deadline - now));
-  // Without `on_missing`, the message is not needed while the ask is in flight.
-  const std::uint64_t origin = message.get()->origin;
-  Message kept = on_missing ? std::move(message) : Message();
-  call_after_tells(asks_, to, std::move(frame), deadline, deadline + kGracePeriod,
-                   [runtime = runtime_, serializers = options_.serializers, to, origin, limit,
-                    kept = std::move(kept),
-                    on_missing = std::move(on_missing)](Result<std::string_view> response) mutable {
-                     if (!response)
-                       return RemoteAccess::answer(
-                           origin,
-                           unexpected(errors::remote_send_failure(std::move(response).error())));
-                     Result<Message> reply = first_reply(*serializers, *response);
-                     // The asker notices its own timeout, and records the dead letter as for a
-                     // local actor.
-                     if (!reply && reply.error().code() == ErrorCode::request_timeout && limit &&
-                         runtime.clock().now() >= *limit)
-                       return;
-                     if (reply || !reports_missing_actor(*response))
-                       return RemoteAccess::answer(origin, std::move(reply));
-                     Error missing = note_missing_actor(runtime, to);
-                     if (on_missing) return on_missing(std::move(kept));
-                     RemoteAccess::answer(origin, unexpected(std::move(missing)));
-                   });
+                                         OnMissing on_missing) {
+  GOAKT_TRY(OutgoingAsk ask,
+            OutgoingAsk::of(runtime_, options_, to, message, std::move(on_missing)));
+  const TimePoint deadline = ask.deadline();
+  const TimePoint limit = time_after(deadline, kGracePeriod);
+  if (!tells_->has_pending_tells(to)) {
+    asks_->ask(std::move(ask), limit);
+    return {};
+  }
+  const std::size_t bytes = ask.size();
+  after_tells(asks_, to, bytes, deadline, limit,
+              [held = std::move(ask), limit](Link& link, Result<Duration> remaining) mutable {
+                if (!remaining) return held.fail(std::move(remaining).error());
+                held.set_remaining(*remaining);
+                link.ask(std::move(held), limit);
+              });
   return {};
 }
 
@@ -181,22 +149,20 @@ void RemoteEndpoint::call(net::Bytes frame, TimePoint deadline,
   requests_->call(std::move(frame), deadline, std::move(on_response));
 }
 
-void RemoteEndpoint::call_after_tells(const std::shared_ptr<Link>& link, const Address& actor,
-                                      wire::Buffer frame, TimePoint deadline, TimePoint expiry,
-                                      ClientConnection::ResponseHandler on_response) {
-  const TimePoint limit = time_after(deadline, kGracePeriod);
-  if (!tells_->has_pending_tells(actor))
-    return link->call(net::Bytes::own(std::move(frame)), limit, std::move(on_response));
-  if (at_limit(Limit::requests_after_tells, tells_->holds_too_many_requests(actor)))
-    return link->fail_call(on_response, Error(ErrorCode::remote_send_backpressure));
-  const std::size_t bytes = frame.size();
-  auto resume = [runtime = runtime_, link, frame = std::move(frame), deadline, limit,
-                 on_response = std::move(on_response)]() mutable {
+void RemoteEndpoint::after_tells(const std::shared_ptr<Link>& link, const Address& actor,
+                                 std::size_t bytes, TimePoint deadline, TimePoint expiry,
+                                 net::Function<void(Link&, Result<Duration>)> send) {
+  const bool is_refused =
+      tells_->has_pending_tells(actor) &&
+      at_limit(Limit::requests_after_tells, tells_->holds_too_many_requests(actor));
+  auto resume = [runtime = runtime_, link, deadline, is_refused, send = std::move(send)]() mutable {
     const TimePoint now = runtime.clock().now();
-    if (now >= limit) return link->fail_call(on_response, Error(ErrorCode::request_timeout));
-    set_remaining(frame, deadline - now);
-    link->call(net::Bytes::own(std::move(frame)), limit, std::move(on_response));
+    if (!is_refused && now < time_after(deadline, kGracePeriod)) return send(*link, deadline - now);
+    Error why(is_refused ? ErrorCode::remote_send_backpressure : ErrorCode::request_timeout);
+    link->count_unsent(why);
+    send(*link, unexpected(std::move(why)));
   };
+  if (is_refused) return resume();
   tells_->after_tells(actor, {bytes, expiry, std::move(resume)});
 }
 
@@ -233,8 +199,8 @@ void RemoteEndpoint::request(const google::protobuf::MessageLite& request,
   if (Status written = wire::append_frame(frame, request, metadata); !written)
     return done(std::move(written));
   call(net::Bytes::own(std::move(frame)), deadline,
-       [response_type, done = std::move(done)](Result<std::string_view> response) {
-         done(check_response(std::move(response), response_type));
+       [response_type, done = std::move(done)](const Result<duplex::Message>& response) {
+         done(check_response(response, response_type));
        });
 }
 
@@ -252,8 +218,8 @@ void RemoteEndpoint::watch(const Address& actor, const Pid& watcher,
   query.set_watcher_address(watcher.path());
   send_system(
       query, options_.watch_timeout,
-      [runtime = runtime_, actor, done = std::move(done)](Result<std::string_view> response) {
-        Status watched = check_response(std::move(response), "internalpb.RemoteWatchResponse");
+      [runtime = runtime_, actor, done = std::move(done)](const Result<duplex::Message>& response) {
+        Status watched = check_response(response, "internalpb.RemoteWatchResponse");
         if (is_actor_missing(watched)) return done(unexpected(note_missing_actor(runtime, actor)));
         done(std::move(watched));
       });
@@ -262,7 +228,7 @@ void RemoteEndpoint::watch(const Address& actor, const Pid& watcher,
 void RemoteEndpoint::unwatch(const Address& actor, const Pid& watcher) {
   auto query = request_about<internalpb::RemoteUnWatchRequest>(actor, host_, port_);
   query.set_watcher_address(watcher.path());
-  send_system(query, kDeathWatchLifetime, [](const Result<std::string_view>&) {});
+  send_system(query, kDeathWatchLifetime, [](const Result<duplex::Message>&) {});
 }
 
 void RemoteEndpoint::command(const Address& actor, RemoteCommand command, Duration timeout,
@@ -305,11 +271,19 @@ void RemoteEndpoint::flush_actor(const Address& actor, Duration timeout,
   wire::Buffer frame;
   if (Status written = wire::append_frame(frame, query, &metadata); !written)
     return done(std::move(written));
+  const TimePoint deadline = time_after(runtime_.clock().now(), timeout);
+  const std::size_t bytes = frame.size();
+  auto send = [frame = std::move(frame), deadline, done = std::move(done)](
+                  Link& link, Result<Duration> remaining) mutable {
+    if (!remaining) return done(unexpected(std::move(remaining).error()));
+    set_remaining(frame, *remaining);
+    link.call(net::Bytes::own(std::move(frame)), time_after(deadline, kGracePeriod),
+              [done = std::move(done)](const Result<duplex::Message>& response) {
+                done(check_response(response, "internalpb.RemoteLookupResponse"));
+              });
+  };
   // The wait does not expire: forwarders rely on it to send no more while a mailbox is full.
-  call_after_tells(requests_, actor, std::move(frame), time_after(runtime_.clock().now(), timeout),
-                   TimePoint::max(), [done = std::move(done)](Result<std::string_view> response) {
-                     done(check_response(std::move(response), "internalpb.RemoteLookupResponse"));
-                   });
+  after_tells(requests_, actor, bytes, deadline, TimePoint::max(), std::move(send));
 }
 
 void RemoteEndpoint::add_stats(ClientStats& sums) {

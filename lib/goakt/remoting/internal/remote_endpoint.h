@@ -37,8 +37,7 @@ class RemoteEndpoint final : public RemoteRoute {
 
   Status deliver(const Address& to, Envelope* message) override;
   Status deliver_held(const Address& to, Envelope* message) override;
-  Status deliver_or_return(const Address& to, Message& ask,
-                           std::function<void(Message)> on_missing) override;
+  Status deliver_or_return(const Address& to, Message& ask, OnMissing on_missing) override;
   void watch(const Address& actor, const Pid& watcher, std::function<void(Status)> done) override;
   void unwatch(const Address& actor, const Pid& watcher) override;
   void command(const Address& actor, RemoteCommand command, Duration timeout,
@@ -82,12 +81,12 @@ class RemoteEndpoint final : public RemoteRoute {
                TimePoint deadline, std::string_view response_type,
                std::function<void(Status)> done);
 
-  // Sends a request with metadata on that link when the earlier tells for `actor` are in its
-  // mailbox or have become dead letters. The wait ends at `expiry`, and counts towards `deadline`.
-  // Errors: those of Link::call.
-  void call_after_tells(const std::shared_ptr<Link>& link, const Address& actor, wire::Buffer frame,
-                        TimePoint deadline, TimePoint expiry,
-                        ClientConnection::ResponseHandler on_response);
+  // Calls `send` with the time that remains until `deadline` when the earlier tells for `actor` are
+  // in its mailbox or have become dead letters, or at `expiry`. Its errors count as failed calls of
+  // the link: remote_send_backpressure, request_timeout.
+  void after_tells(const std::shared_ptr<Link>& link, const Address& actor, std::size_t bytes,
+                   TimePoint deadline, TimePoint expiry,
+                   net::Function<void(Link&, Result<Duration>)> send);
   void flush_actor(const Address& actor, Duration timeout, std::function<void(Status)> done);
 
   const RemoteAccess runtime_;

@@ -1,28 +1,41 @@
 #pragma once
 
 #include "goakt/base/result.h"
-#include "goakt/wire/frame.h"
+#include "goakt/duplex/message.h"
 
-#include <string>
 #include <string_view>
 
 namespace google::protobuf {
 class MessageLite;
 }
 
+// With either protocol, a response is a duplex::Message.
 namespace goakt::remoting {
 
-// Parses the frame of a response of the given type. The result has views into `bytes`. Errors: the
-// error that the peer responded with, converted by wire::from_remote(); invalid_response if the
-// type is another one; those of wire::parse_frame.
-[[nodiscard]] Result<wire::Frame> parse_response(std::string_view bytes, std::string_view type);
+// Returns the response in a frame of the legacy protocol, with views into it. Errors: those of
+// wire::parse_frame.
+[[nodiscard]] Result<duplex::Message> response_in_frame(std::string_view frame);
 
-// Returns true if the frame says that the peer has no such actor. The error of parse_response()
-// does not tell, because an actor may return any error.
-bool reports_missing_actor(std::string_view bytes);
+// Returns true if the response is the protobuf message of that type.
+inline bool has_type(const duplex::Message& response, std::string_view type) {
+  return response.serializer == duplex::Serializer::internal && response.type == type;
+}
 
-// Parses a received frame into `response`. Errors: that of `received`, those of parse_response().
-[[nodiscard]] Status read_response(const Result<std::string>& received,
+// Returns the error that the peer responded with, converted by wire::from_remote(), or
+// invalid_response if the response is no error.
+Error error_in(const duplex::Message& response);
+
+// Returns true if the response says that the peer has no such actor. Its Error does not tell,
+// because an actor may return any error.
+bool reports_missing_actor(const duplex::Message& response);
+
+// Returns the body of a response of the given type. Errors: that of `received`, or error_in() if
+// the type is another one.
+[[nodiscard]] Result<std::string_view> response_body(const Result<duplex::Message>& received,
+                                                     std::string_view type);
+
+// Parses that body into `response`.
+[[nodiscard]] Status read_response(const Result<duplex::Message>& received,
                                    google::protobuf::MessageLite& response);
 
 }  // namespace goakt::remoting

@@ -23,12 +23,10 @@ Duration resend_pause(Duration outage, bool is_member) {
   return std::clamp<Duration>(outage / 4, std::chrono::milliseconds(50), longest);
 }
 
-Status read_system_responses(Result<std::string_view> response, std::size_t count,
+Status read_system_responses(const Result<duplex::Message>& response, std::size_t count,
                              goaktd::v1::SystemMessagesResponse& into) {
-  GOAKT_TRY(const std::string_view bytes, std::move(response));
-  GOAKT_TRY(const wire::Frame frame, parse_response(bytes, "goaktd.v1.SystemMessagesResponse"));
-  if (!into.ParseFromArray(frame.body.data(), static_cast<int>(frame.body.size())) ||
-      static_cast<std::size_t>(into.frames_size()) != count)
+  GOAKT_CHECK(read_response(response, into));
+  if (static_cast<std::size_t>(into.frames_size()) != count)
     return fail(ErrorCode::invalid_response);
   return {};
 }
@@ -95,18 +93,18 @@ void SystemMessages::send_batch() {
   link_->call(
       net::Bytes::own(std::move(frame)), now + attempt_timeout_,
       [self = shared_from_this(),
-       batch = std::move(batch)](Result<std::string_view> response) mutable {
-        self->on_response(std::move(batch), std::move(response));
+       batch = std::move(batch)](const Result<duplex::Message>& response) mutable {
+        self->on_response(std::move(batch), response);
       },
       Link::Audience::goaktd);
 }
 
-void SystemMessages::on_response(Entries batch, Result<std::string_view> response) {
+void SystemMessages::on_response(Entries batch, const Result<duplex::Message>& response) {
   goaktd::v1::SystemMessagesResponse responses;
-  const Status read = read_system_responses(std::move(response), batch.size(), responses);
+  const Status read = read_system_responses(response, batch.size(), responses);
   if (read) {
     for (int i = 0; Entry & entry : batch)
-      entry.on_response(std::string_view(responses.frames(i++)));
+      entry.on_response(response_in_frame(responses.frames(i++)));
   } else if (read.error().is(Link::kNotGoaktd)) {
     send_plainly(std::move(batch));
   } else if (read.error().is(ErrorCode::invalid_argument)) {

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/remote/remote.h"
 #include "goakt/base/mutex.h"
+#include "goakt/duplex/message.h"
 #include "goakt/net/alarm.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/internal/client_connection.h"
@@ -65,7 +66,7 @@ class SystemMessages final : public std::enable_shared_from_this<SystemMessages>
 
   // Sends the oldest messages, unless a batch is in flight.
   void send_batch();
-  void on_response(Entries batch, Result<std::string_view> response);
+  void on_response(Entries batch, const Result<duplex::Message>& response);
   void retry_later(Entries batch, const Error& why);
   void schedule_retry(TimePoint time) GOAKT_REQUIRES(mutex_);
   void send_plainly(Entries batch);

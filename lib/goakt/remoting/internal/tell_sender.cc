@@ -51,13 +51,12 @@ wire::Batch messages_of(const TellFrame& frame) {
 }
 
 // Also drops the receivers that the peer does not have from the cache of names.
-Status read_tell_response(const RemoteAccess& runtime, Result<std::string_view> response,
+Status read_tell_response(const RemoteAccess& runtime, const Result<duplex::Message>& response,
                           std::vector<std::uint32_t>* returned = nullptr) {
-  GOAKT_TRY(const std::string_view bytes, std::move(response));
-  GOAKT_TRY(const wire::Frame frame, parse_response(bytes, "internalpb.RemoteTellResponse"));
-  if (frame.body.empty()) return {};
+  GOAKT_TRY(const std::string_view body, response_body(response, wire::kTellResponseType));
+  if (body.empty()) return {};
   internalpb::RemoteTellResponse parsed;
-  if (!parsed.ParseFromArray(frame.body.data(), static_cast<int>(frame.body.size())))
+  if (!parsed.ParseFromArray(body.data(), static_cast<int>(body.size())))
     return fail(ErrorCode::invalid_response);
   if (const auto& directory = runtime.ports().directory)
     for (const std::string& name : parsed.missing_actors()) directory->forget_name(name);
@@ -176,8 +175,8 @@ void TellSender::flush(ClientConnection& connection) {
     if (!connection.is_duplex()) connector_->on_legacy_use();
     // The connection calls its handlers, so it exists then.
     auto on_response = [self = shared_from_this(), &connection,
-                        frame](Result<std::string_view> response) mutable {
-      self->on_acknowledged(connection, std::move(frame), std::move(response));
+                        frame](const Result<duplex::Message>& response) mutable {
+      self->on_acknowledged(connection, std::move(frame), response);
     };
     connection.send(net::Bytes::own(SharedFrame{std::move(frame)}),
                     runtime_.clock().now() + timeout_, std::move(on_response));
@@ -185,10 +184,10 @@ void TellSender::flush(ClientConnection& connection) {
 }
 
 void TellSender::on_acknowledged(ClientConnection& connection, FramePtr frame,
-                                 Result<std::string_view> response) {
+                                 const Result<duplex::Message>& response) {
   std::vector<std::uint32_t> returned;
-  const Status accepted = read_tell_response(runtime_, std::move(response),
-                                             connection.is_goaktd() ? &returned : nullptr);
+  const Status accepted =
+      read_tell_response(runtime_, response, connection.is_goaktd() ? &returned : nullptr);
   if (!accepted) dead_letter(*frame, accepted.error());
   if (!returned.empty()) take_back(*frame, returned);
   // Senders compete for the mutex, so it is usually taken only once.
@@ -250,16 +249,16 @@ void TellSender::resend(ClientConnection& connection, const std::string& receive
     backlog_bytes_ += backlog.bytes();
   }
   auto on_response = [self = shared_from_this(), &connection, receiver,
-                      frame](Result<std::string_view> response) {
-    self->on_resent(connection, receiver, *frame, std::move(response));
+                      frame](const Result<duplex::Message>& response) {
+    self->on_resent(connection, receiver, *frame, response);
   };
   connection.send(net::Bytes::own(SharedFrame{std::move(frame)}), TimePoint::max(),
                   std::move(on_response));
 }
 
 void TellSender::on_resent(ClientConnection& connection, const std::string& receiver,
-                           const TellFrame& frame, Result<std::string_view> response) {
-  const Status accepted = read_tell_response(runtime_, std::move(response));
+                           const TellFrame& frame, const Result<duplex::Message>& response) {
+  const Status accepted = read_tell_response(runtime_, response);
   if (!accepted) {
     dead_letter(frame, accepted.error());
     // The others must not arrive behind tells that take the next connection. If this one stays

@@ -3,6 +3,7 @@
 #include "goakt/actor/remote/remote.h"
 #include "goakt/base/address.h"
 #include "goakt/base/mutex.h"
+#include "goakt/duplex/message.h"
 #include "goakt/remoting/client.h"
 #include "goakt/remoting/internal/backlog.h"
 #include "goakt/remoting/internal/client_connection.h"
@@ -79,11 +80,11 @@ class TellSender final : public std::enable_shared_from_this<TellSender> {
   // Call these on the thread of `connection`. The one that replaces it may have another thread.
   void flush(ClientConnection& connection);
   void on_acknowledged(ClientConnection& connection, FramePtr frame,
-                       Result<std::string_view> response);
+                       const Result<duplex::Message>& response);
   void take_back(const TellFrame& frame, const std::vector<std::uint32_t>& returned);
   void resend(ClientConnection& connection, const std::string& receiver);
   void on_resent(ClientConnection& connection, const std::string& receiver, const TellFrame& frame,
-                 Result<std::string_view> response);
+                 const Result<duplex::Message>& response);
 
   // Returns true if the backlogs leave room for a tell to that receiver.
   bool admits(std::string_view receiver, std::size_t bytes) const GOAKT_REQUIRES(mutex_);

@@ -55,8 +55,6 @@ class MessageCall : public RemoteAskHandler {
   TimePoint deadline;  // of the handler's end
 
  private:
-  void on_started(std::uint64_t) final {}
-
   void on_reply(Result<Message> reply) final;
 
   Message message_;

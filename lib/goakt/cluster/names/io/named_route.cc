@@ -66,8 +66,8 @@ void NamedRoute::forward(const Receiver& actor, Message message, bool was_held) 
     return forward_to(runtime, actor, std::move(message), was_held);
   const auto& [address, route] = *actor.remote;
   const auto self = std::static_pointer_cast<NamedRoute>(shared_from_this());
-  const Status sent =
-      route->deliver_or_return(address, message, std::bind_front(&NamedRoute::ask_again, self));
+  const Status sent = route->deliver_or_return(
+      address, message, [self](const Address&, Message ask) { self->ask_again(std::move(ask)); });
   if (!sent) runtime.reject(address.text(), std::move(message), sent.error());
 }
 

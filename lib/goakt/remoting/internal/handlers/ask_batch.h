@@ -9,7 +9,7 @@
 
 namespace goakt::remoting {
 
-// The asks of one RemoteAskRequest.
+// The asks of one RemoteAskRequest of the legacy protocol.
 struct AskBatch {
   std::unique_ptr<std::string> body;  // `batch` has views into it
   wire::Batch batch;

@@ -7,7 +7,6 @@
 
 #include <google/protobuf/empty.pb.h>
 
-#include <cstdint>
 #include <memory>
 #include <string>
 #include <utility>
@@ -20,15 +19,13 @@ namespace {
 class AsyncResponder final : public RemoteAskHandler {
  public:
   AsyncResponder(LocalNode& node, const Pid& requester, std::string correlation_id)
-      : node_(node.shared_from_this()),
+      : RemoteAskHandler(&node.asks),
+        node_(node.shared_from_this()),
         requester_(requester),
         correlation_id_(std::move(correlation_id)) {}
 
-  void on_started(std::uint64_t origin) override { node_->ask_opened(*this, origin); }
-
   void on_reply(Result<Message> reply) override {
     const std::unique_ptr<AsyncResponder> self(this);
-    node_->ask_closed(*this);
     if (!node_->check_enabled()) return;
     // GoAkt has no Ack, and reports a suspended actor as one that has stopped.
     if (reply && reply->is<Ack>()) reply = Message::make<google::protobuf::Empty>();

@@ -4,7 +4,6 @@
 #include "goakt/remoting/internal/local_node.h"
 #include "goakt/remoting/request.h"
 
-#include <cstdint>
 #include <functional>
 #include <memory>
 #include <utility>
@@ -18,16 +17,14 @@ class PendingAsk final : public RemoteAskHandler {
   using Respond = std::function<Status(Result<Message> reply, Responder&)>;
 
   PendingAsk(LocalNode& node, Responder responder, bool is_from_goaktd, Respond respond)
-      : node_(node.shared_from_this()),
+      : RemoteAskHandler(&node.asks),
+        node_(node.shared_from_this()),
         responder_(std::move(responder)),
         is_from_goaktd_(is_from_goaktd),
         respond_(std::move(respond)) {}
 
-  void on_started(std::uint64_t origin) override { node_->ask_opened(*this, origin); }
-
   void on_reply(Result<Message> reply) override {
     const std::unique_ptr<PendingAsk> self(this);
-    node_->ask_closed(*this);
     const Status sent = respond_(std::move(reply), responder_);
     if (sent) return;
     responder_.fail(is_from_goaktd_ ? wire::to_remote_whole(sent.error())
@@ -35,7 +32,7 @@ class PendingAsk final : public RemoteAskHandler {
   }
 
  private:
-  const std::shared_ptr<LocalNode> node_;
+  const std::shared_ptr<LocalNode> node_;  // owns the group of the ask
   Responder responder_;
   const bool is_from_goaktd_;
   const Respond respond_;

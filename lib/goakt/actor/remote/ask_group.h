@@ -1,0 +1,29 @@
+#pragma once
+
+#include "goakt/base/error_codes.h"
+#include "goakt/base/export.h"
+
+#include <atomic>
+
+namespace goakt {
+
+// Asks of RemoteAccess::ask that can be ended together. Their timers end with the system, so
+// something else has to end them when it stops. The group keeps no list, so an ask takes no lock
+// for it. It must outlive its asks. Thread-safe.
+class GOAKT_API AskGroup {
+ public:
+  explicit AskGroup(ErrorCode why_closed) : why_closed_(why_closed) {}
+
+  // Lets the open asks, and all later ones, fail with that code.
+  void close();
+
+  bool is_closed() const { return is_closed_; }
+
+  ErrorCode why_closed() const { return why_closed_; }
+
+ private:
+  const ErrorCode why_closed_;
+  std::atomic<bool> is_closed_{false};
+};
+
+}  // namespace goakt
