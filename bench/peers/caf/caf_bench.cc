@@ -108,7 +108,7 @@ void ask() {
     self->request(target, caf::infinite, std::int32_t{1})
         .receive([](std::int32_t) {}, [](caf::error&) { std::abort(); });
   };
-  const Count count = scaled(40'000);
+  const Count count = scaled(4'000);
   for (Count i = 0; i < count / 10; ++i) one();
   report_ask("ask", count, one);
   self->send_exit(target, caf::exit_reason::kill);
@@ -161,8 +161,8 @@ void ping_pong() {
     finish.wait();
     return nanoseconds_since(start) / static_cast<double>(count);
   };
-  pass(scaled(1'000'000) / 10);
-  report("ping-pong", pass(scaled(1'000'000)), "ns");
+  pass(scaled(500'000) / 10);
+  report("ping-pong", pass(scaled(500'000)), "ns");
   caf::anon_send_exit(pinger, caf::exit_reason::kill);
   caf::anon_send_exit(other, caf::exit_reason::kill);
 }
@@ -179,39 +179,37 @@ class Idle : public caf::event_based_actor {
   Count state_ = 0;
 };
 
-void spawn_million() {
+void spawn_many() {
   caf::actor_system_config config;
   caf::actor_system system{config};
-  const Count count = scaled(1'000'000);
+  const Count count = scaled(200'000);
   std::vector<caf::actor> actors;
   actors.reserve(count);
   const double before = resident_bytes();
   const auto start = Clock::now();
   for (Count i = 0; i < count; ++i) actors.push_back(system.spawn<Idle>());
   report("spawn-1m", static_cast<double>(count) / nanoseconds_since(start) * 1e9, "actors/s");
-  std::this_thread::sleep_for(std::chrono::seconds(2));
+  std::this_thread::sleep_for(std::chrono::milliseconds(300));
   // The pages of the vector of handles, touched meanwhile, belong to the caller in every program.
   const double handles = static_cast<double>(count * sizeof(caf::actor));
   report("spawn-1m.rss", (resident_bytes() - before - handles) / static_cast<double>(count),
          "B/actor");
-  const auto stop = Clock::now();
   for (auto& actor : actors) caf::anon_send_exit(actor, caf::exit_reason::user_shutdown);
-  actors.clear();
-  system.await_all_actors_done();
-  report("spawn-1m.stop", nanoseconds_since(stop) / 1e9, "s");
 }
 
 const std::map<std::string, std::function<void()>> kWorkloads = {
-    {"tell-1-1", [] { tell("tell-1-1", 1, 1, 4'000'000); }},
-    {"tell-2-1", [] { tell("tell-2-1", 2, 1, 4'000'000); }},
-    {"tell-2-2", [] { tell("tell-2-2", 2, 2, 4'000'000); }},
-    {"tell-fan", [] { tell("tell-fan", 2, 256, 4'000'000); }},
+    {"tell-1-1", [] { tell("tell-1-1", 1, 1, 2'000'000); }},
+    {"tell-2-1", [] { tell("tell-2-1", 2, 1, 2'000'000); }},
+    {"tell-2-2", [] { tell("tell-2-2", 2, 2, 2'000'000); }},
+    {"tell-fan", [] { tell("tell-fan", 2, 256, 2'000'000); }},
     {"ask", ask},
     {"remote-tell", [] { remote_tell("remote-tell", 1); }},
     {"remote-tell-4", [] { remote_tell("remote-tell-4", 4); }},
     {"remote-ask", remote_ask},
+    {"remote-ask-actor", remote_ask_from_actor},
+    {"remote-ask-256", remote_asks_in_flight},
     {"ping-pong", ping_pong},
-    {"spawn-1m", spawn_million},
+    {"spawn-1m", spawn_many},
 };
 
 }  // namespace

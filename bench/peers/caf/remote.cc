@@ -8,7 +8,9 @@
 #include <caf/io/all.hpp>
 #include <cstdlib>
 #include <cstring>
+#include <functional>
 #include <new>
+#include <numeric>
 #include <sys/mman.h>
 #include <sys/wait.h>
 #include <thread>
@@ -17,8 +19,8 @@
 namespace {
 
 constexpr std::size_t kPayload = 64;
-constexpr Count kTells = 1'000'000;
-constexpr Count kAsks = 20'000;
+constexpr Count kTells = 150'000;
+constexpr Count kAsks = 2'000;
 
 void give_up(const char* what) {
   std::fprintf(stderr, "caf_bench: %s\n", what);
@@ -137,6 +139,30 @@ class Far {
   std::uint16_t echo_ = 0;
 };
 
+// Asks the echo again after each reply, until `next` returns false.
+class Caller : public caf::event_based_actor {
+ public:
+  Caller(caf::actor_config& config, caf::actor echo, std::function<bool()> next)
+      : caf::event_based_actor(config), echo_(std::move(echo)), next_(std::move(next)) {}
+
+  // Without a behaviour, the actor ends after its last reply.
+  caf::behavior make_behavior() override {
+    ask();
+    return {};
+  }
+
+ private:
+  void ask() {
+    if (!next_()) return;
+    request(echo_, caf::infinite, payload_)
+        .then([this](const std::string&) { ask(); }, [](caf::error&) { give_up("no answer"); });
+  }
+
+  const caf::actor echo_;
+  const std::function<bool()> next_;
+  const std::string payload_ = std::string(kPayload, 'x');
+};
+
 }  // namespace
 
 // Sends without limit: CAF queues what its connection cannot take yet, and is no faster when it
@@ -177,6 +203,54 @@ void remote_ask() {
         .receive([](const std::string&) {}, [](caf::error&) { give_up("no answer"); });
   };
   const Count count = scaled(kAsks);
-  for (Count i = 0; i < count; ++i) ask();
+  for (Count i = 0; i < count / 2; ++i) ask();
   report_ask("remote-ask", count, ask);
+}
+
+void remote_ask_from_actor() {
+  Far far;
+  Config config;
+  caf::actor_system system{config};
+  caf::scoped_actor self{system};
+  const caf::actor echo = far.echo(system);
+  std::vector<double> samples;
+  for (const Count count : {scaled(kAsks) / 2, scaled(kAsks)}) {
+    samples.clear();
+    Clock::time_point sent;
+    self->wait_for(system.spawn<Caller>(echo, std::function<bool()>([&] {
+                                          if (sent != Clock::time_point())
+                                            samples.push_back(nanoseconds_since(sent));
+                                          sent = Clock::now();
+                                          return samples.size() < count;
+                                        })));
+  }
+  report("remote-ask-actor",
+         std::accumulate(samples.begin(), samples.end(), 0.0) / static_cast<double>(samples.size()),
+         "ns");
+  report_percentiles("remote-ask-actor", std::move(samples));
+}
+
+void remote_asks_in_flight() {
+  Far far;
+  Config config;
+  caf::actor_system system{config};
+  caf::scoped_actor self{system};
+  const caf::actor echo = far.echo(system);
+  std::atomic<Count> replies{0};
+  std::atomic<bool> is_over{false};
+  const std::function<bool()> next = [&] {
+    replies.fetch_add(1, std::memory_order_relaxed);
+    return !is_over;
+  };
+  std::vector<caf::actor> callers;
+  for (int i = 0; i < 256; ++i) callers.push_back(system.spawn<Caller>(echo, next));
+  const std::chrono::milliseconds duration(scaled(1'000));
+  std::this_thread::sleep_for(duration / 2);
+  const auto start = Clock::now();
+  const Count before = replies;
+  std::this_thread::sleep_for(duration);
+  report("remote-ask-256", static_cast<double>(replies - before) / nanoseconds_since(start) * 1e9,
+         "op/s");
+  is_over = true;
+  self->wait_for(callers);
 }

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <cstdio>
 #include <string>
+#include <utility>
 #include <vector>
 
 // What the workloads share: counts and figures, printed as "name value unit".
@@ -27,6 +28,12 @@ inline void report(const std::string& name, double value, const char* unit) {
   std::printf("%s %.9g %s\n", name.c_str(), value, unit);
 }
 
+inline void report_percentiles(const std::string& name, std::vector<double> samples) {
+  std::sort(samples.begin(), samples.end());
+  report(name + ".p50", samples[samples.size() / 2], "ns");
+  report(name + ".p99", samples[samples.size() * 99 / 100], "ns");
+}
+
 // The mean comes from a loop without clock reads, the percentiles from a second one.
 template <class Ask>
 void report_ask(const std::string& name, Count count, Ask ask) {
@@ -40,7 +47,5 @@ void report_ask(const std::string& name, Count count, Ask ask) {
     ask();
     samples.push_back(nanoseconds_since(before));
   }
-  std::sort(samples.begin(), samples.end());
-  report(name + ".p50", samples[samples.size() / 2], "ns");
-  report(name + ".p99", samples[samples.size() * 99 / 100], "ns");
+  report_percentiles(name, std::move(samples));
 }

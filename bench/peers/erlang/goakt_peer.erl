@@ -15,16 +15,19 @@ main() ->
     halt(0).
 
 workloads() ->
-    [{"tell-1-1", fun(N) -> tell(N, 1, 1, 4000000) end},
-     {"tell-2-1", fun(N) -> tell(N, 2, 1, 4000000) end},
-     {"tell-2-2", fun(N) -> tell(N, 2, 2, 4000000) end},
-     {"tell-fan", fun(N) -> tell(N, 2, 256, 4000000) end},
+    [{"tell-1-1", fun(N) -> tell(N, 1, 1, 2000000) end},
+     {"tell-2-1", fun(N) -> tell(N, 2, 1, 2000000) end},
+     {"tell-2-2", fun(N) -> tell(N, 2, 2, 2000000) end},
+     {"tell-fan", fun(N) -> tell(N, 2, 256, 2000000) end},
      {"ask", fun ask/1},
      {"ping-pong", fun ping_pong/1},
-     {"spawn-1m", fun spawn_million/1},
+     {"spawn-1m", fun spawn_many/1},
      {"remote-tell", fun(N) -> goakt_peer_remote:tell(N, 1) end},
      {"remote-tell-4", fun(N) -> goakt_peer_remote:tell(N, 4) end},
-     {"remote-ask", fun goakt_peer_remote:ask/1}].
+     {"remote-ask", fun goakt_peer_remote:ask/1},
+     %% Every caller is a process, so this is the same workload.
+     {"remote-ask-actor", fun goakt_peer_remote:ask/1},
+     {"remote-ask-256", fun(N) -> goakt_peer_remote:asks_in_flight(N, 256) end}].
 
 scaled(Full) ->
     case get(quick) of
@@ -101,8 +104,8 @@ timed(Ask) ->
     now_ns() - Start.
 
 ping_pong(Name) ->
-    ping_pass(scaled(1000000) div 10),
-    Count = scaled(1000000),
+    ping_pass(scaled(500000) div 10),
+    Count = scaled(500000),
     report(Name, ping_pass(Count) / Count, "ns").
 
 ping_pass(Count) ->
@@ -117,27 +120,16 @@ ping(B, N) -> B ! self(), receive pong -> ping(B, N - 1) end.
 
 pong() -> receive From -> From ! pong, pong() end.
 
-spawn_million(Name) ->
-    Count = scaled(1000000),
+spawn_many(Name) ->
+    Count = scaled(200000),
     Before = resident(),
     Start = now_ns(),
-    Actors = [spawn(fun() -> idle(0) end) || _ <- lists:seq(1, Count)],
+    times(fun() -> spawn(fun() -> idle(0) end) end, Count),
     report(Name, Count * 1000000000 / (now_ns() - Start), "actors/s"),
-    timer:sleep(2000),
-    report(Name ++ ".rss", (resident() - Before) / Count, "B/actor"),
-    Stop = now_ns(),
-    [exit(Actor, kill) || Actor <- Actors],
-    wait_gone(Actors),
-    report(Name ++ ".stop", (now_ns() - Stop) / 1000000000, "s").
+    timer:sleep(300),
+    report(Name ++ ".rss", (resident() - Before) / Count, "B/actor").
 
 idle(State) -> receive N -> idle(State + N) end.
-
-wait_gone([]) -> ok;
-wait_gone([Actor | Rest] = All) ->
-    case is_process_alive(Actor) of
-        true -> timer:sleep(1), wait_gone(All);
-        false -> wait_gone(Rest)
-    end.
 
 resident() ->
     {ok, Statm} = file:read_file("/proc/self/statm"),

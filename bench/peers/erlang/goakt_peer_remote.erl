@@ -1,11 +1,11 @@
 %% The remote workloads: two nodes on loopback, connected by Erlang's distribution; messages are
 %% binaries of 64 bytes.
 -module(goakt_peer_remote).
--export([tell/2, ask/1]).
+-export([tell/2, ask/1, asks_in_flight/2]).
 -export([sink/1, echo/0]).  % run by the far node
 
--define(TELLS, 1000000).
--define(ASKS, 20000).
+-define(TELLS, 150000).
+-define(ASKS, 4000).
 
 tell(Name, Senders) ->
     Far = start_far(),
@@ -42,12 +42,31 @@ take(N) -> receive <<_:512>> -> take(N - 1) end.
 
 ask(Name) ->
     Echo = spawn_link(start_far(), ?MODULE, echo, []),
-    Payload = <<0:512>>,
-    goakt_peer:report_ask(Name, goakt_peer:scaled(?ASKS), goakt_peer:scaled(?ASKS), fun() ->
-        Ref = make_ref(),
-        Echo ! {self(), Ref, Payload},
-        receive {Ref, _} -> ok end
-    end).
+    Count = goakt_peer:scaled(?ASKS),
+    goakt_peer:report_ask(Name, Count, Count div 2, fun() -> ask_once(Echo) end).
+
+%% This is cheaper than gen_server:call, which also has a monitor and a timeout.
+ask_once(Echo) ->
+    Ref = make_ref(),
+    Echo ! {self(), Ref, <<0:512>>},
+    receive {Ref, _} -> ok end.
+
+asks_in_flight(Name, Callers) ->
+    Echo = spawn_link(start_far(), ?MODULE, echo, []),
+    Replies = counters:new(1, [write_concurrency]),
+    Pids = [spawn(fun() -> call(Echo, Replies) end) || _ <- lists:seq(1, Callers)],
+    Milliseconds = goakt_peer:scaled(1000),
+    timer:sleep(Milliseconds div 2),
+    {Start, Before} = {goakt_peer:now_ns(), counters:get(Replies, 1)},
+    timer:sleep(Milliseconds),
+    Rate = (counters:get(Replies, 1) - Before) * 1000000000 / (goakt_peer:now_ns() - Start),
+    goakt_peer:report(Name, Rate, "op/s"),
+    [exit(Pid, kill) || Pid <- Pids].
+
+call(Echo, Replies) ->
+    ask_once(Echo),
+    counters:add(Replies, 1, 1),
+    call(Echo, Replies).
 
 echo() ->
     receive {From, Ref, Payload} -> From ! {Ref, Payload}, echo() end.

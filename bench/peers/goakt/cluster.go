@@ -1,7 +1,10 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
+	"os"
+	"strconv"
 	"time"
 
 	"goakt-cpp/bench/peers/workload"
@@ -13,16 +16,25 @@ import (
 
 const clusterSize = 3
 
-// startMember starts a member that joins the one with the gossip port seed. The distributed map keeps
-// the names in memory, with GoAkt's default number of copies: one in 4.2.13.
+// copies returns the number of copies of each record: that of goakt-cpp, or GOAKT_BENCH_COPIES.
+// GoAkt's own default is one.
+func copies() uint32 {
+	return uint32(must(strconv.Atoi(cmp.Or(os.Getenv("GOAKT_BENCH_COPIES"), "3"))))
+}
+
+// startMember starts a member that joins the one with the gossip port seed.
 func startMember(gossip, seed int) actor.ActorSystem {
+	provider := &quickStart{Provider: static.NewDiscovery(&static.Config{Hosts: []string{fmt.Sprintf("%s:%d", host, seed)}})}
 	cluster := actor.NewClusterConfig().
-		WithDiscovery(static.NewDiscovery(&static.Config{Hosts: []string{fmt.Sprintf("%s:%d", host, seed)}})).
+		WithDiscovery(provider).
 		WithKinds(&idle{}, &receiver{}, &counted{}).
 		WithGrains(&grain{}).
+		WithReplicaCount(copies()).
 		WithDiscoveryPort(gossip).
 		WithPeersPort(workload.FreePort())
-	return start(actor.WithRemote(remote.NewConfig(host, workload.FreePort())), actor.WithCluster(cluster))
+	provider.system = create(actor.WithRemote(remote.NewConfig(host, workload.FreePort())), actor.WithCluster(cluster))
+	workload.Must(provider.system.Start(ctx))
+	return provider.system
 }
 
 // awaitCluster waits until these members know all others.
@@ -32,8 +44,9 @@ func awaitCluster(systems ...actor.ActorSystem) {
 			time.Sleep(10 * time.Millisecond)
 		}
 	}
-	// Names are lost or not found while the members move partitions to each other.
-	time.Sleep(5 * time.Second)
+	// Names are lost or not found while the members move partitions to each other, which their
+	// balancers do once a second.
+	time.Sleep(2500 * time.Millisecond)
 }
 
 // startCluster starts all members in this process.

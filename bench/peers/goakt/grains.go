@@ -30,7 +30,7 @@ func grainTell(sinks int) func(*workload.Run) {
 	return func(run *workload.Run) {
 		system := start()
 		targets := make([]*actor.GrainIdentity, sinks)
-		run.Tell(2, sinks,
+		run.Tell(512_000, 2, sinks,
 			func(i int, counter *workload.Counter) {
 				targets[i] = activate(system, "sink-"+strconv.Itoa(i), func(ctx *actor.GrainContext) {
 					counter.Count()
@@ -52,7 +52,7 @@ func grainTell(sinks int) func(*workload.Run) {
 func grainAsk(run *workload.Run) {
 	system := start()
 	target := activate(system, "echo", func(ctx *actor.GrainContext) { ctx.Response(ctx.Message()) })
-	run.Ask(300_000, 30_000, func() { must(system.AskGrain(ctx, target, message, timeout)) })
+	run.Ask(func() { must(system.AskGrain(ctx, target, message, timeout)) })
 }
 
 func grainActivate(run *workload.Run) {

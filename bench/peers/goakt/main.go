@@ -44,9 +44,13 @@ func must[T any](value T, err error) T {
 	return value
 }
 
-func start(options ...actor.Option) actor.ActorSystem {
+func create(options ...actor.Option) actor.ActorSystem {
 	options = append(options, actor.WithLogger(log.DiscardLogger), actor.WithActorInitMaxRetries(1))
-	system := must(actor.NewActorSystem("bench", options...))
+	return must(actor.NewActorSystem("bench", options...))
+}
+
+func start(options ...actor.Option) actor.ActorSystem {
+	system := create(options...)
 	workload.Must(system.Start(ctx))
 	return system
 }
@@ -66,7 +70,7 @@ func tell(producers, sinks int) func(*workload.Run) {
 		system := start()
 		from := sender(system)
 		targets := make([]*actor.PID, sinks)
-		run.Tell(producers, sinks,
+		run.Tell(workload.Tells, producers, sinks,
 			func(i int, counter *workload.Counter) {
 				targets[i] = spawn(system, "sink-"+strconv.Itoa(i),
 					func(*actor.ReceiveContext) { counter.Count() })
@@ -87,14 +91,14 @@ func ask(run *workload.Run) {
 	system := start()
 	from := sender(system)
 	target := spawn(system, "echo", echo)
-	run.Ask(300_000, 30_000, func() { must(from.Ask(ctx, target, message, timeout)) })
+	run.Ask(func() { must(from.Ask(ctx, target, message, timeout)) })
 }
 
 func askByName(run *workload.Run) {
 	system := start()
 	from := sender(system)
 	spawn(system, "echo", echo)
-	run.Ask(300_000, 30_000, func() { must(from.SendSync(ctx, "echo", message, timeout)) })
+	run.Ask(func() { must(from.SendSync(ctx, "echo", message, timeout)) })
 }
 
 func pingPong(run *workload.Run) {
@@ -117,12 +121,9 @@ func (*idle) PreStart(*actor.Context) error       { return nil }
 func (*idle) PostStop(*actor.Context) error       { return nil }
 func (i *idle) Receive(ctx *actor.ReceiveContext) { i.word++ }
 
-// Only 100,000 actors: a million takes minutes here, and the rate falls with their number.
+// Only 20,000 actors: a million takes minutes here, and the rate falls with their number.
 func spawnMany(run *workload.Run) {
-	system := start()
-	run.Spawn(100_000,
-		func(name string) { must(system.Spawn(ctx, name, &idle{}, actor.WithLongLived())) },
-		func() { workload.Must(system.Stop(ctx)) })
+	run.Spawn(20_000, spawnIdle(start()))
 }
 
 func secondProcess(f *workload.Far, mode string) {
@@ -148,6 +149,7 @@ func main() {
 		{Name: "remote-tell-4", Body: remoteTell(4, "none")},
 		{Name: "remote-tell-zstd", Body: remoteTell(1, "zstd")},
 		{Name: "remote-ask", Body: remoteAsk},
+		{Name: "remote-ask-actor", Body: remoteAskFromActor},
 		{Name: "remote-ask-256", Body: remoteAsksInFlight(256)},
 		{Name: "remote-ask-4096", Body: remoteAsksInFlight(4096)},
 		{Name: "remote-mesh", Body: remoteMesh},

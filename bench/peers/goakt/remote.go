@@ -16,6 +16,8 @@ import (
 
 const host = "127.0.0.1"
 
+var payload = wrapperspb.Bytes(workload.Payload())
+
 // A system with remoting listens at the port that its addresses state. Told messages travel in
 // batches, which is what an actor system of GoAkt always does.
 func startRemote(compression string) (actor.ActorSystem, int) {
@@ -43,7 +45,6 @@ func remoteTell(senders int, compression string) func(*workload.Run) {
 		from := sender(system)
 		sink := must(from.RemoteLookup(ctx, host, peer.Port, "sink"))
 		run.RemoteTell(peer, senders, func(count int) {
-			payload := wrapperspb.Bytes(workload.Payload())
 			for range count {
 				workload.Must(from.Tell(ctx, sink, payload))
 			}
@@ -51,46 +52,57 @@ func remoteTell(senders int, compression string) func(*workload.Run) {
 	}
 }
 
-// startEcho starts both systems. It returns the second process, and a function that asks its echo.
-func startEcho() (*workload.Peer, func() error) {
+// startEcho starts both systems. It returns the second process, the near system and the far echo.
+func startEcho() (*workload.Peer, actor.ActorSystem, *actor.PID) {
 	peer := workload.StartFar("none")
 	system, _ := startRemote("none")
-	from := sender(system)
-	target := must(from.RemoteLookup(ctx, host, peer.Port, "echo"))
-	payload := wrapperspb.Bytes(workload.Payload())
-	return peer, func() error {
-		_, err := from.Ask(ctx, target, payload, timeout)
-		return err
-	}
+	return peer, system, must(sender(system).RemoteLookup(ctx, host, peer.Port, "echo"))
 }
 
 func remoteAsk(run *workload.Run) {
-	peer, ask := startEcho()
+	peer, system, target := startEcho()
 	defer peer.Stop()
-	run.RemoteAsk(func() { workload.Must(ask()) })
+	from := sender(system)
+	run.RemoteAsks(func(series *workload.Series) {
+		for series.Next() {
+			must(from.Ask(ctx, target, payload, timeout))
+		}
+	})
 }
 
-// Counts replies for a fixed time, because with a connection for each ask, some of them fail.
+// The handler blocks in each ask. That is what ReceiveContext.Ask does, which hides the error.
+func remoteAskFromActor(run *workload.Run) {
+	peer, system, target := startEcho()
+	defer peer.Stop()
+	run.RemoteAsks(func(series *workload.Series) {
+		caller := spawn(system, "caller", func(received *actor.ReceiveContext) {
+			for series.Next() {
+				must(received.Self().Ask(ctx, target, payload, timeout))
+			}
+		})
+		workload.Must(actor.Tell(ctx, caller, message))
+	})
+}
+
+// The callers are goroutines, because an actor that asks would block a worker. With a connection for
+// each ask, some asks fail.
 func remoteAsksInFlight(callers int) func(*workload.Run) {
 	return func(run *workload.Run) {
-		peer, ask := startEcho()
+		peer, system, target := startEcho()
 		defer peer.Stop()
+		from := sender(system)
 		var replies atomic.Int64
 		var isOver atomic.Bool
 		for range callers {
 			go func() {
 				for !isOver.Load() {
-					if ask() == nil {
+					if _, err := from.Ask(ctx, target, payload, timeout); err == nil {
 						replies.Add(1)
 					}
 				}
 			}()
 		}
-		duration := time.Duration(run.Count(3_000)) * time.Millisecond
-		time.Sleep(duration / 3)
-		start, before := time.Now(), replies.Load()
-		time.Sleep(duration)
-		run.Report("", float64(replies.Load()-before)/time.Since(start).Seconds(), "op/s")
+		run.Replies(&replies)
 		isOver.Store(true)
 	}
 }

@@ -6,6 +6,7 @@ package main
 
 import (
 	"log/slog"
+	"runtime"
 	"strconv"
 	"time"
 
@@ -50,7 +51,7 @@ func tell(producers, sinks int) func(*workload.Run) {
 	return func(run *workload.Run) {
 		root := start()
 		targets := make([]*actor.PID, sinks)
-		run.Tell(producers, sinks,
+		run.Tell(workload.Tells, producers, sinks,
 			func(i int, counter *workload.Counter) {
 				targets[i] = spawn(root, "sink-"+strconv.Itoa(i), func(ctx actor.Context) {
 					if !isStart(ctx) {
@@ -73,7 +74,7 @@ func tell(producers, sinks int) func(*workload.Run) {
 func ask(run *workload.Run) {
 	root := start()
 	target := spawn(root, "echo", echo)
-	run.Ask(300_000, 30_000, func() { must(root.RequestFuture(target, message, timeout).Result()) })
+	run.Ask(func() { must(root.RequestFuture(target, message, timeout).Result()) })
 }
 
 func pingPong(run *workload.Run) {
@@ -93,20 +94,11 @@ type idle struct{ word uint64 }
 
 func (i *idle) Receive(actor.Context) { i.word++ }
 
-func spawnMillion(run *workload.Run) {
+func spawnMany(run *workload.Run) {
 	root := start()
 	props := actor.PropsFromProducer(func() actor.Actor { return &idle{} })
-	var actors []*actor.PID
-	run.Spawn(1_000_000,
-		func(name string) { actors = append(actors, must(root.SpawnNamed(props, name))) },
-		func() {
-			for _, pid := range actors {
-				root.Stop(pid)
-			}
-			for _, pid := range actors {
-				workload.Must(root.StopFuture(pid).Wait())
-			}
-		})
+	run.Spawn(200_000, func(name string) { must(root.SpawnNamed(props, name)) })
+	runtime.KeepAlive(root)
 }
 
 func main() {
@@ -117,9 +109,11 @@ func main() {
 		{Name: "tell-fan", Body: tell(2, 256)},
 		{Name: "ask", Body: ask},
 		{Name: "ping-pong", Body: pingPong},
-		{Name: "spawn-1m", Body: spawnMillion},
+		{Name: "spawn-1m", Body: spawnMany},
 		{Name: "remote-tell", Body: remoteTell(1)},
 		{Name: "remote-tell-4", Body: remoteTell(4)},
 		{Name: "remote-ask", Body: remoteAsk},
+		{Name: "remote-ask-actor", Body: remoteAskFromActor},
+		{Name: "remote-ask-256", Body: remoteAsksInFlight},
 	}, far)
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"strconv"
+	"sync/atomic"
 
 	"goakt-cpp/bench/peers/workload"
 
@@ -11,6 +12,8 @@ import (
 )
 
 const host = "127.0.0.1"
+
+var payload = wrapperspb.Bytes(workload.Payload())
 
 // The defaults of Proto.Actor's remoting: gRPC, batches of up to 1,000 messages, queues of a million.
 func startRemote() (*actor.RootContext, int) {
@@ -43,7 +46,6 @@ func remoteTell(senders int) func(*workload.Run) {
 		root, _ := startRemote()
 		sink := remotePid(peer, "sink")
 		run.RemoteTell(peer, senders, func(count int) {
-			payload := wrapperspb.Bytes(workload.Payload())
 			for range count {
 				root.Send(sink, payload)
 			}
@@ -56,6 +58,39 @@ func remoteAsk(run *workload.Run) {
 	defer peer.Stop()
 	root, _ := startRemote()
 	target := remotePid(peer, "echo")
-	payload := wrapperspb.Bytes(workload.Payload())
-	run.RemoteAsk(func() { must(root.RequestFuture(target, payload, timeout).Result()) })
+	run.RemoteAsks(func(series *workload.Series) {
+		for series.Next() {
+			must(root.RequestFuture(target, payload, timeout).Result())
+		}
+	})
+}
+
+// The caller sends a request when it starts and after each reply, which is cheaper than a future.
+func remoteAskFromActor(run *workload.Run) {
+	peer := workload.StartFar("")
+	defer peer.Stop()
+	root, _ := startRemote()
+	target := remotePid(peer, "echo")
+	run.RemoteAsks(func(series *workload.Series) {
+		spawn(root, "caller", func(ctx actor.Context) {
+			if series.Next() {
+				ctx.Request(target, payload)
+			}
+		})
+	})
+}
+
+func remoteAsksInFlight(run *workload.Run) {
+	peer := workload.StartFar("")
+	defer peer.Stop()
+	root, _ := startRemote()
+	target := remotePid(peer, "echo")
+	var replies atomic.Int64
+	for i := range 256 {
+		spawn(root, "caller-"+strconv.Itoa(i), func(ctx actor.Context) {
+			replies.Add(1)
+			ctx.Request(target, payload)
+		})
+	}
+	run.Replies(&replies)
 }

@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	clusterSpawns  = 5_000
+	clusterSpawns  = 2_000
 	clusterCallers = 64
 )
 
@@ -46,7 +46,7 @@ func (r *Run) ClusterSpawn(unit string, spawn func(name string)) {
 		}
 	}
 	r.rate("", unit, clusterSpawns, by(clusterCallers))
-	r.rate("one", unit, 500, by(1))
+	r.rate("one", unit, 1_000, by(1))
 }
 
 // ClusterLookup measures how fast another node finds actors by their names: each once, then again.
@@ -65,7 +65,7 @@ func (r *Run) ClusterLookup(spawn, lookUp func(name string)) {
 	start := time.Now()
 	all(actors)
 	first := float64(actors) / time.Since(start).Seconds()
-	r.rate("", "op/s", 50_000, all)
+	r.rate("", "op/s", 5_000, all)
 	r.Report("first", first, "op/s")
 }
 
@@ -75,7 +75,7 @@ func (r *Run) ClusterTell(spawn func(counter *Counter), tell func()) {
 	var finished sync.WaitGroup
 	expected := 0
 	spawn(&Counter{expected: &expected, finished: &finished})
-	r.rate("", "msg/s", 100_000, func(count int) {
+	r.rate("", "msg/s", 5_000, func(count int) {
 		expected = count
 		finished.Add(1)
 		for range count {

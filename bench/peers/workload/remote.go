@@ -105,15 +105,56 @@ func (r *Run) RemoteTell(far *Peer, senders int, send func(count int)) {
 		}
 		return float64(each*senders-1) / (float64(far.read()) * 1e-9)
 	}
-	const messages = 1_000_000
+	const messages = 300_000
 	pass(r.Count(messages) / 10)
 	r.Report("", pass(r.Count(messages)), "msg/s")
 }
 
-// RemoteAsk measures the time of one question to an actor in another process.
-func (r *Run) RemoteAsk(ask func()) {
-	const asks = 20_000
-	r.Ask(asks, asks, ask)
+// Series times asks that follow each other. Its owner calls Next before each ask and after the last.
+type Series struct {
+	samples  []time.Duration
+	sent     time.Time
+	finished chan struct{}
+}
+
+// Next returns true if another ask must follow.
+func (s *Series) Next() bool {
+	now := time.Now()
+	if !s.sent.IsZero() {
+		s.samples = append(s.samples, now.Sub(s.sent))
+	}
+	s.sent = now
+	if len(s.samples) < cap(s.samples) {
+		return true
+	}
+	close(s.finished)
+	return false
+}
+
+// RemoteAsks measures the time of one question to an actor in another process. begin passes the
+// series to the goroutine or actor that asks.
+func (r *Run) RemoteAsks(begin func(series *Series)) {
+	const warm, asks = 2_000, 4_000
+	count := r.Count(asks)
+	series := &Series{samples: make([]time.Duration, 0, r.Count(warm)+count), finished: make(chan struct{})}
+	begin(series)
+	<-series.finished
+	samples := series.samples[r.Count(warm):]
+	var sum time.Duration
+	for _, sample := range samples {
+		sum += sample
+	}
+	r.Report("", float64(sum)/float64(count), "ns")
+	r.reportPercentiles(samples)
+}
+
+// Replies measures how fast callers that are already running count their replies.
+func (r *Run) Replies(replies *atomic.Int64) {
+	duration := time.Duration(r.Count(1_000)) * time.Millisecond
+	time.Sleep(duration / 2)
+	start, before := time.Now(), replies.Load()
+	time.Sleep(duration)
+	r.Report("", float64(replies.Load()-before)/time.Since(start).Seconds(), "op/s")
 }
 
 // Payload returns the body of each remote message.

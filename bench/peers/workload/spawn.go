@@ -10,7 +10,7 @@ import (
 
 // Spawn measures how fast named idle actors start, and their resident memory after a garbage
 // collection that returns free memory to the system: only what the actors themselves hold counts.
-func (r *Run) Spawn(full int, spawn func(name string), stop func()) {
+func (r *Run) Spawn(full int, spawn func(name string)) {
 	count := r.Count(full)
 	before := settledBytes()
 	start := time.Now()
@@ -19,9 +19,6 @@ func (r *Run) Spawn(full int, spawn func(name string), stop func()) {
 	}
 	r.Report("", float64(count)/time.Since(start).Seconds(), "actors/s")
 	r.Report("rss", (settledBytes()-before)/float64(count), "B/actor")
-	start = time.Now()
-	stop()
-	r.Report("stop", time.Since(start).Seconds(), "s")
 }
 
 func settledBytes() float64 {

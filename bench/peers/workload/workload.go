@@ -15,6 +15,9 @@ import (
 	"time"
 )
 
+// Tells is the usual number of messages of a local workload.
+const Tells = 2_000_000
+
 // Run is one execution of one workload.
 type Run struct {
 	name  string
@@ -118,9 +121,8 @@ func (c *Counter) Count() {
 // Tell measures messages per second from producers to sinks. spawn starts sink i, which counts in
 // counter. send sends count messages in turn to the sinks first, first + step, first + 2 step, ...;
 // the loop belongs to the program so that no indirect call is added to each message.
-func (r *Run) Tell(producers, sinks int, spawn func(i int, counter *Counter),
+func (r *Run) Tell(messages, producers, sinks int, spawn func(i int, counter *Counter),
 	send func(first, step, count int)) {
-	const messages = 4_000_000
 	var finished sync.WaitGroup
 	perSink := 0
 	for i := range sinks {
@@ -142,8 +144,9 @@ func (r *Run) Tell(producers, sinks int, spawn func(i int, counter *Counter),
 
 // Ask measures the time of one question. The mean comes from a loop without clock reads, the
 // percentiles from a second one.
-func (r *Run) Ask(full, warm int, ask func()) {
-	for range r.Count(warm) {
+func (r *Run) Ask(ask func()) {
+	const full = 100_000
+	for range r.Count(full) / 10 {
 		ask()
 	}
 	count := r.Count(full)
@@ -158,9 +161,13 @@ func (r *Run) Ask(full, warm int, ask func()) {
 		ask()
 		samples[i] = time.Since(before)
 	}
+	r.reportPercentiles(samples)
+}
+
+func (r *Run) reportPercentiles(samples []time.Duration) {
 	slices.Sort(samples)
-	r.Report("p50", float64(samples[count/2]), "ns")
-	r.Report("p99", float64(samples[count*99/100]), "ns")
+	r.Report("p50", float64(samples[len(samples)/2]), "ns")
+	r.Report("p99", float64(samples[len(samples)*99/100]), "ns")
 }
 
 // Rounds is the state of the actor that starts a ping-pong.
@@ -191,7 +198,7 @@ func (r *Run) PingPong(rounds *Rounds, serve func()) {
 		rounds.finished.Wait()
 		return float64(time.Since(start).Nanoseconds()) / float64(count)
 	}
-	const full = 1_000_000
+	const full = 500_000
 	pass(r.Count(full) / 10)
 	r.Report("", pass(r.Count(full)), "ns")
 }
