@@ -1,10 +1,8 @@
 #!/usr/bin/env python3
 """Measures calls through api.listen with wrk, beside nginx returning a constant.
 
-    bench/http_api.py [BUILD_FOLDER] [--seconds N] [--rounds N]
-
-Needs wrk, nginx, and the targets goaktd, goaktctl and api_plugin. Each server has one thread for HTTP, and shares the machine with
-wrk. Prints the median of the rounds, and exits with 1 if a call fails.
+Needs wrk, nginx, and the targets goaktd, goaktctl and api_plugin. The servers share the machine with wrk, and can use all of its CPUs.
+Prints medians and ranges, and exits with 1 if a call fails.
 """
 import argparse
 import contextlib
@@ -13,26 +11,26 @@ import json
 import pathlib
 import re
 import shutil
-import statistics
 import subprocess
 import sys
 import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "tests"))
 
+import series
 from support import build
 from support.api import Api
-from support.cluster import Cluster, wait_for_members
+from support.cluster import Cluster, wait_for_members, wait_for_partitions
 from support.ports import free_ports, listens
 from support.waiting import eventually
 
 GRAINS = 64
-NGINX = """daemon off; worker_processes 1; pid nginx.pid; error_log stderr;
+NGINX = """daemon off; worker_processes auto; pid nginx.pid; error_log stderr;
 events {{}}
 http {{
   access_log off; keepalive_requests 1000000000;
   client_body_temp_path t; proxy_temp_path t; fastcgi_temp_path t; uwsgi_temp_path t; scgi_temp_path t;
-  server {{ listen 127.0.0.1:{port}; location / {{ default_type application/json; return 200 '{{"value":1}}'; }} }}
+  server {{ listen 127.0.0.1:{port} reuseport; location / {{ default_type application/json; return 200 '{{"value":1}}'; }} }}
 }}
 """
 # Requests without a key are formatted once, so that wrk takes little time from the server.
@@ -77,6 +75,7 @@ def start_servers(folder, stack):
     nodes = [stack.enter_context(cluster.start(number, f"--api.listen=127.0.0.1:{ports[number + 1]}")).ready() for number in (0, 1)]
     for node in nodes:
         wait_for_members(node, [cluster.id(0), cluster.id(1)])
+    wait_for_partitions(*nodes)
     return ports
 
 
@@ -87,33 +86,35 @@ def activate(port, kind):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("build", nargs="?", default="build/release")
-    parser.add_argument("--seconds", type=int, default=5)
-    parser.add_argument("--rounds", type=int, default=3)
+    parser.add_argument("build", nargs="?", default="build/release", help="the build folder (default: build/release)")
+    parser.add_argument("--seconds", metavar="N", type=int, default=1, help="the length of each measurement (default: 1)")
+    series.add_options(parser)
     options = parser.parse_args()
     build.folder = pathlib.Path(options.build).resolve()
     # Not in /tmp, which may be in memory: commits must reach a disk.
     with tempfile.TemporaryDirectory(prefix="goakt-", dir="/var/tmp") as name, contextlib.ExitStack() as stack:
         folder = pathlib.Path(name)
         nginx, owner, other = start_servers(folder, stack)
-        # What is measured, the arguments of rate(), and the row of which it should reach a share.
-        rows = [("nginx, a constant", (nginx, "tally", "JSON"), 0, None),
-                ("plain grain, protobuf", (owner, "tally", "protobuf"), 0, 1 / 3),
-                ("plain grain, JSON", (owner, "tally", "JSON"), 0, 1 / 5),
-                ("through another node, protobuf", (other, "tally", "protobuf"), 1, 1 / 2),
-                ("through another node, JSON", (other, "tally", "JSON"), 2, 1 / 2),
-                ("durable grain on SQLite, JSON", (owner, "ledger", "JSON"), 0, None),
-                ("durable grain on SQLite, JSON, keys", (owner, "ledger", "JSON", True), 5, None)]
-        samples = [[] for _ in rows]
-        for _ in range(options.rounds):
-            for (_, arguments, _, _), rates in zip(rows, samples):
+        # The figure, the arguments of rate(), the figure with which it is compared, and the share of that which it should reach.
+        rows = [("http-nginx", (nginx, "tally", "JSON"), None, None),
+                ("http-grain", (owner, "tally", "protobuf"), "http-nginx", 1 / 3),
+                ("http-grain.json", (owner, "tally", "JSON"), "http-nginx", 1 / 5),
+                ("http-other-node", (other, "tally", "protobuf"), "http-grain", 0.65),
+                ("http-other-node.json", (other, "tally", "JSON"), "http-grain.json", 0.65),
+                ("http-durable", (owner, "ledger", "JSON"), "http-nginx", None),
+                ("http-durable.keys", (owner, "ledger", "JSON", True), "http-durable", None)]
+        figures = {name: series.Series("anchor" if base is None else series.OURS, name, "op/s") for name, _, base, _ in rows}
+        for _ in series.repetitions(options):
+            for name, arguments, _, _ in rows:
                 activate(owner, arguments[1])
-                rates.append(rate(folder, options.seconds, *arguments))
-    medians = [statistics.median(rates) for rates in samples]
-    for (what, _, base, goal), median in zip(rows, medians):
-        share = median / medians[base]
-        verdict = "" if goal is None else f"; goal {goal:.0%}: {'met' if share >= goal else 'missed'}"
-        print(f"{what:<38}{median:>9,.0f} /s  {share:>4.0%} of \"{rows[base][0]}\"{verdict}")
+                figures[name].values.append(rate(folder, options.seconds, *arguments))
+    for name, _, base, goal in rows:
+        line = f"{name:<22}{figures[name].text():>28} /s"
+        if base:
+            share = figures[name].median / figures[base].median
+            line += f"  {share:>4.0%} of {base}" + (f"; goal {goal:.0%}: {'met' if share >= goal else 'missed'}" if goal else "")
+        print(line)
+    series.save(options, figures.values())
 
 
 if __name__ == "__main__":

@@ -1,0 +1,54 @@
+"""Figures of the benchmarks in Python, in the form in which goakt_bench writes its own."""
+import dataclasses
+import json
+import os
+import pathlib
+import re
+import statistics
+import subprocess
+
+OURS = "goakt-cpp"
+
+
+@dataclasses.dataclass
+class Series:
+    """One figure of one program, with a value for each repetition. The default version is the revision of this repository."""
+    program: str
+    name: str
+    unit: str
+    values: list = dataclasses.field(default_factory=list)
+    version: str = ""
+
+    @property
+    def median(self):
+        return statistics.median(self.values)
+
+    def text(self, divisor=1, digits=0):
+        """Returns the median and the range."""
+        median, low, high = (f"{value / divisor:,.{digits}f}" for value in (self.median, min(self.values), max(self.values)))
+        return median if len(self.values) == 1 else f"{median} ({low}–{high})"
+
+
+def add_options(parser):
+    """Adds the options of goakt_bench that bench/side_by_side.sh passes on."""
+    parser.add_argument("--reps", metavar="N", type=int, help="the number of repetitions (default: 5)")
+    parser.add_argument("--quick", action="store_true", help="one small repetition, which only shows that everything runs")
+    parser.add_argument("--json", metavar="FILE", type=pathlib.Path, help="adds the figures to this file, or replaces them there")
+
+
+def repetitions(options):
+    return range(options.reps or (1 if options.quick else 5))
+
+
+def save(options, all_series):
+    if not options.json:
+        return
+    revision = subprocess.run(["git", "describe", "--always", "--dirty", "--abbrev=10"], cwd=pathlib.Path(__file__).parent,
+                              capture_output=True, text=True, check=False).stdout.strip()
+    cpu = re.search(r"^model name\s*: (.*)", pathlib.Path("/proc/cpuinfo").read_text("utf-8"), re.MULTILINE)
+    new = [{"program": each.program, "version": each.version or revision, "name": each.name, "unit": each.unit, "reps": len(each.values),
+            "median": each.median, "min": min(each.values), "max": max(each.values), "values": each.values, "anchors": {},
+            "cpu": cpu[1] if cpu else "", "cpus": os.cpu_count(), "git": revision, "quick": options.quick} for each in all_series]
+    old = json.loads(options.json.read_text("utf-8")) if options.json.exists() else []
+    merged = {(each["program"], each["name"]): json.dumps(each, separators=(",", ":")) for each in old + new}
+    options.json.write_text("[\n" + ",\n".join(merged.values()) + "\n]\n", "utf-8")
