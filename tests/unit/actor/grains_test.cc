@@ -432,6 +432,12 @@ struct FakeCluster final : GrainDirectory, RemoteRoute, std::enable_shared_from_
     return {};
   }
 
+  Status deliver_or_return(const Address& to, Message& ask, OnMissing on_missing) override {
+    seen.write("returned");
+    on_missing(to, std::move(ask));
+    return {};
+  }
+
   void watch(const Address&, const Pid&, std::function<void(Status)>) override {}
 
   void unwatch(const Address&, const Pid&) override {}
@@ -481,6 +487,27 @@ TEST_CASE("messages do not overtake those that wait for the lookup of their grai
     CHECK(stage.system.dead_letters().size() == 1);
   }
   CHECK(cluster->lookups.empty());
+}
+
+TEST_CASE("only an ask goes to an unconfirmed address, and it is located if it is returned") {
+  const auto cluster = std::make_shared<FakeCluster>();
+  cluster->is_cached = true;
+  cluster->is_confirmed = false;
+  Stage stage({}, {}, {.grains = cluster});
+  std::string expected = "1";
+  SUBCASE("a tell") {
+    stage.tell("a", "1");
+  }
+  SUBCASE("an ask") {
+    RemoteAccess(*stage.system)
+        .ask_async(GrainId("speaker/a"), Message::of(Say{"1"}), {}, std::chrono::seconds(5),
+                   [](const Result<Message>&) {});
+    expected = "returned 1";
+  }
+  stage.system.run();
+  cluster->answer(cluster->elsewhere());
+  stage.system.run();
+  CHECK(cluster->seen.read() == expected);
 }
 
 TEST_CASE("a message that the kind does not handle reaches a grain that is active elsewhere") {

@@ -193,6 +193,9 @@ Status Grains::route(const GrainId& id, Message message, bool uses_cache) {
       if (is_confirmed)
         return route_or_dead_letter(system_, *owner->route, owner->address, message.release(),
                                     false);
+      // A tell that a former node passed on could be overtaken, so it waits for a confirmation.
+      if (owner && RemoteAccess::is_ask(*message.get()))
+        return ask_unconfirmed(*owner, std::move(message));
     } else if (Status admitted = admit_lookup(system_, find_kind(id.kind()), message); !admitted) {
       lock.unlock();
       return reject(id, std::move(message), std::move(admitted).error());
@@ -208,6 +211,18 @@ Status Grains::route(const GrainId& id, Message message, bool uses_cache) {
       return {};
     }
   }
+}
+
+Status Grains::ask_unconfirmed(const RemoteActor& owner, Message ask) {
+  const auto locate_again = [this](const Address& former, Message returned) {
+    const GrainId id = GrainId::from_path(former.qualified_name()).value_or(GrainId());
+    static_cast<void>(route(id, std::move(returned), /*uses_cache=*/false));
+  };
+  Status sent = owner.route->deliver_or_return(owner.address, ask, locate_again);
+  if (sent) return sent;
+  fail_ask(*ask.get(), sent.error().clone());
+  dead_letter(system_, owner.address.text(), ask.release(), sent.error().message());
+  return sent;
 }
 
 Status Grains::reject(const GrainId& id, Message message, Error error) {
