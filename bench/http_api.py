@@ -112,7 +112,10 @@ def main():
         line = f"{name:<22}{figures[name].text():>28} /s"
         if base:
             share = figures[name].median / figures[base].median
-            line += f"  {share:>4.0%} of {base}" + (f"; goal {goal:.0%}: {'met' if share >= goal else 'missed'}" if goal else "")
+            line += f"  {share:>4.0%} of {base}"
+            if goal:
+                line += f"; goal {goal:.0%}: {'met' if share >= goal else 'missed'}"
+                figures[name].goals.append({"type": "anchor", "of": base, "goal": goal, "reached": share, "met": share >= goal})
         print(line)
     series.save(options, figures.values())
 

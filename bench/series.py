@@ -18,6 +18,7 @@ class Series:
     unit: str
     values: list = dataclasses.field(default_factory=list)
     version: str = ""
+    goals: list = dataclasses.field(default_factory=list)
 
     @property
     def median(self):
@@ -47,8 +48,8 @@ def save(options, all_series):
                               capture_output=True, text=True, check=False).stdout.strip()
     cpu = re.search(r"^model name\s*: (.*)", pathlib.Path("/proc/cpuinfo").read_text("utf-8"), re.MULTILINE)
     new = [{"program": each.program, "version": each.version or revision, "name": each.name, "unit": each.unit, "reps": len(each.values),
-            "median": each.median, "min": min(each.values), "max": max(each.values), "values": each.values, "anchors": {},
-            "cpu": cpu[1] if cpu else "", "cpus": os.cpu_count(), "git": revision, "quick": options.quick} for each in all_series]
+            "median": each.median, "min": min(each.values), "max": max(each.values), "values": each.values, "goals": each.goals,
+            "anchors": {}, "cpu": cpu[1] if cpu else "", "cpus": os.cpu_count(), "git": revision, "quick": options.quick} for each in all_series]
     old = json.loads(options.json.read_text("utf-8")) if options.json.exists() else []
     merged = {(each["program"], each["name"]): json.dumps(each, separators=(",", ":")) for each in old + new}
     options.json.write_text("[\n" + ",\n".join(merged.values()) + "\n]\n", "utf-8")
