@@ -325,8 +325,9 @@ class Link : public std::enable_shared_from_this<Link<Connection, Work, kThreads
   }
 
   bool post_flush(const SlotPtr& slot, const ConnectionPtr& connection) {
-    return connection->post([self = this->shared_from_this(), slot, connection] {
-      self->flush(*slot, connection.get());
+    // A plain capture of the parameters would be const, and be copied whenever the task moves.
+    return connection->post([self = this->shared_from_this(), slot = slot, held = connection] {
+      self->flush(*slot, held.get());
     });
   }
 
