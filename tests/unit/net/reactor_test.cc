@@ -30,6 +30,8 @@ struct Do {
   std::function<void()> run;
 };
 
+struct Done {};
+
 class Doer final : public Actor {
   void act(const Do& m) { m.run(); }
 
@@ -136,6 +138,19 @@ TEST_CASE("the watchdog serves sockets, timers and tasks while all workers are b
   Timer timer(served.loop);
   on_loop(served.loop, [&] { timer.start(1ms, [&] { timer_thread.set_value(thread_name()); }); });
   CHECK(timer_thread.get_future().get() == "goakt-watchdog");
+}
+
+TEST_CASE("a callback that waits for an actor leaves that actor to another worker") {
+  Served served({.workers = 2});
+  REQUIRE(served.system->start());
+  const Pid doer = served.spawn();
+  // A callback must not wait. One that does so nevertheless is not seen by the watchdog.
+  for (int i = 0; i < 10; ++i) {
+    on_loop(served.loop, [&] {
+      const auto reply = doer.ask<Done>(Do{[] {}}, kTimeout);
+      CHECK((!reply && reply.error().is(ErrorCode::no_reply)));
+    });
+  }
 }
 
 TEST_CASE("a reactor outlives a system whose workers are stuck") {

@@ -41,12 +41,15 @@ Status await_completion(System& system, Completion& completion, Duration timeout
     return completion.wait({});
   }
   Worker* worker = this_thread.worker;
-  // No actor runs within a callback of a loop.
-  if (worker == nullptr || thread_role != ThreadRole::application) return completion.wait(timeout);
+  if (worker == nullptr) return completion.wait(timeout);
   // A waiting worker runs other actors, because what it waits for may be queued behind it. One
-  // level deep only: if one of these actors waits, too, the thread blocks.
+  // level deep only: if one of these actors waits, too, the thread blocks. So does the callback of
+  // a loop, within which no actor may run.
   static thread_local bool helping = false;
-  if (helping) return completion.wait(timeout);
+  if (helping || thread_role != ThreadRole::application) {
+    WorkerPool::hand_over();
+    return completion.wait(timeout);
+  }
   helping = true;
   const TimePoint deadline = time_after(system.clock.now(), timeout);
   while (!completion.done() && system.clock.now() < deadline)

@@ -1,6 +1,7 @@
 #include "goakt/actor/internal/reply_slot.h"
 
 #include "goakt/actor/internal/cell/spin.h"
+#include "goakt/actor/internal/dispatch/worker_pool.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/limits.h"
@@ -261,6 +262,7 @@ bool wait_for_reply(ReplySlot& slot, std::chrono::nanoseconds timeout) {
   using Clock = std::chrono::steady_clock;
   if (ReplySlot::state_of(slot.word.load(std::memory_order_acquire)) == ReplySlot::done)
     return true;
+  WorkerPool::hand_over();
   const auto start = Clock::now();
   const auto deadline = start + timeout;
   for (auto now = start; now - start < kPoll; now = Clock::now()) {

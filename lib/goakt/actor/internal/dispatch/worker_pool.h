@@ -152,6 +152,10 @@ class WorkerPool final : private polling::Scheduler {
   // current turn takes long.
   void redistribute(std::size_t index);
 
+  // Call before a wait. If the thread is a worker, the other workers of its pool take over its
+  // actors, its jobs and the poller, on which the end of the wait may depend.
+  static void hand_over();
+
   // Returns true if all workers sleep.
   bool is_idle() const {
     return (idle_.load(std::memory_order_seq_cst) & ~kMonitored) / kSleeper == workers_.size();

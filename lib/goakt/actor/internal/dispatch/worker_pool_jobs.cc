@@ -58,11 +58,16 @@ void WorkerPool::lend(const polling::Job* job) {
     const JobScope scope;
     poller_->run_if_queued(job);
   }
+  hand_over();
+}
+
+void WorkerPool::hand_over() {
   Worker* const worker = this_thread.worker;
-  if (worker == nullptr || worker->pool != this) return;
-  // A handler is about to wait, so another worker has to receive the response.
-  redistribute(worker->index);
-  if (!worker->jobs.empty() || !is_poller_taken_.load(std::memory_order_relaxed)) published();
+  if (worker == nullptr) return;
+  WorkerPool& pool = *worker->pool;
+  pool.redistribute(worker->index);
+  if (!worker->jobs.empty() || !pool.is_poller_taken_.load(std::memory_order_relaxed))
+    pool.published();
 }
 
 void WorkerPool::release_poller() {
