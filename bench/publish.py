@@ -105,7 +105,7 @@ def setup(rows):
     series = [s for row in rows for s in row.values()]
     versions = {p: " and ".join(dict.fromkeys(s["version"] for s in series if s["program"] == p)) for p in PROGRAMS}
     machines = sorted({f"{s['cpu']} with {s['cpus']} CPUs" for s in series})
-    reps = sorted({s["reps"] for s in series})
+    reps = sorted({s["reps"] for s in series} - {1}) or [1]  # The table of ranges marks single values.
     count = f"{reps[0]} to {reps[-1]}" if len(reps) > 1 else reps[0]
     return ([f"{name} {versions[p]}" for p, name in PROGRAMS.items() if versions[p]],
             f"Measured in {count} repetitions on {' and '.join(machines)}.")
