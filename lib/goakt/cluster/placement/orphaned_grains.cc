@@ -62,16 +62,26 @@ coro::Task<> OrphanedGrains::run() {
 coro::Task<Result<std::size_t>> OrphanedGrains::sweep() {
   Sweep found{labels_of(sessions_)};
   const std::size_t partitions = std::max<std::size_t>(store_.partitioning().count, 1);
-  StoreScan request{std::string(kGrainPrefix), found.live};
-  while (request.partition < partitions) {
-    GOAKT_CO_TRY(const StorePage page, co_await store_.scan(request));
-    GOAKT_CO_CHECK(co_await examine(page, found));
-    request.after = page.has_more ? page.entries.back().key : std::string();
-    if (!page.has_more) ++request.partition;
+  // A partition that fails does not hold up the grains in the others.
+  Status status;
+  for (std::size_t partition = 0; partition < partitions; ++partition) {
+    Status read = co_await read_partition(partition, found);
+    if (status) status = std::move(read);
   }
   // Last, because this takes long if the node had many grains.
   GOAKT_CO_CHECK(co_await remove(std::move(found.removals)));
+  GOAKT_CO_CHECK(std::move(status));
   co_return found.in_vain;
+}
+
+coro::Task<Status> OrphanedGrains::read_partition(std::size_t partition, Sweep& found) {
+  StoreScan request{std::string(kGrainPrefix), found.live, partition};
+  for (;;) {
+    GOAKT_CO_TRY(const StorePage page, co_await store_.scan(request));
+    GOAKT_CO_CHECK(co_await examine(page, found));
+    if (!page.has_more) co_return Status();
+    request.after = page.entries.back().key;
+  }
 }
 
 coro::Task<Status> OrphanedGrains::examine(const StorePage& page, Sweep& found) {

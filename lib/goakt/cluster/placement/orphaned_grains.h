@@ -56,6 +56,7 @@ class OrphanedGrains {
   coro::Task<> run();
   // Returns Sweep::in_vain.
   coro::Task<Result<std::size_t>> sweep();
+  coro::Task<Status> read_partition(std::size_t partition, Sweep& found);
   coro::Task<Status> examine(const StorePage& page, Sweep& found);
   coro::Task<Status> remove(Removals removals);
 
