@@ -343,6 +343,13 @@ TEST_CASE("a claim takes the place of the lookup of a grain, and a refusal retur
     CHECK(locate(b, "10.0.0.2:1") == "actor_not_found");
     CHECK(b.claim(name) == "ok");
   }
+  SUBCASE("after a write without a response, the store is only read") {
+    b.link.state = Link::State::loses_responses;
+    CHECK(locate(b, "10.0.0.2:1") == "request_timeout");
+    b.link.state = Link::State::up;
+    b.link.on_create = [] { FAIL_CHECK("it has written"); };
+    CHECK(locate(b, "10.0.0.2:1") == "10.0.0.1:1");
+  }
   SUBCASE("a store that has lost its data gives no name away") {
     world.store.clear();
     CHECK(locate(b, "10.0.0.2:1") == "cluster_quorum");

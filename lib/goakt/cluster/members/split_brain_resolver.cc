@@ -537,8 +537,7 @@ void SplitBrainResolver::on_response(Voter& voter, const Heartbeat& message) {
 // --- Admission of names ---
 
 void SplitBrainResolver::admit(const std::string& name, Version version, bool asks_all, Done done) {
-  if (state_ == ResolverState::off || (is_settled_ && !asks_all && !has_asked_names_))
-    return done({});
+  if (state_ == ResolverState::off || (!asks_all && admits_at_once())) return done({});
   const auto inside = strand_->enter();
   begin_input();
   admissions_.push_back({name, version, asks_all, std::move(done), now_, Voter::kNever});

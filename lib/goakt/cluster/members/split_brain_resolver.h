@@ -142,6 +142,9 @@ class GOAKT_API SplitBrainResolver {
   // distributed map is not being merged.
   bool is_settled() const noexcept { return is_settled_; }
 
+  // Returns true if admit() would not wait, unless it has to ask all members.
+  bool admits_at_once() const noexcept { return is_settled_ && !has_asked_names_; }
+
   // Waits until this node may claim the name, which Actors::use_of must already report. If the
   // store cannot be trusted, or if `asks_all`, that is when all members have confirmed that they do
   // not use it. `version` is that of the actor's last record, or 0 for a new actor. Errors:

@@ -63,7 +63,6 @@ coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName for
                                                     " bytes; in a cluster, names have at most " +
                                                     std::to_string(kMaxName));
   const std::string name = record.name();
-  has_had_grains_ = has_had_grains_ || record.is_grain();
   while (!is_stopping_ && names_.contains(name)) {
     Name& earlier = names_.at(name);
     if (earlier.state != State::releasing) co_return unexpected(errors::actor_already_exists(name));
@@ -92,8 +91,10 @@ coro::Task<Status> Claims::acquire(ActorRecord record, Mode mode, MovingName for
   if (ActorRecord::is_of_singleton(claim.value)) singletons_.insert(name);
   if (mode == Mode::take_over) claim.fallback = expected.value;
   Status written = co_await write_claim(name, claim, mode, std::move(expected), obstacle);
+  const bool was_only_lookup = obstacle != nullptr && obstacle->version != 0;
+  has_had_grains_ = has_had_grains_ || (record.is_grain() && !was_only_lookup);
   if (!written) {
-    if (obstacle != nullptr && obstacle->version != 0)
+    if (was_only_lookup)
       erase_silently(name);
     else
       erase(name);

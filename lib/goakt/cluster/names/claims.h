@@ -122,6 +122,9 @@ class GOAKT_API Claims {
 
   bool contains(const std::string& name) const { return names_.contains(name); }
 
+  // Returns true if the outcome of a recent write is unknown.
+  bool has_doubts() const { return !in_doubt_.empty(); }
+
   bool is_leaving(const std::string& name) const;
   // Returns the record that belongs in place of `stored`, which differs if a late or failed write
   // has left it.

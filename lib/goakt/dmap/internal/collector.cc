@@ -26,6 +26,7 @@ std::string_view argument_for(CopyKind kind) {
 
 }  // namespace
 
+// It copies the record before it waits, so the reference may be to an element of Core::members.
 Task<bool> Collector::is_native(const MemberRecord& member) {
   if (const auto known = native_.find(member.id); known != native_.end()) co_return known->second;
   co_return co_await identify(member);

@@ -137,7 +137,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     std::optional<TimePoint> first_contest;
     std::string go_record;
     for (Duration delay = kMinLookupInterval;; delay = std::min(2 * delay, kMaxLookupInterval)) {
-      // Further attempts begin with a read, which may work while writes do not.
+      // A failure is followed by an attempt that reads first, which may work while writes do not.
       const bool claims_first =
           delay == kMinLookupInterval && destination.empty() && may_claim_first(id, cause);
       Result<Owner> owner =
@@ -145,7 +145,8 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
       if (owner || !is_transient(owner.error())) co_return std::move(owner);
       const bool is_contested = owner.error().code() == ErrorCode::actor_already_exists;
       if (is_contested && !first_contest) first_contest = strand.now();
-      if (strand.now() >= (is_contested ? *first_contest + kContestedGrainWait : deadline))
+      if (!claims_first &&
+          strand.now() >= (is_contested ? *first_contest + kContestedGrainWait : deadline))
         co_return unexpected(explain(std::move(owner).error()));
       co_await strand.sleep(delay);
     }
@@ -374,9 +375,9 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
   }
 
   // Returns true if this node would activate the grain unless it is active, and a claim does not
-  // have to wait for the fence of a member that has failed.
+  // have to wait for a fence or for other members.
   bool may_claim_first(const GrainId& id, const ActivationCause& cause) const {
-    return !cause.needs_newer && (!cluster.resolver || cluster.resolver->is_settled()) &&
+    return !cause.needs_newer && (!cluster.resolver || cluster.resolver->admits_at_once()) &&
            grains_.options_of(id.kind()) != nullptr && is_first_choice(id, false) &&
            !grains_.is_overloaded() && !grains_.find(id) && cluster.membership->has_quorum() &&
            check_can_run(id, cause).has_value();
