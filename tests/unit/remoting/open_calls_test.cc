@@ -196,6 +196,24 @@ TEST_CASE("a node that does not have a grain gives back an ask that may be retur
   }
 }
 
+TEST_CASE("an ask that may be returned also comes back from a node that stops or has gone") {
+  const SocketNode near({}, {.tell_timeout = kTimeout});
+  const SocketNode far;
+  const auto comes_back = [&](std::uint16_t port) {
+    const std::string path = SocketNode::path_at(port, GrainId("cart", "7").path());
+    const auto grain = near.client->remote_actor(*Address::parse(path));
+    REQUIRE(grain);
+    const auto returning =
+        near.client->runtime().make_pid(grain->address, std::make_shared<Returning>(grain->route));
+    REQUIRE(returning);
+    return begin_ask(*returning, {}, "x").get() == "x from " + path;
+  };
+  REQUIRE(comes_back(far.endpoint().port()));  // opens the connection
+  far.server->close();
+  CHECK(comes_back(far.endpoint().port()));
+  CHECK(comes_back(1));
+}
+
 TEST_CASE("the open asks of a duplex connection fail when the server closes") {
   std::atomic<bool> was_asked = false;
   const SocketNode near({}, {.tell_timeout = kTimeout});

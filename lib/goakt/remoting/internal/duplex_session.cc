@@ -156,7 +156,12 @@ void DuplexSession::handle_ask(const duplex::Message& ask) {
         !allowed)
       return refuse(call, wire::to_remote_whole(allowed.error()));
   const LocalNode& node = *options_.node;
-  if (const auto enabled = node.check_enabled(); !enabled) return refuse(call, enabled.error());
+  if (auto enabled = node.check_enabled(); !enabled) {
+    // The grain may have left this node long before it began to stop.
+    if (ask.serializer == duplex::Serializer::returnable)
+      enabled.error().code = RemoteCode::not_found;
+    return refuse(call, enabled.error());
+  }
   const bool is_from_goaktd = channel_.agreed().is_goaktd;
   auto context = node.context_of(metadata->headers, is_from_goaktd);
   if (!context) return refuse(call, context.error());

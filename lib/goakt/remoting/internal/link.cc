@@ -87,8 +87,15 @@ void Link::send(ClientConnection* connection, LinkWork& work) {
 void Link::reject(LinkWork& work, const Error& why) {
   if (auto* task = std::get_if<LinkWork::Task>(&work.what)) return (*task)(unexpected(why.clone()));
   count_unsent(why);
-  if (auto* asked = std::get_if<OutgoingAsk>(&work.what)) return asked->fail(why.clone());
-  std::get<LinkWork::Request>(work.what).on_response(unexpected(why.clone()));
+  auto* const asked = std::get_if<OutgoingAsk>(&work.what);
+  if (asked == nullptr)
+    return std::get<LinkWork::Request>(work.what).on_response(unexpected(why.clone()));
+  // The ask has not been sent, and its grain may have left the peer long ago. The other two errors
+  // would be the same for any peer.
+  if (asked->is_returnable() && !why.is(ErrorCode::remoting_disabled) &&
+      !why.is(ErrorCode::system_shutting_down))
+    return asked->give_back(runtime_);
+  asked->fail(why.clone());
 }
 
 void Link::on_lost(const ClientConnection& connection) {

@@ -48,7 +48,7 @@ class OutgoingAsk {
               const duplex::Message& response);
   // There is no response.
   void fail(Error why);
-  // The peer does not have the actor.
+  // The peer does not have the actor, or cannot take an ask that is returnable.
   void give_back(const RemoteAccess& runtime);
 
  private:
