@@ -21,7 +21,7 @@ PROGRAMS = {OURS: OURS, "goakt": "GoAkt", "olric": "Olric", "proto.actor": "Prot
 COLUMNS = {"GoAkt or Olric": ("goakt", "olric"), "Proto.Actor": ("proto.actor",), "CAF": ("caf",), "Erlang": ("erlang",),
            "Pekko": ("pekko",)}
 ROW_ORDER = ("tell", "ask", "ping", "spawn", "remote", "cluster", "grain", "map", "relocate")  # Other workloads follow.
-ANCHORS = ("tcp_pp", "http-nginx")  # These are published beside the figures that no peer has.
+ANCHORS = ("tcp_pp", "tcp_pp_same", "tcp_pp_cross", "http-nginx")  # These are published beside the figures that no peer has.
 COUNTS = ("allocations", "round-trips", "system-calls", "socket-calls", "context-switches")
 # The operations of the workloads counts-*, and the figures that time them.
 OPERATIONS = {
@@ -165,7 +165,8 @@ def counts(figures):
                      for operation, timed in OPERATIONS.items() if f"{operation}.allocations" in figures])
 
 
-def goal_row(series, goal):
+def goal_row(row, goal):
+    series = row[OURS]
     operation, _, count = series["name"].rpartition(".")
     name = f"`{OPERATIONS[operation]}`, {count.replace('-', ' ')}" if operation in OPERATIONS else label(series)
     bound = "at least" if is_rate(series) else "at most"
@@ -175,12 +176,14 @@ def goal_row(series, goal):
         times, of = f"{goal['goal']:g}×", PROGRAMS.get(goal["of"], goal["of"])
         wanted = f"{times} as good as {of}" if goal["type"] == "peer" else f"{bound} {times} `{of}`"
         reached = f"{digits(goal['reached'])}×"
+        if goal["of"] == "every peer":
+            reached += f" ({PROGRAMS[min((p for p in row if p != OURS), key=lambda p: ratio(series, row[p]))]})"
     return [name, wanted, reached, "met" if goal["met"] else "**missed**"]
 
 
 def goals(figures):
     return markdown(["Figure", "Goal", "Reached", "Result"],
-                    [goal_row(row[OURS], goal) for row in figures.values() for goal in row[OURS].get("goals", [])])
+                    [goal_row(row, goal) for row in figures.values() for goal in row[OURS].get("goals", [])])
 
 
 def page(name, **sections):

@@ -14,9 +14,9 @@ struct Peer {
 
 // The workloads that docs/benchmarks.md publishes.
 inline constexpr const char* kPublishedWorkloads =
-    "^(tell-(1-1|2-1|2-2|fan)|ask|ping-pong|spawn-1m|grain-(tell|ask|activate)|durable-sqlite|"
+    "^((tell-(1-1|2-1|2-2|fan)|ask|ping-pong)(-node)?|spawn-1m|grain-(tell|ask|activate)|"
     "remote-(tell|ask|ask-actor|ask-256)|cluster-(spawn|lookup|tell)|map-(get|put)|relocate-leave|"
-    "counts-.*)$";
+    "durable-sqlite|counts-.*)$";
 
 struct Options {
   bool list = false;

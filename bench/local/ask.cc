@@ -30,8 +30,7 @@ class Echo final : public Actor {
   static constexpr auto handles = handlers(&Echo::echo);
 };
 
-void ask(Run& run, SystemOptions options) {
-  const auto system = start_system(std::move(options));
+void ask(Run& run, const std::shared_ptr<ActorSystem>& system) {
   const Pid echo = must(system->spawn<Echo>("echo"));
   report_ask(run, kAsks, [&] { check(echo.ask<Empty>(kFill, kTimeout)); });
 }
@@ -88,6 +87,11 @@ class Game {
   const Pid ping_;
 };
 
+void ping_pong(Run& run, const std::shared_ptr<ActorSystem>& system) {
+  Game game(*system);
+  run.report_nanoseconds("", 1'000'000, [&](std::uint64_t count) { game.play(count); });
+}
+
 struct Start {};
 
 // Asks without blocking; what comes after the answer tells the thread that waits.
@@ -115,13 +119,17 @@ struct alignas(64) Done {
 };
 
 GOAKT_BENCHMARK("ask", "L7: one outside thread asks an idle echo actor, 300,000 times") {
-  ask(run, {});
+  ask(run, start_system());
+}
+
+GOAKT_BENCHMARK("ask-node", "L7 in a node with remoting") {
+  ask(run, start_system_of_node());
 }
 
 GOAKT_BENCHMARK("ask-worker", "L7: the same with inline_ask off: a worker answers") {
   SystemOptions options;
   options.inline_ask = false;
-  ask(run, std::move(options));
+  ask(run, start_system(std::move(options)));
 }
 
 GOAKT_BENCHMARK("ask-name", "L7: the same by name") {
@@ -148,9 +156,11 @@ GOAKT_BENCHMARK("ask-2", "L7: two outside threads ask one echo actor; time per a
 }
 
 GOAKT_BENCHMARK("ping-pong", "L8: two actors, 1 M round trips inside the system") {
-  const auto system = start_system();
-  Game game(*system);
-  run.report_nanoseconds("", 1'000'000, [&](std::uint64_t count) { game.play(count); });
+  ping_pong(run, start_system());
+}
+
+GOAKT_BENCHMARK("ping-pong-node", "L8 in a node with remoting") {
+  ping_pong(run, start_system_of_node());
 }
 
 GOAKT_BENCHMARK("counts-local", "what the operations of ask, grain-ask and ping-pong cost") {

@@ -1,5 +1,7 @@
 #include "bench/local/support.h"
 
+#include "goakt/node/node.h"
+
 #include <cstdio>
 
 namespace goakt::bench {
@@ -13,6 +15,14 @@ std::unique_ptr<ActorSystem> start_system(SystemOptions options) {
   auto system = must(ActorSystem::create("bench", std::move(options)));
   must(system->start());
   return system;
+}
+
+std::shared_ptr<ActorSystem> start_system_of_node() {
+  const config::Settings::KeyValues flags = {{"remoting.enabled", "true"}, {"remoting.port", "0"}};
+  const std::shared_ptr<node::Node> owner =
+      must(node::Node::create(must(config::Settings::load(flags, {})), Kinds()));
+  must(owner->start());
+  return {owner, &owner->system()};
 }
 
 }  // namespace goakt::bench

@@ -32,6 +32,9 @@ T must(Result<T> result) {
 
 std::unique_ptr<ActorSystem> start_system(SystemOptions options = {});
 
+// Returns the system of a node with remoting, whose workers also poll its sockets.
+std::shared_ptr<ActorSystem> start_system_of_node();
+
 // Lets the measuring thread sleep until that many receivers have seen all they expect.
 class Finish {
  public:

@@ -49,8 +49,8 @@ void report_tells(Run& run, unsigned producers, std::size_t sinks, std::uint64_t
   });
 }
 
-void tell(Run& run, unsigned producers, std::size_t sinks) {
-  const auto system = start_system();
+void tell(Run& run, unsigned producers, std::size_t sinks,
+          const std::shared_ptr<ActorSystem>& system = start_system()) {
   Finish finish;
   std::uint64_t per_sink = 0;
   std::vector<Pid> targets;
@@ -206,6 +206,14 @@ GOAKT_BENCHMARK("tell-2-2", "L3: two outside threads, each with an actor of its 
 
 GOAKT_BENCHMARK("tell-fan", "L4: two outside threads, 256 actors in turn") {
   tell(run, 2, 256);
+}
+
+GOAKT_BENCHMARK("tell-1-1-node", "L1 in a node with remoting") {
+  tell(run, 1, 1, start_system_of_node());
+}
+
+GOAKT_BENCHMARK("tell-fan-node", "L4 in a node with remoting") {
+  tell(run, 2, 256, start_system_of_node());
 }
 
 GOAKT_BENCHMARK("grain-tell", "L12: two outside threads, one grain by its id") {
