@@ -138,6 +138,19 @@ TEST_CASE("the table of calls finds each call while it grows and others stay ope
   CHECK(table.empty());
 }
 
+TEST_CASE("the table of calls shrinks after a burst although calls stay open") {
+  duplex::Channel channel(duplex::Role::dialer, {});
+  CallTable<int> table;
+  for (int i = 1; i <= 1000; ++i) table.add(table.reserve(channel), i);
+  // These two need 128 entries.
+  for (std::uint64_t i = 1; i <= 1000; ++i)
+    if (i != 1 && i != 65) CHECK(table.take(i).has_value());
+  table.trim();
+  CHECK(table.capacity() == 128);
+  CHECK(table.take(1).value_or(0) == 1);
+  CHECK(table.take(65).value_or(0) == 65);
+}
+
 TEST_CASE("asks of all sizes have their own senders and replies, in both protocols") {
   for (const Protocol protocol : {Protocol::duplex, Protocol::legacy}) {
     const SocketNode near({}, {.tell_timeout = kTimeout, .protocols = {protocol}});

@@ -3,6 +3,7 @@
 #include "goakt/duplex/channel.h"
 
 #include <algorithm>
+#include <bit>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -20,7 +21,8 @@ class CallTable {
   // Returns a new correlation for the next add().
   std::uint64_t reserve(duplex::Channel& channel) {
     // While at least half of the entries are free, less than one number per call is skipped.
-    if (2 * size_ >= entries_.size()) grow();
+    // Correlations that differ in their low bits also differ with one more bit.
+    if (2 * size_ >= entries_.size()) resize(std::max(2 * entries_.size(), kMinEntries));
     for (;;)
       if (const std::uint64_t next = channel.next_correlation(); !entry_of(next).call) return next;
   }
@@ -58,10 +60,14 @@ class CallTable {
 
   bool empty() const { return size_ == 0; }
 
-  // Frees the entries if none is in use.
+  // Frees the entries that a burst of calls has left behind.
   void trim() {
-    if (empty()) entries_ = std::vector<Entry>();
+    std::size_t count = std::max(std::bit_ceil(4 * size_), kMinEntries);
+    while (count < entries_.size() && !fits(count)) count *= 2;
+    if (count < entries_.size()) resize(count);
   }
+
+  std::size_t capacity() const { return entries_.size(); }
 
  private:
   struct Entry {
@@ -75,9 +81,20 @@ class CallTable {
     return entries_[correlation & (entries_.size() - 1)];
   }
 
-  // Correlations that differ in their low bits also differ with one more bit.
-  void grow() {
-    std::vector<Entry> former(std::max(2 * entries_.size(), kMinEntries));
+  // Returns true if no two calls would share one of so many entries.
+  bool fits(std::size_t count) const {
+    std::vector<bool> is_taken(count);
+    for (const Entry& entry : entries_) {
+      if (!entry.call) continue;
+      const std::size_t index = entry.correlation & (count - 1);
+      if (is_taken[index]) return false;
+      is_taken[index] = true;
+    }
+    return true;
+  }
+
+  void resize(std::size_t count) {
+    std::vector<Entry> former(count);
     former.swap(entries_);
     size_ = 0;
     for (Entry& entry : former)

@@ -60,6 +60,7 @@ class DuplexSession::Call final : public IncomingAsk, public ResponseWriter {
   // has not responded.
   wire::Buffer reply;
   net::Bytes frame;
+  bool is_open = false;  // only for the thread of the transport
   Call* next = nullptr;  // among the unused or the answered calls
 
  private:
@@ -220,6 +221,7 @@ DuplexSession::Call& DuplexSession::open_call(Origin origin) {
   Call& call = *std::exchange(unused_calls_, unused_calls_->next);
   call.owner = shared_from_this();
   call.origin = origin;
+  call.is_open = true;
   ++open_requests_;
   open_bytes_ += origin.size;
   return call;
@@ -280,6 +282,7 @@ void DuplexSession::close_call(Call& call) {
   if (is_wanted && origin.correlation != 0) send_response(call);
   --open_requests_;
   open_bytes_ -= origin.size;
+  call.is_open = false;
   call.frame = {};
   call.reply.clear();
   if (call.reply.capacity() > kMaxKeptReply) call.reply = {};
@@ -333,10 +336,8 @@ void DuplexSession::tick() {
     return close();
   flush();
   output_.trim();
-  if (open_requests_ == 0) {
-    calls_.clear();
-    unused_calls_ = nullptr;
-  }
+  std::erase_if(calls_, [](const std::unique_ptr<Call>& call) { return !call->is_open; });
+  unused_calls_ = nullptr;
   schedule_tick();
 }
 
