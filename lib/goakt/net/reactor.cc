@@ -64,11 +64,11 @@ void ReactorCore::attach(polling::Scheduler& scheduler) {
   GOAKT_ASSERT(!was_attached);
   interrupt();
   if (thread_.joinable()) thread_.join();
-  set_scheduler(scheduler);
+  set_attached(scheduler);
 }
 
 void ReactorCore::detach() {
-  set_scheduler(*this);
+  clear_attached();
   MutexLock lock(thread_mutex_);
   is_attached_ = false;
   if (!is_stopped_)
@@ -99,11 +99,9 @@ void ReactorCore::wake() {
   if (is_waiting_.exchange(false)) interrupt();
 }
 
-void ReactorCore::lend(const polling::Job* job) {
-  if (options_.lends_turns)
-    run_if_queued(job);
-  else
-    wake();
+polling::Scheduler::Lend ReactorCore::lending() const {
+  if (!options_.lends_turns) return nullptr;
+  return [](polling::Poller& poller, const polling::Job* job) { poller.run_if_queued(job); };
 }
 
 void ReactorCore::serve() {

@@ -4,9 +4,9 @@
 #include "goakt/actor/cluster/move.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/delivery.h"
+#include "goakt/actor/internal/dispatch/job_scope.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/lookup.h"
-#include "goakt/base/async/sending_scope.h"
 
 #include <chrono>
 #include <memory>
@@ -38,7 +38,7 @@ Result<Pid> ClusterNames::discover(std::string_view name) {
 
   const auto resolved = std::make_shared<Resolved>();
   {
-    const SendingScope sending;
+    const StoreSendingScope sending;
     directory_.discover(name, [resolved](Result<Pid> pid) {
       if (pid) resolved->pid = *pid;
       resolved->completion.finish(pid ? Status() : unexpected(std::move(pid).error()));

@@ -3,13 +3,13 @@
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/delivery_steps.h"
+#include "goakt/actor/internal/dispatch/job_scope.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/tracing.h"
 #include "goakt/base/assert.h"
-#include "goakt/base/async/sending_scope.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/thread_role.h"
 
@@ -48,7 +48,7 @@ class BlockedActor {
 
 // Takes ownership.
 [[gnu::noinline]] Status send_remote_ask(Cell& cell, std::uint32_t generation, Envelope* message) {
-  const SendingScope sending;
+  const StoreSendingScope sending;
   return cell.system->hooks.remote->deliver(PidAccess::make(&cell, generation), message,
                                             Refused::destroyed);
 }
@@ -185,7 +185,7 @@ Result<Message> ask_inactive_grain(System& system, const GrainId& id, Message me
   if (this_thread.running != nullptr)
     blocked.emplace(*this_thread.running, Awaited{nullptr, std::make_shared<GrainId>(id)}, origin);
   {
-    const SendingScope sending;
+    const StoreSendingScope sending;
     static_cast<void>(
         system.hooks.grains->route(id, std::move(message)));  // An error is the reply.
   }

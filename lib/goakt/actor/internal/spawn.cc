@@ -2,6 +2,7 @@
 
 #include "goakt/actor/extension.h"
 #include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/dispatch/job_scope.h"
 #include "goakt/actor/internal/dispatch/signal_stack.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/hooks.h"
@@ -12,7 +13,6 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/assert.h"
-#include "goakt/base/async/sending_scope.h"
 #include "goakt/base/backoff.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
@@ -268,7 +268,7 @@ Result<Reserved> reserve(System& system, SpawnRequest& request, Spawns spawns) {
   if (has_cluster_name(*reserved.cell)) {
     reserved.claim = std::make_shared<Completion>();
     // The claims of many spawns are left to another thread, which sends them together.
-    std::optional<SendingScope> sending;
+    std::optional<StoreSendingScope> sending;
     if (spawns == Spawns::one) sending.emplace();
     system.hooks.names->claim(*reserved.cell, reserved.claim);
   }

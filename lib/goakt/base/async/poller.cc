@@ -31,16 +31,27 @@ void Poller::add(Job& job) {
   ++added_;
 }
 
-void Poller::wake() {
+template <class Call>
+void Poller::call_scheduler(const Call& call) {
+  // Calls that begin after clear_attached() are not counted, so that its wait ends under any load.
+  if (attached_ == nullptr) return call(own_);
   ++calls_;
-  scheduler_.load()->wake();
+  Scheduler* const attached = attached_;
+  call(attached != nullptr ? *attached : own_);
   --calls_;
 }
 
+void Poller::wake() {
+  call_scheduler([](Scheduler& scheduler) { scheduler.wake(); });
+}
+
 void Poller::lend(const Job* job) {
-  ++calls_;
-  scheduler_.load()->lend(job);
-  --calls_;
+  Scheduler::Lend run_here = nullptr;
+  call_scheduler([&](const Scheduler& scheduler) { run_here = scheduler.lending(); });
+  if (run_here != nullptr)
+    run_here(*this, job);
+  else
+    wake();
 }
 
 Job* Poller::take() {
@@ -66,8 +77,8 @@ void Poller::run_if_queued(const Job* job) {
   schedule(found);
 }
 
-void Poller::set_scheduler(Scheduler& scheduler) {
-  scheduler_ = &scheduler;
+void Poller::clear_attached() {
+  attached_ = nullptr;
   while (calls_ != 0) std::this_thread::yield();
 }
 

@@ -30,6 +30,8 @@ class Job {
 // The threads that poll a poller and run its jobs.
 class Scheduler {
  public:
+  using Lend = void (*)(Poller& poller, const Job* job);
+
   // Makes the calling thread one of this scheduler's, for the rest of its life.
   void enlist_thread();
 
@@ -38,9 +40,9 @@ class Scheduler {
   virtual bool keep(Poller& poller, Job& job) = 0;
   // Makes a thread take a job from the poller's queue. Thread-safe.
   virtual void wake() = 0;
-  // The calling thread has added that job to the poller's queue, and is about to wait for its
-  // effect. Either calls Poller::run_if_queued() or wakes a thread. Thread-safe.
-  virtual void lend(const Job* job) = 0;
+  // Returns the function with which a thread that waits runs a job of the poller's queue, or null
+  // if it must not. The function calls Poller::run_if_queued(), and may outlive this object.
+  virtual Lend lending() const = 0;
 
  protected:
   ~Scheduler() = default;
@@ -74,8 +76,10 @@ class Poller : public std::enable_shared_from_this<Poller> {
 
   // Adds a job to the queue. The caller must then call wake() or lend().
   void add(Job& job);
-  // See Scheduler.
+  // Makes a thread take a job from the queue.
   void wake();
+  // The calling thread has added that job, and is about to wait for its effect. Runs the job on
+  // this thread, or wakes another one.
   void lend(const Job* job);
 
   // Returns the oldest job of the queue, or null.
@@ -94,14 +98,23 @@ class Poller : public std::enable_shared_from_this<Poller> {
   }
 
  protected:
+  // `own` serves the poller while no other scheduler is attached.
+  explicit Poller(Scheduler& own) : own_(own) {}
+
   ~Poller() = default;
 
-  // Returns when no thread is calling the former scheduler.
-  void set_scheduler(Scheduler& scheduler);
+  void set_attached(Scheduler& scheduler) { attached_ = &scheduler; }
+
+  // Returns when no thread is calling the scheduler that was attached.
+  void clear_attached();
 
  private:
-  std::atomic<Scheduler*> scheduler_{nullptr};
-  std::atomic<std::uint32_t> calls_{0};  // of the scheduler, which are in progress
+  template <class Call>
+  void call_scheduler(const Call& call);
+
+  Scheduler& own_;
+  std::atomic<Scheduler*> attached_{nullptr};
+  std::atomic<std::uint32_t> calls_{0};  // of the attached scheduler, which are in progress
 
   alignas(64) Mutex mutex_;
   std::deque<Job*> queue_ GOAKT_GUARDED_BY(mutex_);

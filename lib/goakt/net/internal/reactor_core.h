@@ -19,11 +19,12 @@ namespace goakt::net::internal {
 //
 // Include this header only in reactor.cc, readiness.cc and resolve.cc, because every file that
 // includes Asio takes seconds to compile.
-class ReactorCore final : public polling::Poller, private polling::Scheduler {
+class ReactorCore final : private polling::Scheduler, public polling::Poller {
  public:
   using Executor = boost::asio::io_context::executor_type;
 
-  explicit ReactorCore(const ReactorOptions& options) : options_(options) {}
+  explicit ReactorCore(const ReactorOptions& options)
+      : Poller(static_cast<polling::Scheduler&>(*this)), options_(options) {}
 
   // Ends its own thread for good, after the jobs that are ready. Waits for that, unless it is
   // called on that thread.
@@ -41,7 +42,7 @@ class ReactorCore final : public polling::Poller, private polling::Scheduler {
  private:
   bool keep(polling::Poller& poller, polling::Job& job) override;
   void wake() override;
-  void lend(const polling::Job* job) override;
+  Lend lending() const override;
 
   // Returns false if there was no event.
   bool poll_all();

@@ -272,7 +272,7 @@ class WorkerPool final : private polling::Scheduler {
 
   bool keep(polling::Poller& poller, polling::Job& job) override;
   void wake() override;
-  void lend(const polling::Job* job) override;
+  Lend lending() const override;
   polling::Job* take_job(Worker& worker);
   polling::Job* steal_job();
   void run_job(Worker& worker, polling::Job& job);

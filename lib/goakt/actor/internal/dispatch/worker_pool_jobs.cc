@@ -1,4 +1,5 @@
 #include "goakt/actor/internal/dispatch/fences.h"
+#include "goakt/actor/internal/dispatch/job_scope.h"
 #include "goakt/actor/internal/dispatch/worker_pool.h"
 #include "goakt/base/async/poller.h"
 #include "goakt/base/clock.h"
@@ -20,23 +21,13 @@ constexpr auto kPollInterval = std::chrono::microseconds(100);
 // A busy worker returns to its actors after it has run jobs for this long.
 constexpr auto kJobSlice = std::chrono::microseconds(500);
 
-// While it exists, the thread can run jobs as an idle worker does: outside any actor's turn and
-// gate, and without a lane, whose messages those of the job's next turn could overtake.
-class JobScope {
- public:
-  JobScope() {
-    this_thread = {
-        .worker = outer_.worker, .has_signal_stack = outer_.has_signal_stack, .avoids_lanes = true};
+void run_lent_job(polling::Poller& poller, const polling::Job* job) {
+  {
+    const JobScope scope;
+    poller.run_if_queued(job);
   }
-
-  JobScope(const JobScope&) = delete;
-  JobScope& operator=(const JobScope&) = delete;
-
-  ~JobScope() { this_thread = outer_; }
-
- private:
-  const ThreadState outer_ = this_thread;
-};
+  WorkerPool::hand_over();
+}
 
 }  // namespace
 
@@ -53,12 +44,8 @@ void WorkerPool::wake() {
   published();
 }
 
-void WorkerPool::lend(const polling::Job* job) {
-  {
-    const JobScope scope;
-    poller_->run_if_queued(job);
-  }
-  hand_over();
+polling::Scheduler::Lend WorkerPool::lending() const {
+  return &run_lent_job;
 }
 
 void WorkerPool::hand_over() {
