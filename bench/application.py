@@ -106,15 +106,16 @@ def measure(program, options):
             return sum(cpu_nanoseconds(server.process.pid) for server in (database, *nodes))
 
         order(clients, f"flood {options.warm_up}")
-        flood = order(clients, f"flood {options.warm_up // 5}")
-        values["max"].append(flood["calls"] / flood["seconds"])
+        for _ in series.repetitions(options):
+            flood = order(clients, f"flood {options.warm_up // 20}")
+            values["max"].append(flood["calls"] / flood["seconds"])
         for _ in series.repetitions(options):
             before = used()
             result = order(clients, f"pace {options.rate} {options.seconds}")
             values["cpu"].append((used() - before) / result["calls"])
             values["p50"].append(result["p50"])
             values["p99"].append(result["p99"])
-        values["memory"].append(sum(resident_bytes(node.process.pid) for node in nodes))
+            values["memory"].append(sum(resident_bytes(node.process.pid) for node in nodes))
         order(clients, "verify")
     return values
 

@@ -44,12 +44,13 @@ def repetitions(options):
 def save(options, all_series):
     if not options.json:
         return
-    revision = subprocess.run(["git", "describe", "--always", "--dirty", "--abbrev=10"], cwd=pathlib.Path(__file__).parent,
-                              capture_output=True, text=True, check=False).stdout.strip()
+    old = json.loads(options.json.read_text("utf-8")) if options.json.exists() else []
+    # The revision of the run that has begun the file, whose change may have made the working tree dirty since.
+    revision = old[0]["git"] if old else subprocess.run(["git", "describe", "--always", "--dirty", "--abbrev=10"], cwd=pathlib.Path(__file__).parent,
+                                                        capture_output=True, text=True, check=False).stdout.strip()
     cpu = re.search(r"^model name\s*: (.*)", pathlib.Path("/proc/cpuinfo").read_text("utf-8"), re.MULTILINE)
     new = [{"program": each.program, "version": each.version or revision, "name": each.name, "unit": each.unit, "reps": len(each.values),
             "median": each.median, "min": min(each.values), "max": max(each.values), "values": each.values, "goals": each.goals,
             "anchors": {}, "cpu": cpu[1] if cpu else "", "cpus": os.cpu_count(), "git": revision, "quick": options.quick} for each in all_series]
-    old = json.loads(options.json.read_text("utf-8")) if options.json.exists() else []
     merged = {(each["program"], each["name"]): json.dumps(each, separators=(",", ":")) for each in old + new}
     options.json.write_text("[\n" + ",\n".join(merged.values()) + "\n]\n", "utf-8")
