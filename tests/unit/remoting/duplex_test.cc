@@ -2,6 +2,7 @@
 
 #include "goakt/base/async/pending_call.h"
 #include "goakt/duplex/channel.h"
+#include "goakt/remoting/idle_connection.h"
 #include "goakt/remoting/internal/tell_order.h"
 #include "goakt/wire/member_requests.h"
 #include "tests/unit/net/identity.h"
@@ -542,6 +543,49 @@ TEST_CASE("a peer that is silent before or after the handshake is dropped") {
     far.advance(5s);
     return connections() == 0;
   }));
+}
+
+TEST_CASE("a connection that tests the link stays open while it sends nothing else") {
+  struct End {
+    std::shared_ptr<net::ConnectionHandler> handler;
+    bool is_closed = false;
+  };
+
+  struct Inline final : Transport {
+    explicit Inline(End& its_end) : end(its_end) {}
+
+    void start(std::shared_ptr<net::ConnectionHandler> handler) override {
+      end.handler = std::move(handler);
+    }
+
+    Status send(net::Bytes) override { return {}; }
+
+    bool is_congested() const override { return false; }
+
+    void pause() override {}
+
+    void resume() override {}
+
+    void close() override { end.is_closed = true; }
+
+    bool post(net::Function<void()> task) override {
+      task();
+      return true;
+    }
+
+    End& end;
+  };
+
+  const TimedNode far;
+  Service service(*far.node.system, {});
+  End idle, mute;
+  for (End* const end : {&idle, &mute}) service.accept(std::make_unique<Inline>(*end));
+  CHECK(idle.handler->on_data(kIdleGreeting) == kIdleGreeting.size());
+  far.advance(11s);
+  CHECK(mute.is_closed);
+  CHECK_FALSE(idle.is_closed);
+  idle.handler->on_data(kIdleGreeting);
+  CHECK(idle.is_closed);
 }
 
 TEST_CASE("a peer that is not a goaktd gets the duplex protocol only if that is allowed") {

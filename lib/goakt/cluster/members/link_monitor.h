@@ -59,8 +59,7 @@ struct LinkMonitorOptions {
 // - A node joins another only after both have connected to all ports of each other, and likewise
 //   with the members of that node.
 // - Members probe each other's ports, unless these have recent traffic. Those that
-// choose_isolated() names for several rounds stop
-//   gossiping, until they pass that check again.
+//   choose_isolated() names for several rounds stop gossiping, until they pass that check again.
 //
 // It does neither beside GoAkt (Go) members. Thread-safe; only isolated_nodes() and close() may
 // block.

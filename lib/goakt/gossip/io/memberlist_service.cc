@@ -56,7 +56,7 @@ class MemberlistService::Impl {
   }
 
   GossipStats stats();
-  void keep_alive(std::set<net::Endpoint> addresses,
+  void keep_alive(std::map<net::Endpoint, std::string> greetings,
                   std::function<void(std::set<net::Endpoint>)> done);
 
   // Runs the task on the loop's thread and waits for it. Returns false, without running it, if the
@@ -206,16 +206,17 @@ GossipStats MemberlistService::Impl::stats() {
   return stats;
 }
 
-void MemberlistService::Impl::keep_alive(std::set<net::Endpoint> addresses,
+void MemberlistService::Impl::keep_alive(std::map<net::Endpoint, std::string> greetings,
                                          std::function<void(std::set<net::Endpoint>)> done) {
-  loop().post([this, addresses = std::move(addresses), done = std::move(done)] {
+  loop().post([this, greetings = std::move(greetings), done = std::move(done)] {
     if (!kept_alive_) return;
-    std::map<std::string, net::Endpoint> by_text;
-    for (const net::Endpoint& address : addresses) by_text.emplace(address.to_string(), address);
-    kept_alive_->set_members(by_text);
+    std::map<std::string, ConnectionWatch::Target> targets;
+    for (const auto& [address, greeting] : greetings)
+      targets[address.to_string()] = {address, greeting};
+    kept_alive_->set_members(targets);
     std::set<net::Endpoint> open;
-    for (const auto& [text, address] : by_text)
-      if (kept_alive_->is_connected(text)) open.insert(address);
+    for (const auto& [text, target] : targets)
+      if (kept_alive_->is_connected(text)) open.insert(target.address);
     done(std::move(open));
   });
 }
@@ -269,15 +270,15 @@ void MemberlistService::Impl::execute(const MemberEvent& event) {
 }
 
 void MemberlistService::Impl::observe(const std::vector<MemberInfo>& members) {
-  std::map<std::string, net::Endpoint> addresses;
+  std::map<std::string, ConnectionWatch::Target> addresses;
   std::vector<std::string> names;
   for (const auto& member : members) {
     const auto address = options_.observed_at(member);
     if (!address) continue;
-    addresses.emplace(member.name, *address);
+    addresses[member.name] = {*address};
     names.push_back(member.name);
   }
-  std::map<std::string, net::Endpoint> observed;
+  std::map<std::string, ConnectionWatch::Target> observed;
   for (const auto& name : CrashDetector::observed_by(memberlist_->config().name, std::move(names)))
     observed.insert(addresses.extract(name));
   connections_->set_members(observed);
@@ -400,9 +401,9 @@ void MemberlistService::try_connect(const net::Endpoint& to, Duration timeout,
   net::try_connect(impl_->loop(), to, timeout, std::move(done));
 }
 
-void MemberlistService::keep_alive(std::set<net::Endpoint> addresses,
+void MemberlistService::keep_alive(std::map<net::Endpoint, std::string> greetings,
                                    std::function<void(std::set<net::Endpoint>)> done) {
-  impl_->keep_alive(std::move(addresses), std::move(done));
+  impl_->keep_alive(std::move(greetings), std::move(done));
 }
 
 std::vector<MemberInfo> MemberlistService::members() const {

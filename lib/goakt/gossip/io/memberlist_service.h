@@ -9,6 +9,7 @@
 #include "goakt/net/tls.h"
 
 #include <functional>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -77,8 +78,9 @@ class GOAKT_API MemberlistService {
   void try_connect(const net::Endpoint& to, Duration timeout, std::function<void(Status)> done);
   // Keeps an idle connection to each of these addresses until the next call, and passes those to
   // `done` whose connection is open. The kernels exchange a keepalive every second, and a
-  // connection ends after two seconds of silence.
-  void keep_alive(std::set<net::Endpoint> addresses,
+  // connection ends after two seconds of silence. The greeting of an address is sent once on each
+  // connection.
+  void keep_alive(std::map<net::Endpoint, std::string> greetings,
                   std::function<void(std::set<net::Endpoint>)> done);
 
   // Stops without notifying other members, which will detect a failure. Pending calls end with an

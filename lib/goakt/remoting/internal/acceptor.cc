@@ -1,6 +1,7 @@
 #include "goakt/remoting/internal/acceptor.h"
 
 #include "goakt/duplex/frame.h"
+#include "goakt/remoting/idle_connection.h"
 #include "goakt/remoting/internal/call_at.h"
 #include "goakt/remoting/internal/duplex_stream.h"
 #include "goakt/remoting/session.h"
@@ -27,7 +28,7 @@ void Acceptor::start(const RemoteAccess& runtime, std::shared_ptr<const Handlers
       std::make_shared<Acceptor>(runtime, std::move(handlers), std::move(transport), options);
   acceptor->transport_.start(acceptor);
   call_at(runtime, runtime.clock().now() + kHandshakeTimeout, *acceptor, [](Acceptor& self) {
-    if (!self.session_) self.transport_.close();
+    if (!self.session_ && !self.is_idle_) self.transport_.close();
   });
 }
 
@@ -41,6 +42,9 @@ Acceptor::Acceptor(const RemoteAccess& runtime, std::shared_ptr<const Handlers> 
 
 std::size_t Acceptor::on_data(std::string_view bytes) {
   if (session_) return session_->on_data(bytes);
+  if (is_idle_) return close(bytes);
+  is_idle_ = bytes == kIdleGreeting;
+  if (is_idle_) return bytes.size();
   if (options_.protocols.protocol == Protocol::legacy)
     return is_hello_of_goaktd(bytes) ? decline(bytes) : open_legacy(bytes);
   return bytes.starts_with(duplex::kVersion) ? open_duplex(bytes) : open_legacy(bytes);

@@ -20,7 +20,8 @@ namespace goakt::remoting {
 class Acceptor final : public net::ConnectionHandler,
                        public std::enable_shared_from_this<Acceptor> {
  public:
-  // The connection is closed if it has no session after this time.
+  // The connection is closed if it has no session after this time, unless it has sent
+  // kIdleGreeting.
   static constexpr std::chrono::seconds kHandshakeTimeout{10};
 
   struct Options {
@@ -61,6 +62,7 @@ class Acceptor final : public net::ConnectionHandler,
   // The transport belongs to the first of these, and then to the second.
   std::unique_ptr<Transport> unopened_;
   std::shared_ptr<net::ConnectionHandler> session_;
+  bool is_idle_ = false;
 };
 
 }  // namespace goakt::remoting

@@ -310,7 +310,7 @@ void ActorDirectory::forget_node(std::string_view node) {
 }
 
 void ActorDirectory::forget_name(std::string_view name) {
-  if (const auto names = this->names())
+  if (const auto names = this->names(name))
     names->resolver().registry().run(&Lookup::forget_name, std::string(name));
 }
 

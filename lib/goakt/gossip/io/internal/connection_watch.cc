@@ -17,22 +17,28 @@ constexpr Duration kMaxRetry = std::chrono::seconds(30);
 class ConnectionWatch::Peer final : public net::ConnectionHandler,
                                     public std::enable_shared_from_this<Peer> {
  public:
-  Peer(const ConnectionWatch& watch, std::string member, const net::Endpoint& address)
-      : watch_(watch), member_(std::move(member)), address_(address), timer_(watch.loop_) {}
+  Peer(const ConnectionWatch& watch, std::string member, Target target)
+      : watch_(watch),
+        member_(std::move(member)),
+        target_(std::move(target)),
+        timer_(watch.loop_) {}
 
-  const net::Endpoint& address() const { return address_; }
+  const Target& target() const { return target_; }
 
   bool is_connected() const { return is_connected_; }
 
   void connect() {
-    connecting_ = net::connect(watch_.loop_, address_, watch_.options_,
-                               [this](Result<net::Connection> connection) {
-                                 if (!connection) return lost();
-                                 retry_ = kFirstRetry;
-                                 is_connected_ = true;
-                                 connection_ = *std::move(connection);
-                                 connection_.start(shared_from_this());
-                               });
+    connecting_ = net::connect(
+        watch_.loop_, target_.address, watch_.options_, [this](Result<net::Connection> connection) {
+          if (!connection) return lost();
+          retry_ = kFirstRetry;
+          is_connected_ = true;
+          connection_ = *std::move(connection);
+          connection_.start(shared_from_this());
+          // If this fails, the connection reports its end.
+          if (const std::string_view greeting = target_.greeting; !greeting.empty())
+            static_cast<void>(connection_.send(greeting));
+        });
   }
 
   // The member is not observed any more.
@@ -57,7 +63,7 @@ class ConnectionWatch::Peer final : public net::ConnectionHandler,
 
   const ConnectionWatch& watch_;
   const std::string member_;
-  const net::Endpoint address_;
+  const Target target_;
   bool is_connected_ = false;
   Duration retry_ = kFirstRetry;
   net::Timer timer_;
@@ -72,16 +78,16 @@ ConnectionWatch::~ConnectionWatch() {
   set_members({});
 }
 
-void ConnectionWatch::set_members(const std::map<std::string, net::Endpoint>& members) {
+void ConnectionWatch::set_members(const std::map<std::string, Target>& members) {
   std::erase_if(peers_, [&](const auto& item) {
     const auto member = members.find(item.first);
-    const bool is_kept = member != members.end() && member->second == item.second->address();
+    const bool is_kept = member != members.end() && member->second == item.second->target();
     if (!is_kept) item.second->stop();
     return !is_kept;
   });
-  for (const auto& [name, address] : members) {
+  for (const auto& [name, target] : members) {
     if (peers_.contains(name)) continue;
-    const auto peer = std::make_shared<Peer>(*this, name, address);
+    const auto peer = std::make_shared<Peer>(*this, name, target);
     peers_.emplace(name, peer);
     peer->connect();
   }

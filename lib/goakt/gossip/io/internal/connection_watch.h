@@ -17,13 +17,21 @@ class ConnectionWatch {
  public:
   using OnLost = std::function<void(const std::string& member)>;
 
+  struct Target {
+    net::Endpoint address;
+    // Is sent once on each connection.
+    std::string greeting = {};
+
+    bool operator==(const Target&) const = default;
+  };
+
   // `on_lost` may call set_members().
   ConnectionWatch(const net::Loop& loop, net::ConnectOptions options, OnLost on_lost);
   ~ConnectionWatch();
   ConnectionWatch(const ConnectionWatch&) = delete;
   ConnectionWatch& operator=(const ConnectionWatch&) = delete;
 
-  void set_members(const std::map<std::string, net::Endpoint>& members);
+  void set_members(const std::map<std::string, Target>& members);
   // Returns false unless the connection to that member is open.
   bool is_connected(const std::string& member) const;
 

@@ -2,6 +2,7 @@
 
 #include "goakt/gossip/stream_sessions.h"
 #include "goakt/net/connect.h"
+#include "goakt/remoting/idle_connection.h"
 
 #include <algorithm>
 #include <map>
@@ -29,16 +30,17 @@ void LinkService::probe(const std::string& host, std::uint16_t port, Duration ti
 void LinkService::keep_alive(const std::vector<LinkNode>& nodes,
                              Callback<std::set<std::string>> done) {
   std::map<std::string, std::set<net::Endpoint>> ports;
-  std::set<net::Endpoint> all;
+  std::map<net::Endpoint, std::string> greetings;
   for (const LinkNode& node : nodes) {
     const auto map = net::Endpoint::parse(node.host, node.map_port);
     const auto remoting = net::Endpoint::parse(node.host, node.remoting_port);
     if (!map || !remoting) continue;
     ports[node.id] = {*map, *remoting};
-    all.insert({*map, *remoting});
+    greetings.emplace(*map, std::string());
+    greetings.emplace(*remoting, remoting::kIdleGreeting);
   }
-  service_.keep_alive(std::move(all), [ports = std::move(ports), done = std::move(done)](
-                                          const std::set<net::Endpoint>& open) {
+  service_.keep_alive(std::move(greetings), [ports = std::move(ports), done = std::move(done)](
+                                                const std::set<net::Endpoint>& open) {
     std::set<std::string> ids;
     for (const auto& [id, both] : ports)
       if (std::ranges::all_of(both, [&](const net::Endpoint& one) { return open.contains(one); }))

@@ -1,0 +1,11 @@
+#pragma once
+
+#include <string_view>
+
+namespace goakt::remoting {
+
+// A member sends only these bytes on a connection that it keeps in order to test the link. A goaktd
+// then leaves the connection open, although it has no session.
+inline constexpr std::string_view kIdleGreeting = "goaktd.idle\n";
+
+}  // namespace goakt::remoting
