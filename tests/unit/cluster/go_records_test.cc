@@ -3,7 +3,6 @@
 #include "goakt/base/async/block_on.h"
 #include "goakt/cluster/go/grain_record.h"
 #include "goakt/cluster/names/registry.h"
-#include "goakt/cluster/placement/orphaned_grains.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "tests/unit/cluster_core/memory_store.h"
 #include "tests/unit/manual_executor.h"
@@ -162,28 +161,6 @@ TEST_CASE("a record is not removed while the copy of another one has the key of 
   f.begin("x");
   CHECK_FALSE(f.results.at("x"));
   CHECK(f.contents().contains("actors::x"));
-}
-
-TEST_CASE("the eager grains of a failed node do not wait for the removal of its other records") {
-  GoStarts f;
-  const auto put = [&](const std::string& host, const std::string& id, bool is_eager) {
-    f.store.create("grains::" + id, grain_on(host, id, is_eager), {}, [](const auto&) {});
-  };
-  put("gone", "kind/eager", true);
-  put("gone", "kind/lazy", false);
-  put("here", "kind/running", true);
-  std::vector<std::string> activated;
-  const auto activate = [&](const GrainId& id) {
-    activated.push_back(id.to_string());
-    CHECK_FALSE(f.contents().contains("grains::kind/eager"));
-    CHECK(f.contents().contains("grains::kind/lazy"));
-  };
-  f.strand->serve<std::size_t>(
-      [](const Result<std::size_t>& count) { CHECK(count.has_value()); },
-      [&] { return clear_orphaned_grains(f.store, {NodeAddress("here:1")}, false, activate); });
-  CHECK(activated == std::vector<std::string>{"kind/eager"});
-  CHECK(f.contents().size() == 1);
-  CHECK(f.contents().contains("grains::kind/running"));
 }
 
 }  // namespace go_records_test

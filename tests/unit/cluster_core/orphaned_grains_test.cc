@@ -8,6 +8,7 @@
 
 #include <doctest/doctest.h>
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -69,7 +70,11 @@ struct Sweeper {
   std::vector<NodeSession> sessions;
   std::vector<NodeAddress> present;
   std::vector<std::string> activated;
-  OrphanedGrains grains{store, [this](const GrainId& id) { activated.push_back(id.to_string()); }};
+  std::function<void()> on_activation = [] {};
+  OrphanedGrains grains{store, [this](const GrainId& id) {
+                          activated.push_back(id.to_string());
+                          on_activation();
+                        }};
   const std::shared_ptr<coro::Strand> strand =
       std::make_shared<coro::Strand>(clock, ManualExecutor(clock).executor());
 };
@@ -98,6 +103,27 @@ TEST_CASE_FIXTURE(Sweeper, "the grains of a node are cleared when it has no sess
   CHECK_FALSE(has_grain("lazy"));
   CHECK(has_grain("eager"));
   CHECK(activated == std::vector<std::string>{"k/eager"});
+  CHECK(has_grain("0"));
+}
+
+TEST_CASE_FIXTURE(Sweeper, "eager grains of a failed node do not wait for the removal of others") {
+  const auto add_of_go = [&](const std::string& name, bool is_eager) {
+    const ActorRecord record{.address = wire::grain_address(GrainId("k", name), "sys", "go", 1),
+                             .kind = "k",
+                             .owner = {NodeAddress("go:1"), 0},
+                             .is_eager = is_eager};
+    store.create(actor_key(record.name()), record.encode(), {}, [](const auto&) {});
+  };
+  add_of_go("eager", true);
+  add_of_go("lazy", false);
+  on_activation = [&] {
+    CHECK_FALSE(has_grain("eager"));
+    CHECK(has_grain("lazy"));
+  };
+  grains.suspect_all();
+  update();
+  CHECK(activated == std::vector<std::string>{"k/eager"});
+  CHECK_FALSE(has_grain("lazy"));
   CHECK(has_grain("0"));
 }
 
