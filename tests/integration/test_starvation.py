@@ -125,7 +125,8 @@ def test_a_node_whose_workers_are_all_blocked_keeps_its_membership_and_lease_and
     api = Api(port)
     gate = folder / "gate"
     renewals = 'goakt_store_request_seconds_count{operation="renew"}'
-    cluster = Cluster(folder, 2, f"--plugin={build.plugin('neighbour_plugin')}", "--demo.kinds=true", *PATIENT_MAP)
+    cluster = Cluster(folder, 2, f"--plugin={build.plugin('neighbour_plugin')}", "--demo.kinds=true",
+                      f"--state.sqlite.path={folder}/state.db", *PATIENT_MAP)
     flags = "--system.dispatcher-workers=2", "--system.stall-timeout=1s", f"--api.listen=127.0.0.1:{port}"
     with cluster.start(0, *flags).ready() as node, cluster.start(1).ready() as other:
         for one in (node, other):
