@@ -318,6 +318,24 @@ TEST_CASE(
   CHECK(read_body(busy) == "done");
 }
 
+TEST_CASE(
+    "the first bytes of an older connection do not make a newer one the next to be replaced") {
+  Served served({.limits = {.connections = 2}});
+  const RawSocket older = served.connect();
+  const RawSocket newer = served.connect();
+  const auto begin_request = [](const RawSocket& client) {
+    client.write(
+        "POST /a HTTP/1.1\r\nHost: x\r\nContent-Length: 1\r\nExpect: 100-continue\r\n\r\n");
+    REQUIRE(read_head(client).starts_with("HTTP/1.1 100 "));
+  };
+  begin_request(newer);
+  begin_request(older);
+  CHECK(read_body(served.connect(ask("/third"))) == "/third");
+  newer.write("b");
+  REQUIRE(read_body(newer) == "/ab");
+  CHECK(read_rest(older).empty());
+}
+
 TEST_CASE("a server that stops leaves the others on its reactor running") {
   const auto reactor = std::make_shared<net::Reactor>();
   Served stopping({.reactor = reactor});

@@ -59,6 +59,9 @@ void Session::enter(State state) {
   state_ = state;
   if (is_waiting()) {
     waiting_since_ = SystemClock::instance().now();
+    // New connections keep the order of their accepts, in whichever order their loops run.
+    // Otherwise older ones that are read late would displace a newer one.
+    if (state == State::unfinished && is_new_) return;
     if (!entry.set_waiting(waiting_since_)) drop();
   } else if (!shared_.table.hold(entry, 0) || !entry.set_busy()) {
     drop();
@@ -153,6 +156,7 @@ void Session::dispatch() {
 
 // `request` is null if it is invalid.
 void Session::begin_response(const Request* request) {
+  is_new_ = false;
   enter(State::handling);
   is_canceled_.store(false, std::memory_order_relaxed);
   keep_alive_ = request != nullptr && request->keep_alive;

@@ -103,6 +103,7 @@ class Session final : public net::ConnectionHandler, public std::enable_shared_f
   // Only while the session is open, because any thread may destroy a closed one.
   std::optional<net::Timer> timer_;
   bool is_advancing_ = false;
+  bool is_new_ = true;  // no request has been handled yet
 
   // About the current request.
   Server::Handler handler_;  // from its admission until it is complete
