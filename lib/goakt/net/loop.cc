@@ -42,8 +42,7 @@ struct Timer::Impl final : internal::LoopResource, std::enable_shared_from_this<
     core->resources.insert(this);
     task = std::move(next);
     const TimePoint at = SystemClock::instance().now() + delay;
-    timer.set(at, [self = shared_from_this(), mine = ++round] {
-      if (mine != self->round) return;
+    timer.set(at, [self = shared_from_this()] {
       auto due = std::move(self->task);
       self->cancel();
       due();
@@ -52,7 +51,6 @@ struct Timer::Impl final : internal::LoopResource, std::enable_shared_from_this<
 
   void cancel() {
     if (core->resources.erase(this) == 0) return;
-    ++round;
     task = {};
     timer.cancel();
   }
@@ -62,7 +60,6 @@ struct Timer::Impl final : internal::LoopResource, std::enable_shared_from_this<
   std::shared_ptr<internal::LoopCore> core;
   internal::DeadlineTimer timer;
   Function<void()> task;
-  unsigned round = 0;
 };
 
 Timer::Timer(const Loop& loop) : impl_(std::make_shared<Impl>(loop.core())) {}

@@ -25,7 +25,8 @@ using AsioTimer =
 
 // What a loop shares with the operations of Asio that wait for one kind of event. An operation that
 // is cancelled ends only when the reactor is polled, which may be never, so it does not own the
-// callback or the loop.
+// loop, and cancelling takes the callback away. Each callback owns its descriptor or timer, which
+// is therefore not destroyed while it is pending.
 struct Wait {
   explicit Wait(LoopCore& owner) : loop(owner.weak_from_this()) {}
 

@@ -10,7 +10,8 @@ namespace goakt::internal {
 
 namespace {
 
-// The period of the checks for a pool with a poller, which bounds the delay of its connections.
+// The period of the checks for a pool with a poller, which bounds how long handlers can delay its
+// connections. The turn of a loop does not wake the watchdog, and is bounded by its own budget.
 constexpr std::chrono::milliseconds kPollingPeriod{1};
 // The period for other pools, and for the measurement of a handler, which asks the kernel.
 constexpr std::chrono::milliseconds kStallPeriod{50};
