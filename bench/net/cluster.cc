@@ -8,7 +8,10 @@
 #include "bench/net/free_port.h"
 #include "bench/net/name_store.h"
 #include "goakt/actor/system.h"
+#include "goakt/dmap/io/map_service.h"
 #include "goakt/node/node.h"
+
+#include <algorithm>
 
 namespace goakt::bench {
 
@@ -21,6 +24,16 @@ constexpr std::uint64_t kTells = 100'000;
 constexpr unsigned kCallers = 64;
 constexpr std::size_t kNodes = 3;
 
+// Returns true if the node owns partitions and none is moving, or if there is no map.
+bool has_its_partitions(const manage::LocalNode& node) {
+  const dmap::MapService* map = node.cluster()->registry->map;
+  if (map == nullptr) return true;
+  const auto partitions = map->status().partitions;
+  return std::ranges::all_of(partitions, [](const auto& one) { return one.owners.size() == 1; }) &&
+         std::ranges::any_of(partitions,
+                             [&](const auto& one) { return one.owners.front() == node.id(); });
+}
+
 class Cluster {
  public:
   // `store`: the value of cluster.store.
@@ -28,6 +41,12 @@ class Cluster {
     const std::uint16_t seed = free_port();
     for (std::size_t i = 0; i < kNodes; ++i)
       nodes_.push_back(start_member(i == 0 ? seed : free_port(), seed, {}, store_.flags()));
+    // While a partition moves, each operation also involves its previous owner.
+    const auto start = Clock::now();
+    while (!std::ranges::all_of(nodes_, has_its_partitions, &node::Node::local)) {
+      if (seconds_since(start) > 60) give_up(Error(ErrorCode::internal, "partitions keep moving"));
+      std::this_thread::sleep_for(std::chrono::milliseconds(20));
+    }
   }
 
   ~Cluster() {
