@@ -16,16 +16,20 @@ constexpr Budget kBudgetTable[] = {
     {"counts-local.ask.allocations", 0.1},
     {"counts-local.grain-ask.allocations", 0.1},
     {"counts-local.ping-pong.allocations", 0.1},
-    {"counts-remote.ask.allocations", 55},
+    {"counts-remote.ask.allocations", 9},
     {"counts-remote.ask.round-trips", 1.1},
-    {"counts-remote.ask-actor.allocations", 55},
+    {"counts-remote.ask-actor.allocations", 9},
     {"counts-remote.ask-actor.round-trips", 1.1},
-    {"counts-remote.ask-256.allocations", 45},
-    {"counts-cluster.spawn-one.allocations", 280},
-    {"counts-cluster.spawn-one.round-trips", 6},
-    {"counts-cluster.activate-one.allocations", 380},
-    {"counts-cluster.activate-one.round-trips", 6.6},
-    {"counts-cluster.lookup.allocations", 70},
+    {"counts-remote.ask-256.allocations", 8},
+    // A claim needs a round trip less in a run in which the node owns the key of its own session.
+    // These limits are for the other runs.
+    {"counts-cluster.spawn-one.allocations", 165},
+    {"counts-cluster.spawn-one.round-trips", 3.9},
+    {"counts-cluster.activate-one.allocations", 180},
+    {"counts-cluster.activate-one.round-trips", 3.9},
+    {"counts-cluster.lookup-first.allocations", 100},
+    {"counts-cluster.lookup-first.round-trips", 0.9},
+    {"counts-cluster.lookup.allocations", 62},
     {"counts-cluster.lookup.round-trips", 1.1},
 };
 
