@@ -62,8 +62,8 @@ void Session::enter(State state) {
     // New connections keep the order of their accepts, in whichever order their loops run.
     // Otherwise older ones that are read late would displace a newer one.
     if (state == State::unfinished && is_new_) return;
-    if (!entry.set_waiting(waiting_since_)) drop();
-  } else if (!shared_.table.hold(entry, 0) || !entry.set_busy()) {
+    if (!shared_.table.set_waiting(entry, waiting_since_)) drop();
+  } else if (!shared_.table.set_busy(entry)) {
     drop();
   }
 }

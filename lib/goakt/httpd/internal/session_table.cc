@@ -18,6 +18,25 @@ bool SessionTable::add(const std::shared_ptr<Session>& session, TimePoint since)
   return true;
 }
 
+bool SessionTable::set_waiting(Entry& entry, TimePoint since) {
+  TimePoint former = entry.since_.load();
+  do {
+    if (former == Entry::kEvicted) return false;
+  } while (!entry.since_.compare_exchange_weak(former, since));
+  if (former != Entry::kSetAside) return true;
+  MutexLock lock(mutex_);
+  set_key(entry, since);
+  return true;
+}
+
+bool SessionTable::set_busy(Entry& entry) {
+  TimePoint former = entry.since_.load();
+  if (former >= Entry::kBusy) return true;
+  // Only an eviction changes the time of a session that waits.
+  return former != Entry::kEvicted && hold(entry, 0) &&
+         entry.since_.compare_exchange_strong(former, Entry::kBusy);
+}
+
 bool SessionTable::hold(Entry& entry, std::size_t bytes) {
   if (bytes == entry.held_) return true;
   MutexLock lock(mutex_);
@@ -47,24 +66,31 @@ std::vector<std::shared_ptr<Session>> SessionTable::select(bool is_busy) const {
   std::vector<std::shared_ptr<Session>> selected;
   MutexLock lock(mutex_);
   for (const auto& [key, session] : sessions_)
-    if ((session->entry.since_.load() == Entry::kBusy) == is_busy) selected.push_back(session);
+    if ((session->entry.since_.load() >= Entry::kBusy) == is_busy) selected.push_back(session);
   return selected;
 }
 
 bool SessionTable::evict_longest_waiting() {
-  const TimePoint now = SystemClock::instance().now();
-  while (!sessions_.empty() && sessions_.begin()->first < now) {
+  while (!sessions_.empty() && sessions_.begin()->first != Entry::kSetAside) {
     Session& session = *sessions_.begin()->second;
+    Entry& entry = session.entry;
     TimePoint since = sessions_.begin()->first;
-    if (session.entry.since_.compare_exchange_strong(since, Entry::kEvicted)) {
+    if (entry.since_.compare_exchange_strong(since, Entry::kEvicted)) {
       evict(session);
       return true;
     }
-    auto outdated = sessions_.extract(sessions_.begin());
-    outdated.key() = std::min(since, now);
-    session.entry.position_ = sessions_.insert(std::move(outdated));
+    if (since != Entry::kBusy)
+      set_key(entry, since);
+    else if (entry.since_.compare_exchange_strong(since, Entry::kSetAside))
+      set_key(entry, Entry::kSetAside);
   }
   return false;
+}
+
+void SessionTable::set_key(Entry& entry, TimePoint key) {
+  auto node = sessions_.extract(*entry.position_);
+  node.key() = key;
+  entry.position_ = sessions_.insert(std::move(node));
 }
 
 // The connection keeps the session alive until it has been dropped.

@@ -19,29 +19,20 @@ class Session;
 // their clients, to make room for others. Thread-safe; a request that arrives at once takes no
 // lock.
 class SessionTable {
-  // By a time that is no later than the start of the session's current wait. Only a search for the
-  // longest wait brings the keys up to date.
+  // By a time that is no later than the start of the session's current wait. Requests leave the
+  // keys outdated, and a search for the longest wait corrects those that it meets.
   using Sessions = std::multimap<TimePoint, std::shared_ptr<Session>>;
 
  public:
   // What the table knows about a session.
   class Entry {
-   public:
-    // Both return false if the session has been evicted. Call them on its loop.
-    [[nodiscard]] bool set_waiting(TimePoint since) { return set(since); }
-
-    [[nodiscard]] bool set_busy() { return set(kBusy); }
-
-   private:
     friend class SessionTable;
 
-    static constexpr TimePoint kBusy = TimePoint::max();
     static constexpr TimePoint kEvicted = TimePoint::min();
-
-    bool set(TimePoint since) {
-      TimePoint former = since_.load();
-      return former != kEvicted && since_.compare_exchange_strong(former, since);
-    }
+    // It is busy, and a search has made this its key, so that later searches skip it. The session
+    // has to correct the key when it waits again.
+    static constexpr TimePoint kSetAside = TimePoint::max();
+    static constexpr TimePoint kBusy = kSetAside - Duration(1);
 
     // The session and the table both change it by compare-and-swap, so a session either begins to
     // handle a request or is evicted, but never both.
@@ -55,6 +46,9 @@ class SessionTable {
 
   // Adds a session that has waited since that time. Returns false if there is no room for it.
   [[nodiscard]] bool add(const std::shared_ptr<Session>& session, TimePoint since);
+  // Both return false if the session has been evicted. Call them on its loop.
+  [[nodiscard]] bool set_waiting(Entry& entry, TimePoint since);
+  [[nodiscard]] bool set_busy(Entry& entry);
   // The session's unfinished request has this size now. Returns false if the session has been
   // evicted, which this call can cause for any session that holds bytes.
   [[nodiscard]] bool hold(Entry& entry, std::size_t bytes);
@@ -71,6 +65,7 @@ class SessionTable {
   std::vector<std::shared_ptr<Session>> select(bool is_busy) const;
   // Returns false if all sessions are busy.
   bool evict_longest_waiting() GOAKT_REQUIRES(mutex_);
+  void set_key(Entry& entry, TimePoint key) GOAKT_REQUIRES(mutex_);
   void evict(Session& session) GOAKT_REQUIRES(mutex_);
   void erase(Entry& entry) GOAKT_REQUIRES(mutex_);
 
