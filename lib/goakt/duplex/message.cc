@@ -31,7 +31,8 @@ class MessageCursor : public Cursor {
 };
 
 bool has_valid_type(const Message& message) {
-  if (message.serializer >= Serializer::returnable) return message.type.empty();
+  if (message.serializer == Serializer::custom || message.serializer == Serializer::returnable)
+    return message.type.empty();
   return message.serializer <= Serializer::cbor && !message.type.empty();
 }
 

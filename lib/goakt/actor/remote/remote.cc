@@ -141,7 +141,8 @@ Status RemoteAccess::tell(RefView to, Message message, const Pid& from) const {
 namespace {
 
 // An error is the reply.
-void send_remote_ask(internal::System& system, RefView to, Message message, std::uint64_t origin) {
+void deliver_opened_ask(internal::System& system, RefView to, Message message,
+                        std::uint64_t origin) {
   const Pid* const actor = to.handle();
   if (actor != nullptr && message.is<PoisonPill>())
     return static_cast<void>(actor->tell(std::move(message)));  // no reply
@@ -192,7 +193,7 @@ void RemoteAccess::ask(RefView to, Message message, const Pid& from, TimePoint l
   }
   slot.word.store(word, std::memory_order_release);
   if (refusal) return static_cast<void>(internal::complete_with_error(origin, Error(*refusal)));
-  if (system.clock.now() < limit) return send_remote_ask(system, to, std::move(message), origin);
+  if (system.clock.now() < limit) return deliver_opened_ask(system, to, std::move(message), origin);
   // The timer may have fired while the slot was closed.
   system.expired_asks.fetch_add(1, std::memory_order_relaxed);
   time_out();

@@ -90,8 +90,8 @@ void Link::reject(LinkWork& work, const Error& why) {
   auto* const asked = std::get_if<OutgoingAsk>(&work.what);
   if (asked == nullptr)
     return std::get<LinkWork::Request>(work.what).on_response(unexpected(why.clone()));
-  // The ask has not been sent, and its grain may have left the peer long ago. The other two errors
-  // would be the same for any peer.
+  // The ask has not been sent, and its grain may have left the peer long ago. Even after a timeout
+  // it is given back, which drops the cached address. These two errors are the same for any peer.
   if (asked->is_returnable() && !why.is(ErrorCode::remoting_disabled) &&
       !why.is(ErrorCode::system_shutting_down))
     return asked->give_back(runtime_);
