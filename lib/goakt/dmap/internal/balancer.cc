@@ -11,7 +11,8 @@ namespace goakt::dmap::internal {
 
 namespace {
 
-// Before a new owner is asked again whether it has collected a partition.
+// Before a new owner is asked again whether it has collected a partition. The delay then doubles,
+// up to Config::balance_interval.
 constexpr Duration kOwnerPollInterval = std::chrono::milliseconds(100);
 
 std::vector<std::string> maps_with_entries(const Partition::Maps& maps) {
@@ -41,8 +42,10 @@ Task<> Balancer::run() {
     const std::uint64_t signature = core_.signature;
     if (co_await balance() && core_.signature == signature) on_balanced_(signature);
   }
-  next_ = core_.clock.now() + core_.config.balance_interval;
-  if (waits_for_owner_) next_ = std::min(next_, core_.clock.now() + kOwnerPollInterval);
+  const Duration interval = core_.config.balance_interval;
+  poll_delay_ = waits_for_owner_ ? std::min(std::max(2 * poll_delay_, kOwnerPollInterval), interval)
+                                 : Duration::zero();
+  next_ = core_.clock.now() + (waits_for_owner_ ? poll_delay_ : interval);
   is_running_ = false;
 }
 

@@ -71,6 +71,8 @@ class Balancer {
   bool is_requested_ = false;
   // In the current run, a new owner was still collecting a partition of this member.
   bool waits_for_owner_ = false;
+  // The delay after the last run if that has waited, too; otherwise zero.
+  Duration poll_delay_{};
   TimePoint next_{};
 };
 

@@ -75,6 +75,16 @@ CopyKind copy_kind(bool is_backup) {
   return is_backup ? CopyKind::backup : CopyKind::primary;
 }
 
+// Returns true for the word `yes`, and false for the word `no`.
+Result<bool> parse_either(std::string_view word, std::string_view yes, std::string_view no) {
+  if (word != yes && word != no) return reply_error("ERR syntax error");
+  return word == yes;
+}
+
+Result<CopyKind> parse_copy_kind(std::string_view word) {
+  return parse_either(word, "BACKUP", "PRIMARY").map(copy_kind);
+}
+
 void append_names(std::string& reply, const std::vector<MemberRecord>& members) {
   append_array(reply, members.size());
   for (const MemberRecord& member : members) append_bulk(reply, member.name);
@@ -383,17 +393,20 @@ Status MemberCommands::maps(const Arguments& arguments, std::string& reply) {
 Status MemberCommands::compare(const Arguments& arguments, std::string& reply) {
   const std::string_view map = arguments[1];
   GOAKT_TRY(const std::size_t index, parse_partition(arguments[2]));
-  const CopyKind kind = copy_kind(arguments[3] == "BACKUP");
+  GOAKT_TRY(const CopyKind kind, parse_copy_kind(arguments[3]));
+  GOAKT_TRY(const bool will_write, parse_either(arguments[4], "WRITE", "READ"));
   GOAKT_TRY(const auto size, parse_number<std::size_t>(arguments[5], "ParseUint"));
   Partition& partition = core_.partitions[index];
-  if (arguments[4] == "WRITE") {
+  if (will_write) {
     // The same entries are on their way here, because this member is reading them.
     if (kind == CopyKind::primary && !(core_.owns(index) && partition.is_complete))
       return reply_error(std::string(kIncomplete));
     if (!core_.is_holder(index, kind)) return not_holder(index, kind);
     // A former owner that stays as a backup has the entries, also before it has given them away.
+    // It copies them once, so that the owner need not send them back.
     const Fragment& primary = entries_of(partition.primary, map);
-    if (!primary.empty() && core_.is_backup(core_.route(index), core_.self))
+    if (primary.size() > entries_of(partition.backup, map).size() &&
+        core_.is_backup(core_.route(index), core_.self))
       core_.fragment(partition.backup, map).absorb(primary);
   }
   const Fragment& own = entries_of(partition.copy(kind), map);
@@ -406,7 +419,8 @@ Status MemberCommands::compare(const Arguments& arguments, std::string& reply) {
 
 Status MemberCommands::fetch(const Arguments& arguments, std::string& reply) {
   GOAKT_TRY(const std::size_t index, parse_partition(arguments[2]));
-  const auto& maps = core_.partitions[index].copy(copy_kind(arguments[3] == "BACKUP"));
+  GOAKT_TRY(const CopyKind kind, parse_copy_kind(arguments[3]));
+  const auto& maps = core_.partitions[index].copy(kind);
   const auto selection = Selection::decode(arguments[4]);
   if (!selection) return reply_error("ERR syntax error");
   GOAKT_TRY(const auto cursor, parse_number<std::uint64_t>(arguments[5], "ParseUint"));
