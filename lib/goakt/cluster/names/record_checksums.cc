@@ -34,18 +34,18 @@ coro::Task<std::vector<std::size_t>> RecordChecksums::compare(NodeSession sessio
   // More requests at once would delay the claims and lookups behind them.
   constexpr std::size_t kPartitionsAtOnce = 512;
   const OwnerLabel owner = label_of(session);
-  std::vector<std::size_t> unchanged;
+  std::vector<std::size_t> persistent;
   for (std::size_t first = 0; first < partitions_.size(); first += kPartitionsAtOnce) {
     std::vector<coro::Pending<bool>> comparisons;
     for (std::size_t i = first; i < std::min(first + kPartitionsAtOnce, partitions_.size()); ++i)
       comparisons.push_back(coro::Strand::current().spawn(compare_partition(i, owner)));
     for (std::size_t i = 0; i < comparisons.size(); ++i) {
       auto& comparison = comparisons[i];
-      const bool is_unchanged = co_await comparison;
-      if (is_unchanged) unchanged.push_back(first + i);
+      const bool differs_as_before = co_await comparison;
+      if (differs_as_before) persistent.push_back(first + i);
     }
   }
-  co_return std::move(unchanged);
+  co_return std::move(persistent);
 }
 
 coro::Task<bool> RecordChecksums::compare_partition(std::size_t index, OwnerLabel owner) {

@@ -62,11 +62,15 @@ coro::Task<> OrphanedGrains::run() {
 coro::Task<Result<std::size_t>> OrphanedGrains::sweep() {
   Sweep found{labels_of(sessions_)};
   const std::size_t partitions = std::max<std::size_t>(store_.partitioning().count, 1);
-  // A partition that fails does not hold up the grains in the others.
+  // A few partitions that fail do not hold up the grains in the others. Each may take a timeout.
+  constexpr int kMaxFailures = 8;
   Status status;
-  for (std::size_t partition = 0; partition < partitions; ++partition) {
+  int failures = 0;
+  for (std::size_t partition = 0; partition < partitions && failures < kMaxFailures; ++partition) {
     Status read = co_await read_partition(partition, found);
-    if (status) status = std::move(read);
+    if (read) continue;
+    status = std::move(read);
+    ++failures;
   }
   // Last, because this takes long if the node had many grains.
   GOAKT_CO_CHECK(co_await remove(std::move(found.removals)));
