@@ -44,8 +44,13 @@ coro::Task<Status> Claims::claim(ActorRecord record) {
   return acquire(std::move(record), Mode::spawn, {});
 }
 
-coro::Task<Status> Claims::claim_if_free(ActorRecord record, StoreEntry& obstacle) {
-  return acquire(std::move(record), Mode::spawn, {}, &obstacle);
+coro::Task<Result<std::optional<StoreEntry>>> Claims::claim_if_free(ActorRecord record) {
+  StoreEntry obstacle;
+  auto claim = acquire(std::move(record), Mode::spawn, MovingName(), &obstacle);
+  Status claimed = co_await claim;
+  if (obstacle.version != 0) co_return std::optional(std::move(obstacle));
+  GOAKT_CO_CHECK(std::move(claimed));
+  co_return std::nullopt;
 }
 
 coro::Task<Status> Claims::take_over(ActorRecord record, MovingName name) {

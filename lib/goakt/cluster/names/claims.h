@@ -78,9 +78,9 @@ class GOAKT_API Claims {
   // suspended, or the store has lost its data), or an error of the store; the name is then released
   // as soon as possible.
   coro::Task<Status> claim(ActorRecord record);
-  // The same with a single write. If the name has a record, whoever owns it, the error is
-  // actor_already_exists, and `obstacle` is that record. `obstacle` must exist until the end.
-  coro::Task<Status> claim_if_free(ActorRecord record, StoreEntry& obstacle);
+  // The same with a single write. If the name has a record, whoever owns it, returns that record
+  // and claims nothing.
+  coro::Task<Result<std::optional<StoreEntry>>> claim_if_free(ActorRecord record);
   // Returns the result of the first attempt. A failed one is repeated until it succeeds.
   coro::Task<Status> release(std::string name, Reason reason);
   // Refuses further claims and releases all names. The records of relocatable actors remain.
@@ -183,7 +183,8 @@ class GOAKT_API Claims {
     std::string successor = {};
   };
 
-  // `former` is ignored for a spawn. With `obstacle`, no record is displaced.
+  // `former` is ignored for a spawn. With `obstacle`, a record in the way is stored there instead
+  // of being displaced.
   coro::Task<Status> acquire(ActorRecord record, Mode mode, MovingName former,
                              StoreEntry* obstacle = nullptr);
   coro::Task<Status> write_claim(const std::string& name, Name& claim, Mode mode, Expected expected,
@@ -199,7 +200,8 @@ class GOAKT_API Claims {
   void hold(const std::string& name, Name& claim);
   coro::Task<> give_up(std::string name, Name& claim);
   void erase(const std::string& name);
-  // The same without Options::on_change, for a claim that has changed nothing.
+  // The same without Options::on_change, which would keep the record that has refused a claim from
+  // being cached.
   void erase_silently(const std::string& name);
   void report_singleton(StoreEntry record);
   void forget_singleton(const std::string& name);

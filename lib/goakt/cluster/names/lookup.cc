@@ -40,16 +40,15 @@ coro::Task<Result<std::optional<Address>>> Lookup::claim_or_resolve(ActorRecord 
     other = co_await resolve(name);
   } else {
     Request& request = requests_[name];
-    StoreEntry obstacle;
-    Status claimed = co_await claims_.claim_if_free(std::move(record), obstacle);
-    if (obstacle.version != 0) other = co_await find_behind(name, obstacle, request);
+    auto obstacle = co_await claims_.claim_if_free(std::move(record));
+    if (obstacle && *obstacle) other = co_await find_behind(name, **obstacle, request);
     // The calls that have arrived meanwhile need a read of their own.
     if (request.next.empty())
       requests_.erase(name);
     else
       strand_.start(serve(name, request));
-    if (claimed) co_return std::nullopt;
-    if (obstacle.version == 0) other = unexpected(std::move(claimed).error());
+    if (!obstacle) co_return unexpected(std::move(obstacle).error());
+    if (!*obstacle) co_return std::nullopt;
   }
   GOAKT_CO_TRY(Address address, std::move(other));
   co_return std::optional(std::move(address));

@@ -100,7 +100,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
         go_route_(remoting::make_go_grain_route(cluster.client)) {
     for (const KnownMember& member : known_members(*cluster.membership, cluster.states.get()))
       if (member.is_self) self_ = member.host;
-    self_.status.weight = 1;
+    self_.status.weight = 1;  // is_allowed() checks the current weight itself.
     Rng seeds(Rng::local()());
     for (Shard& shard : shards_)
       shard = {std::make_shared<coro::Strand>(runtime_.clock(), grain_executor(runtime_)),
@@ -109,7 +109,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
 
   const ClusterParts cluster;
 
-  // These five are thread-safe.
+  // The functions before the first coroutine are thread-safe.
   coro::Strand& strand_of(const GrainId& id) { return *shard_of(id).strand; }
 
   void close() {
@@ -136,10 +136,8 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     const TimePoint deadline = strand.now() + kGrainWait;
     std::optional<TimePoint> first_contest;
     std::string go_record;
+    bool claims_first = destination.empty() && may_claim_first(id, cause);
     for (Duration delay = kMinLookupInterval;; delay = std::min(2 * delay, kMaxLookupInterval)) {
-      // A failure is followed by an attempt that reads first, which may work while writes do not.
-      const bool claims_first =
-          delay == kMinLookupInterval && destination.empty() && may_claim_first(id, cause);
       Result<Owner> owner =
           co_await find_or_activate(id, cause, destination, go_record, claims_first);
       if (owner || !is_transient(owner.error())) co_return std::move(owner);
@@ -148,6 +146,8 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
       if (!claims_first &&
           strand.now() >= (is_contested ? *first_contest + kContestedGrainWait : deadline))
         co_return unexpected(explain(std::move(owner).error()));
+      // The next attempt reads first, which may work while writes do not.
+      claims_first = false;
       co_await strand.sleep(delay);
     }
   }
