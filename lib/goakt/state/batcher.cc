@@ -161,7 +161,8 @@ void Batcher::send_apart(CallPtr call, TimePoint not_before) {
   apart_.push_back({.calls = {std::move(call)}, .is_apart = true, .not_before = not_before});
 }
 
-// One batch for all of them waits once, however many rows are locked.
+// One batch for all of them takes at most one lock timeout, however many rows are locked. A
+// statement that was cancelled counts too, because it has usually waited for a lock.
 void Batcher::retry_locked(CallPtr call, TimePoint not_before) {
   for (Batch& batch : apart_) {
     if (!batch.locked || batch.calls.empty() || batch.calls.size() == kMaxCalls ||

@@ -116,8 +116,8 @@ enum class Refusal : std::uint8_t {
   // database keeps a record of this; see Backlog::lost_actors.
   lost,
   // Another transaction holds a lock that this request needs, so nothing of it was applied. A
-  // Verify
-  // is never refused for this, nor is a request that is alone in its batch: that one waits.
+  // Verify is never refused for this, nor is a request that is alone in its batch: that one waits
+  // for the lock.
   locked,
 };
 
