@@ -47,6 +47,8 @@ class Cluster {
       if (seconds_since(start) > 60) give_up(Error(ErrorCode::internal, "partitions keep moving"));
       std::this_thread::sleep_for(std::chrono::milliseconds(20));
     }
+    // The members then still compare their copies. GoAkt's benchmark waits equally long.
+    std::this_thread::sleep_until(start + std::chrono::milliseconds(2'500));
   }
 
   ~Cluster() {
