@@ -1,5 +1,6 @@
 #include "goakt/net/reactor.h"
 
+#include "goakt/actor/internal/system.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/base/async/sending_scope.h"
 #include "goakt/goakt.h"
@@ -138,6 +139,24 @@ TEST_CASE("the watchdog serves sockets, timers and tasks while all workers are b
   Timer timer(served.loop);
   on_loop(served.loop, [&] { timer.start(1ms, [&] { timer_thread.set_value(thread_name()); }); });
   CHECK(timer_thread.get_future().get() == "goakt-watchdog");
+}
+
+TEST_CASE("a long turn of one loop does not stop the others while no handler runs") {
+  std::latch has_begun(1);
+  Served served({.workers = 2});
+  REQUIRE(served.system->start());
+  const auto& pool = goakt::internal::System::of(*served.system).dispatcher.normal();
+  REQUIRE(succeeds_once([&] { return !pool.is_watched(); }));
+  // The worker that polls runs the callback of a timer itself.
+  Timer timer(served.loop);
+  on_loop(served.loop, [&] {
+    timer.start(10ms, [&has_begun, gate = served.unblocked] {
+      has_begun.count_down();
+      gate.wait();
+    });
+  });
+  has_begun.wait();
+  CHECK(served.echoes());
 }
 
 TEST_CASE("a callback that waits for an actor leaves that actor to another worker") {

@@ -10,8 +10,7 @@ namespace goakt::internal {
 
 namespace {
 
-// The period of the checks for a pool with a poller, which bounds how long handlers can delay its
-// connections. The turn of a loop does not wake the watchdog, and is bounded by its own budget.
+// The period of the checks for a pool with a poller, which bounds the delay of its connections.
 constexpr std::chrono::milliseconds kPollingPeriod{1};
 // The period for other pools, and for the measurement of a handler, which asks the kernel.
 constexpr std::chrono::milliseconds kStallPeriod{50};
@@ -77,7 +76,6 @@ void Watchdog::run() {
     if (!may_sleep) continue;
     changed_.wait(lock,
                   [this]() GOAKT_REQUIRES(mutex_) { return stopping_ || pool_.is_watched(); });
-    last_active = Clock::now();
   }
 }
 

@@ -37,6 +37,9 @@ constexpr auto kSearch = std::chrono::microseconds(40);
 constexpr auto kMonitorPeriod = std::chrono::microseconds(250);
 constexpr int kQuietPeriods = 8;
 
+// While polls follow each other at shorter intervals, a sleeping watchdog would be woken at once.
+constexpr auto kQuietPoller = std::chrono::milliseconds(1);
+
 std::atomic<std::uint64_t> next_pool_id{1};
 
 }  // namespace
@@ -309,9 +312,13 @@ void WorkerPool::become_busy(Worker& worker) {
     on_watch_();
 }
 
+// It also fails unless a worker waits in the poller, because the turn of a job may take long.
 bool WorkerPool::try_unwatch() {
+  const TimePoint last_poll = last_poll_.load(std::memory_order_relaxed);
+  if (std::chrono::steady_clock::now() - last_poll < kQuietPoller) return false;
   is_watched_ = false;
   heavy_fence();
+  if (!is_poller_taken_.load(std::memory_order_relaxed)) is_watched_ = true;
   for (const auto& worker : workers_)
     if (worker->busy.load(std::memory_order_relaxed)) is_watched_ = true;
   return !is_watched_;
