@@ -2,11 +2,14 @@
 
 #include "goakt/duplex/channel.h"
 #include "goakt/remoting/internal/call_table.h"
+#include "goakt/remoting/internal/duplex_connection.h"
+#include "goakt/remoting/internal/outgoing_ask.h"
 #include "goakt/wire/batch.h"
 #include "tests/unit/remoting/sockets.h"
 
 #include <algorithm>
 #include <atomic>
+#include <chrono>
 #include <future>
 #include <map>
 #include <memory>
@@ -67,6 +70,33 @@ struct Returning final : RemoteRoute {
   void command(const Address&, RemoteCommand, Duration, std::function<void(Status)>) override {}
 
   std::shared_ptr<RemoteRoute> route;
+};
+
+// Passes asks to a connection that the test's thread runs.
+struct DirectRoute final : RemoteRoute {
+  DirectRoute(const RemoteAccess& access, ClientConnection& to) : runtime(access), connection(to) {}
+
+  Status deliver(const Address&, Envelope* envelope) override {
+    const Message dropped(envelope);
+    return fail(ErrorCode::invalid_message);
+  }
+
+  Status deliver_or_return(const Address& to, Message& message, OnMissing on_missing) override {
+    GOAKT_TRY(OutgoingAsk ask,
+              OutgoingAsk::of(runtime, options, to, message, std::move(on_missing)));
+    connection.ask(std::move(ask), TimePoint::max());
+    return {};
+  }
+
+  void watch(const Address&, const Pid&, std::function<void(Status)>) override {}
+
+  void unwatch(const Address&, const Pid&) override {}
+
+  void command(const Address&, RemoteCommand, Duration, std::function<void(Status)>) override {}
+
+  const RemoteAccess runtime;
+  ClientConnection& connection;
+  const ClientOptions options{.serializers = std::make_shared<wire::Serializers>()};
 };
 
 // The two directions of a connection that the test's thread runs.
@@ -225,6 +255,39 @@ TEST_CASE("an ask that may be returned also comes back from a node that stops or
   far.server->close();
   CHECK(comes_back(far.endpoint().port()));
   CHECK(comes_back(1));
+}
+
+TEST_CASE("an ask that may be returned is not sent to a node that has fallen silent") {
+  const auto clock = std::make_shared<FakeClock>();
+  const SocketNode node({}, {}, {.clock = clock, .seed = 1});
+  const RemoteAccess& runtime = node.client->runtime();
+  Pipe pipe;
+  std::shared_ptr<ClientConnection> connection;
+  DuplexConnection::start(runtime, std::make_unique<PipeTransport>(pipe),
+                          {Traffic::asks, false, kNever, std::make_shared<wire::Serializers>()},
+                          [&](Result<std::shared_ptr<ClientConnection>> opened) {
+                            if (opened) connection = *opened;
+                          });
+  wire::Buffer hello;
+  duplex::append_hello(hello, duplex::FrameType::hello_ack, {.lane = 2, .is_goaktd = true});
+  pipe.handler->on_data(hello.view());
+  REQUIRE(bool(connection));
+  const auto grain = runtime.make_pid(
+      *Address::parse(SocketNode::path_at(1, GrainId("cart", "7").path())),
+      std::make_shared<Returning>(std::make_shared<DirectRoute>(runtime, *connection)));
+  REQUIRE(grain);
+  const auto comes_back = [&] {
+    return begin_ask(*grain, {}, "x").wait_for(Duration::zero()) == std::future_status::ready;
+  };
+  CHECK(!comes_back());
+  CHECK(!comes_back());
+  clock->advance(std::chrono::seconds(2));
+  CHECK(comes_back());
+  wire::Buffer pong;
+  duplex::append_frame(pong, {.type = duplex::FrameType::pong, .lane = 2}, {});
+  pipe.handler->on_data(pong.view());
+  CHECK(!comes_back());
+  connection->close();
 }
 
 TEST_CASE("the open asks of a duplex connection fail when the server closes") {

@@ -16,6 +16,9 @@ constexpr std::size_t kTellChunkSize = 4 * 1024 * 1024;
 constexpr std::string_view kEmptyMetadata("\0\0\0\0\0\0\0\0\0\0", 10);
 // Each check of the deadlines reads all requests, so it is not repeated more often than this.
 constexpr std::chrono::milliseconds kMinCheckInterval{10};
+// A peer that has not responded for so long may have failed. An ask that has been sent to it cannot
+// be sent anywhere else, so those whose grains may have left it are given back instead.
+constexpr std::chrono::seconds kDoubtfulSilence{1};
 
 }  // namespace
 
@@ -100,7 +103,10 @@ void DuplexConnection::enqueue(net::Bytes frame, TimePoint deadline, ResponseHan
 }
 
 void DuplexConnection::ask(OutgoingAsk ask, TimePoint deadline) {
-  if (ask.is_returnable() && !is_goaktd()) return ask.give_back(runtime_);
+  const auto is_silent = [this] {
+    return is_answer_due_ && runtime_.clock().now() >= silent_since_ + kDoubtfulSilence;
+  };
+  if (ask.is_returnable() && (!is_goaktd() || is_silent())) return ask.give_back(runtime_);
   const duplex::Message message = ask.message();
   net::Bytes owner = ask.release_payload();
   open({deadline, std::move(ask)}, message, std::move(owner));

@@ -28,6 +28,8 @@ void Link::call(net::Bytes frame, TimePoint deadline, ClientConnection::Response
 }
 
 void Link::ask(OutgoingAsk ask, TimePoint deadline) {
+  // The dial to a peer that has failed may take the whole time of the ask.
+  if (ask.is_returnable() && is_lost_) return ask.give_back(runtime_);
   begin({deadline, std::move(ask)});
 }
 
@@ -73,6 +75,7 @@ void Link::dial(TimePoint /*deadline*/, Dialed done) {
 }
 
 void Link::send(ClientConnection* connection, LinkWork& work) {
+  if (is_lost_) is_lost_ = false;
   if (connection == nullptr) return call_legacy(std::move(work));
   if (auto* task = std::get_if<LinkWork::Task>(&work.what)) return (*task)(connection);
   auto* const request = std::get_if<LinkWork::Request>(&work.what);
@@ -100,6 +103,7 @@ void Link::reject(LinkWork& work, const Error& why) {
 
 void Link::on_lost(const ClientConnection& connection) {
   ++lost_connections_;
+  is_lost_ = true;
   if (traffic_ == Traffic::tells && !connection.is_duplex()) connector_->on_legacy_failure();
 }
 

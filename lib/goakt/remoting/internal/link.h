@@ -95,6 +95,7 @@ class Link final : public net::Link<ClientConnection, LinkWork, net::Threads::an
   std::atomic<std::uint64_t> requests_{0};
   std::atomic<std::uint64_t> failed_requests_{0};
   std::atomic<std::uint64_t> lost_connections_{0};
+  std::atomic<bool> is_lost_{false};  // nothing has been sent since a connection was lost
 };
 
 }  // namespace goakt::remoting
