@@ -221,7 +221,7 @@ TEST_CASE("the checksums of a fragment and of its groups depend only on its curr
   CHECK(fragment.in_groups("a", {1}) == std::vector{entry_of("a2", "xx", 2)});
   CHECK(fragment.in_groups("a", {1, 2}).empty());
 
-  Entry changed = entry_of("b", "x");
+  Entry changed{.key = "b", .timestamp = 1, .value = "x"};
   SUBCASE("another value") {
     changed.value = "y";
   }
