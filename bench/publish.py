@@ -38,7 +38,7 @@ PANELS = {
     "ask": ("Local ask", "mean latency"),
     "spawn-1m.rss": ("Memory", "per idle actor"),
     "remote-tell": ("Remote tell", "messages/s"),
-    "remote-ask": ("Remote ask", "mean latency"),
+    "remote-ask-actor": ("Remote ask", "mean latency"),
     "cluster-lookup.first": ("First lookup in a cluster", "names/s"),
 }
 # The chart has its own background, so it stays legible if the page and the browser use different colour schemes.
