@@ -307,12 +307,16 @@ Cell* WorkerPool::find_work_or_sleep(Worker& worker) {
 
 void WorkerPool::become_busy(Worker& worker) {
   worker.busy.store(true, std::memory_order_relaxed);
+  ensure_watched();
+}
+
+// Either try_unwatch() sees what the caller has just stored, or the caller wakes the watchdog.
+void WorkerPool::ensure_watched() {
   light_fence();
   if (GOAKT_UNLIKELY(!is_watched_.load(std::memory_order_relaxed)) && !is_watched_.exchange(true))
     on_watch_();
 }
 
-// It also fails unless a worker waits in the poller, because the turn of a job may take long.
 bool WorkerPool::try_unwatch() {
   const TimePoint last_poll = last_poll_.load(std::memory_order_relaxed);
   if (std::chrono::steady_clock::now() - last_poll < kQuietPoller) return false;

@@ -166,10 +166,12 @@ class WorkerPool final : private polling::Scheduler {
   // Sets the function that is called when is_watched() becomes true. Call before start().
   void on_watch(std::function<void()> function) { on_watch_ = std::move(function); }
 
-  // True, except from a successful try_unwatch() until a worker runs an actor.
+  // True, except from a successful try_unwatch() until a worker runs an actor or gives up the
+  // poller.
   bool is_watched() const { return is_watched_.load(); }
 
-  // Fails if a worker is busy.
+  // Fails if a worker is busy. With a poller, it also fails unless a worker has been waiting in it
+  // for a while, because the turn of a job may take long.
   bool try_unwatch();
 
   // Returns true if no thread has polled since that time.
@@ -252,6 +254,7 @@ class WorkerPool final : private polling::Scheduler {
   Cell* take_queued(Worker& worker);
   Cell* find_work_or_sleep(Worker& worker);
   void become_busy(Worker& worker);
+  void ensure_watched();
   Work wait_for_work(Worker& worker);
   Work search(Worker& worker);
   void end_search(Worker& worker, const Work& found);

@@ -124,8 +124,7 @@ void WorkerPool::give_up_poller() {
   last_poll_.store(std::chrono::steady_clock::now(), std::memory_order_relaxed);
   is_poller_taken_.store(false, std::memory_order_release);
   // The watchdog sees to it that another thread polls if this one does not return in time.
-  light_fence();
-  if (!is_watched_.load(std::memory_order_relaxed) && !is_watched_.exchange(true)) on_watch_();
+  ensure_watched();
 }
 
 void WorkerPool::poll_if_free() {
