@@ -78,8 +78,8 @@ class GOAKT_API Claims {
   // suspended, or the store has lost its data), or an error of the store; the name is then released
   // as soon as possible.
   coro::Task<Status> claim(ActorRecord record);
-  // The same with a single write. If the name has a record, whoever owns it, returns that record
-  // and claims nothing.
+  // Like claim(), but never replaces a record, even one of an ended session. If the name has a
+  // record, returns it and claims nothing.
   coro::Task<Result<std::optional<StoreEntry>>> claim_if_free(ActorRecord record);
   // Returns the result of the first attempt. A failed one is repeated until it succeeds.
   coro::Task<Status> release(std::string name, Reason reason);

@@ -62,7 +62,8 @@ coro::Task<> OrphanedGrains::run() {
 coro::Task<Result<std::size_t>> OrphanedGrains::sweep() {
   Sweep found{labels_of(sessions_)};
   const std::size_t partitions = std::max<std::size_t>(store_.partitioning().count, 1);
-  // A few partitions that fail do not hold up the grains in the others. Each may take a timeout.
+  // The sweep skips partitions that it cannot read. Their number is limited, because each failure
+  // may take a whole timeout.
   constexpr int kMaxFailures = 8;
   Status status;
   int failures = 0;

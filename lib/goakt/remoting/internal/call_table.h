@@ -81,7 +81,7 @@ class CallTable {
     return entries_[correlation & (entries_.size() - 1)];
   }
 
-  // Returns true if no two calls would share one of so many entries.
+  // Returns true if each open call would have its own entry in a table of that size.
   bool fits(std::size_t count) const {
     std::vector<bool> is_taken(count);
     for (const Entry& entry : entries_) {

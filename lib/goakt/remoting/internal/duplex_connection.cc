@@ -16,8 +16,8 @@ constexpr std::size_t kTellChunkSize = 4 * 1024 * 1024;
 constexpr std::string_view kEmptyMetadata("\0\0\0\0\0\0\0\0\0\0", 10);
 // Each check of the deadlines reads all requests, so it is not repeated more often than this.
 constexpr std::chrono::milliseconds kMinCheckInterval{10};
-// A peer that has not responded for so long may have failed. An ask that has been sent to it cannot
-// be sent anywhere else, so those whose grains may have left it are given back instead.
+// A peer that has not responded within this time may have failed. An ask cannot be redirected after
+// it has been sent, so such a peer gets no ask for a grain whose cached address is unconfirmed.
 constexpr std::chrono::seconds kDoubtfulSilence{1};
 
 }  // namespace
