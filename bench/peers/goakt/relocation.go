@@ -44,6 +44,8 @@ func departingMember(f *workload.Far, seed, actors int) {
 
 func relocate(end syscall.Signal) func(*workload.Run) {
 	return func(run *workload.Run) {
+		// With three copies, GoAkt 4.2.13 does not finish. The second process inherits the variable.
+		workload.Must(os.Setenv("GOAKT_BENCH_COPIES", "1"))
 		seed := workload.FreePort()
 		startMember(seed, seed)
 		startMember(workload.FreePort(), seed)
