@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/httpd/responder.h"
+#include "goakt/message/caller.h"
 #include "goakt/rest/auth/role.h"
 
 #include <cstdint>
@@ -42,6 +43,7 @@ struct Request {
   std::string peer;         // "uid=1000" or an IP address
   std::string certificate;  // subject of the verified client certificate, "CN=alice,O=ops"
   std::string caller;       // "socket", "loopback", "token:ci", "cert:alice"
+  Caller identity;          // as actors see it; set by the API for applications
   std::string request_id;
   Role role = Role::none;
   std::vector<std::string> kinds;  // of grains, to which the caller is limited; empty: no limit

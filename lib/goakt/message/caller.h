@@ -1,0 +1,74 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt {
+
+class Json;
+
+// Who has sent a message through an HTTP port: an end user with a JSON Web Token, a service with a
+// token or certificate of the node, or nobody who is known. The node that has checked the
+// credential asserts it to the others. Immutable, and cheap to copy. The views that it returns are
+// valid as long as a copy exists. docs/applications/callers.md is the guide.
+class GOAKT_API Caller {
+ public:
+  // One value of a claim. A claim that is a list has one for each item.
+  struct Claim {
+    std::string name;   // as in the token; that of a nested claim is a path, "realm.roles"
+    std::string value;  // a string, or the JSON text of a number or a boolean
+  };
+
+  // Nobody: a request without credentials, a client, or an actor.
+  Caller() = default;
+
+  // The holder of a token or a certificate, by the name that the audit log shows: "token:shop".
+  static Caller service(std::string_view name);
+  // An end user, for tests: Caller::user("alice", {{"rooms", "lobby"}, {"rooms", "attic"}}).
+  static Caller user(std::string_view subject, const std::vector<Claim>& claims = {},
+                     std::string_view issuer = {});
+  // The end user of a verified token. Error: invalid_argument unless `sub` and `iss` are strings of
+  // at most 255 bytes without control characters, or if the claims exceed 32 KiB.
+  static Result<Caller> of_claims(const Json& payload);
+
+  // Returns false for nobody.
+  explicit operator bool() const noexcept { return encoded_ != nullptr; }
+
+  // Returns true for an end user.
+  bool is_user() const;
+
+  // Returns true for the holder of a token or a certificate.
+  bool is_service() const { return *this && !is_user(); }
+
+  // Returns the claim `sub` of an end user, the name of a service, or an empty text.
+  std::string_view subject() const;
+  // Returns the claim `iss` of an end user, or an empty text.
+  std::string_view issuer() const;
+  // Returns a text that only this caller has, also with its next credential. Empty for nobody.
+  std::string_view id() const;
+
+  // Returns the first value of a claim, or an empty text.
+  std::string_view claim(std::string_view name) const;
+  // Returns all values of a claim.
+  std::vector<std::string_view> claims(std::string_view name) const;
+  // Returns true if the claim has exactly that value, or is a list that contains it.
+  bool has_claim(std::string_view name, std::string_view value) const;
+
+  // Returns the form in which the caller travels between nodes. Empty for nobody.
+  std::string_view encode() const { return encoded_ ? *encoded_ : std::string_view(); }
+
+  // The inverse of encode(). Error: invalid_argument.
+  static Result<Caller> decode(std::string_view encoded);
+
+ private:
+  explicit Caller(std::string encoded);
+
+  std::shared_ptr<const std::string> encoded_;
+};
+
+}  // namespace goakt
