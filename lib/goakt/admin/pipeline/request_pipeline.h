@@ -3,12 +3,12 @@
 #include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/forwarding/forwarder.h"
 #include "goakt/admin/pipeline/idempotency.h"
-#include "goakt/admin/pipeline/rate_limit.h"
 #include "goakt/admin/pipeline/request_audit.h"
 #include "goakt/admin/rest.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 #include "goakt/rest/auth/access.h"
+#include "goakt/rest/rate_limit.h"
 
 #include <atomic>
 #include <functional>
@@ -89,7 +89,7 @@ class RequestPipeline {
   const Router& startup_routes_;
   std::atomic<bool> is_open_{false};
   std::unique_ptr<Access> access_;
-  RateLimit rate_limit_;
+  rest::RateLimit rate_limit_;
   IdempotencyStore idempotency_;
   RequestAudit audit_;
 };

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-namespace goakt::admin {
+namespace goakt::rest {
 
 // Limits the requests per second of each caller, with bursts of twice as many (a token bucket).
 // Writes have an additional, lower limit. Thread-safe.
@@ -45,4 +45,4 @@ class RateLimit {
   std::map<std::string, Caller, std::less<>> callers_ GOAKT_GUARDED_BY(mutex_);
 };
 
-}  // namespace goakt::admin
+}  // namespace goakt::rest

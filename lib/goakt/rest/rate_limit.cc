@@ -1,10 +1,10 @@
-#include "goakt/admin/pipeline/rate_limit.h"
+#include "goakt/rest/rate_limit.h"
 
 #include "goakt/base/limits.h"
 
 #include <algorithm>
 
-namespace goakt::admin {
+namespace goakt::rest {
 
 Duration RateLimit::Bucket::wait_for_one(double rate, TimePoint now) {
   const double passed = std::chrono::duration<double>(now - at).count();
@@ -38,4 +38,4 @@ Duration RateLimit::take(std::string_view caller, bool is_write) {
   return {};
 }
 
-}  // namespace goakt::admin
+}  // namespace goakt::rest
