@@ -3,7 +3,9 @@
 #include "goakt/admin/rest.h"
 #include "goakt/base/host_port.h"
 #include "goakt/rest/auth/access.h"
+#include "goakt/rest/auth/cors.h"
 #include "goakt/rest/auth/tokens.h"
+#include "goakt/rest/jwt/issuer.h"
 #include "goakt/rest/listen_address.h"
 #include "goakt/rest/tls.h"
 
@@ -34,7 +36,9 @@ class Checks {
     const bool is_secure =
         has_tls && (has_tokens || !settings_.text("admin.tls.client-ca").empty());
     check_listen("admin.listen", is_secure, ", or the unix socket through ssh");
-    check_listen("api.listen", is_secure, "");
+    const bool has_issuer = check_issuer();
+    check_listen("api.listen", is_secure || (has_tls && has_issuer), "");
+    check_origins();
     return std::move(findings_);
   }
 
@@ -57,6 +61,21 @@ class Checks {
              "and " + std::to_string(problems.size() - kMaxTokenProblems) + " more lines");
     }
     return !tokens.empty() || !problems.empty() || phase_ == CheckPhase::reload;
+  }
+
+  // Returns true if end users can have tokens.
+  bool check_issuer() {
+    if (settings_.text("api.jwt.jwks").empty()) return false;
+    if (const Status valid = rest::Issuer::check(settings_); !valid)
+      report("api.jwt.jwks", valid.error().message());
+    return true;
+  }
+
+  void check_origins() {
+    for (const std::string& origin : settings_.list("api.allowed-origins"))
+      if (!is_origin_pattern(origin))
+        report("api.allowed-origins",
+               "\"" + origin + "\" is neither * nor an origin such as https://shop.example");
   }
 
   bool check_tls() {

@@ -34,10 +34,6 @@ rest::HttpServer::Options server_options(const config::Settings& settings) {
   return options;
 }
 
-bool trusts_loopback(const config::Settings& settings) {
-  return settings.text("api.loopback-role") == "caller";
-}
-
 rest::Response healthy_response() {
   rest::Response response;
   response.content_type = rest::kTextType;
@@ -49,8 +45,6 @@ rest::Response healthy_response() {
 
 Service::Service(const config::Settings& settings, node::Node& node)
     : node_(node),
-      names_(settings.list("admin.names")),
-      trusts_loopback_(trusts_loopback(settings)),
       calls_(node.local(), node.types(),
              static_cast<std::size_t>(settings.number("api.max-calls"))),
       feed_(node.local(), node.types(), followers_) {
@@ -66,7 +60,8 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
                                                  node::Node& node) {
   if (settings.text("api.listen").empty()) return nullptr;
   std::unique_ptr<Service> service(new Service(settings, node));
-  GOAKT_TRY(service->access_, rest::Access::open(settings));
+  GOAKT_TRY(service->authenticator_,
+            Authenticator::open(settings, node.health(), node.options().log.named("api")));
   if (!settings.text("admin.tls.cert").empty()) {
     GOAKT_TRY(service->tls_, rest::open_tls(settings));
   }
@@ -77,13 +72,7 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
   options.reactor = node.reactor();
   options.tls = service->tls_;
   Service* const self = service.get();
-  options.admit = [self](const httpd::Request& head,
-                         rest::Request& request) -> std::optional<rest::Response> {
-    const auto refusal = self->find_refusal(head, request);
-    if (!refusal) return std::nullopt;
-    self->counters_->requests.count(request.route_path(), http_status(refusal->code()), {});
-    return refusal->to_response(request);
-  };
+  options.admit = std::bind_front(&Service::admit, self);
   GOAKT_TRY(service->server_, rest::HttpServer::start(*std::move(socket), std::move(options),
                                                       std::bind_front(&Service::handle, self)));
   node.reloader().set_hook(
@@ -102,13 +91,11 @@ Result<config::PreparedReload> Service::prepare_reload(const config::Settings& f
   if (tls_ && !fresh.text("admin.tls.cert").empty()) {
     GOAKT_TRY(certificates, rest::open_tls(fresh));
   }
-  GOAKT_TRY(auto apply_access, access_->prepare_reload(fresh));
-  return config::PreparedReload{
-      {}, [this, certificates, apply_access, trusts = trusts_loopback(fresh)] {
-        if (certificates) tls_->replace(*certificates);
-        apply_access();
-        trusts_loopback_ = trusts;
-      }};
+  GOAKT_TRY(auto apply_access, authenticator_->prepare_reload(fresh));
+  return config::PreparedReload{{}, [this, certificates, apply_access] {
+                                  if (certificates) tls_->replace(*certificates);
+                                  apply_access();
+                                }};
 }
 
 template <class Start>
@@ -146,13 +133,22 @@ void Service::add_routes() {
                     });
 }
 
+std::optional<rest::Response> Service::admit(const httpd::Request& head,
+                                             rest::Request& request) const {
+  std::optional<rest::Response> response = authenticator_->apply_cors(head, request);
+  if (!response)
+    if (const auto refusal = find_refusal(head, request)) response = refusal->to_response(request);
+  if (response) counters_->requests.count(request.route_path(), response->status, {});
+  return response;
+}
+
 std::optional<ProblemDetails> Service::find_refusal(const httpd::Request& head,
                                                     rest::Request& request) const {
   // This port has one role. Whether the caller has it is checked below, if the route needs it.
   request.role = Role::caller;
   auto refusal = router_.match(request);
   if (request.route == nullptr || request.route->role != Role::none) {
-    auto grant = authorize(head, request);
+    auto grant = authenticator_->admit(head, request);
     if (!grant) return std::move(grant).error();
     const bool is_allowed =
         refusal || !request.params.contains("name") || grant->allows(request.param("kind"));
@@ -164,26 +160,6 @@ std::optional<ProblemDetails> Service::find_refusal(const httpd::Request& head,
   if (refusal && refusal->code() == Problem::not_found)
     return std::move(*refusal).with_hint("GET /v1/openapi.json lists the resources of this port");
   return refusal ? refusal : rest::check_body(head);
-}
-
-// Credentials decide if there are any, so that a limited token is limited on loopback, too.
-rest::OrProblem<rest::Grant> Service::authorize(const httpd::Request& head,
-                                                const rest::Request& request) const {
-  const std::string_view authorization = request.header("authorization");
-  auto grant = access_->grant_of(authorization, request.certificate);
-  if (!grant && request.listener == rest::ListenerKind::loopback && trusts_loopback_)
-    grant = rest::Grant{Role::caller};
-  if (!grant || grant->role == Role::none)
-    return problem(ProblemDetails(Problem::unauthenticated, "credentials are missing or invalid")
-                       .with_hint("send Authorization: Bearer TOKEN, with a token of the role "
-                                  "caller; see goaktd token new"));
-  if (grant->role == Role::viewer)
-    return problem(Problem::forbidden, "this needs the role caller, the caller has viewer");
-  // A web page can use the address and the certificate of a browser, but it has no token.
-  if (authorization.empty())
-    if (auto refusal = rest::check_site(head, tls_ != nullptr, names_))
-      return problem(*std::move(refusal));
-  return *std::move(grant);
 }
 
 rest::OrProblem<void> Service::check_is_open() const {
@@ -230,6 +206,7 @@ void Service::write_metrics(observe::Exposition& out) const {
             static_cast<double>(server_->connections()));
   out.gauge("goakt_api_followers", "Applications that follow the feed of events.",
             static_cast<double>(followers_.used()));
+  authenticator_->write_metrics(out);
   counters_->requests.write(out, "goakt_api", "the API for applications");
 }
 

@@ -1,10 +1,10 @@
 #pragma once
 
+#include "goakt/api/authenticator.h"
 #include "goakt/api/calls.h"
 #include "goakt/api/exchange.h"
 #include "goakt/base/async/quota.h"
 #include "goakt/base/result.h"
-#include "goakt/rest/auth/access.h"
 #include "goakt/rest/gateway/feed.h"
 #include "goakt/rest/router.h"
 #include "goakt/rest/server.h"
@@ -16,7 +16,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace goakt::config {
 struct PreparedReload;
@@ -69,20 +68,17 @@ class Service {
   void add_async(std::string_view method, std::string_view path, Start start);
 
   // These run on the loops of the connections, or on the worker of the server.
+  std::optional<rest::Response> admit(const httpd::Request& head, rest::Request& request) const;
   std::optional<rest::ProblemDetails> find_refusal(const httpd::Request& head,
                                                    rest::Request& request) const;
-  rest::OrProblem<rest::Grant> authorize(const httpd::Request& head,
-                                         const rest::Request& request) const;
   rest::OrProblem<void> check_is_open() const;
   rest::Response handle(const rest::Request& request);
   void read_feed(Exchange&& exchange);
   rest::HandlerResult check_readiness() const;
 
   node::Node& node_;
-  const std::vector<std::string> names_;
-  std::atomic<bool> trusts_loopback_;
   std::atomic<Phase> phase_ = Phase::starting;
-  std::unique_ptr<rest::Access> access_;
+  std::unique_ptr<Authenticator> authenticator_;
   std::shared_ptr<net::TlsContext> tls_;
   const std::shared_ptr<Counters> counters_ = std::make_shared<Counters>();
   Calls calls_;

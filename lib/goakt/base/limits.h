@@ -88,7 +88,7 @@
   X(admin_requests, refused) \
   X(admin_streams, refused) \
   X(admin_waits, refused) \
-  X(admin_callers, evicted) \
+  X(limited_callers, evicted) \
   X(idempotent_responses, evicted) \
   X(rate_samples, evicted) \
   X(operations, refused) \

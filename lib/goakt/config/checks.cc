@@ -204,6 +204,9 @@ std::vector<Diagnostic> find_errors(const Settings& settings, bool check_files,
   checks.requires_value("admin.tls.cert", "admin.tls.key");
   checks.requires_value("admin.tls.key", "admin.tls.cert");
   checks.requires_value("admin.tls.client-ca", "admin.tls.cert");
+  checks.requires_value("api.jwt.jwks", "api.jwt.issuer");
+  checks.requires_value("api.jwt.jwks", "api.jwt.audience");
+  checks.requires_value("api.jwt.issuer", "api.jwt.jwks");
   checks.requires_value("tls.cert", "tls.key");
   checks.requires_value("tls.cert", "tls.ca");
   checks.requires_value("tls.key", "tls.cert");

@@ -1,5 +1,7 @@
 #pragma once
 
+#include "goakt/base/clock.h"
+
 #include <cstddef>
 #include <string>
 #include <string_view>
@@ -17,6 +19,7 @@ struct Request {
   bool keep_alive = true;
   std::string peer;         // "uid=1000" on a unix socket, otherwise the IP address
   std::string certificate;  // subject of the verified client certificate, "CN=alice,O=ops"
+  WallTime certificate_expiry = WallTime::max();
 
   // The parts of the target before and after "?", not decoded.
   std::string_view path() const;

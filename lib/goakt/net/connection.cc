@@ -113,6 +113,10 @@ std::string Connection::peer_subject() const {
   return core_->peer_subject;
 }
 
+WallTime Connection::peer_expiry() const {
+  return core_->peer_expiry;
+}
+
 bool Connection::is_guest() const noexcept {
   return core_->is_guest;
 }

@@ -149,6 +149,8 @@ class GOAKT_API Connection {
   std::optional<std::uint32_t> peer_user() const;
   // Returns the subject of the peer's certificate, like "CN=alice,O=ops", or "" without one.
   std::string peer_subject() const;
+  // Returns when that certificate expires, or WallTime::max().
+  WallTime peer_expiry() const;
   // Returns true if this side has TlsOptions::guest_authorities, and the peer has no certificate of
   // the other authorities.
   bool is_guest() const noexcept;

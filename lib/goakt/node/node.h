@@ -103,6 +103,8 @@ class GOAKT_API Node {
 
   const manage::Health& health() const { return health_; }
 
+  manage::Health& health() { return health_; }
+
   const manage::Spawner& spawner() const { return spawner_; }
 
   manage::Attributes& attributes() { return attributes_; }

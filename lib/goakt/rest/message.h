@@ -2,6 +2,7 @@
 
 #include "goakt/httpd/responder.h"
 #include "goakt/message/caller.h"
+#include "goakt/rest/auth/credential.h"
 #include "goakt/rest/auth/role.h"
 
 #include <cstdint>
@@ -44,6 +45,9 @@ struct Request {
   std::string certificate;  // subject of the verified client certificate, "CN=alice,O=ops"
   std::string caller;       // "socket", "loopback", "token:ci", "cert:alice"
   Caller identity;          // as actors see it; set by the API for applications
+  WallTime certificate_expiry = WallTime::max();
+  Validity validity;           // of the credentials; no stream may last longer
+  std::string allowed_origin;  // of the web page that may read the response, if any
   std::string request_id;
   Role role = Role::none;
   std::vector<std::string> kinds;  // of grains, to which the caller is limited; empty: no limit

@@ -3,6 +3,7 @@
 #include "goakt/base/limits.h"
 
 #include <algorithm>
+#include <chrono>
 
 namespace goakt::rest {
 
@@ -14,22 +15,28 @@ Duration RateLimit::Bucket::wait_for_one(double rate, TimePoint now) {
   return std::chrono::duration_cast<Duration>(std::chrono::duration<double>((1 - left) / rate));
 }
 
+RateLimit::Entry& RateLimit::entry_of(std::string_view caller, TimePoint now) {
+  if (const auto found = by_caller_.find(caller); found != by_caller_.end()) {
+    entries_.splice(entries_.end(), entries_, found->second);
+    return entries_.back();
+  }
+  // After two seconds, the buckets of a caller are as full as new ones.
+  if (!entries_.empty() && (now - entries_.front().all.at >= std::chrono::seconds(2) ||
+                            at_limit(Limit::limited_callers, entries_.size() >= kCallers))) {
+    by_caller_.erase(entries_.front().caller);
+    entries_.pop_front();
+  }
+  const auto added = entries_.insert(
+      entries_.end(), Entry{std::string(caller), {2 * rate_, now}, {2 * writes_, now}});
+  by_caller_.emplace(added->caller, added);
+  return *added;
+}
+
 Duration RateLimit::take(std::string_view caller, bool is_write) {
   if (rate_ <= 0) return {};
-  const TimePoint now = clock_.now();
   MutexLock lock(mutex_);
-  auto it = callers_.find(caller);
-  if (it == callers_.end()) {
-    if (at_limit(Limit::admin_callers, callers_.size() >= kCallers)) {
-      callers_.erase(std::min_element(
-          callers_.begin(), callers_.end(),
-          [](const auto& a, const auto& b) { return a.second.all.at < b.second.all.at; }));
-    }
-    it = callers_.emplace(std::string(caller), Caller()).first;
-    it->second.all = {2 * rate_, now};
-    it->second.writes = {2 * writes_, now};
-  }
-  Caller& buckets = it->second;
+  const TimePoint now = clock_.now();
+  Entry& buckets = entry_of(caller, now);
   Duration wait = buckets.all.wait_for_one(rate_, now);
   if (is_write) wait = std::max(wait, buckets.writes.wait_for_one(writes_, now));
   if (wait.count() > 0) return wait;

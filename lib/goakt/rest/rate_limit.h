@@ -3,6 +3,8 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 
+#include <cstddef>
+#include <list>
 #include <map>
 #include <string>
 #include <string_view>
@@ -29,20 +31,26 @@ class RateLimit {
     Duration wait_for_one(double rate, TimePoint now);
   };
 
-  struct Caller {
+  struct Entry {
+    std::string caller;
     Bucket all;
     Bucket writes;
   };
 
+  using Entries = std::list<Entry>;
+
   // Beyond this number the caller with the oldest request is forgotten. Memory must stay bounded,
   // because a client can use many addresses.
-  static constexpr std::size_t kCallers = 4096;
+  static constexpr std::size_t kCallers = 65'536;
+
+  Entry& entry_of(std::string_view caller, TimePoint now) GOAKT_REQUIRES(mutex_);
 
   const double rate_;
   const double writes_;
   const Clock& clock_;
   Mutex mutex_;
-  std::map<std::string, Caller, std::less<>> callers_ GOAKT_GUARDED_BY(mutex_);
+  Entries entries_ GOAKT_GUARDED_BY(mutex_);  // in the order of their last requests
+  std::map<std::string_view, Entries::iterator> by_caller_ GOAKT_GUARDED_BY(mutex_);
 };
 
 }  // namespace goakt::rest

@@ -2,6 +2,7 @@
 
 #include "goakt/base/host_port.h"
 #include "goakt/base/uuid.h"
+#include "goakt/rest/auth/cors.h"
 #include "goakt/rest/problem_details.h"
 #include "goakt/rest/router.h"
 
@@ -51,6 +52,7 @@ httpd::Response to_httpd(Response& response, const Request& request) {
   httpd::Response out{.status = response.status};
   for (const auto& [name, value] : response.headers) out.add_header(name, value);
   out.add_header("X-Request-Id", request.request_id);
+  if (!request.allowed_origin.empty()) add_cors_headers(request.allowed_origin, out);
   if (!response.is_stream()) out.body = std::move(response.body);
   if (!response.content_type.empty()) out.add_header("Content-Type", response.content_type);
   return out;
@@ -144,7 +146,7 @@ void HttpServer::serve(Request& request, httpd::Responder& responder) const {
   Response response = answer(request);
   if (!response.stream) return send_response(std::move(response), request, responder);
   httpd::Stream stream = responder.stream(to_httpd(response, request));
-  if (request.method != "HEAD") send_body(*response.stream, stream);
+  if (request.method != "HEAD") send_body(*response.stream, request.validity, stream);
   // Released first, because the client's next request may need its place among the streams.
   response.stream.reset();
   stream.end();
@@ -156,7 +158,12 @@ Request HttpServer::request_of(const httpd::Request& received) const {
   request.path = received.path();
   read_query(received.query(), request.query);
   request.peer = received.peer;
-  request.certificate = received.certificate;
+  if (!received.certificate.empty()) {
+    request.certificate_expiry = received.certificate_expiry;
+    // A connection can outlast the certificate with which it was opened.
+    if (SystemClock::instance().wall() < request.certificate_expiry)
+      request.certificate = received.certificate;
+  }
   request.listener = kind_;
   request.role = options_.role;
   request.request_id = received.header("x-request-id").substr(0, 128);
@@ -173,9 +180,12 @@ Response HttpServer::answer(Request& request) const {
   }
 }
 
-void HttpServer::send_body(BodyStream& body, httpd::Stream& stream) const {
+void HttpServer::send_body(BodyStream& body, const Validity& validity,
+                           httpd::Stream& stream) const {
   while (!is_stopping_ && !stream.is_canceled()) {
     BodyStream::Chunk chunk = body.next();
+    // A stream that another node produces does not end by itself when the credentials do.
+    if (!chunk.end && !validity.holds()) return;
     if (!chunk.text.empty()) write_and_wait(stream, std::move(chunk.text));
     if (chunk.end) return;
   }

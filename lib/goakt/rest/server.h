@@ -58,7 +58,7 @@ class HttpServer {
   void serve(Request& request, httpd::Responder& responder) const;
   Request request_of(const httpd::Request& received) const;
   Response answer(Request& request) const;
-  void send_body(BodyStream& body, httpd::Stream& stream) const;
+  void send_body(BodyStream& body, const Validity& validity, httpd::Stream& stream) const;
 
   const ListenerKind kind_;
   const Options options_;

@@ -108,6 +108,12 @@ void inspect_readiness(Inspection& in) {
   }
 }
 
+void inspect_token_keys(Inspection& in) {
+  if (const std::string error = in.health.jwks_error(); !error.empty())
+    in.add(FindingKind::jwks, in.node.id(),
+           in.node.id() + " cannot fetch the keys for the tokens of end users: " + error);
+}
+
 void inspect_members(Inspection& in) {
   if (in.cluster.leader().empty()) in.add(FindingKind::leader, {}, "there is no leader");
   const auto isolated = in.cluster.isolated_nodes();
@@ -368,9 +374,9 @@ Findings run_checks(const manage::LocalNode& node, const manage::Health& health,
                     node::Remoting& remoting) {
   Inspection inspection(node, health, remoting);
   for (const auto check :
-       {inspect_readiness, inspect_members, inspect_ports, inspect_resolver, inspect_store,
-        inspect_durable_state, inspect_stored_types, inspect_capacity, inspect_quarantine,
-        inspect_congestion, inspect_discovery, inspect_datacenters})
+       {inspect_readiness, inspect_token_keys, inspect_members, inspect_ports, inspect_resolver,
+        inspect_store, inspect_durable_state, inspect_stored_types, inspect_capacity,
+        inspect_quarantine, inspect_congestion, inspect_discovery, inspect_datacenters})
     check(inspection);
   if (const manage::Registry* const registry = node.registry())
     for (const auto check : {inspect_relocation, inspect_placement_rules, inspect_singletons})

@@ -37,6 +37,7 @@ namespace goakt::admin {
   X(state_unreadable, "state-unreadable",                                                          \
     "run a version of the application that reads or upgrades that type, or repair the state")      \
   X(application, "application", "fix the cause that the readiness check reports")                  \
+  X(jwks, "jwks", "check the server at api.jwt.jwks; tokens of known keys are still accepted")     \
   X(stalled, "stalled", "release what the slow handlers wait for, or restart that member")         \
   X(slow_handler, "slow-handler",                                                                  \
     "give the calls of that handler timeouts, and move blocking ones to ctx.offload")              \

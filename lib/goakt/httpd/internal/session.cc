@@ -120,6 +120,7 @@ void Session::advance() {
 void Session::admit(Request& head) {
   head.peer = peer_;
   head.certificate = connection_.peer_subject();
+  head.certificate_expiry = connection_.peer_expiry();
   Response refusal{.status = 500};
   try {
     Server::Admission admission = shared_.admit(head);

@@ -161,6 +161,7 @@ void ConnectionCore::handshake() {
   phase_deadline_.reset();
   if (!is_plain_) report_heard();
   peer_subject = stream_->peer_subject();
+  peer_expiry = stream_->peer_expiry();
   is_guest = stream_->is_guest();
   loop->defer([opened = std::move(on_opened_)]() mutable {
     if (opened) opened({});

@@ -79,6 +79,7 @@ class ConnectionCore final : public LoopResource,
   TimePoint established_at = SystemClock::instance().now();
   std::uint64_t bytes_read = 0;
   std::string peer_subject;
+  WallTime peer_expiry = WallTime::max();
   bool is_guest = false;
 
  private:

@@ -10,7 +10,9 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <chrono>
 #include <cstdint>
+#include <cstdlib>
 #include <cstring>
 #include <sys/socket.h>
 
@@ -120,6 +122,18 @@ class TlsStream final : public SocketStream {
     char* text = nullptr;
     const long size = BIO_get_mem_data(out.get(), &text);
     return {text, static_cast<std::size_t>(std::max(size, 0L))};
+  }
+
+  WallTime peer_expiry() const override {
+    constexpr int kNeverInDays = 100 * 365;  // WallTime ends in the year 2262.
+    const X509* const certificate = SSL_get0_peer_certificate(ssl_.get());
+    int days = 0;
+    int seconds = 0;
+    if (certificate == nullptr ||
+        ASN1_TIME_diff(&days, &seconds, nullptr, X509_get0_notAfter(certificate)) != 1 ||
+        std::abs(days) > kNeverInDays)
+      return WallTime::max();
+    return SystemClock::instance().wall() + std::chrono::days(days) + std::chrono::seconds(seconds);
   }
 
   bool is_guest() const override { return state_->is_guest(ssl_.get()); }

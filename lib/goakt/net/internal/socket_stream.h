@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 #include "goakt/net/endpoint.h"
 
@@ -43,6 +44,9 @@ class SocketStream {
   virtual void end_writing() = 0;
   // Returns the subject of the peer's certificate as in RFC 2253, or "" without a certificate.
   virtual std::string peer_subject() const = 0;
+
+  // See Connection::peer_expiry.
+  virtual WallTime peer_expiry() const { return WallTime::max(); }
 
   // See Connection::is_guest.
   virtual bool is_guest() const { return false; }

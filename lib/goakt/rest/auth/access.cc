@@ -64,16 +64,24 @@ std::vector<std::string> Access::rule_problems(const config::Settings& settings)
   return problems;
 }
 
-Result<Access::Rules> Access::read(const config::Settings& settings) {
+Result<Access::Rules> Access::read(const config::Settings& settings, const Warrants& previous) {
   Rules rules;
   parse_role(settings.text("admin.loopback-role"), rules.loopback);
   std::vector<std::string> problems;
   rules.certificates = parse_rules(settings, problems);
   if (!problems.empty())
     return fail(ErrorCode::invalid_argument, "admin.tls.roles: " + problems.front());
+  const auto warrant_of = [&](const std::string& key) {
+    return rules.warrants.issue(key + "=" + settings.text(key), previous);
+  };
+  rules.of_loopback = warrant_of("admin.loopback-role");
+  rules.of_certificates = warrant_of("admin.tls.roles");
   const std::string& file = settings.text("admin.token-file");
   if (file.empty()) return rules;
-  GOAKT_TRY(rules.tokens, read_tokens(file));
+  GOAKT_TRY(const std::vector<Token> tokens, read_tokens(file));
+  for (const Token& token : tokens)
+    rules.tokens.push_back({token, rules.warrants.issue(token_line(token), previous),
+                            Caller::service("token:" + token.name)});
   return rules;
 }
 
@@ -85,7 +93,8 @@ Result<std::unique_ptr<Access>> Access::open(const config::Settings& settings) {
 }
 
 Result<std::function<void()>> Access::prepare_reload(const config::Settings& settings) {
-  GOAKT_TRY(Rules fresh, read(settings));
+  const auto current = rules();
+  GOAKT_TRY(Rules fresh, read(settings, current ? current->warrants : Warrants()));
   return [this, fresh = std::make_shared<const Rules>(std::move(fresh))] {
     MutexLock lock(mutex_);
     rules_ = fresh;
@@ -107,46 +116,50 @@ void Access::identify(Request& request) const {
     case ListenerKind::loopback:
       request.caller = "loopback";
       request.role = rules->loopback;
+      request.validity = {rules->of_loopback};
       break;
     case ListenerKind::network:
       request.caller = request.peer;
       request.role = Role::none;
       break;
   }
-  const auto raise = [&](Role role, std::string name) {
+  const auto raise = [&](Role role, std::string name, Validity validity) {
+    if (role >= request.role) request.validity = std::move(validity);
     request.role = std::max(request.role, role);
     request.caller = std::move(name);
   };
   const CertificateRule* const rule = rules->find_rule(request.certificate);
   if (rule != nullptr && rule->grant.role != Role::caller)
-    raise(rule->grant.role, "cert:" + common_name(request.certificate));
+    raise(rule->grant.role, "cert:" + common_name(request.certificate),
+          {rules->of_certificates, request.certificate_expiry});
   const std::string_view given = request.header("authorization");
   if (given.empty()) return;
-  const Token* const token = rules->find_token(given);
-  if (token != nullptr) raise(token->grant.role, "token:" + token->name);
+  const KnownToken* const token = rules->find_token(given);
+  if (token != nullptr) raise(token->grant.role, "token:" + token->name, {token->warrant});
   if (token == nullptr || token->grant.role == Role::caller) request.role = Role::none;
 }
 
-std::optional<Grant> Access::grant_of(std::string_view authorization,
-                                      std::string_view certificate) const {
-  if (authorization.empty() && certificate.empty()) return std::nullopt;
+std::optional<Credential> Access::credential_of(const Request& request) const {
+  const std::string_view authorization = request.header("authorization");
+  if (authorization.empty() && request.certificate.empty()) return std::nullopt;
   const auto rules = this->rules();
   if (!authorization.empty()) {
-    const Token* const token = rules->find_token(authorization);
-    return token != nullptr ? token->grant : Grant();
+    const KnownToken* const token = rules->find_token(authorization);
+    if (token == nullptr) return std::nullopt;
+    return Credential{token->grant, token->identity, {token->warrant}};
   }
-  const CertificateRule* const rule = rules->find_rule(certificate);
-  return rule != nullptr ? std::optional(rule->grant) : std::nullopt;
+  const CertificateRule* const rule = rules->find_rule(request.certificate);
+  if (rule == nullptr) return std::nullopt;
+  return Credential{rule->grant,
+                    Caller::service("cert:" + common_name(request.certificate)),
+                    {rules->of_certificates, request.certificate_expiry}};
 }
 
-const Token* Access::Rules::find_token(std::string_view authorization) const {
-  constexpr std::string_view kScheme = "Bearer ";
-  const std::string digest =
-      sha256(authorization.starts_with(kScheme) ? authorization.substr(kScheme.size())
-                                                : std::string_view());
+const Access::KnownToken* Access::Rules::find_token(std::string_view authorization) const {
+  const std::string digest = sha256(bearer_token(authorization));
   // All tokens are compared, so that the duration reveals nothing about them.
-  const Token* found = nullptr;
-  for (const Token& token : tokens)
+  const KnownToken* found = nullptr;
+  for (const KnownToken& token : tokens)
     if (CRYPTO_memcmp(token.sha256.data(), digest.data(), digest.size()) == 0) found = &token;
   return found;
 }

@@ -2,6 +2,7 @@
 
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
+#include "goakt/rest/auth/credential.h"
 #include "goakt/rest/auth/tokens.h"
 #include "goakt/rest/message.h"
 
@@ -33,13 +34,13 @@ class Access {
   // returned function applies them; it cannot fail. Errors: those of open().
   [[nodiscard]] Result<std::function<void()>> prepare_reload(const config::Settings& settings);
 
-  // Sets the request's caller and role. The role is none if the request has an unknown token or
-  // that of an application.
+  // Sets the request's caller, role and validity. The role is none if the request has an unknown
+  // token or that of an application.
   void identify(Request& request) const;
 
-  // For the API for applications. Returns what the header Authorization grants, which is the role
-  // none if it is invalid; without it, what the subject of the certificate grants, if anything.
-  std::optional<Grant> grant_of(std::string_view authorization, std::string_view certificate) const;
+  // For the API for applications. Returns the credential of the header Authorization or, without
+  // that header, of the certificate. Returns nothing if it is unknown.
+  std::optional<Credential> credential_of(const Request& request) const;
 
  private:
   struct CertificateRule {
@@ -47,19 +48,28 @@ class Access {
     Grant grant;
   };
 
+  struct KnownToken : Token {
+    Warrant warrant;
+    Caller identity;
+  };
+
   struct Rules {
     Role loopback = Role::viewer;
-    std::vector<Token> tokens;
+    std::vector<KnownToken> tokens;
     std::vector<CertificateRule> certificates;
+    Warrants warrants;
+    Warrant of_loopback;
+    Warrant of_certificates;  // One for all rules, because a new rule can shadow the others.
 
     // Both return null if there is none.
-    const Token* find_token(std::string_view authorization) const;
+    const KnownToken* find_token(std::string_view authorization) const;
     const CertificateRule* find_rule(std::string_view certificate) const;
   };
 
   static std::vector<CertificateRule> parse_rules(const config::Settings& settings,
                                                   std::vector<std::string>& problems);
-  [[nodiscard]] static Result<Rules> read(const config::Settings& settings);
+  [[nodiscard]] static Result<Rules> read(const config::Settings& settings,
+                                          const Warrants& previous);
   std::shared_ptr<const Rules> rules() const;
 
   mutable Mutex mutex_;

@@ -14,6 +14,12 @@ std::string sha256(std::string_view bytes) {
   return {reinterpret_cast<const char*>(digest), sizeof digest};
 }
 
+std::string_view bearer_token(std::string_view authorization) {
+  constexpr std::string_view kScheme = "Bearer ";
+  return authorization.starts_with(kScheme) ? authorization.substr(kScheme.size())
+                                            : std::string_view();
+}
+
 std::optional<Token> parse_token(std::string_view line) {
   const auto first = line.find(':');
   const auto last = line.rfind(':');

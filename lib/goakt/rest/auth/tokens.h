@@ -28,6 +28,9 @@ std::string token_line(const Token& token);
 // Reads the valid lines of a readable file, and describes each invalid one in `problems`.
 std::vector<Token> scan_tokens(const std::string& file, std::vector<std::string>& problems);
 
+// Returns the token in the value of a header Authorization, or an empty text.
+std::string_view bearer_token(std::string_view authorization);
+
 // The SHA-256 hash: 32 bytes.
 std::string sha256(std::string_view bytes);
 

@@ -1,0 +1,155 @@
+#include "goakt/api/authenticator.h"
+
+#include "goakt/config/settings.h"
+#include "goakt/manage/health.h"
+#include "goakt/observe/exposition.h"
+#include "goakt/rest/auth/cors.h"
+#include "goakt/rest/auth/request_guard.h"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+namespace goakt::api {
+
+using rest::problem;
+using rest::ProblemDetails;
+
+namespace {
+
+rest::RateLimit rate_limit_of(const config::Settings& settings, std::string_view key) {
+  const auto rate = static_cast<double>(settings.number(key));
+  return {rate, rate, SystemClock::instance()};
+}
+
+// A browser's EventSource cannot set headers (RFC 6750, section 2.3). No later step sees the token
+// in the query, so none can log it or pass it on.
+rest::OrProblem<void> move_token_from_query(rest::Request& request) {
+  const auto found = request.query.find("access_token");
+  if (found == request.query.end()) return {};
+  const std::string token = std::move(request.query.extract(found).mapped());
+  if (request.is_safe() && request.headers.emplace("authorization", "Bearer " + token).second)
+    return {};
+  return problem(Problem::invalid_argument,
+                 "access_token is only for GET requests without the header Authorization");
+}
+
+}  // namespace
+
+Authenticator::Authenticator(const config::Settings& settings, manage::Health& health, Logger log)
+    : health_(health),
+      log_(std::move(log)),
+      names_(settings.list("admin.names")),
+      is_tls_(!settings.text("admin.tls.cert").empty()),
+      origins_(settings.list("api.allowed-origins")),
+      service_rate_(rate_limit_of(settings, "api.rate")),
+      user_rate_(rate_limit_of(settings, "api.jwt.rate")) {}
+
+Result<std::unique_ptr<Authenticator>> Authenticator::open(const config::Settings& settings,
+                                                           manage::Health& health, Logger log) {
+  std::unique_ptr<Authenticator> self(new Authenticator(settings, health, std::move(log)));
+  GOAKT_TRY(self->access_, rest::Access::open(settings));
+  if (!settings.text("api.jwt.jwks").empty()) {
+    GOAKT_TRY(
+        self->issuer_,
+        rest::Issuer::open(settings, std::bind_front(&Authenticator::note_fetch, self.get())));
+  }
+  self->set_loopback(self->trusts_loopback(settings));
+  return self;
+}
+
+// End users who come through a proxy on this machine must not gain by omitting their token.
+bool Authenticator::trusts_loopback(const config::Settings& settings) const {
+  if (issuer_ && settings.is_default("api.loopback-role")) return false;
+  return settings.text("api.loopback-role") == "caller";
+}
+
+void Authenticator::set_loopback(bool is_trusted) {
+  if (!is_trusted) return loopback_.set(nullptr);
+  if (!loopback_.get()) loopback_.set(std::make_shared<char>());
+}
+
+Result<std::function<void()>> Authenticator::prepare_reload(const config::Settings& fresh) {
+  GOAKT_TRY(auto apply_access, access_->prepare_reload(fresh));
+  std::function<void()> apply_keys;
+  if (issuer_) {
+    GOAKT_TRY(apply_keys, issuer_->prepare_reload());
+  }
+  return [this, apply_access, apply_keys, trusts = trusts_loopback(fresh),
+          origins = fresh.list("api.allowed-origins")] {
+    apply_access();
+    if (apply_keys) apply_keys();
+    set_loopback(trusts);
+    origins_.set(origins);
+  };
+}
+
+std::optional<rest::Response> Authenticator::apply_cors(const httpd::Request& head,
+                                                        rest::Request& request) const {
+  const std::string_view origin = head.header("origin");
+  if (origin.empty()) return std::nullopt;
+  if (rest::allows_origin(origins_.get(), origin)) request.allowed_origin = origin;
+  if (!rest::is_preflight(head)) return std::nullopt;
+  return rest::preflight_response(head, request);
+}
+
+rest::OrProblem<rest::Grant> Authenticator::admit(const httpd::Request& head,
+                                                  rest::Request& request) {
+  if (auto moved = move_token_from_query(request); !moved) return problem(std::move(moved).error());
+  auto credential = identify(head, request);
+  if (!credential) return problem(std::move(credential).error());
+  if (credential->grant.role == rest::Role::viewer)
+    return problem(Problem::forbidden, "this needs the role caller, the caller has viewer");
+  request.identity = std::move(credential->identity);
+  request.validity = std::move(credential->validity);
+  const bool is_user = request.identity.is_user();
+  const Duration wait = (is_user ? user_rate_ : service_rate_).take(request.identity.id(), false);
+  if (wait > Duration::zero())
+    return problem(
+        ProblemDetails(Problem::rate_limited, "too many requests from this caller")
+            .with_hint(is_user ? "api.jwt.rate sets the limit" : "api.rate sets the limit"));
+  return std::move(credential->grant);
+}
+
+rest::OrProblem<rest::Credential> Authenticator::identify(const httpd::Request& head,
+                                                          const rest::Request& request) const {
+  const std::string_view authorization = request.header("authorization");
+  auto credential = access_->credential_of(request);
+  const std::string_view token = rest::bearer_token(authorization);
+  if (!credential && issuer_ && std::ranges::count(token, '.') == 2)
+    return issuer_->authenticate(token);
+  // Credentials decide if there are any, so that a limited token is limited on loopback, too.
+  if (!credential && authorization.empty() && request.listener == rest::ListenerKind::loopback)
+    if (const auto warrant = loopback_.get())
+      credential = rest::Credential{rest::Grant{rest::Role::caller}, Caller(), {warrant}};
+  if (!credential || credential->grant.role == rest::Role::none)
+    return problem(
+        ProblemDetails(Problem::unauthenticated, "credentials are missing or invalid")
+            .with_hint(issuer_ ? "send Authorization: Bearer TOKEN"
+                               : "send Authorization: Bearer TOKEN, with a token of the role "
+                                 "caller; see goaktd token new"));
+  // A web page can use the address and the certificate of a browser, but it has no token.
+  if (authorization.empty())
+    if (auto refusal = rest::check_site(head, is_tls_, names_)) return problem(*std::move(refusal));
+  return *std::move(credential);
+}
+
+void Authenticator::note_fetch(const Status& outcome) const {
+  const std::string error = outcome ? std::string() : outcome.error().message();
+  if (error == health_.jwks_error()) return;
+  health_.set_jwks_error(error);
+  if (outcome)
+    log_.info("the keys of api.jwt.jwks have been fetched");
+  else
+    log_.warn("the keys of api.jwt.jwks cannot be fetched; known keys stay valid",
+              {{"error", error}});
+}
+
+void Authenticator::write_metrics(observe::Exposition& out) const {
+  out.gauge("goakt_api_jwks_keys", "Keys with which this node verifies the tokens of end users.",
+            issuer_ ? static_cast<double>(issuer_->keys()) : 0);
+  out.gauge("goakt_api_jwks_failing", "1 if the last attempt to fetch these keys has failed.",
+            health_.jwks_error().empty() ? 0 : 1);
+}
+
+}  // namespace goakt::api

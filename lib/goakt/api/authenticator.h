@@ -1,0 +1,73 @@
+#pragma once
+
+#include "goakt/base/log.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+#include "goakt/httpd/message.h"
+#include "goakt/rest/auth/access.h"
+#include "goakt/rest/jwt/issuer.h"
+#include "goakt/rest/message.h"
+#include "goakt/rest/problem_details.h"
+#include "goakt/rest/rate_limit.h"
+
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace goakt::manage {
+class Health;
+}
+
+namespace goakt::observe {
+class Exposition;
+}
+
+namespace goakt::api {
+
+// Decides from the head of a request who sends it, and whether that caller may use the port now.
+// What the caller may reach is decided afterwards. Thread-safe, and never waits.
+class Authenticator {
+ public:
+  // `health` must outlive it. Errors: those of rest::Access and rest::Issuer.
+  [[nodiscard]] static Result<std::unique_ptr<Authenticator>> open(const config::Settings& settings,
+                                                                   manage::Health& health,
+                                                                   Logger log);
+
+  // Reads and checks a new configuration and its files. The returned function applies them.
+  [[nodiscard]] Result<std::function<void()>> prepare_reload(const config::Settings& fresh);
+
+  // Sets the request's `allowed_origin`. Returns the response if the request is a preflight.
+  std::optional<rest::Response> apply_cors(const httpd::Request& head,
+                                           rest::Request& request) const;
+
+  // Sets the request's `identity` and `validity`, removes a token from its query, and counts
+  // it against the caller's rate.
+  rest::OrProblem<rest::Grant> admit(const httpd::Request& head, rest::Request& request);
+
+  void write_metrics(observe::Exposition& out) const;
+
+ private:
+  Authenticator(const config::Settings& settings, manage::Health& health, Logger log);
+
+  rest::OrProblem<rest::Credential> identify(const httpd::Request& head,
+                                             const rest::Request& request) const;
+  bool trusts_loopback(const config::Settings& settings) const;
+  void set_loopback(bool is_trusted);
+  void note_fetch(const Status& outcome) const;
+
+  manage::Health& health_;
+  const Logger log_;
+  const std::vector<std::string> names_;
+  const bool is_tls_;
+  Guarded<std::vector<std::string>> origins_;
+  // The warrant of the callers without credentials, or null if they are refused.
+  Guarded<std::shared_ptr<const void>> loopback_{nullptr};
+  rest::RateLimit service_rate_;
+  rest::RateLimit user_rate_;
+  std::unique_ptr<rest::Access> access_;
+  std::unique_ptr<rest::Issuer> issuer_;  // null without api.jwt.jwks
+};
+
+}  // namespace goakt::api

@@ -1,0 +1,125 @@
+#include "goakt/rest/jwt/issuer.h"
+
+#include "goakt/base/clock.h"
+#include "goakt/config/settings.h"
+
+#include <algorithm>
+#include <chrono>
+#include <fstream>
+#include <utility>
+
+namespace goakt::rest {
+
+namespace {
+
+// A new token must work although the issuer's clock is ahead. An expired one gets no such grace.
+constexpr std::chrono::seconds kIssuerClockSkew{60};
+
+bool is_key_url(std::string_view source) {
+  return source.find("://") != std::string_view::npos;
+}
+
+Result<KeySet> read_key_file(const std::string& file, const KeySet& previous) {
+  std::ifstream in(file);
+  std::string json(KeySet::kMaxBytes, '\0');
+  in.read(json.data(), static_cast<std::streamsize>(json.size()));
+  if (!in.eof())
+    return fail(ErrorCode::invalid_argument, "cannot read " + file + ", or it exceeds 1 MiB");
+  json.resize(static_cast<std::size_t>(in.gcount()));
+  return KeySet::parse(json, KeySet::Secrets::accepted, previous);
+}
+
+// Json::text() would also print a value of another type.
+std::string string_claim(const Json& claims, std::string_view name) {
+  const Json* const value = claims.find(name);
+  return value != nullptr && value->is_string() ? value->text() : std::string();
+}
+
+}  // namespace
+
+Status Issuer::check(const config::Settings& settings) {
+  const std::string& source = settings.text("api.jwt.jwks");
+  if (is_key_url(source)) {
+    GOAKT_CHECK(KeyUrl::parse(source));
+  } else {
+    GOAKT_CHECK(read_key_file(source, KeySet()));
+  }
+  return {};
+}
+
+Issuer::Issuer(const config::Settings& settings)
+    : name_(settings.text("api.jwt.issuer")),
+      audience_(settings.text("api.jwt.audience")),
+      source_(settings.text("api.jwt.jwks")) {}
+
+Result<std::unique_ptr<Issuer>> Issuer::open(const config::Settings& settings, Observer observe) {
+  std::unique_ptr<Issuer> issuer(new Issuer(settings));
+  if (!is_key_url(issuer->source_)) {
+    GOAKT_TRY(const auto apply, issuer->prepare_reload());
+    apply();
+    return issuer;
+  }
+  GOAKT_TRY(KeyUrl url, KeyUrl::parse(issuer->source_));
+  issuer->fetcher_.emplace(
+      std::move(url), http::Tls{.ca_file = settings.text("api.jwt.tls.ca")},
+      settings.duration("api.jwt.refresh"),
+      [self = issuer.get(), observe = std::move(observe)](Result<std::string> fetched) {
+        const Status replaced = self->replace_keys(std::move(fetched));
+        observe(replaced);
+        return replaced.has_value();
+      });
+  return issuer;
+}
+
+Result<std::function<void()>> Issuer::prepare_reload() {
+  if (fetcher_) return [this] { fetcher_->hurry(); };
+  GOAKT_TRY(KeySet fresh, read_key_file(source_, *keys_.get()));
+  return [this, kept = std::make_shared<const KeySet>(std::move(fresh))] { keys_.set(kept); };
+}
+
+Status Issuer::replace_keys(Result<std::string> fetched) {
+  GOAKT_TRY(const std::string json, std::move(fetched));
+  GOAKT_TRY(KeySet fresh, KeySet::parse(json, KeySet::Secrets::ignored, *keys_.get()));
+  keys_.set(std::make_shared<const KeySet>(std::move(fresh)));
+  return {};
+}
+
+OrProblem<Credential> Issuer::authenticate(std::string_view token) {
+  const auto keys = keys_.get();
+  auto verified = keys->verify(token);
+  if (!verified && verified.error().is_key_unknown && fetcher_) {
+    fetcher_->hurry();
+    if (keys->size() == 0)
+      return problem(Problem::starting, "the node has not got the keys of the issuer yet");
+  }
+  if (!verified) return problem(Problem::unauthenticated, verified.error().reason);
+  const Json claims = Json::parse(verified->payload).value_or(Json());
+  auto user = user_of(claims);
+  if (!user) return problem(Problem::unauthenticated, user.error().message());
+  return Credential{Grant{Role::caller}, *std::move(user),
+                    Validity{verified->warrant, expiry_at(claims.number("exp").value_or(0))}};
+}
+
+Result<Caller> Issuer::user_of(const Json& claims) const {
+  const auto refuse = [](const std::string& why) {
+    return fail(ErrorCode::permission_denied, "the token " + why);
+  };
+  if (string_claim(claims, "iss") != name_) return refuse("is from another issuer");
+  const auto is_audience = [this](const Json& one) {
+    return one.is_string() && one.text() == audience_;
+  };
+  if (string_claim(claims, "aud") != audience_ &&
+      std::ranges::none_of(claims.items("aud"), is_audience))
+    return refuse("is for another audience");
+  const WallTime now = SystemClock::instance().wall();
+  const auto expires = claims.number("exp");
+  if (!expires) return refuse("needs a claim exp");
+  if (now >= expiry_at(*expires)) return refuse("has expired");
+  if (const Json* const begins = claims.find("nbf");
+      begins != nullptr &&
+      (!begins->is_number() || now + kIssuerClockSkew < expiry_at(*begins->number())))
+    return refuse("is not valid yet");
+  return Caller::of_claims(claims);
+}
+
+}  // namespace goakt::rest

@@ -1,0 +1,60 @@
+#pragma once
+
+#include "goakt/base/formats/json.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+#include "goakt/rest/auth/credential.h"
+#include "goakt/rest/jwt/key_fetcher.h"
+#include "goakt/rest/jwt/key_set.h"
+#include "goakt/rest/problem_details.h"
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace goakt::config {
+class Settings;
+}
+
+namespace goakt::rest {
+
+// The issuer of the JSON Web Tokens (RFC 7519) of end users, as api.jwt.* describes it. Its keys
+// come from a file or a URL. They are only ever replaced by other keys, so a failure of their
+// source does not end them. Thread-safe.
+class Issuer {
+ public:
+  // Gets the outcome of each fetch from the URL, on another thread.
+  using Observer = std::function<void(const Status&)>;
+
+  // Checks the URL or the file of api.jwt.jwks, without fetching anything. Error: invalid_argument.
+  [[nodiscard]] static Status check(const config::Settings& settings);
+  // Reads the file, or begins to fetch the URL. Errors: those of check().
+  [[nodiscard]] static Result<std::unique_ptr<Issuer>> open(const config::Settings& settings,
+                                                            Observer observe);
+
+  // The returned function applies the keys that the file has now, or hurries the next fetch.
+  // Errors: those of check().
+  [[nodiscard]] Result<std::function<void()>> prepare_reload();
+
+  // Never blocks. Problems: unauthenticated, and starting until the first keys have arrived.
+  OrProblem<Credential> authenticate(std::string_view token);
+
+  std::size_t keys() const { return keys_.get()->size(); }
+
+ private:
+  explicit Issuer(const config::Settings& settings);
+
+  [[nodiscard]] Status replace_keys(Result<std::string> fetched);
+  [[nodiscard]] Result<Caller> user_of(const Json& claims) const;
+
+  const std::string name_;
+  const std::string audience_;
+  const std::string source_;
+  Guarded<std::shared_ptr<const KeySet>> keys_{std::make_shared<const KeySet>()};
+  std::optional<KeyFetcher> fetcher_;  // last, because its thread uses the other members
+};
+
+}  // namespace goakt::rest
