@@ -22,9 +22,20 @@ Stream::~Stream() {
 }
 
 void Stream::write(std::string piece, net::Function<void()> ready) {
+  write(net::Bytes::own(std::move(piece)), std::move(ready));
+}
+
+void Stream::write(net::Bytes piece, net::Function<void()> ready) {
   if (!session_) return;
   session_->post([piece = std::move(piece), ready = std::move(ready)](Session& session) mutable {
     session.write(std::move(piece), std::move(ready));
+  });
+}
+
+void Stream::wait(Duration delay, net::Function<void()> done) {
+  if (!session_) return;
+  session_->post([delay, done = std::move(done)](Session& session) mutable {
+    session.wait(delay, std::move(done));
   });
 }
 
@@ -58,14 +69,13 @@ void Responder::send(Response response) {
   });
 }
 
-Stream Responder::stream(Response head, net::Function<void()> canceled) {
+Stream Responder::stream(Response head) {
   Stream stream;
   stream.session_ = std::move(session_);
   if (!stream.session_) return stream;
-  stream.session_->post(
-      [head = std::move(head), canceled = std::move(canceled)](Session& session) mutable {
-        session.begin_stream(std::move(head), std::move(canceled));
-      });
+  stream.session_->post([head = std::move(head)](Session& session) mutable {
+    session.begin_stream(std::move(head));
+  });
   return stream;
 }
 

@@ -1,6 +1,8 @@
 #pragma once
 
+#include "goakt/base/clock.h"
 #include "goakt/httpd/message.h"
+#include "goakt/net/bytes.h"
 #include "goakt/net/function.h"
 #include "goakt/net/loop.h"
 
@@ -28,6 +30,11 @@ class Stream {
   // or the stream has ended. A writer that does not wait for it loses the connection if the client
   // falls behind by 16 MiB.
   void write(std::string piece, net::Function<void()> ready = {});
+  // The same for bytes that have another owner, which several streams can share.
+  void write(net::Bytes piece, net::Function<void()> ready = {});
+  // Calls `done` on the connection's loop after the delay, or as soon as is_canceled() is true. It
+  // is destroyed without a call by the next wait(), by end(), and if the server has stopped.
+  void wait(Duration delay, net::Function<void()> done);
   // Completes the body. The handle is empty afterwards.
   void end();
   // Returns true if the producer should call end(): the client has gone or has only asked for the
@@ -57,10 +64,8 @@ class Responder {
   // Sends the whole response.
   void send(Response response);
   // Sends the head, with headers that keep proxies from storing or delaying the stream, and its
-  // body as the first piece. `canceled` is called at most once, on the connection's loop, when
-  // Stream::is_canceled() becomes true; possibly before stream() has returned, if that is called on
-  // another thread.
-  Stream stream(Response head, net::Function<void()> canceled = {});
+  // body as the first piece.
+  Stream stream(Response head);
 
   // The loop of the connection. It runs tasks until the server stops, also if the client has gone.
   net::Loop loop() const;

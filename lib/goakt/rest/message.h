@@ -107,7 +107,7 @@ struct Response {
   std::string content_type{kJsonType};
   std::vector<std::pair<std::string, std::string>> headers;
   std::shared_ptr<BodyStream> stream;  // if set, replaces `body`
-  // Also replaces `body`. It gets the stream after the head, and writes to it without a thread.
+  // Also replaces `body`. It gets the stream after the head. Only LiveBody sets it.
   std::function<void(httpd::Stream)> subscribe = {};
 
   bool is_stream() const { return stream != nullptr || subscribe != nullptr; }

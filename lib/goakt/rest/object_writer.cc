@@ -4,6 +4,7 @@
 #include "goakt/base/text.h"
 #include "goakt/rest/query.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace goakt::rest {
@@ -20,9 +21,11 @@ bool wants_to_follow(const Request& request) {
   return query_flag(request, "follow") || wants_events(request);
 }
 
-OrProblem<ObjectWriter> ObjectWriter::open(const Request& request, Quota& streams) {
+OrProblem<ObjectWriter> ObjectWriter::open(const Request& request, Quota& streams,
+                                           bool always_events) {
   ObjectWriter writer;
-  writer.as_events_ = wants_events(request);
+  if (always_events || wants_events(request)) writer.format_ = Format::events;
+  writer.validity_ = request.validity;
   if (const std::string text(request.query_value("maxAge")); !text.empty()) {
     std::chrono::milliseconds age{};
     if (!parse_duration(text, age) || age.count() <= 0)
@@ -36,18 +39,23 @@ OrProblem<ObjectWriter> ObjectWriter::open(const Request& request, Quota& stream
   return writer;
 }
 
-void ObjectWriter::put(std::string_view json, std::string_view id, std::string_view type) {
-  if (as_events_) {
-    if (!id.empty()) text_.append("id: ").append(id).append("\n");
-    if (!type.empty()) text_.append("event: ").append(type).append("\n");
-    text_.append("data: ").append(json).append("\n\n");
-  } else {
-    text_.append(json).append("\n");
+void ObjectWriter::encode(std::string& text, Format format, std::string_view json,
+                          std::string_view id, std::string_view type) {
+  if (format == Format::lines) {
+    text.append(json).append("\n");
+    return;
   }
+  if (!id.empty()) text.append("id: ").append(id).append("\n");
+  if (!type.empty()) text.append("event: ").append(type).append("\n");
+  text.append("data: ").append(json).append("\n\n");
+}
+
+void ObjectWriter::put(std::string_view json, std::string_view id, std::string_view type) {
+  encode(text_, format_, json, id, type);
 }
 
 void ObjectWriter::put_heartbeat(std::string_view id) {
-  if (as_events_) {
+  if (format_ == Format::events) {
     text_ += id.empty() ? ": heartbeat\n\n" : "id: " + std::string(id) + "\n\n";
     return;
   }
@@ -57,24 +65,37 @@ void ObjectWriter::put_heartbeat(std::string_view id) {
   put(json.dump());
 }
 
-void ObjectWriter::put_end(std::string_view reason) {
-  put(Json().set("type", "end").set("reason", reason).dump(), {}, "end");
+void ObjectWriter::put_retry(std::chrono::milliseconds delay) {
+  if (format_ == Format::events) text_ += "retry: " + std::to_string(delay.count()) + "\n\n";
 }
 
 BodyStream::Chunk ObjectWriter::take() {
+  if (!is_authenticated()) {
+    text_.clear();
+    return {take_last("unauthenticated"), true};
+  }
   const auto now = Clock::now();
-  const bool ends = end_ && now >= *end_;
-  if (ends)
-    put_end("max-age");
-  else if (text_.empty() && now - last_ >= kHeartbeat)
-    put_heartbeat();
+  if (end_ && now >= *end_) return {take_last("max-age"), true};
+  if (text_.empty() && now - last_ >= kHeartbeat) put_heartbeat();
   if (!text_.empty()) last_ = now;
-  return {std::exchange(text_, {}), ends};
+  return {std::exchange(text_, {}), false};
 }
 
-std::string ObjectWriter::take_last() {
-  put_end("node-leaving");
+std::string ObjectWriter::take_last(std::string_view reason, const ProblemDetails* problem) {
+  Json end;
+  end.set("type", "end").set("reason", reason);
+  if (problem != nullptr) end.set("problem", problem->to_json());
+  put(end.dump(), {}, "end");
   return std::exchange(text_, {});
+}
+
+Duration ObjectWriter::time_left() const {
+  const auto now = Clock::now();
+  Duration left = last_ + kHeartbeat - now;
+  if (end_) left = std::min<Duration>(left, *end_ - now);
+  if (const WallTime wall = SystemClock::instance().wall(); validity_.until < wall + left)
+    left = validity_.until - wall;
+  return std::max<Duration>(left, std::chrono::milliseconds(1));
 }
 
 }  // namespace goakt::rest

@@ -1,10 +1,13 @@
 #pragma once
 
 #include "goakt/base/async/quota.h"
+#include "goakt/base/clock.h"
+#include "goakt/rest/auth/credential.h"
 #include "goakt/rest/message.h"
 #include "goakt/rest/problem_details.h"
 
 #include <chrono>
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -16,38 +19,61 @@ bool wants_to_follow(const Request& request);
 
 // Writes a response body of JSON objects that are sent when they occur: one per line (NDJSON), or
 // as server-sent events if the client accepts those. A heartbeat is written after 15 seconds
-// without an object. The body ends after the request's `maxAge`, or when the node stops, with an
-// object of the type "end".
+// without an object. The body ends with an object of the type "end": after the request's `maxAge`,
+// when its credential has expired or was revoked, or when the node stops.
 class ObjectWriter {
  public:
   static constexpr std::chrono::seconds kHeartbeat{15};
 
+  enum class Format : std::uint8_t { lines, events };
+
+  // Appends an object to a text. `json` has no line break. `id` and `type` are used by server-sent
+  // events only.
+  static void encode(std::string& text, Format format, std::string_view json,
+                     std::string_view id = {}, std::string_view type = {});
+
   ObjectWriter() = default;
   // The writer has one of the `streams` until its last copy is destroyed. Problems:
   // invalid_argument for `maxAge`, too_many_streams.
-  static OrProblem<ObjectWriter> open(const Request& request, Quota& streams);
+  static OrProblem<ObjectWriter> open(const Request& request, Quota& streams,
+                                      bool always_events = false);
 
-  std::string_view content_type() const { return as_events_ ? kEventsType : kLinesType; }
+  Format format() const { return format_; }
 
-  // `json` has no line break. `id` and `type` are used by server-sent events only.
+  std::string_view content_type() const {
+    return format_ == Format::events ? kEventsType : kLinesType;
+  }
+
+  // See encode().
   void put(std::string_view json, std::string_view id = {}, std::string_view type = {});
   // A client that reconnects continues after the event `id`, if there is one.
   void put_heartbeat(std::string_view id = {});
 
+  // Tells a browser how long it waits before it reconnects.
+  void put_retry(std::chrono::milliseconds delay);
+
+  // Objects that were encoded elsewhere have been sent.
+  void postpone_heartbeat() { last_ = Clock::now(); }
+
   // Returns what is to be sent now, which may be nothing.
   BodyStream::Chunk take();
-  // Returns the rest of the body, for a node that stops.
-  std::string take_last();
+  // Returns the rest of the body, with the object that says why it ends.
+  std::string take_last(std::string_view reason = "node-leaving",
+                        const ProblemDetails* problem = nullptr);
+  // Returns when take() has a heartbeat or the end, if nothing is put.
+  Duration time_left() const;
+
+  // Returns false if the client may get no further objects.
+  bool is_authenticated() const { return validity_.holds(); }
 
  private:
   using Clock = std::chrono::steady_clock;
 
-  void put_end(std::string_view reason);
-
-  bool as_events_ = false;
+  Format format_ = Format::lines;
   std::string text_;  // not yet sent
   Clock::time_point last_ = Clock::now();
   std::optional<Clock::time_point> end_;
+  Validity validity_;
   Quota::Share share_;
 };
 

@@ -256,7 +256,8 @@ TEST_CASE("the writer of a stream waits for a slow client, and learns that it ha
   Responder responder = served.take();
   const net::Loop loop = responder.loop();
   Signal canceled;
-  Stream stream = responder.stream({}, canceled.callback());
+  Stream stream = responder.stream({});
+  stream.wait(1h, canceled.callback());
   Signal ready;
   stream.write(std::string(kSize, 'x'), ready.callback());
   read_head(client);
@@ -271,6 +272,16 @@ TEST_CASE("the writer of a stream waits for a slow client, and learns that it ha
   Signal after;
   stream.write("more", after.callback());
   CHECK(after.wait());
+}
+
+TEST_CASE("the wait of a stream ends after its delay") {
+  Served served;
+  const RawSocket client = served.connect(ask("/later"));
+  Stream stream = served.take().stream({});
+  Signal elapsed;
+  stream.wait(1ms, elapsed.callback());
+  CHECK(elapsed.wait());
+  CHECK(!stream.is_canceled());
 }
 
 TEST_CASE("the next request of a client is not handled until it has read a long response") {
@@ -362,7 +373,8 @@ TEST_CASE("a server that stops cancels its streams and sends their last pieces")
   Served served;
   const RawSocket client = served.connect(ask("/later"));
   Signal canceled;
-  Stream stream = served.take().stream({}, canceled.callback());
+  Stream stream = served.take().stream({});
+  stream.wait(1h, canceled.callback());
   read_head(client);
   const std::jthread stopper([&] { served.server->stop(); });
   CHECK(canceled.wait());

@@ -173,8 +173,7 @@ void Session::respond(Response response) {
   finish_response();
 }
 
-void Session::begin_stream(Response head, net::Function<void()> canceled) {
-  on_canceled_ = std::move(canceled);
+void Session::begin_stream(Response head) {
   if (state_ != State::handling) return cancel_stream();
   enter(State::streaming);
   keep_alive_ = keep_alive_ && has_chunks_;
@@ -182,18 +181,19 @@ void Session::begin_stream(Response head, net::Function<void()> canceled) {
   // Otherwise nginx holds the pieces back until they fill its buffer.
   head.add_header("X-Accel-Buffering", "no");
   send_head(head, has_chunks_ ? Framing::chunks : Framing::none);
-  write(std::move(head.body), {});
+  write(net::Bytes::own(std::move(head.body)), {});
   // Reads again, to notice when the client goes.
   if (!parser_.has_begun()) connection_.resume();
   if (!sends_body_ || shared_.is_stopping) cancel_stream();
 }
 
-void Session::write(std::string piece, net::Function<void()> ready) {
+void Session::write(net::Bytes piece, net::Function<void()> ready) {
   if (at_limit(Limit::http_stream_backlog, connection_.unsent() > kMaxStreamBacklog)) drop();
   // An empty chunk would end the body.
-  if (state_ == State::streaming && sends_body_ && !piece.empty()) {
+  if (state_ == State::streaming && sends_body_ && piece.size() != 0) {
     if (has_chunks_) send(chunk_header(piece.size()));
-    send(std::move(piece));
+    (void)(piece.size() <= kMaxCopied ? connection_.send(piece.view())
+                                      : connection_.send(std::move(piece)));
     if (has_chunks_) send("\r\n");
   }
   if (!ready) return;
@@ -202,17 +202,24 @@ void Session::write(std::string piece, net::Function<void()> ready) {
   if (state_ == State::closed || !connection_.is_congested()) call_once(on_ready_);
 }
 
+void Session::wait(Duration delay, net::Function<void()> done) {
+  on_wait_ended_ = std::move(done);
+  if (state_ != State::streaming || is_canceled()) return call_once(on_wait_ended_);
+  timer_->start(delay, [this] { call_once(on_wait_ended_); });
+}
+
 void Session::end_stream() {
-  on_canceled_ = {};
+  on_wait_ended_ = {};
   on_ready_ = {};
   if (state_ != State::streaming) return;
+  check_time_limit();
   if (sends_body_ && has_chunks_) send("0\r\n\r\n");
   finish_response();
 }
 
 void Session::cancel_stream() {
   is_canceled_.store(true, std::memory_order_release);
-  call_once(on_canceled_);
+  call_once(on_wait_ended_);
 }
 
 void Session::send_head(const Response& response, Framing framing) {

@@ -5,6 +5,7 @@
 #include "goakt/httpd/internal/response_head.h"
 #include "goakt/httpd/internal/session_table.h"
 #include "goakt/httpd/server.h"
+#include "goakt/net/bytes.h"
 #include "goakt/net/connection.h"
 #include "goakt/net/loop.h"
 
@@ -51,8 +52,9 @@ class Session final : public net::ConnectionHandler, public std::enable_shared_f
   void drop();
 
   void respond(Response response);
-  void begin_stream(Response head, net::Function<void()> canceled);
-  void write(std::string piece, net::Function<void()> ready);
+  void begin_stream(Response head);
+  void write(net::Bytes piece, net::Function<void()> ready);
+  void wait(Duration delay, net::Function<void()> done);
   void end_stream();
   void cancel_stream();
 
@@ -100,7 +102,8 @@ class Session final : public net::ConnectionHandler, public std::enable_shared_f
   RequestParser parser_;
   State state_ = State::idle;
   TimePoint waiting_since_;  // in that state, if it is_waiting()
-  // Only while the session is open, because any thread may destroy a closed one.
+  // Only while the session is open, because any thread may destroy a closed one. A stream has no
+  // time limit, so it has the timer for its waits.
   std::optional<net::Timer> timer_;
   bool is_advancing_ = false;
   bool is_new_ = true;  // no request has been handled yet
@@ -111,7 +114,7 @@ class Session final : public net::ConnectionHandler, public std::enable_shared_f
   bool sends_body_ = true;
   bool has_chunks_ = true;  // HTTP/1.0 has none: a stream ends with its connection
   std::atomic<bool> is_canceled_ = false;
-  net::Function<void()> on_canceled_;
+  net::Function<void()> on_wait_ended_;
   net::Function<void()> on_ready_;
 };
 
