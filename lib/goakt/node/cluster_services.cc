@@ -9,6 +9,7 @@
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/async/pending_call.h"
 #include "goakt/base/hash.h"
+#include "goakt/cluster/events/event_relay.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/go/go_records.h"
 #include "goakt/cluster/go/io/go_successors.h"
@@ -36,6 +37,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <functional>
 #include <future>
 #include <utility>
 
@@ -418,6 +420,10 @@ cluster::ClusterParts ClusterServices::parts() const {
 }
 
 void ClusterServices::start_placement() {
+  if (state::Client* const client = state_client(system_); client && environment_.members)
+    client->watchers().set_relay(std::bind_front(
+        &cluster::EventRelay::send,
+        std::make_shared<cluster::EventRelay>(environment_.members, environment_.client)));
   if (!directory_) return placer_->open({environment_.members, environment_.client});
   grains_->open(parts());
   relocator_ = std::make_unique<cluster::RelocationService>(system_, environment_.bulk, parts());

@@ -89,11 +89,16 @@ void Client::finish(Batch batch, TimePoint began) {
     finished = batcher_.finish(std::move(batch), now);
   }
   const bool has_retries = finished.size() != calls;
+  EventWatchers::Ids recorders;
   for (auto& [call, result] : finished) {
-    if (const auto* save = std::get_if<Save>(&call->request); save != nullptr && result)
+    if (const auto* save = std::get_if<Save>(&call->request); save != nullptr && result) {
       waker_.on_commit(*save);
+      if (std::ranges::count(save->effects, Effect::Op::event, &Effect::op) != 0)
+        recorders.push_back(save->id);
+    }
     call->done(std::move(result));
   }
+  if (!recorders.empty()) watchers_.on_commit(recorders);
   // Afterwards, so that the next batch has the requests that these results cause. During an outage,
   // the connection rests first.
   if (!was_served) return host_.timers(Batcher::kRetryDelay, [this] { free_connection(); });

@@ -7,6 +7,7 @@
 #include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
 #include "goakt/state/batcher.h"
+#include "goakt/state/event_watchers.h"
 #include "goakt/state/options.h"
 #include "goakt/state/pool.h"
 #include "goakt/state/waker.h"
@@ -62,6 +63,8 @@ class GOAKT_API Client {
   Waker& waker() { return waker_; }
 
   const Waker& waker() const { return waker_; }
+
+  EventWatchers& watchers() { return watchers_; }
 
   // `done` is called on any thread, but not after close(). When a save has succeeded, the receivers
   // of its messages are woken.
@@ -123,6 +126,7 @@ class GOAKT_API Client {
   const Options options_;
   const Host host_;
   Waker waker_;
+  EventWatchers watchers_;
   std::atomic<bool> is_polling_{false};
   std::atomic<std::ptrdiff_t> pending_bytes_{0};
   // Since when requests have been sent without a success. Only written with the mutex.

@@ -187,6 +187,13 @@ Encoded<void> ShareCrashes::encode(const HostPort&) const {
   return expect<goaktd::v1::ShareCrashesResponse>(std::move(query));
 }
 
+Encoded<bool> AnnounceEvents::encode(const HostPort&) const {
+  goaktd::v1::AnnounceEventsRequest query;
+  for (const std::string& id : ids) query.add_ids(id);
+  return expect<Response, goaktd::v1::AnnounceEventsResponse>(
+      std::move(query), [](const auto& answer) { return answer.has_readers(); });
+}
+
 Encoded<void> ReportSingletons::encode(const HostPort&) const {
   goaktd::v1::SingletonReport query;
   query.ParseFromString(report);

@@ -158,6 +158,13 @@ struct GOAKT_API ShareCrashes {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
+// Passes the ids of grains to state::EventWatchers::notify of a goaktd, and gets its result.
+struct GOAKT_API AnnounceEvents {
+  using Response = bool;
+  std::vector<std::string> ids;
+  Encoded<Response> encode(const HostPort& node) const;
+};
+
 // Passes an encoded report to KnownSingletons::receive of a goaktd.
 struct GOAKT_API ReportSingletons {
   using Response = void;

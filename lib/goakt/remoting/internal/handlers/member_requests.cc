@@ -1,11 +1,13 @@
 #include "goakt/wire/member_requests.h"
 
 #include "goakt/actor/cluster/directory.h"
+#include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/quarantine/quarantine.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/type_names.h"
 #include "goakt/remoting/internal/typed_handlers.h"
+#include "goakt/state/client.h"
 
 #include <internal/cluster.pb.h>
 #include <internal/goaktd.pb.h>
@@ -69,6 +71,17 @@ void add_member_requests(Handlers& handlers, LocalNode& node) {
           return reject(RemoteCode::unavailable, Error(ErrorCode::actor_system_not_started));
         quarantine_of(node.system).merge(CrashLog::decode(query.log()));
         return goaktd::v1::ShareCrashesResponse();
+      });
+  handle<goaktd::v1::AnnounceEventsRequest>(
+      handlers,
+      [&node](const auto& query,
+              const Request&) -> RequestResult<goaktd::v1::AnnounceEventsResponse> {
+        goaktd::v1::AnnounceEventsResponse response;
+        if (state::Client* const client =
+                node.system.is_running() ? state_client(node.system) : nullptr)
+          response.set_has_readers(
+              client->watchers().notify({query.ids().begin(), query.ids().end()}));
+        return response;
       });
   handle<PersistPeerStateRequest>(
       handlers,
