@@ -30,4 +30,5 @@ class Greeter final : public goakt::Durable<hello::Visits> {
 
   static constexpr std::string_view kind = "greeter";
   static constexpr auto handles = goakt::handlers(&Greeter::greet);
+  static constexpr auto exposes = goakt::messages<hello::Greet>();  // what HTTP callers may send
 };

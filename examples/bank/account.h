@@ -33,6 +33,13 @@ class Account final : public goakt::Durable<Balance> {
   static constexpr std::string_view kind = "bank.account";
   static constexpr auto handles =
       goakt::handlers(&Account::transfer, &Account::credit, &Account::balance);
+  // A Credit makes money, so only other grains and operators may send one.
+  static constexpr auto exposes = goakt::messages<Transfer, GetBalance>();
+
+  // An end user reaches only the account of that name.
+  static bool authorize(const goakt::Caller& caller, std::string_view name) {
+    return !caller.is_user() || caller.subject() == name;
+  }
 };
 
 inline std::string account_name(int number) {

@@ -11,6 +11,7 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 // Tests of the bank's actors with the test kit (docs/testing-actors.md). They use doctest; the kit
@@ -46,6 +47,20 @@ TEST_CASE("an account pays what it has, and not more") {
   CHECK(kit.ask(account, transfer("other", 90)).amount() == 10);
   CHECK(kit.ask_error(account, transfer("other", 11)).type_name() == "bank.Refused");
   CHECK(balance_of(kit, account) == 10);
+}
+
+TEST_CASE("a customer pays from her own account only, and nobody makes money") {
+  TestKit kit;
+  kit.register_grain<bank::Account>();
+  const auto account = open(kit, "alice", 100);
+  const auto alice = goakt::Caller::user("alice");
+  const auto is_refused = [&](auto call) {
+    return kit.ask_error(account, std::move(call)).is(goakt::ErrorCode::permission_denied);
+  };
+  CHECK(kit.ask(account, goakt::sent_by(alice, transfer("bob", 10))).amount() == 90);
+  CHECK(is_refused(goakt::sent_by(goakt::Caller::user("bob"), transfer("bob", 10))));
+  CHECK(is_refused(goakt::sent_by(alice, bank::Credit())));
+  CHECK(is_refused(goakt::sent_by(goakt::Caller::service("token:shop"), bank::Credit())));
 }
 
 TEST_CASE("an account does not take money from others") {

@@ -61,6 +61,7 @@ class Branch final : public goakt::Durable<Orders> {
 
   static constexpr std::string_view kind = "bank.branch";
   static constexpr auto handles = goakt::handlers(&Branch::order, &Branch::round);
+  static constexpr auto exposes = goakt::messages<>();  // Only operators give orders.
 };
 
 }  // namespace bank

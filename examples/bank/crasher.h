@@ -24,6 +24,7 @@ class Crasher final : public goakt::Actor {
 
  public:
   static constexpr auto handles = goakt::handlers(&Crasher::crash, &Crasher::survived);
+  static constexpr auto exposes = goakt::messages<>();
 };
 
 }  // namespace bank

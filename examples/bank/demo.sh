@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the bank on a cluster of three nodes. While it makes transfers, one node is killed and another
-# one leaves. Then checks that no money was lost, and that a repeated deposit was booked once.
+# one leaves. Then checks that no money was lost, and that a repeated payment was booked once.
 #
 #   examples/bank/demo.sh BUILD_DIR              keeps the cluster running until Ctrl-C
 #   examples/bank/demo.sh BUILD_DIR --once       stops it; exits with 0 if all checks passed
@@ -117,6 +117,7 @@ look() {
     sleep 0.1
   done
   read -r done balances <<<"$report"
+  done=$((done - payments))
   [ "$done" -le "$transfers" ] || die "the accounts have paid $done transfers instead of $transfers"
   read -r -a actors < <(ctl members -o jq='[.items[] | {(.remotingPort | tostring): .grains}] | add
     | "\(."5152" // "-") \(."5252" // "-") \(."5352" // "-")"')
@@ -130,10 +131,10 @@ row() {
   last=$now
 }
 event() { printf '\033[1m%4s s %s\033[0m\n' $((SECONDS - started)) "$*"; }
-# deposit NODE: calls $account over HTTP, always with the same key, and sets $reply. curl repeats the call after a 503 or 504.
-deposit() {
-  local url key='Idempotency-Key: deposit-1' body='{"amount": 500}'
-  url=http://$(api_address "$1")/v1/grains/bank.account/$account/ask/bank.Credit
+# pay NODE: calls $account over HTTP, always with the same key, and sets $reply. curl repeats the call after a 503 or 504.
+pay() {
+  local url key='Idempotency-Key: payment-1' body='{"to": "shop", "amount": 500}'
+  url=http://$(api_address "$1")/v1/grains/bank.account/$account/ask/bank.Transfer
   printf "\$ curl %s \\\\\n    -H '%s' -d '%s'\n" "$url" "$key" "$body"
   reply=$(curl -q --silent --fail --noproxy '*' --retry 120 --retry-delay 1 "$url" -H "$key" -d "$body") ||
     die "curl has failed with exit code $?"
@@ -143,6 +144,7 @@ deposit() {
 printf '%6s %10s %8s %8s %8s %8s   %s\n' '' transfers 'per s' 'node 1' 'node 2' 'node 3' 'balances, without money on its way'
 started=$SECONDS
 before=0
+payments=0
 last=${EPOCHREALTIME/[.,]/}
 next=kill
 look
@@ -150,15 +152,16 @@ while [ "$next" != nothing ] || [ "$done" -lt "$transfers" ] || [ "$balances" -n
   row
   if [ $next = kill ] && [ "$done" -ge $((transfers / 5)) ]; then
     account=$(ctl grain list --kind bank.account --node self --endpoint "unix://$work/2.sock" -o jq='.items[0].name')
-    event "deposit 500 into $account, which runs on node 2"
-    deposit 2
+    event "pay 500 to a shop from $account, which runs on node 2"
+    pay 2
     first_reply=$reply
-    money=$((money + 500))
+    money=$((money - 500))  # The audit does not count the shop.
+    payments=1
     kill -KILL "${nodes[2]}"
     wait "${nodes[2]}" 2>/dev/null || true
     killed=$SECONDS
     event "kill -9 node 2, and repeat the call at node 1"
-    deposit 1
+    pay 1
     [ "$reply" = "$first_reply" ] || die "the repeated call has another reply"
     next=restart
   elif [ $next = restart ] && [ "${actors[1]}" = - ] && [ $running -gt $accounts ]; then
@@ -200,9 +203,10 @@ show ask crasher --type bank.GetCrashes --json '{}'
 say "send a message that its receiver does not handle: the node refuses it"
 if show send crasher --type bank.GetBalance --json '{}' 2>&1; then die "the message was accepted"; fi
 
-summary="demo ok: $transfers transfers in $took s; a killed node, whose accounts ran again after $recovery s; a node that left; a deposit that was sent twice and booked once; the sum of $accounts balances is $money as expected"
+summary="demo ok: $transfers transfers in $took s; a killed node, whose accounts ran again after $recovery s; a node that left; a payment that was sent twice and booked once; the sum of $accounts balances is $money as expected"
 if [ "$once" != --once ]; then
   say "$summary"
+  ctl grain ask bank.account/alice --type bank.Credit --json '{"amount":100}' >/dev/null  # for the calls of the README
   port=$(ctl node get self -o jq=.adminPort)
   printf 'The cluster runs until Ctrl-C. Its web console is at http://127.0.0.1:%s/ui/\n\n' "$port"
   printf 'In another terminal, try:\n\n'

@@ -45,6 +45,9 @@ class Office final : public goakt::Durable<Opened> {
  public:
   static constexpr std::string_view kind = "bank.office";
   static constexpr auto handles = goakt::handlers(&Office::open, &Office::audit);
+  static constexpr auto exposes = goakt::messages<Audit>();  // Only operators open the bank.
+
+  static bool authorize(const goakt::Caller& caller, std::string_view) { return !caller.is_user(); }
 };
 
 }  // namespace bank

@@ -38,6 +38,7 @@ class Cart final : public goakt::Durable<Items> {
   static constexpr std::string_view kind = "cart";
   static constexpr auto handles =
       goakt::handlers(&Cart::add, &Cart::get, &Cart::check_out, &Cart::expire);
+  static constexpr auto exposes = goakt::messages<Add, Get, CheckOut>();  // Expire is private.
 };
 
 }  // namespace cart

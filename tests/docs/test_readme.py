@@ -24,7 +24,9 @@ def test_the_calls_of_the_readme_get_the_replies_that_it_shows(folder):
     # Without a terminal, curl would print its progress. run.py puts the folder first in PATH.
     (folder / "curl").write_text('#!/bin/sh\nexec /usr/bin/curl --no-progress-meter "$@"\n', encoding="utf-8")
     (folder / "curl").chmod(0o755)
-    with Node(folder / "node", f"--plugin={build.plugin('bank')}", "--state.engine=memory", f"--api.listen={address}").ready():
+    with Node(folder / "node", f"--plugin={build.plugin('bank')}", "--state.engine=memory", f"--api.listen={address}").ready() as node:
+        # The demo does the same.
+        node.ctl("grain", "ask", "bank.account/alice", "--type", "bank.Credit", "--json", '{"amount":100}')
         result = subprocess.run([sys.executable, build.SOURCE / "tests/docs/run.py", "--bin", folder, page],
                                 stdout=subprocess.PIPE, text=True, check=False)
     assert result.returncode == 0, result.stdout

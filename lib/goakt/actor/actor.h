@@ -7,6 +7,7 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
+#include "goakt/message/exposure.h"
 #include "goakt/message/pool.h"
 
 #include <cstddef>
@@ -87,6 +88,16 @@ class GOAKT_API Actor {
   static void operator delete(void* memory, std::size_t size, std::align_val_t alignment) noexcept {
     ::operator delete(memory, size, alignment);
   }
+
+  // The messages that callers may send through the HTTP API for applications, if the class declares
+  // its own: `static constexpr auto exposes = goakt::messages<Say, GetHistory>();`. All others are
+  // then private. Otherwise services may send every message, and end users none.
+  static constexpr internal::NotDeclared exposes = {};
+
+  // Returns true if a caller of that API may call the actor of this name, and read its events. A
+  // class may declare its own. It runs before an activation, on any node and thread, and must not
+  // block. An exception counts as false.
+  static bool authorize(const Caller& /*caller*/, std::string_view /*name*/) { return true; }
 
   // Called before the first message and at each restart. After an error it is called again, up to
   // SystemOptions::actor_init_max_retries times.

@@ -133,6 +133,12 @@ Logger ReceiveContext::log() const {
   return trace ? log.with({{"traceId", trace->trace_id_text()}}) : log;
 }
 
+const Caller& ReceiveContext::caller() const {
+  static const Caller* const nobody = new Caller;
+  return envelope_ != nullptr && envelope_->context != nullptr ? envelope_->context->caller
+                                                               : *nobody;
+}
+
 bool ReceiveContext::is_ask() const {
   return envelope_ != nullptr &&
          internal::origin_kind(envelope_->origin) == internal::OriginKind::slot;

@@ -166,6 +166,10 @@ class GOAKT_API ReceiveContext {
   // Metadata that travels with the message, or null. Messages sent from this handler carry it on.
   const MessageContext* context() const { return envelope_->context; }
 
+  // Who has sent this message through an HTTP port, at any node. Nobody, if an actor has sent it:
+  // forward() keeps the caller, but new messages have one only through with_caller().
+  const Caller& caller() const;
+
   // Returns true if the sender expects a reply.
   bool is_ask() const;
 

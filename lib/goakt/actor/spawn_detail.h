@@ -8,6 +8,7 @@
 #include "goakt/actor/spawn_options.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
+#include "goakt/message/exposure.h"
 #include "goakt/message/pool.h"
 
 #include <concepts>
@@ -112,6 +113,53 @@ ActorFactoryPtr make_factory(const Args&... args) {
   }
 }
 
+template <class A, class... M>
+std::vector<const MessageType*> exposed_types(MessageList<M...>) {
+  static_assert((ProtobufMessage<M> && ...), "`exposes` may list only protobuf messages");
+  static_assert((takes<A, M>() && ...), "`exposes` lists a message that `handles` does not");
+  return {&message_type<M>()...};
+}
+
+template <class A>
+concept HasPublicExposes = requires {
+  A::exposes;
+};
+
+template <class A>
+concept HasExposes =
+    HasPublicExposes<A> && !std::same_as<std::remove_cvref_t<decltype(A::exposes)>, NotDeclared>;
+
+template <class A>
+concept HasPublicAuthorize = requires(Exposure::Authorize& function) {
+  function = &A::authorize;
+};
+
+template <Exposure::Authorize>
+struct AuthorizeTag {};
+
+template <class A>
+concept InheritsAuthorize =
+    std::same_as<AuthorizeTag<&A::authorize>, AuthorizeTag<&Actor::authorize>>;
+
+// Returns null if the class declares neither `exposes` nor `authorize`. Actor has both, so one that
+// is private or misdeclared is noticed here, instead of leaving the class open.
+template <class A>
+const Exposure* exposure_of_class() {
+  static_assert(!std::is_base_of_v<Actor, A> || HasPublicExposes<A>, "`exposes` must be public");
+  static_assert(!HasExposes<A> || HasPublicAuthorize<A>,
+                "`authorize` must be public, and have the form "
+                "static bool authorize(const goakt::Caller&, std::string_view name)");
+  if constexpr (HasExposes<A>) {
+    static const Exposure exposure{exposed_types<A>(A::exposes), &A::authorize};
+    return &exposure;
+  } else if constexpr (HasPublicAuthorize<A> && !InheritsAuthorize<A>) {
+    static const Exposure exposure{std::nullopt, &A::authorize};
+    return &exposure;
+  } else {
+    return nullptr;
+  }
+}
+
 // What a spawn needs besides the options that users choose.
 struct ActorRecipe {
   std::unique_ptr<Actor> object;
@@ -122,6 +170,7 @@ struct ActorRecipe {
   ActorFactoryPtr factory{};  // null if a restart cannot or must not create the object again
   bool starts_async = false;  // the class overrides pre_start_async
   std::optional<DurableKind> durable{};  // only of a grain
+  const Exposure* exposure = nullptr;
   // Set by the cluster: for a singleton, and for an actor that moves here from another node.
   std::optional<Singleton> singleton{};
   std::shared_ptr<const Arrival> arrival{};
@@ -141,6 +190,7 @@ ActorRecipe recipe_of_class() {
   recipe.class_name = kName;
   recipe.starts_async = overrides_pre_start_async<A>();
   recipe.durable = durable_kind_of<A>();
+  recipe.exposure = exposure_of_class<A>();
   return recipe;
 }
 
@@ -182,6 +232,7 @@ struct KindRecipe {
   std::function<ActorRecipe(const SpawnOptions&)> make = {};
   std::optional<GrainRecipe> grain = {};
   std::optional<DurableKind> durable = {};  // set if the class derives from Durable
+  const Exposure* exposure = nullptr;       // null if the class declares nothing about callers
 };
 
 // Refuse options that are invalid, or cannot apply to such an actor.

@@ -4,6 +4,9 @@
 #include "goakt/base/limits.h"
 #include "goakt/base/names.h"
 #include "goakt/manage/local_node.h"
+#include "goakt/message/exposure.h"
+#include "goakt/plugin/kinds.h"
+#include "goakt/rest/gateway/ask_problem.h"
 #include "goakt/rest/gateway/call.h"
 #include "goakt/rest/gateway/converter.h"
 #include "goakt/rest/query.h"
@@ -127,9 +130,24 @@ struct Calls::Call final : rest::MessageCall {
 
   void finish(rest::OrProblem<Message> reply) override {
     in_flight.reset();  // First, because the client's next call may need the place.
+    exchange.is_replayed = is_replayed;
     if (!reply) return exchange.respond(problem(std::move(reply).error()));
     if (!wants_reply || reply->is<Ack>()) return exchange.respond(rest::no_content());
     respond_with(*reply, body, exchange, node);
+  }
+
+  // Applies `exposes` and `authorize`, as far as check_access() has not done so.
+  Status check(const Kind* kind) const {
+    const rest::Request& request = exchange.request;
+    if (to.grain() == nullptr || kind == nullptr)
+      GOAKT_CHECK(goakt::internal::check_caller(exposure_of(kind), request.identity,
+                                                request.param("name")));
+    return goakt::internal::check_exposed(exposure_of(kind), body.type);
+  }
+
+  // Returns true if a newer version may have the kind or the handler that this node lacks.
+  bool may_be_new(const Kind* kind) const {
+    return kind == nullptr ? to.grain() != nullptr : !schema::check_handled(body.type, kind);
   }
 
   const manage::LocalNode& node;
@@ -186,7 +204,10 @@ void Calls::read_body(std::unique_ptr<Call> call) {
   call->body = *std::move(body);
   call->body.context = call->exchange.span.context();
   auto kind = rest::local_kind_of(call->to, node_);
-  if (!kind) kind = remote_kinds_->find(*call->to.name(), call->body.type);
+  if (!kind) {
+    kind = remote_kinds_->find(*call->to.name(), call->body.type);
+    if (kind && !call->check(*kind)) kind.reset();  // The name may belong to another actor by now.
+  }
   if (!kind) return send_after_lookup(std::move(call));
   send(std::move(call), *kind);
 }
@@ -221,6 +242,16 @@ void Calls::send_with_kind(std::unique_ptr<Call> call, const Result<const Kind*>
 }
 
 void Calls::send(std::unique_ptr<Call> call, const Kind* kind) {
+  // A member that has converted the body has also checked the call.
+  const bool is_converted = call->body.converted.has_value();
+  if (const Status allowed = is_converted ? Status() : call->check(kind); !allowed) {
+    if (call->may_be_new(kind) &&
+        rest::Converter(node_, call->body.types).can_parse_elsewhere(call->body))
+      return send_after_conversion(std::move(call), kind);
+    return call->finish(problem(rest::problem_of_ask(allowed.error())));
+  }
+  // Only the id of a grain determines its kind, and only if this node has that kind.
+  call->is_unchecked = kind == nullptr || call->to.grain() == nullptr || is_converted;
   auto prepared = call->prepare(kind, node_.system());
   if (!prepared &&
       rest::Converter(node_, call->body.types).may_parse_elsewhere(call->body, prepared.error()))
@@ -247,7 +278,9 @@ void Calls::send_after_conversion(std::unique_ptr<Call> call, const Kind* kind) 
            loop = unparsed.exchange.responder().loop()](rest::OrProblem<UnknownMessage> converted) {
             loop.post(
                 [resume, result = std::move(converted)]() mutable { resume(std::move(result)); });
-          });
+          },
+          rest::Applicant{unparsed.key.owner,
+                          std::string(unparsed.exchange.request.param("name"))});
 }
 
 }  // namespace goakt::api

@@ -15,6 +15,7 @@ Exchange::Exchange(rest::Request&& received, httpd::Responder responder,
 
 void Exchange::respond(rest::HandlerResult result) {
   rest::Response response = rest::response_of(std::move(result), request);
+  if (is_replayed) response.set_header("Idempotency-Replayed", "true");
   counters_->requests.count(request.route_path(), response.status,
                             SystemClock::instance().now() - begin_);
   if (span.is_recording()) {

@@ -32,7 +32,8 @@ class Exchange {
   const httpd::Responder& responder() const { return responder_; }
 
   rest::Request request;
-  Span span;  // ends with the response
+  Span span;                 // ends with the response
+  bool is_replayed = false;  // the response repeats that of an earlier call with the same key
 
  private:
   httpd::Responder responder_;

@@ -1,6 +1,7 @@
 #include "goakt/api/openapi.h"
 
 #include "goakt/api/json_schema.h"
+#include "goakt/message/exposure.h"
 
 #include <algorithm>
 #include <optional>
@@ -46,9 +47,11 @@ constexpr std::string_view kDocument = R"json({
   "parameters": {
     "Kind": {"name": "kind", "in": "path", "required": true, "schema": {"type": "string", "pattern": "^[A-Za-z0-9._-]+$"}},
     "Name": {"name": "name", "in": "path", "required": true, "schema": {"type": "string", "minLength": 1, "maxLength": 255}},
-    "Key": {"name": "Idempotency-Key", "in": "header", "description": "A durable receiver applies calls with the same key at most once.", "schema": {"type": "string", "maxLength": 128}},
+    "Key": {"name": "Idempotency-Key", "in": "header", "description": "A durable receiver applies the calls of one caller with the same key at most once.", "schema": {"type": "string", "maxLength": 128}},
     "Age": {"name": "Idempotency-Age", "in": "header", "description": "Milliseconds since the first attempt whose outcome is unknown. The call is refused if the receiver does not keep keys for that long.", "schema": {"type": "integer", "minimum": 0, "maximum": 4294967295}},
     "Timeout": {"name": "Request-Timeout", "in": "header", "description": "Milliseconds after which the call ends with status 504.", "schema": {"type": "integer", "minimum": 1, "maximum": 60000}}},
+  "headers": {
+    "Replayed": {"description": "The response repeats that of an earlier call with the same Idempotency-Key.", "schema": {"type": "boolean"}}},
   "responses": {
     "Healthy": {"description": "The check has succeeded.", "content": {"text/plain": {"schema": {"type": "string"}}}}},
   "schemas": {
@@ -124,6 +127,8 @@ void add_call(Json& paths, const std::string& path, CallOperation call) {
         .set("description", "The reply.")
         .set("content", content_of("application/json", *std::move(call.reply)));
   if (call.may_lack_reply) responses["204"].set("description", "The message was handled.");
+  for (Json::Member& success : responses.members())
+    success.value["headers"].set("Idempotency-Replayed", component("headers", "Replayed"));
   for (const ProblemStatus& problem : kProblemStatuses)
     if (problem.of_calls) responses.set(problem.status, component("responses", problem.status));
   Json& operation = paths[path]["post"];
@@ -158,10 +163,15 @@ std::string without_package(const MessageType& type) {
   return type.name.substr(type.name.rfind('.') + 1);
 }
 
+bool is_exposed(const Kind& kind, const MessageType& type) {
+  return goakt::internal::check_exposed(kind.exposure, type.name).has_value();
+}
+
 void add_typed_calls(Json& paths, const Kind& kind, const schema::MessageTypes& types,
                      JsonSchemas& schemas) {
   const auto& handlers = kind.grain->make().behaviour->entries;
   for (const Behaviour::Entry& handler : handlers) {
+    if (!is_exposed(kind, *handler.type)) continue;
     auto message = schema_of(handler.type, types, schemas);
     if (!message) continue;
     const std::string& type = handler.type->name;
@@ -182,17 +192,21 @@ void add_typed_calls(Json& paths, const Kind& kind, const schema::MessageTypes& 
 }  // namespace
 
 Json openapi_document(const Kinds& kinds, const schema::MessageTypes& types,
-                      const rest::Grant& grant) {
+                      const rest::Request& request) {
+  const rest::Grant grant{request.role, request.kinds};
   Json document = json_constant(kDocument);
   document["info"].set("version", GOAKT_VERSION);
   Json& paths = document["paths"];
+  if (request.identity.is_user()) paths.erase("/v1/state/events");
   add_untyped_calls(paths, "grain", "/v1/grains/{kind}/{name}");
   if (grant.kinds.empty()) add_untyped_calls(paths, "actor", "/v1/actors/{name}");
   JsonSchemas schemas;
   for (const Kind* kind : kinds.all()) {
-    if (!grant.allows(kind->name)) continue;
+    if (!grant.allows(kind->name) || !goakt::internal::is_open_to(kind->exposure, request.identity))
+      continue;
     if (kind->grain) add_typed_calls(paths, *kind, types, schemas);
-    for (const MessageType* type : kind->accepts) schema_of(type, types, schemas);
+    for (const MessageType* type : kind->accepts)
+      if (is_exposed(*kind, *type)) schema_of(type, types, schemas);
   }
   Json& components = document["components"];
   for (const auto& [name, schema] : schemas.components()) components["schemas"].set(name, schema);

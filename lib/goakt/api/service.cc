@@ -1,5 +1,6 @@
 #include "goakt/api/service.h"
 
+#include "goakt/api/guard.h"
 #include "goakt/api/openapi.h"
 #include "goakt/net/tls.h"
 #include "goakt/node/node.h"
@@ -117,9 +118,7 @@ void Service::add_routes() {
   router_.add("GET", "/v1/openapi.json", Role::caller, [this](const rest::Request& request) {
     rest::Response response;
     response.body =
-        openapi_document(node_.local().kinds(), *node_.types().get(), {request.role, request.kinds})
-            .dump(2) +
-        "\n";
+        openapi_document(node_.local().kinds(), *node_.types().get(), request).dump(2) + "\n";
     return response;
   });
   router_.add("GET", "/readyz", Role::none,
@@ -150,12 +149,10 @@ std::optional<ProblemDetails> Service::find_refusal(const httpd::Request& head,
   if (request.route == nullptr || request.route->role != Role::none) {
     auto grant = authenticator_->admit(head, request);
     if (!grant) return std::move(grant).error();
-    const bool is_allowed =
-        refusal || !request.params.contains("name") || grant->allows(request.param("kind"));
-    if (!is_allowed)
-      return ProblemDetails(Problem::forbidden, "the role " + grant->text() +
-                                                    " may call only the grains of these kinds");
     request.kinds = std::move(grant->kinds);
+    if (!refusal)
+      if (auto allowed = check_access(request, node_.local()); !allowed)
+        return std::move(allowed).error();
   }
   if (refusal && refusal->code() == Problem::not_found)
     return std::move(*refusal).with_hint("GET /v1/openapi.json lists the resources of this port");

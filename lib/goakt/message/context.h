@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/result.h"
+#include "goakt/message/caller.h"
 
 #include <algorithm>
 #include <atomic>
@@ -16,14 +17,32 @@ namespace goakt {
 // The header that carries Message::idempotency_key() between nodes.
 inline constexpr std::string_view kIdempotencyKeyHeader = "goaktd-idempotency-key";
 
+// The part of a context that belongs to one message. It stays with the message when that is
+// stashed, forwarded or copied, but is never inherited.
+struct MessageAttributes {
+  std::string idempotency_key = {};  // set by Message::with_idempotency_key
+  Caller caller = {};                // set by an HTTP port, or by Message::with_caller
+  // An ask from the API for applications, whose node could not be sure of the receiver's kind. The
+  // runtime applies `exposes` and `authorize` before the handler.
+  bool is_unchecked = false;
+  // The asker is an HTTP port, which tells its client whether the result is a stored one.
+  bool reports_replay = false;
+
+  // Returns true if a member differs from its default.
+  bool has_attributes() const {
+    return !idempotency_key.empty() || caller || is_unchecked || reports_replay;
+  }
+};
+
 // Values that accompany a message, such as trace ids and baggage (GoAkt's propagated context
-// values). Messages that an actor sends while it handles a message inherit its context. Immutable
+// values). Messages that an actor sends while it handles a message inherit its values. Immutable
 // and reference-counted; most messages have none.
-struct MessageContext {
+struct MessageContext : MessageAttributes {
+  // The type of `values`.
+  using Values = std::map<std::string, std::string, std::less<>>;
+
   // The values by key. Do not change them after make_context().
-  std::map<std::string, std::string, std::less<>> values;
-  // Set by Message::with_idempotency_key. Unlike the values, it is never inherited.
-  std::string idempotency_key;
+  Values values;
 
   // Returns the value of a key, or null if there is none.
   const std::string* find(std::string_view key) const {
@@ -90,8 +109,9 @@ class ContextRef {
 };
 
 // Creates a context for Message::with_context.
-inline ContextRef make_context(std::map<std::string, std::string, std::less<>> values) {
+inline ContextRef make_context(MessageContext::Values values, MessageAttributes attributes = {}) {
   auto* context = new MessageContext;
+  static_cast<MessageAttributes&>(*context) = std::move(attributes);
   context->values = std::move(values);
   return ContextRef(context);
 }

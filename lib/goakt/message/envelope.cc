@@ -6,8 +6,9 @@ namespace goakt {
 
 namespace {
 
-std::string_view key_of(const Envelope& envelope) {
-  return envelope.context == nullptr ? std::string_view() : envelope.context->idempotency_key;
+const MessageAttributes& attributes_in(const Envelope* envelope) {
+  static const MessageAttributes* const none = new MessageAttributes;
+  return envelope == nullptr || envelope->context == nullptr ? *none : *envelope->context;
 }
 
 void replace_context(Envelope& envelope, ContextRef context) {
@@ -15,17 +16,17 @@ void replace_context(Envelope& envelope, ContextRef context) {
 }
 
 // Shares the context if it can. `from` may be null.
-ContextRef values_with_key(const MessageContext* from, std::string_view key) {
-  if (key.empty() && (from == nullptr || from->values.empty())) return {};
-  if (from != nullptr && from->idempotency_key == key && !from->find(kIdempotencyKeyHeader))
-    return ContextRef::share(from);
-  auto* const context = new MessageContext;
-  ContextRef owner(context);
-  context->idempotency_key = key;
+ContextRef values_with(const MessageContext* from, MessageAttributes attributes) {
+  if (!attributes.has_attributes()) {
+    if (from == nullptr || from->values.empty()) return {};
+    if (!from->has_attributes() && !from->find(kIdempotencyKeyHeader))
+      return ContextRef::share(from);
+  }
+  MessageContext::Values values;
   if (from != nullptr)
     for (const auto& value : from->values)
-      if (value.first != kIdempotencyKeyHeader) context->values.insert(value);
-  return owner;
+      if (value.first != kIdempotencyKeyHeader) values.insert(value);
+  return make_context(std::move(values), std::move(attributes));
 }
 
 }  // namespace
@@ -48,10 +49,11 @@ void destroy_recycled(void* envelope) {
 }
 
 void inherit_context(const MessageContext& context, Envelope& to) {
-  if (to.context == nullptr && context.idempotency_key.empty())
+  if (to.context == nullptr && !context.has_attributes())
     to.context = ContextRef::share(&context).release();
-  else if (to.context == nullptr || (to.context->values.empty() && !key_of(to).empty()))
-    replace_context(to, values_with_key(&context, key_of(to)));
+  else if (!context.values.empty() &&
+           (to.context == nullptr || (to.context->values.empty() && to.context->has_attributes())))
+    replace_context(to, values_with(&context, attributes_in(&to)));
 }
 
 void release_context(const MessageContext* context) noexcept {
@@ -85,22 +87,45 @@ Result<Message> Message::parse(std::string_view type_name, std::string_view byte
 }
 
 Message Message::with_context(ContextRef context) && {
-  if (envelope_ == nullptr) return {};
-  const std::string* const header = context ? context->find(kIdempotencyKeyHeader) : nullptr;
-  const std::string_view key = header != nullptr ? std::string_view(*header) : key_of(*envelope_);
-  if (header != nullptr || !key.empty() || (context && !context->idempotency_key.empty()))
-    context = values_with_key(context.get(), key);
-  replace_context(*envelope_, std::move(context));
+  const std::string* const key = context ? context->find(kIdempotencyKeyHeader) : nullptr;
+  if (key != nullptr || attributes().has_attributes() || (context && context->has_attributes())) {
+    MessageAttributes kept = attributes();
+    if (key != nullptr) kept.idempotency_key = *key;
+    context = values_with(context.get(), std::move(kept));
+  }
+  return std::move(*this).with_whole_context(std::move(context));
+}
+
+Message Message::with_whole_context(ContextRef context) && {
+  if (envelope_ != nullptr) replace_context(*envelope_, std::move(context));
   return std::move(*this);
+}
+
+Message Message::with_attributes(MessageAttributes attributes) && {
+  if (envelope_ != nullptr)
+    replace_context(*envelope_, values_with(envelope_->context, std::move(attributes)));
+  return std::move(*this);
+}
+
+const MessageAttributes& Message::attributes() const {
+  return attributes_in(envelope_);
+}
+
+Message Message::with_caller(const Caller& caller) && {
+  MessageAttributes changed = attributes();
+  changed.caller = caller;
+  return std::move(*this).with_attributes(std::move(changed));
 }
 
 Message Message::with_idempotency_key(std::string key) && {
-  if (envelope_ != nullptr) replace_context(*envelope_, values_with_key(envelope_->context, key));
-  return std::move(*this);
+  MessageAttributes changed = attributes();
+  changed.idempotency_key = std::move(key);
+  return std::move(*this).with_attributes(std::move(changed));
 }
 
 std::string_view Message::idempotency_key() const {
-  return envelope_ == nullptr ? std::string_view() : key_of(*envelope_);
+  if (envelope_ == nullptr || envelope_->context == nullptr) return {};
+  return envelope_->context->idempotency_key;
 }
 
 Result<Message> Message::copy() const {

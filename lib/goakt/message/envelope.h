@@ -14,7 +14,9 @@
 
 namespace goakt {
 
+class Caller;
 class ContextRef;
+struct MessageAttributes;
 struct MessageContext;
 
 // A queue node that contains a message. It has the size of a cache line, 64 bytes, and is the only
@@ -211,9 +213,17 @@ class Message {
     return is<M>() ? static_cast<M*>(envelope_->value()) : nullptr;
   }
 
-  // Replaces the values of the context. The message keeps its idempotency key, unless there is a
-  // value named kIdempotencyKeyHeader, which becomes the key.
+  // Replaces the values of the context. The message keeps its attributes, except that a
+  // value named kIdempotencyKeyHeader becomes its key.
   GOAKT_API Message with_context(ContextRef context) &&;
+  // Replaces the values and the attributes, for a message that stands for another one.
+  GOAKT_API Message with_whole_context(ContextRef context) &&;
+  // Replaces the attributes, and keeps the values of the context.
+  GOAKT_API Message with_attributes(MessageAttributes attributes) &&;
+  // Returns the key, the caller and the other attributes (context.h).
+  GOAKT_API const MessageAttributes& attributes() const;
+  // Sets what ReceiveContext::caller() returns, and to whom the idempotency key belongs.
+  GOAKT_API Message with_caller(const Caller& caller) &&;
   // Sets the key by which a durable actor recognizes a repetition of this message: at most 128
   // printable ASCII characters. An empty key removes it. Other actors ignore it.
   GOAKT_API Message with_idempotency_key(std::string key) &&;
@@ -238,7 +248,7 @@ class Message {
   Envelope* envelope_ = nullptr;
 };
 
-// The result of with_key(). Typed handles treat it like an M.
+// The result of with_key() and with_caller(). Typed handles treat it like an M.
 template <class M>
 class Keyed : public Message {
  public:
@@ -255,6 +265,18 @@ Keyed<std::remove_cvref_t<M>> with_key(std::string_view key, M&& message) {
                 "only protobuf messages have idempotency keys");
   return Keyed<std::remove_cvref_t<M>>(
       Message::of(std::forward<M>(message)).with_idempotency_key(std::string(key)));
+}
+
+// Wraps a message, or the result of with_key(), so that it is sent on behalf of a caller:
+//
+//   ctx.tell(archive, goakt::with_caller(ctx.caller(), line));
+template <class M>
+auto with_caller(const Caller& caller, M&& message) {
+  using Value = std::remove_cvref_t<M>;
+  if constexpr (std::derived_from<Value, Message>)
+    return Value(std::forward<M>(message).with_caller(caller));
+  else
+    return Keyed<Value>(Message::of(std::forward<M>(message)).with_caller(caller));
 }
 
 // Creates a message and calls `fill` with it. Useful for protobuf classes, which have no

@@ -34,6 +34,11 @@ struct Kind : internal::KindRecipe {
   SpawnOptions defaults;                    // for options that a spawn request does not set
 };
 
+// Returns what a kind declares about callers. The kind is null if this node does not have it.
+inline const internal::Exposure* exposure_of(const Kind* kind) {
+  return kind != nullptr ? kind->exposure : nullptr;
+}
+
 // A class of dependencies that can be created from its marshalled form, for spawn requests of
 // operators and other nodes.
 struct DependencyType {

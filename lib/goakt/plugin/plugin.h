@@ -212,6 +212,7 @@ class GOAKT_API Plugin {
     entry.from = name_;
     entry.type = &typeid(A);
     entry.durable = internal::durable_kind_of<A>();
+    entry.exposure = internal::exposure_of_class<A>();
     const Behaviour& behaviour = internal::behaviour_of<A>();
     if (!behaviour.takes_anything)
       for (const Behaviour::Entry& handled : behaviour.entries)

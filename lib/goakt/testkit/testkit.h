@@ -6,6 +6,7 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
+#include "goakt/message/context.h"
 #include "goakt/testkit/failure.h"
 #include "goakt/testkit/probe.h"
 
@@ -67,6 +68,18 @@ class TestAsk {
   TestKit* kit_;
   internal::OpenAsk ask_;
 };
+
+// Wraps a message, or the result of with_key(), so that an ask of a kit is a call through the HTTP
+// API for applications: `exposes` and `authorize` apply, and refuse with permission_denied.
+//
+//   kit.ask(room, goakt::sent_by(goakt::Caller::user("alice", {{"rooms", "lobby"}}), say));
+template <class M>
+auto sent_by(const Caller& caller, M&& message) {
+  auto call = with_caller(caller, std::forward<M>(message));
+  MessageAttributes attributes = call.attributes();
+  attributes.is_unchecked = true;
+  return decltype(call)(std::move(call).with_attributes(std::move(attributes)));
+}
 
 // An actor system for one test. Everything runs on the test's thread, in an order that depends only
 // on the seed, and on a fake clock. The system only runs while a method of the kit or of its probes

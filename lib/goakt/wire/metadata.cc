@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <iterator>
 #include <limits>
 #include <map>
 #include <string>
@@ -19,6 +20,11 @@ constexpr std::size_t kMaxHeaderSize = std::numeric_limits<std::uint16_t>::max()
 constexpr std::size_t kCountSize = 2;
 constexpr std::size_t kRemainingSize = 8;
 constexpr std::size_t kMinHeaderSize = 4;
+
+constexpr std::string_view kUncheckedHeader = "goaktd-unchecked";
+constexpr std::string_view kReportsReplayHeader = "goaktd-reports-replay";
+constexpr std::string_view kAttributeHeaders[] = {kIdempotencyKeyHeader, kCallerHeader,
+                                                  kUncheckedHeader, kReportsReplayHeader};
 
 tl::unexpected<Error> corrupt_metadata(std::string what) {
   return fail(ErrorCode::invalid_remote_message,
@@ -61,11 +67,34 @@ ContextRef context_of(std::span<const Header> headers) {
 std::vector<Header> headers_of(const MessageContext* context) {
   std::vector<Header> headers;
   if (context == nullptr) return headers;
-  headers.reserve(context->values.size());
-  for (const auto& [key, value] : context->values) headers.push_back({key, value});
+  headers.reserve(context->values.size() + std::size(kAttributeHeaders));
+  for (const auto& [key, value] : context->values)
+    if (!is_attribute_header(key)) headers.push_back({key, value});
   if (!context->idempotency_key.empty())
     headers.push_back({kIdempotencyKeyHeader, context->idempotency_key});
+  if (context->caller) headers.push_back({kCallerHeader, context->caller.encode()});
+  if (context->is_unchecked) headers.push_back({kUncheckedHeader, "1"});
+  if (context->reports_replay) headers.push_back({kReportsReplayHeader, "1"});
   return headers;
+}
+
+bool is_attribute_header(std::string_view key) {
+  return std::ranges::any_of(
+      kAttributeHeaders, [key](std::string_view name) { return equal_ignoring_case(key, name); });
+}
+
+Result<MessageAttributes> attributes_of(std::span<const Header> headers) {
+  MessageAttributes attributes;
+  for (const Header& header : headers) {
+    if (equal_ignoring_case(header.key, kIdempotencyKeyHeader))
+      attributes.idempotency_key = header.value;
+    if (header.key == kUncheckedHeader) attributes.is_unchecked = true;
+    if (header.key == kReportsReplayHeader) attributes.reports_replay = true;
+    if (header.key == kCallerHeader) {
+      GOAKT_TRY(attributes.caller, Caller::decode(header.value));
+    }
+  }
+  return attributes;
 }
 
 Result<Metadata> Metadata::parse(std::string_view block) {

@@ -530,10 +530,11 @@ Envelope* Durability::begin_keyed(Message message) {
     replay(std::move(message), unexpected(std::move(digest).error()));
     return nullptr;
   }
-  std::string key(message.idempotency_key());
+  std::string key = stored_key_of(message);
   if (looked_up_ && looked_up_->key == key) {
     if (const state::Found stored = std::exchange(looked_up_, std::nullopt)->reply) {
-      replay(std::move(message), decode_reply(*digest, *stored));
+      const bool wraps = message.attributes().reports_replay && is_ask_in_mailbox(*message.get());
+      replay(std::move(message), (wraps ? wrap_replay : decode_reply)(*digest, *stored));
       return nullptr;
     }
   } else if (keys_.may_contain(key)) {

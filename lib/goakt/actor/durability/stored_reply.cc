@@ -3,6 +3,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/base/formats/msgpack.h"
 #include "goakt/base/hash.h"
+#include "goakt/base/text.h"
 #include "goakt/message/context.h"
 #include "goakt/message/deterministic_bytes.h"
 #include "goakt/problem/problem.h"
@@ -21,6 +22,9 @@ namespace {
 
 // Errors are copied and destroyed recursively.
 constexpr std::uint64_t kMaxStoredErrors = 32;
+// PostgreSQL limits the entries of an index to 2,704 bytes, including the id of the grain.
+constexpr std::size_t kMaxCallerId = 1024;
+constexpr std::string_view kReplayType = "goakt::Replay";
 
 std::string encode_fields(std::uint64_t digest, std::string_view type, std::string_view bytes,
                           const Error* error) {
@@ -84,16 +88,63 @@ Error next_error(msgpack::Reader& reader) {
   return Error::user(std::move(type), std::move(text)).with_hint(std::move(hint));
 }
 
+Result<std::uint64_t> read_digest(msgpack::Reader& reader) {
+  GOAKT_CHECK(next_field(reader, msgpack::Type::array));
+  GOAKT_TRY(const msgpack::Token digest, next_field(reader, msgpack::Type::positive));
+  return digest.number;
+}
+
+Status check_digest(msgpack::Reader& reader, std::uint64_t expected) {
+  GOAKT_TRY(const std::uint64_t digest, read_digest(reader));
+  if (digest != expected) return fail(ErrorCode::idempotency_mismatch);
+  return {};
+}
+
+// Reads what follows the digest.
+Result<Message> read_result(msgpack::Reader& reader) {
+  GOAKT_TRY(const std::string type, next_text(reader));
+  GOAKT_TRY(const std::string bytes, next_text(reader));
+  GOAKT_TRY(const msgpack::Token errors, next_field(reader, msgpack::Type::array));
+  if (errors.number == 0) {
+    if (type.empty()) return Message::make<Ack>();
+    Result<Message> reply = Message::parse(type, bytes);
+    if (reply) return reply;
+    return unexpected(lost_result("is corrupt"));
+  }
+  Error error = next_error(reader);
+  for (std::uint64_t i = 1; i < std::min(errors.number / 4, kMaxStoredErrors); ++i)
+    error = std::move(error).and_also(next_error(reader));
+  return unexpected(std::move(error));
+}
+
+// A database refuses other texts, which would fail the transactions of other grains as well.
+Status check_caller_id(std::string_view id) {
+  std::string_view rest = id;
+  while (!rest.empty() && rest.front() != '\0' && utf8_length(rest) != 0)
+    rest.remove_prefix(utf8_length(rest));
+  if (rest.empty() && id.size() <= kMaxCallerId) return {};
+  return fail(
+      ErrorCode::invalid_argument,
+      "the caller of a message with a key must have a name of at most 1,000 bytes of UTF-8");
+}
+
 }  // namespace
 
 Result<std::uint64_t> digest_of_keyed(const Message& request) {
   GOAKT_CHECK(check_idempotency_key(request.idempotency_key()));
+  GOAKT_CHECK(check_caller_id(request.attributes().caller.id()));
   auto known = deterministic_bytes(*request.get());
   const Result<std::string> bytes = known ? *std::move(known) : request.serialize();
   if (!bytes)
     return fail(ErrorCode::invalid_message,
                 "invalid message: only protobuf messages have idempotency keys");
   return stable_hash(std::string(request.type_name()).append(" ").append(*bytes));
+}
+
+std::string stored_key_of(const Message& request) {
+  const MessageAttributes& attributes = request.attributes();
+  if (!attributes.caller) return attributes.idempotency_key;
+  return std::string(attributes.caller.id()).append("\t").append(attributes.idempotency_key);
 }
 
 // Whoever gets a status of 429, or of 500 and above, is advised to try again.
@@ -112,22 +163,25 @@ std::string encode_reply(std::uint64_t digest, const Result<Message>& result,
 
 Result<Message> decode_reply(std::uint64_t digest, std::string_view stored) {
   msgpack::Reader reader(stored);
-  GOAKT_CHECK(next_field(reader, msgpack::Type::array));
-  GOAKT_TRY(const msgpack::Token first, next_field(reader, msgpack::Type::positive));
-  if (first.number != digest) return fail(ErrorCode::idempotency_mismatch);
-  GOAKT_TRY(const std::string type, next_text(reader));
-  GOAKT_TRY(const std::string bytes, next_text(reader));
-  GOAKT_TRY(const msgpack::Token errors, next_field(reader, msgpack::Type::array));
-  if (errors.number == 0) {
-    if (type.empty()) return Message::make<Ack>();
-    Result<Message> reply = Message::parse(type, bytes);
-    if (reply) return reply;
-    return unexpected(lost_result("is corrupt"));
-  }
-  Error error = next_error(reader);
-  for (std::uint64_t i = 1; i < std::min(errors.number / 4, kMaxStoredErrors); ++i)
-    error = std::move(error).and_also(next_error(reader));
-  return unexpected(std::move(error));
+  GOAKT_CHECK(check_digest(reader, digest));
+  return read_result(reader);
+}
+
+Result<Message> wrap_replay(std::uint64_t digest, std::string_view stored) {
+  msgpack::Reader reader(stored);
+  GOAKT_CHECK(check_digest(reader, digest));
+  return Message::make<UnknownMessage>(std::string(kReplayType), std::string(stored));
+}
+
+bool is_replay(const Result<Message>& result) {
+  return result && result->is<UnknownMessage>() && result->type_name() == kReplayType;
+}
+
+Result<Message> unwrap_replay(Result<Message> result) {
+  if (!is_replay(result)) return result;
+  msgpack::Reader reader(result->as<UnknownMessage>()->bytes);
+  GOAKT_CHECK(read_digest(reader));
+  return read_result(reader);
 }
 
 }  // namespace goakt::internal

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/message/envelope.h"
 
@@ -16,6 +17,10 @@ namespace goakt::internal {
 // a protobuf type.
 Result<std::uint64_t> digest_of_keyed(const Message& request);
 
+// Returns the text under which the result of a message is stored: its key, after the id of its
+// caller if it has one. A key has no tab, so it cannot name that of another caller.
+std::string stored_key_of(const Message& request);
+
 // Returns false for a rejection that a repetition of the request may not get again.
 bool uses_up_key(const Error& rejection);
 
@@ -26,5 +31,15 @@ std::string encode_reply(std::uint64_t digest, const Result<Message>& result, st
 // Returns the stored result. Further errors: idempotency_mismatch if the digest differs, and
 // invalid_response if the result is corrupt.
 Result<Message> decode_reply(std::uint64_t digest, std::string_view stored);
+
+// An asker that sets MessageAttributes::reports_replay gets a stored result in its stored form, as
+// a reply of a type of its own. That marks replies and errors alike, on any way between nodes.
+
+// As decode_reply(), for such an asker.
+Result<Message> wrap_replay(std::uint64_t digest, std::string_view stored);
+// Returns true for a reply from wrap_replay().
+GOAKT_API bool is_replay(const Result<Message>& result);
+// Returns the result that such a reply contains, and any other result as it is.
+GOAKT_API Result<Message> unwrap_replay(Result<Message> result);
 
 }  // namespace goakt::internal

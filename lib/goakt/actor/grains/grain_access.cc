@@ -7,6 +7,8 @@
 #include "goakt/actor/handlers.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/message/context.h"
+#include "goakt/message/exposure.h"
 
 #include <algorithm>
 #include <utility>
@@ -22,6 +24,14 @@ GrainAccess::GrainAccess(const ActorSystem& system)
 const GrainOptions* GrainAccess::options_of(std::string_view kind) const {
   const GrainKind* const found = grains_.find_kind(kind);
   return found == nullptr ? nullptr : &found->recipe.options;
+}
+
+Status GrainAccess::check_call(const GrainId& id, const Message& message) const {
+  const GrainKind* const found = grains_.find_kind(id.kind());
+  if (found == nullptr) return {};
+  const internal::Exposure* const exposure = found->info->exposure;
+  GOAKT_CHECK(internal::check_caller(exposure, message.attributes().caller, id.name()));
+  return internal::check_exposed(exposure, message.type_name());
 }
 
 bool GrainAccess::is_durable(std::string_view kind) const {

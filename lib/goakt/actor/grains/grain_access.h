@@ -53,6 +53,8 @@ class GOAKT_API GrainAccess {
   bool is_durable(std::string_view kind) const;
   // Returns the names of the types that a kind of this node handles, or nothing if it may take any.
   std::optional<std::vector<std::string_view>> handled_types(std::string_view kind) const;
+  // Applies `exposes` and `authorize`, if this node has the kind. Error: permission_denied.
+  [[nodiscard]] Status check_call(const GrainId& id, const Message& message) const;
   // Returns the grain's actor in any state, or an empty handle.
   Pid find(const GrainId& id) const;
   // As ActorSystem::scan_actors.

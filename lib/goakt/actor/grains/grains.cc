@@ -102,7 +102,8 @@ Status Grains::add_kind(GrainRecipe recipe) {
   owned_kinds_.reset(new GrainKind{std::move(recipe), std::move(of_cells), parent,
                                    std::move(activators), std::move(owned_kinds_)});
   const ActorRecipe example = owned_kinds_->recipe.make();
-  KindInfo& info = system_.kind(*example.type, example.class_name, owned_kinds_->recipe.kind);
+  KindInfo& info =
+      system_.kind(*example.type, example.class_name, owned_kinds_->recipe.kind, example.exposure);
   info.grain = owned_kinds_.get();
   info.grain_options = &owned_kinds_->recipe.options;
   owned_kinds_->info = &info;

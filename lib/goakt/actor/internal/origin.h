@@ -43,14 +43,17 @@ inline Pid sender_of(std::uint64_t origin) {
   return PidAccess::make(cell, generation);
 }
 
+// One bit tells an ask from a tell, and a control task is no message of a mailbox.
+inline bool is_ask_in_mailbox(const Envelope& message) {
+  return (message.origin & static_cast<std::uint64_t>(OriginKind::slot)) != 0;
+}
+
 // An ask has expired when its caller no longer waits. Whoever watches the deadline closes the reply
 // slot, so this takes no clock to find out. An expired ask is dropped before its handler and
 // counted in System::expired_asks. It is no dead letter, because the caller has had its error.
 
 inline bool is_expired_ask(const Envelope& message) {
-  // One bit tells an ask from a tell, and a control task is no message of a mailbox.
-  return (message.origin & static_cast<std::uint64_t>(OriginKind::slot)) != 0 &&
-         !is_waiting(message.origin);
+  return is_ask_in_mailbox(message) && !is_waiting(message.origin);
 }
 
 // For a message that a handler forwards or stashes after it has replied: the work continues as a

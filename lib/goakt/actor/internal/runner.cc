@@ -17,6 +17,8 @@
 #include "goakt/actor/internal/tracing.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/handler_error.h"
+#include "goakt/message/context.h"
+#include "goakt/message/exposure.h"
 
 #include <algorithm>
 
@@ -255,9 +257,33 @@ bool is_traced(const Cell& cell, const Envelope& message) {
   return message.context != nullptr && cell.system->options.tracer != nullptr;
 }
 
-// Returns true if the message was an expired ask, and has been destroyed.
-[[gnu::always_inline]] inline bool drop_if_expired(Cell& cell, Envelope* message) {
-  if (GOAKT_LIKELY(!is_expired_ask(*message))) return false;
+// Applies `exposes` and `authorize` to an unchecked ask. Returns true if that has failed it.
+[[gnu::noinline]] bool drop_if_forbidden(Cell& cell, Envelope* envelope) {
+  // No handler gets such a message here. It stays unchecked, because a newer member may take it.
+  if (!cell.behaviour->takes_anything && cell.behaviour->find(envelope->type) == nullptr)
+    return false;
+  Message message(envelope);
+  MessageAttributes attributes = message.attributes();
+  const Context actor(pid_of(cell));
+  Status allowed =
+      check_caller(cell.kind->exposure, attributes.caller,
+                   cell.has(kGrain) ? actor.grain().name() : std::string(actor.actor_name()));
+  if (allowed) allowed = check_exposed(cell.kind->exposure, message.type_name());
+  if (!allowed) {
+    fail_ask(*envelope, std::move(allowed).error());
+    return true;
+  }
+  attributes.is_unchecked = false;  // The handler may forward the message to a private one.
+  static_cast<void>(std::move(message).with_attributes(std::move(attributes)).release());
+  return false;
+}
+
+// Returns true if the message was an expired or forbidden ask, and has been destroyed.
+[[gnu::always_inline]] inline bool drop_unwanted_ask(Cell& cell, Envelope* message) {
+  if (GOAKT_LIKELY(!is_ask_in_mailbox(*message))) return false;
+  if (GOAKT_LIKELY(is_waiting(message->origin)))
+    return GOAKT_UNLIKELY(message->context != nullptr) && message->context->is_unchecked &&
+           drop_if_forbidden(cell, message);
   cell.system->expired_asks.fetch_add(1, std::memory_order_relaxed);
   delete_envelope(message);
   return true;
@@ -333,7 +359,7 @@ bool Runner::handle_next_durable(Cell& cell, Transactions& transactions) {
   Envelope* const message = next_message(cell);
   if (message == nullptr)
     return transactions.is_due_message_next(false) && handle_due(cell, transactions);
-  if (drop_if_expired(cell, message)) return true;
+  if (drop_unwanted_ask(cell, message)) return true;
   Envelope* const begun = transactions.begin_message(message);
   // A message that is set aside comes here again.
   if (has_started && extension_of(cell).stash.empty()) count_processed(cell);
@@ -349,7 +375,7 @@ template <bool kPlain>
       return handle_next_durable(cell, *transactions);
   Envelope* const message = next_message(cell);
   if (message == nullptr) return false;
-  if (drop_if_expired(cell, message)) return true;
+  if (drop_unwanted_ask(cell, message)) return true;
   if (!kPlain && GOAKT_UNLIKELY(screens_messages(cell)) && drop_if_held_off(cell, message))
     return true;
   if (GOAKT_LIKELY(message->type != kPostStart)) count_processed(cell);

@@ -199,7 +199,7 @@ Cell& make_cell(System& system, SpawnRequest& request) {
   cell.actor = request.recipe.object.release();
   cell.factory = request.recipe.factory.release();
   const ActorRecipe& recipe = request.recipe;
-  cell.kind = &system.kind(*recipe.type, recipe.class_name, recipe.kind);
+  cell.kind = &system.kind(*recipe.type, recipe.class_name, recipe.kind, recipe.exposure);
   cell.spawn_sequence = system.spawn_sequence.fetch_add(1, std::memory_order_relaxed);
   apply_options(cell, request);
   cell.control.store(nullptr, std::memory_order_relaxed);

@@ -106,7 +106,7 @@ System::~System() {
 }
 
 KindInfo& System::kind(const std::type_info& type, std::string_view class_name,
-                       std::string_view kind_name) {
+                       std::string_view kind_name, const Exposure* exposure) {
   // Most spawns of a thread use the same kind, whose name is a literal or that of a registration:
   // remember the last one. The key contains the id of the pool, not the address of the system,
   // which a later system may have, too.
@@ -133,6 +133,7 @@ KindInfo& System::kind(const std::type_info& type, std::string_view class_name,
     info = std::make_unique<KindInfo>();
     info->name = kind_name;
     info->type = &type;
+    info->exposure = exposure;
   }
   last_key = key;
   last = info.get();
@@ -181,7 +182,7 @@ Cell& make_guardian(System& system, Cell* parent, std::string_view name,
   cell.parent = parent == nullptr ? &cell : parent;
   cell.behaviour = &behaviour;
   cell.actor = object.release();
-  cell.kind = &system.kind(typeid(Actor), "goakt.system", {});
+  cell.kind = &system.kind(typeid(Actor), "goakt.system", {}, nullptr);
   cell.spawn_sequence = system.spawn_sequence.fetch_add(1, std::memory_order_relaxed);
   auto supervisor = std::make_shared<Supervisor>();
   supervisor->any_error(directive);

@@ -44,12 +44,14 @@ struct ClusterPorts;
 namespace goakt::internal {
 
 class HookExecution;
+struct Exposure;
 struct GrainKind;
 
 // The name and the counters of one kind of actor.
 struct KindInfo {
   std::string name;
   const std::type_info* type = nullptr;  // the class of its actors
+  const Exposure* exposure = nullptr;    // of that class
   std::atomic<std::int64_t> actors{0};
 
   // For its cells with the flag kGrain. The first is opaque to the core.
@@ -162,7 +164,8 @@ class System {
   }
 
   // Returns the kind of the actors of that class. `name` may be empty, see ActorRecipe::kind.
-  KindInfo& kind(const std::type_info& type, std::string_view class_name, std::string_view name);
+  KindInfo& kind(const std::type_info& type, std::string_view class_name, std::string_view name,
+                 const Exposure* exposure);
   // The first name of a class counts.
   void name_kind(const std::type_info& type, std::string_view name);
   std::vector<KindMetric> kind_metrics();

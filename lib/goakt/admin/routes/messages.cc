@@ -340,9 +340,9 @@ class Batch {
   // number.
   CallKey key_of(const MessageBody& body, std::int64_t number, bool is_grain) const {
     if (const std::string* own = body.context ? body.context->find(kIdempotencyKeyHeader) : nullptr)
-      return {*own, key_.age};
-    if (key_.text.empty() || !is_grain) return {{}, key_.age};
-    return {key_.text + "/" + std::to_string(number), key_.age};
+      return {*own, key_.age, key_.owner};
+    if (key_.text.empty() || !is_grain) return {{}, key_.age, key_.owner};
+    return {key_.text + "/" + std::to_string(number), key_.age, key_.owner};
   }
 
   // Finding an actor on another node and its kind takes round trips, so it is done once per batch.

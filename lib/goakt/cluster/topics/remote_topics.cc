@@ -21,12 +21,9 @@ namespace {
 
 using internalpb::TopicMessage;
 
-// Passes a context on together with its idempotency key, because both stand for the same message.
+// Passes a context on together with its attributes, because both stand for the same message.
 Message with_context_of(const MessageContext* context, Message message) {
-  if (context == nullptr) return message;
-  return std::move(message)
-      .with_context(ContextRef::share(context))
-      .with_idempotency_key(context->idempotency_key);
+  return std::move(message).with_whole_context(ContextRef::share(context));
 }
 
 using internalpb::TopicStatsRequest;

@@ -36,6 +36,7 @@ template <Status (*kParse)(std::string_view, wire::Batch&)>
 Status permit_messages(std::string_view body) {
   wire::Batch batch;
   GOAKT_CHECK(kParse(body, batch));
+  GOAKT_CHECK(check_client_headers(batch.headers));
   for (const wire::RemoteMessage& message : batch.messages)
     GOAKT_CHECK(check_client_message(message.sender, message.receiver, message.payload));
   return {};
@@ -90,8 +91,9 @@ std::shared_ptr<const Handlers> handlers_of_clients(std::shared_ptr<const Handle
   for (const ClientPermission& permission : kClientPermissions)
     permitted->set(std::string(permission.request),
                    [all, permission](const Request& request, Responder responder) {
-                     if (const Status checked = permission.check(request.body); !checked)
-                       return responder.fail(wire::to_remote_whole(checked.error()));
+                     Status checked = check_client_headers(request.metadata.headers);
+                     if (checked) checked = permission.check(request.body);
+                     if (!checked) return responder.fail(wire::to_remote_whole(checked.error()));
                      (*all->find(permission.request))(request, std::move(responder));
                    });
   return permitted;
@@ -106,6 +108,11 @@ Status check_client_message(std::string_view sender, std::string_view receiver,
   if (address.text() != receiver || has_reserved_part(address.qualified_name()))
     return deny("send messages to that address");
   return check_client_payload(payload);
+}
+
+Status check_client_headers(std::span<const wire::Header> headers) {
+  if (wire::find_header(headers, wire::kCallerHeader) != nullptr) return deny("name a caller");
+  return {};
 }
 
 Status check_client_payload(std::string_view payload) {

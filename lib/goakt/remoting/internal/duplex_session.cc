@@ -152,10 +152,11 @@ void DuplexSession::handle_ask(const duplex::Message& ask) {
                           .size = ask.sender.size() + ask.receiver.size() + ask.payload.size()});
   const auto metadata = admit(call.origin, ask.metadata);
   if (!metadata) return refuse(call, metadata.error());
-  if (options_.is_client)
-    if (const Status allowed = check_client_message(ask.sender, ask.receiver, ask.payload);
-        !allowed)
-      return refuse(call, wire::to_remote_whole(allowed.error()));
+  if (options_.is_client) {
+    Status allowed = check_client_headers(metadata->headers);
+    if (allowed) allowed = check_client_message(ask.sender, ask.receiver, ask.payload);
+    if (!allowed) return refuse(call, wire::to_remote_whole(allowed.error()));
+  }
   const LocalNode& node = *options_.node;
   if (auto enabled = node.check_enabled(); !enabled) {
     // The grain may have left this node long before it began to stop.

@@ -4,6 +4,7 @@
 #include "goakt/base/address.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
+#include "goakt/base/text.h"
 #include "goakt/message/context.h"
 
 #include <map>
@@ -15,14 +16,6 @@ namespace {
 ServiceOptions complete(ServiceOptions options) {
   if (!options.serializers) options.serializers = std::make_shared<wire::Serializers>();
   return options;
-}
-
-ContextRef exact_context(std::span<const wire::Header> headers) {
-  if (headers.empty()) return {};
-  std::map<std::string, std::string, std::less<>> values;
-  for (const wire::Header& header : headers)
-    values.insert_or_assign(std::string(header.key), std::string(header.value));
-  return make_context(std::move(values));
 }
 
 // The route to remote senders if the service has no client: messages become dead letters.
@@ -124,16 +117,24 @@ RequestResult<void> LocalNode::check_address(std::string_view host_port) const {
 
 RequestResult<ContextRef> LocalNode::context_of(std::span<const wire::Header> headers,
                                                 bool is_from_goaktd) const {
-  if (!options.extract) return is_from_goaktd ? exact_context(headers) : wire::context_of(headers);
-  auto context = options.extract(headers);
-  if (!context) return reject(RemoteCode::invalid_argument, context.error());
-  // The key belongs to the message, whichever headers the application wants in its context.
-  const wire::Header* const key = wire::find_header(headers, kIdempotencyKeyHeader);
-  if (key == nullptr) return *std::move(context);
-  std::map<std::string, std::string, std::less<>> values;
-  if (*context) values = (*context)->values;
-  values.insert_or_assign(std::string(kIdempotencyKeyHeader), std::string(key->value));
-  return make_context(std::move(values));
+  if (headers.empty() && !options.extract) return ContextRef();
+  // They belong to the message, whichever headers the application wants in its context.
+  auto attributes = wire::attributes_of(headers);
+  if (!attributes) return reject(RemoteCode::invalid_argument, attributes.error());
+  MessageContext::Values values;
+  const auto add = [&](std::string_view key, std::string_view value, bool keeps_case) {
+    if (!wire::is_attribute_header(key))
+      values.insert_or_assign(keeps_case ? std::string(key) : lower_case(key), std::string(value));
+  };
+  if (!options.extract) {
+    for (const wire::Header& header : headers) add(header.key, header.value, is_from_goaktd);
+  } else if (const auto extracted = options.extract(headers); !extracted) {
+    return reject(RemoteCode::invalid_argument, extracted.error());
+  } else if (*extracted) {
+    for (const auto& [key, value] : (*extracted)->values) add(key, value, true);
+  }
+  if (values.empty() && !attributes->has_attributes()) return ContextRef();
+  return make_context(std::move(values), *std::move(attributes));
 }
 
 }  // namespace goakt::remoting

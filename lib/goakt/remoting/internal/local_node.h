@@ -85,8 +85,8 @@ class LocalNode : public std::enable_shared_from_this<LocalNode> {
   RequestResult<void> check_host(std::string_view host, std::int32_t port) const;
   // As above, for HOST:PORT.
   RequestResult<void> check_address(std::string_view host_port) const;
-  // The keys of a goaktd keep their case. Go changes it, so those of others are converted to lower
-  // case.
+  // Returns the whole context of a message, with its attributes. The keys of a goaktd keep their
+  // case. Go changes it, so those of others are converted to lower case.
   RequestResult<ContextRef> context_of(std::span<const wire::Header> headers,
                                        bool is_from_goaktd = false) const;
 

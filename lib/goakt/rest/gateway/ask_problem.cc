@@ -1,5 +1,6 @@
 #include "goakt/rest/gateway/ask_problem.h"
 
+#include "goakt/actor/durability/stored_reply.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/handler_error.h"
 #include "goakt/problem/ask_outcome.h"
@@ -62,6 +63,7 @@ ProblemDetails problem_of_ask(const Error& error) {
 }
 
 OrProblem<Message> result_of_ask(Result<Message> reply) {
+  reply = goakt::internal::unwrap_replay(std::move(reply));
   if (reply) return *std::move(reply);
   if (is_success_without_reply(reply.error())) return Message::make<Ack>();
   return problem(problem_of_ask(reply.error()));

@@ -1,5 +1,6 @@
 #include "goakt/rest/gateway/call.h"
 
+#include "goakt/actor/durability/stored_reply.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/messages.h"
@@ -23,6 +24,14 @@ Duration key_retention(const MessageCall& call, const Kind* kind, const RemoteAc
   return runtime.options().state.key_retention;
 }
 
+// The admin API knows only a name, which is all that a forwarded request keeps. A credential is
+// the same caller on both ports, so a key holds on both.
+Caller caller_of(const Request& request) {
+  const bool has_credential =
+      request.caller.starts_with("token:") || request.caller.starts_with("cert:");
+  return request.identity || !has_credential ? request.identity : Caller::service(request.caller);
+}
+
 OrProblem<Message> tell_receiver(const Ref& to, Message message, const ActorSystem& system) {
   const Status sent = to.grain() != nullptr
                           ? GrainAccess(system).tell_in_order(*to.grain(), std::move(message))
@@ -41,7 +50,7 @@ OrProblem<CallKey> CallKey::of(const Request& request) {
   if (key.empty() && request.headers.contains("idempotency-key"))
     return problem(Problem::invalid_argument, "the Idempotency-Key is empty");
   if (const Status allowed = check_idempotency_key(key); !allowed) return problem(allowed.error());
-  return CallKey{std::string(key), std::chrono::milliseconds(*age)};
+  return CallKey{std::string(key), std::chrono::milliseconds(*age), caller_of(request)};
 }
 
 OrProblem<void> MessageCall::prepare(const Kind* kind, ActorSystem& system) {
@@ -52,8 +61,12 @@ OrProblem<void> MessageCall::prepare(const Kind* kind, ActorSystem& system) {
                        .with_hint("only durable grains keep keys, for state.key-retention"));
   auto parsed = body.parse_for(kind);
   if (!parsed) return problem(parsed.error());
-  message_ = *std::move(parsed);
-  if (!key.text.empty()) message_ = std::move(message_).with_idempotency_key(key.text);
+  MessageAttributes attributes = parsed->attributes();
+  if (!key.text.empty()) attributes.idempotency_key = key.text;
+  attributes.caller = key.owner;
+  attributes.is_unchecked = is_unchecked;
+  attributes.reports_replay = !attributes.idempotency_key.empty();
+  message_ = std::move(*parsed).with_attributes(std::move(attributes));
   return {};
 }
 
@@ -75,6 +88,7 @@ void MessageCall::send(std::unique_ptr<MessageCall> call, ActorSystem& system) {
 
 void MessageCall::on_reply(Result<Message> reply) {
   const std::unique_ptr<MessageCall> self(this);
+  is_replayed = goakt::internal::is_replay(reply);
   finish(result_of_ask(std::move(reply)));
 }
 

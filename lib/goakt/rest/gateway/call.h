@@ -3,6 +3,7 @@
 #include "goakt/actor/ref.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/base/clock.h"
+#include "goakt/message/caller.h"
 #include "goakt/rest/gateway/message_body.h"
 #include "goakt/rest/message.h"
 #include "goakt/rest/problem_details.h"
@@ -18,6 +19,7 @@ namespace goakt::rest {
 struct CallKey {
   std::string text;                    // empty if there is none
   std::chrono::milliseconds age = {};  // of a repetition: the time since the first attempt
+  Caller owner = {};                   // who has sent the call, even if it has no key
 
   // Reads Idempotency-Key and Idempotency-Age. Problem: invalid_argument.
   static OrProblem<CallKey> of(const Request& request);
@@ -52,7 +54,9 @@ class MessageCall : public RemoteAskHandler {
   MessageBody body;
   CallKey key;
   Until until = Until::handled;
-  TimePoint deadline;  // of the handler's end
+  TimePoint deadline;         // of the handler's end
+  bool is_unchecked = false;  // see MessageAttributes
+  bool is_replayed = false;   // for finish(): the result is that of an earlier call with the key
 
  private:
   void on_reply(Result<Message> reply) final;

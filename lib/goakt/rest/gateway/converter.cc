@@ -5,6 +5,8 @@
 #include "goakt/cluster/members/io/member_states.h"
 #include "goakt/maintenance/maintenance.h"
 #include "goakt/manage/local_node.h"
+#include "goakt/message/exposure.h"
+#include "goakt/plugin/kinds.h"
 #include "goakt/remoting/admin_request.h"
 #include "goakt/remoting/client.h"
 
@@ -109,6 +111,19 @@ std::pair<std::string_view, const char*> content_of(const MessageBody& body) {
   return {body.content, body.format == MessageBody::Format::protobuf ? "protobuf" : "json"};
 }
 
+// A member refuses a conversion with one of three problems, which differ in their statuses.
+Problem refusal_of(const Error& error) {
+  if (error.code() == ErrorCode::permission_denied) return Problem::forbidden;
+  return error.code() == ErrorCode::unhandled ? Problem::unhandled_message
+                                              : Problem::invalid_message;
+}
+
+Problem refusal_with_status(int status) {
+  for (const Problem refusal : {Problem::forbidden, Problem::unhandled_message})
+    if (status == http_status(refusal)) return refusal;
+  return Problem::invalid_message;
+}
+
 std::string text_in_style(schema::Printed printed, const Message& message, JsonStyle style) {
   if (style.is_lossless && printed.unknown.has_fields) return schema::raw_json(message);
   return std::move(printed.json);
@@ -116,23 +131,28 @@ std::string text_in_style(schema::Printed printed, const Message& message, JsonS
 
 }  // namespace
 
-bool Converter::has_newer_member() const {
-  return !converting_members(node_).empty();
+bool has_newer_member(const manage::LocalNode& node) {
+  return !converting_members(node).empty();
 }
 
 // -- Parsing
 
+bool Converter::can_parse_elsewhere(const MessageBody& body) const {
+  return !body.converted &&
+         content_of(body).first.size() + body.type.size() + body.descriptors.size() <=
+             AdminRequest::kMaxBody &&
+         has_newer_member(node_);
+}
+
 bool Converter::may_parse_elsewhere(const MessageBody& body, const ProblemDetails& refusal) const {
   return (refusal.code() == Problem::invalid_message ||
           refusal.code() == Problem::unhandled_message) &&
-         !body.converted &&
-         content_of(body).first.size() + body.type.size() + body.descriptors.size() <=
-             AdminRequest::kMaxBody &&
-         has_newer_member();
+         can_parse_elsewhere(body);
 }
 
 void Converter::parse_elsewhere(const MessageBody& body, std::string_view kind, Duration timeout,
-                                Done<UnknownMessage> done) const {
+                                Done<UnknownMessage> done,
+                                const std::optional<Applicant>& applicant) const {
   const auto [content, form] = content_of(body);
   AdminRequest request{.method = "POST",
                        .path = std::string(kParsePath),
@@ -141,15 +161,16 @@ void Converter::parse_elsewhere(const MessageBody& body, std::string_view kind, 
                                  {"form", form},
                                  {"descriptors", body.descriptors}},
                        .body = std::string(content)};
+  if (applicant) {
+    request.query["caller"] = applicant->caller.encode();
+    request.query["receiver"] = applicant->receiver;
+  }
   const auto read = [](AdminResponse response) -> OrProblem<UnknownMessage> {
     std::string type(Request::value_of(response.headers, "type"));
     if (response.status == 200 && is_protobuf_name(type))
       return UnknownMessage{std::move(type), std::move(response.body)};
-    const bool is_unhandled = response.status == http_status(Problem::unhandled_message);
-    return problem(
-        ProblemDetails(is_unhandled ? Problem::unhandled_message : Problem::invalid_message,
-                       std::move(response.body))
-            .with_hint(std::string(Request::value_of(response.headers, "hint"))));
+    return problem(ProblemDetails(refusal_with_status(response.status), std::move(response.body))
+                       .with_hint(std::string(Request::value_of(response.headers, "hint"))));
   };
   forward_conversion(node_, std::move(request), std::min<Duration>(timeout, kTimeout),
                      [read, done = std::move(done)](OrProblem<AdminResponse> response) {
@@ -170,7 +191,7 @@ OrProblem<void> Converter::await_parse(MessageBody& body, std::string_view kind)
 
 std::optional<std::string> Converter::print_here(const Message& message, JsonStyle style) const {
   schema::Printed printed = schema::print_message(*types_, message, style.defaults);
-  if (printed.unknown.any() && has_newer_member()) return std::nullopt;
+  if (printed.unknown.any() && has_newer_member(node_)) return std::nullopt;
   return text_in_style(std::move(printed), message, style);
 }
 
@@ -247,14 +268,19 @@ AdminResponse Converter::serve(const AdminRequest& request) const {
     response = fail(ErrorCode::invalid_message, "the message is too large for another member");
   if (response) return *std::move(response);
   const Error& error = response.error();
-  return {.status = http_status(error.code() == ErrorCode::unhandled ? Problem::unhandled_message
-                                                                     : Problem::invalid_message),
+  return {.status = http_status(refusal_of(error)),
           .body = error.message(),
           .headers = {{"hint", std::string(error.hint())}}};
 }
 
 Result<AdminResponse> Converter::serve_parse(const AdminRequest& request) const {
   const auto value = [&](std::string_view name) { return Request::value_of(request.query, name); };
+  const Kind* const kind = node_.kinds().find(value("kind"));
+  if (request.query.contains("receiver")) {
+    GOAKT_TRY(const Caller caller, Caller::decode(value("caller")));
+    GOAKT_CHECK(goakt::internal::check_caller(exposure_of(kind), caller, value("receiver")));
+    GOAKT_CHECK(goakt::internal::check_exposed(exposure_of(kind), value("type")));
+  }
   MessageBody body;
   body.type = value("type");
   body.types = types_;
@@ -268,7 +294,7 @@ Result<AdminResponse> Converter::serve_parse(const AdminRequest& request) const 
   else
     body.content = request.body;
   if (value("form") == "protobuf") body.format = MessageBody::Format::protobuf;
-  GOAKT_TRY(const Message message, body.parse_for(node_.kinds().find(value("kind"))));
+  GOAKT_TRY(const Message message, body.parse_for(kind));
   GOAKT_TRY(std::string bytes, message.serialize());
   return AdminResponse{.status = 200, .body = std::move(bytes), .headers = {{"type", body.type}}};
 }

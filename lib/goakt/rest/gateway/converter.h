@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/message/caller.h"
 #include "goakt/message/envelope.h"
 #include "goakt/rest/gateway/message_body.h"
 #include "goakt/rest/problem_details.h"
@@ -33,9 +34,18 @@ struct JsonStyle {
   bool is_lossless = false;
 };
 
+// Who wants to send a message to whom through the API for applications.
+struct Applicant {
+  Caller caller;
+  std::string receiver;  // the name of the grain or actor
+};
+
+// Returns true if a member has a newer cluster.app-version than this node.
+bool has_newer_member(const manage::LocalNode& node);
+
 // Converts messages from and to JSON. During an update of the application, the bytes that this node
 // cannot convert completely are forwarded to a member with a newer cluster.app-version
-// (docs/design/039-updates-of-an-application.md). A conversion has no effect and no caller, so it
+// (docs/design/039-updates-of-an-application.md). A conversion has no effect, so it
 // can be repeated, and its receiver need not trust this node.
 //
 // Only the functions that begin with "await" block. The others call `done` once, on any thread,
@@ -53,12 +63,16 @@ class Converter {
 
   // -- Parsing
 
+  // Returns true if there is a newer member, and it can be given this body.
+  bool can_parse_elsewhere(const MessageBody& body) const;
   // Returns true if a newer member may accept a body that this node has refused for that reason.
   bool may_parse_elsewhere(const MessageBody& body, const ProblemDetails& refusal) const;
-  // Returns a value for MessageBody::converted. `kind` is that of the receiver, or empty. Problems:
-  // invalid_message and unhandled_message from the member; cluster_unavailable.
+  // Returns a value for MessageBody::converted. `kind` is that of the receiver, or empty. For an
+  // applicant, the member first applies `exposes` and `authorize` of its version. Problems:
+  // invalid_message, unhandled_message and forbidden from the member; cluster_unavailable.
   void parse_elsewhere(const MessageBody& body, std::string_view kind, Duration timeout,
-                       Done<UnknownMessage> done) const;
+                       Done<UnknownMessage> done,
+                       const std::optional<Applicant>& applicant = {}) const;
   // The same, but it stores the result in the body.
   OrProblem<void> await_parse(MessageBody& body, std::string_view kind) const;
 
@@ -81,7 +95,6 @@ class Converter {
   remoting::AdminResponse serve(const remoting::AdminRequest& request) const;
 
  private:
-  bool has_newer_member() const;
   Result<remoting::AdminResponse> serve_parse(const remoting::AdminRequest& request) const;
 
   const manage::LocalNode& node_;

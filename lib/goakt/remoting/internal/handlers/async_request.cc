@@ -57,7 +57,7 @@ bool answer_request_to(LocalNode& node, const Receiver& receiver, wire::AsyncReq
     responder->on_reply(fail(ErrorCode::address_not_found));
     return true;
   }
-  if (context) request.message = std::move(request.message).with_context(std::move(context));
+  if (context) request.message = std::move(request.message).with_whole_context(std::move(context));
   const TimePoint limit =
       time_after(node.runtime.clock().now(), node.runtime.options().ask_timeout);
   node.runtime.ask(receiver, std::move(request.message), requester, limit, *responder);

@@ -51,10 +51,11 @@ void acknowledge_call(const LocalNode& node, Responder& responder, const Status&
 Result<Message> read_client_message(const LocalNode& node, const ClientMessageRequest& query,
                                     const Request& request) {
   GOAKT_CHECK(check_client_payload(query.message()));
+  GOAKT_CHECK(check_client_headers(request.metadata.headers));
   GOAKT_TRY(Message message, decode(node.serializers(), query.message(), wire::UnknownTypes::keep));
   auto context = node.context_of(request.metadata.headers, true);
   if (!context) return fail(ErrorCode::invalid_argument, context.error().message);
-  return std::move(message).with_context(*std::move(context));
+  return std::move(message).with_whole_context(*std::move(context));
 }
 
 template <class Receiver>

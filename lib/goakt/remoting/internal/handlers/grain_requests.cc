@@ -85,7 +85,7 @@ RequestResult<GrainMessage> read_grain_message(const LocalNode& node, const Quer
   } else {
     call.message = Message::make<ActivateGrain>();
   }
-  if (call.context) call.message = std::move(call.message).with_context(call.context);
+  if (call.context) call.message = std::move(call.message).with_whole_context(call.context);
   GOAKT_REQUEST_TRY(call.id, read_grain_id(grain.grain_id().value()));
   if (node.runtime.ports().grains == nullptr &&
       !GrainAccess(node.system).options_of(call.id.kind()))

@@ -43,7 +43,7 @@ void IncomingAsk::start(const duplex::Message& ask, const Terms& terms, Connecti
                                       : invalid_ask(message.error()));
   const Result<Pid> sender = find_sender(ask, known.senders);
   if (!sender) return on_failure(invalid_ask(sender.error()));
-  if (terms.context) message = std::move(*message).with_context(terms.context);
+  if (terms.context) message = std::move(*message).with_whole_context(terms.context);
 
   const Duration timeout = terms.timeout.value_or(node_.runtime.options().ask_timeout);
   const TimePoint due =

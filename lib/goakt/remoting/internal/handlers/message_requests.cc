@@ -112,7 +112,8 @@ class TellBatchDelivery {
              dead_letter(remote, *std::move(message),
                          Error(ErrorCode::invalid_message,
                                "asynchronous requests must come from remote actors"));
-    if (context && !has_waited) message = std::move(*message).with_context(std::move(context));
+    if (context && !has_waited)
+      message = std::move(*message).with_whole_context(std::move(context));
     if (auto* ended = message->as<Terminated>()) {
       for (const wire::Header& header : headers)
         if (header.key == kMovedToHeader) ended->moved_to = header.value;

@@ -1,0 +1,20 @@
+#pragma once
+
+#include "goakt/rest/message.h"
+#include "goakt/rest/problem_details.h"
+
+namespace goakt::manage {
+class LocalNode;
+}
+
+namespace goakt::api {
+
+// Tells from the head of a request whether its caller may use the route, and the grain that it
+// names. So a refusal parses nothing and activates nothing. Calls checks what needs more than the
+// head: the type of a message, and the kind of a named actor.
+//
+// Requires: the request has its route and is authenticated. Problems: forbidden;
+// cluster_unavailable if only a newer member can decide.
+rest::OrProblem<void> check_access(const rest::Request& request, const manage::LocalNode& node);
+
+}  // namespace goakt::api

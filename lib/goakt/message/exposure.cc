@@ -1,0 +1,51 @@
+#include "goakt/message/exposure.h"
+
+#include "goakt/message/caller.h"
+
+#include <algorithm>
+#include <string>
+
+namespace goakt::internal {
+
+namespace {
+
+// An exception must neither admit the caller nor end the thread of a connection.
+bool is_authorized(Exposure::Authorize authorize, const Caller& caller, std::string_view name) {
+  try {
+    return authorize(caller, name);
+  } catch (...) {
+    return false;
+  }
+}
+
+}  // namespace
+
+bool is_open_to(const Exposure* exposure, const Caller& caller) {
+  return !caller.is_user() || (exposure != nullptr && exposure->messages);
+}
+
+// One text for all reasons, so that an end user does not learn which kinds and actors exist.
+Status check_caller(const Exposure* exposure, const Caller& caller, std::string_view name) {
+  const Exposure::Authorize authorize = exposure != nullptr ? exposure->authorize : nullptr;
+  if (is_open_to(exposure, caller) &&
+      (authorize == nullptr || is_authorized(authorize, caller, name)))
+    return {};
+  return unexpected(
+      Error(ErrorCode::permission_denied, "the caller has no access to " + std::string(name))
+          .with_hint("the function authorize of the kind decides; end users reach only kinds "
+                     "that declare exposes"));
+}
+
+Status check_exposed(const Exposure* exposure, std::string_view type) {
+  if (exposure == nullptr || !exposure->messages) return {};
+  const auto& exposed = *exposure->messages;
+  if (std::ranges::any_of(exposed, [type](const MessageType* one) { return one->name == type; }))
+    return {};
+  std::string names;
+  for (const MessageType* one : exposed) names.append(names.empty() ? "" : ", ").append(one->name);
+  return unexpected(
+      Error(ErrorCode::permission_denied, "the receiver does not expose " + std::string(type))
+          .with_hint("its kind exposes " + (names.empty() ? "no messages" : names)));
+}
+
+}  // namespace goakt::internal
