@@ -206,6 +206,15 @@ groups:
           description: Run goaktctl health against that node.
           runbook_url: docs/operations/troubleshooting.md#application
 
+      - alert: GoaktTokenKeysStale
+        expr: goakt_api_jwks_failing > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot fetch the keys for the tokens of end users."
+          description: Known keys stay valid. Check the server at api.jwt.jwks; the node's log has the error.
+          runbook_url: docs/operations/troubleshooting.md#jwks
+
       - alert: GoaktWorkersStalled
         expr: goakt_dispatcher_stalled_workers == goakt_dispatcher_workers
         for: 30s

@@ -105,6 +105,7 @@ tests:
       - {series: 'goakt_findings{job="goakt", instance="a", check="port"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="store"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="application"}', values: 0 1x11 0}
+      - {series: 'goakt_api_jwks_failing{job="goakt", instance="a"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="cordoned"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="congested"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="rule-conflict"}', values: 0 1x11 0}
@@ -135,6 +136,7 @@ tests:
           - {value: 1, labels: '{alertname="GoaktPortUnreachable", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktRegistryFailing", severity="critical", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktApplicationNotReady", severity="warning", job="goakt", instance="a", check="application"}'}
+          - {value: 1, labels: '{alertname="GoaktTokenKeysStale", severity="warning", job="goakt", instance="a"}'}
           - {value: 1, labels: '{alertname="GoaktAllMembersCordoned", severity="critical", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktActorCongested", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktPlacementRuleConflict", severity="warning", job="goakt"}'}

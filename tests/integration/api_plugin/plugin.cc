@@ -96,10 +96,27 @@ class Ledger final : public goakt::Durable<Count> {
       goakt::handlers(&Ledger::add, &Ledger::bump, &Ledger::fail, &Ledger::wait);
 };
 
+// End users reach the rooms that their claim `rooms` lists.
+class Room final : public goakt::Durable<Count> {
+  Count add(const Add& order) { return change() = plus(state(), order.amount()); }
+
+  void bump(const Bump& order) { record(order); }
+
+ public:
+  static constexpr std::string_view kind = "room";
+  static constexpr auto handles = goakt::handlers(&Room::add, &Room::bump);
+  static constexpr auto exposes = goakt::messages<Add, Bump>();
+
+  static bool authorize(const goakt::Caller& caller, std::string_view name) {
+    return !caller.is_user() || caller.has_claim("rooms", name);
+  }
+};
+
 }  // namespace
 
 GOAKT_PLUGIN("api", plugin) {
   plugin.grain<Tally>();
   plugin.grain<Ledger>();
+  plugin.grain<Room>();
   plugin.actor<Sink>("api.sink");
 }

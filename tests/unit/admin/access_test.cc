@@ -49,6 +49,27 @@ TEST_CASE("the kind of listener decides the role of a caller without credentials
   CHECK(request.role == Role::none);
 }
 
+TEST_CASE("a certificate is valid until it expires or the rules change") {
+  const auto with_rules = [](const char* rules) {
+    return settings_with({{"admin.tls.roles", rules}});
+  };
+  const auto access = must(Access::open(with_rules("CN=*:operator")));
+  Request request = at(ListenerKind::network);
+  request.certificate = "CN=alice";
+  access->identify(request);
+  must(access->prepare_reload(with_rules("CN=*:operator")))();
+  // A dry run does not apply what it has prepared.
+  REQUIRE(access->prepare_reload(with_rules("CN=bob:operator")));
+  CHECK(request.validity.holds());
+  must(access->prepare_reload(with_rules("CN=alice:none,CN=*:operator")))();
+  CHECK_FALSE(request.validity.holds());
+
+  request.certificate = "CN=bob";
+  CHECK(access->credential_of(request)->validity.holds());
+  request.certificate_expiry = SystemClock::instance().wall();
+  CHECK_FALSE(access->credential_of(request)->validity.holds());
+}
+
 TEST_CASE("a certificate has the role of the first rule that matches its subject") {
   const auto access =
       must(Access::open(settings_with({{"admin.tls.cert", "node.pem"},

@@ -1,5 +1,6 @@
 #include "goakt/admin/pipeline/request_pipeline.h"
 
+#include "goakt/base/limits.h"
 #include "tests/unit/admin/running_node.h"
 
 #include <atomic>
@@ -30,6 +31,22 @@ TEST_CASE("a caller may have bursts of twice the rate, and writes have a lower l
   CHECK(reads == 50);
   RateLimit none(0, 0, clock);
   for (int i = 0; i < 1000; ++i) REQUIRE(none.take("a", true).count() == 0);
+}
+
+TEST_CASE("other callers neither reset the limit of a busy one nor fill the table") {
+  FakeClock clock;
+  RateLimit limit(1, 1, clock);
+  const std::uint64_t evicted = times_reached(Limit::limited_callers);
+  int admitted = 0;
+  for (int i = 0; i < 70'000; ++i) {
+    limit.take(std::to_string(i), false);
+    if (i % 100 != 0) continue;
+    if (limit.take("busy", false).count() == 0) ++admitted;
+    clock.advance(125ms);
+  }
+  // The burst, and one for each of 87 seconds.
+  CHECK(admitted == 2 + 87);
+  CHECK(times_reached(Limit::limited_callers) == evicted);
 }
 
 TEST_CASE(

@@ -84,6 +84,10 @@ TEST_CASE("bytes are sent and received over TLS with every compression") {
     }
     CHECK(end->wait_for_bytes(sent.size()) == sent);
     CHECK(end->peer_subject() == "CN=node-1");
+    end->run([](Connection& c) {
+      CHECK(c.peer_expiry() > SystemClock::instance().wall());
+      CHECK(c.peer_expiry() < WallTime::max());
+    });
     end->close();
     CHECK(end->wait_for_close().is_clean);
     CHECK(server.wait_for_connection()->wait_for_close().is_clean);

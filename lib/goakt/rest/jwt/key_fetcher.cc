@@ -88,6 +88,8 @@ bool KeyFetcher::pause(Duration duration) {
 Result<std::string> KeyFetcher::fetch() {
   http::Request request;
   request.target = target_;
+  // The server would close an idle connection long before the next fetch, which would then fail.
+  request.headers.push_back({"Connection", "close"});
   const TimePoint deadline = SystemClock::instance().now() + kMaxKeyFetch;
   std::string document;
   bool is_whole = true;

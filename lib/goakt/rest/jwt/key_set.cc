@@ -48,6 +48,14 @@ std::optional<std::string> base64url_decode(std::string_view text) {
   return base64_decode(standard);
 }
 
+std::string base64url_encode(std::string_view bytes) {
+  std::string text = base64_encode(bytes);
+  std::ranges::replace(text, '+', '-');
+  std::ranges::replace(text, '/', '_');
+  std::erase(text, '=');
+  return text;
+}
+
 // Returns the bytes of a member of a key, or none if it is invalid. Some issuers pad them.
 std::string bytes_in_jwk(const Json& jwk, std::string_view member) {
   const std::string text = jwk.text(member);
@@ -77,17 +85,21 @@ SignatureSizes algorithms_of_jwk(const Json& jwk) {
 
 // Returns the members that a verification needs, so that the library parses no others. Returns
 // nothing if one is missing or invalid.
-std::optional<std::string> essentials_of_jwk(const Json& jwk) {
+std::optional<std::string> essentials_of_jwk(const Json& jwk, std::size_t signature_size) {
   const std::string type = jwk.text("kty");
   Json essentials;
   essentials.set("kty", type);
-  const auto copy = [&](std::string_view member) {
-    essentials.set(member, jwk.text(member));
-    return !bytes_in_jwk(jwk, member).empty();
+  const auto copy = [&](std::string_view member, std::size_t size = 0) {
+    const std::string bytes = bytes_in_jwk(jwk, member);
+    // Some issuers drop the leading zeros of a coordinate, which the library requires.
+    const std::string zeros(size - std::min(size, bytes.size()), '\0');
+    essentials.set(member, base64url_encode(zeros + bytes));
+    return !bytes.empty();
   };
   if (type == "EC") essentials.set("crv", jwk.text("crv"));
+  const std::size_t coordinate = signature_size / 2;
   const bool is_complete = type == "RSA"  ? copy("n") && copy("e")
-                           : type == "EC" ? copy("x") && copy("y")
+                           : type == "EC" ? copy("x", coordinate) && copy("y", coordinate)
                                           : copy("k");
   return is_complete ? std::optional(essentials.dump()) : std::nullopt;
 }
@@ -136,8 +148,9 @@ Result<KeySet> KeySet::parse(std::string_view json, Secrets secrets, const KeySe
   for (const Json& jwk : document->items("keys")) {
     if (jwk.text("kty") == "oct" && secrets == Secrets::ignored) continue;
     SignatureSizes algorithms = algorithms_of_jwk(jwk);
-    const auto essentials = essentials_of_jwk(jwk);
-    if (algorithms.empty() || !essentials) continue;
+    if (algorithms.empty()) continue;
+    const auto essentials = essentials_of_jwk(jwk, algorithms.begin()->second);
+    if (!essentials) continue;
     JosePtr<cjose_jwk_t> imported(
         cjose_jwk_import(essentials->data(), essentials->size(), nullptr));
     ERR_clear_error();

@@ -1,0 +1,278 @@
+"""Tests how the API for applications authenticates end users, limits callers, and serves web pages of other origins."""
+import contextlib
+import hashlib
+import hmac
+import json
+import random
+import ssl
+import time
+
+from cryptography.hazmat.primitives import serialization
+from jwt.utils import base64url_encode
+
+from support import build
+from support.admin import metric
+from support.api import Api
+from support.certificates import make_loopback_certificate
+from support.cluster import PATIENT_MAP, Cluster
+from support.findings import check_says, findings
+from support.node import Node, run_goaktd
+from support.ports import free_ports
+from support.tokens import AUDIENCE, Issuer, Key, KeyServer, issuer_flags
+from support.waiting import eventually
+
+PLUGIN = f"--plugin={build.plugin('api_plugin')}"
+ROOM = "room/lobby"
+MEMBER = {"rooms": ["lobby"]}
+
+
+@contextlib.contextmanager
+def serving(folder, *flags):
+    (port,) = free_ports(1)
+    with Node(folder, PLUGIN, f"--api.listen=127.0.0.1:{port}", f"--state.sqlite.path={folder}/state.db", *flags) as node:
+        yield node.ready(), port
+
+
+def status_with(port, token):
+    return Api(port, token).get("/v1/openapi.json").status
+
+
+def new_token(folder, name, role="caller"):
+    made = run_goaktd(f"--admin.token-file={folder}/tokens", "token", "new", "--role", role, "--name", name)
+    assert made.returncode == 0, made.stderr
+    return made.stdout.strip()
+
+
+def encoded(part):
+    return base64url_encode(part if isinstance(part, bytes) else json.dumps(part).encode()).decode()
+
+
+def forged(header, payload, secret=None):
+    """Makes what PyJWT refuses to make."""
+    signed = f"{encoded(header)}.{payload}"
+    return f"{signed}.{encoded(hmac.digest(secret, signed.encode(), hashlib.sha256) if secret else b'')}"
+
+
+def test_tokens_of_each_algorithm_are_accepted_and_bad_ones_activate_nothing(folder):
+    issuer = Issuer(folder)
+    key, rsa, short, secret = issuer.key, Key("rsa", "RS256"), Key("short", "RS256", 1024), Key("secret", "HS256")
+    curves, for_encryption = [Key("p384", "ES384"), Key("p521", "ES512")], Key("enc")
+    issuer.publish(key.jwk(), rsa.jwk(), rsa.jwk(kid="pinned", alg="RS256"), short.jwk(), secret.jwk(), for_encryption.jwk(use="enc"),
+                   *(one.jwk() for one in curves), {"kty": "OKP"}, {"kty": "RSA", "n": 5}, key.jwk(kid="off", x="AA", y="AA"), 7)
+    now = int(time.time())
+    header, payload, signature = key.token(**MEMBER).split(".")
+    public = rsa.private.public_key().public_bytes(serialization.Encoding.PEM, serialization.PublicFormat.SubjectPublicKeyInfo)
+    stranger = Key("first")
+    bad = {
+        "expired": key.token(exp=now - 1, **MEMBER),
+        "without an end": key.token(exp=None, **MEMBER),
+        "with a text as its end": key.token(exp=str(now + 3600), **MEMBER),
+        "ended long ago": key.token(exp=-1e300, **MEMBER),
+        "not valid yet": key.token(nbf=now + 3600, **MEMBER),
+        "of another issuer": key.token(iss="https://other.example", **MEMBER),
+        "for another audience": key.token(aud=["other", AUDIENCE + "2"], **MEMBER),
+        "for no audience": key.token(aud=None, **MEMBER),
+        "without a subject": key.token(None, **MEMBER),
+        "with a long subject": key.token("a" * 256, **MEMBER),
+        "of another key with a known id": stranger.token(**MEMBER),
+        "of an unknown key": Key("unknown").token(**MEMBER),
+        "with its own key": stranger.token(header={"jwk": stranger.jwk()}, **MEMBER),
+        "of a short key": short.token(**MEMBER),
+        "of a key for encryption": for_encryption.token(**MEMBER),
+        "with another algorithm than its key has": rsa.token(algorithm="PS256", header={"kid": "pinned"}, **MEMBER),
+        "with an extension": key.token(header={"crit": ["x"], "x": 1}, **MEMBER),
+        "with other claims": f"{header}.{key.token('mallory', **MEMBER).split('.')[1]}.{signature}",
+        "with the public key as a secret": forged({"alg": "HS256", "kid": "rsa"}, payload, public),
+        "with the same, and no id": forged({"alg": "HS256"}, payload, public),
+        "with a short signature": secret.token(**MEMBER)[:-39],
+        "with zeros as its signature": f"{header}.{payload}.{encoded(bytes(64))}",
+        "without a signature": f"{header}.{payload}.",
+        "with a deep header": forged(b"[" * 3000, payload),
+        **{f"unsigned, {name}": forged({"alg": name, "kid": "first"}, payload) for name in ("none", "None", "", None, 1, ["ES256"])},
+        **{f"malformed, {text}": text for text in ("..", "a.b.c", "\xe4.\xe4.\xe4", f"{header}.{payload}", f"{header}.{payload}.{signature}.")},
+    }
+    with serving(folder, *issuer.flags) as (node, port):
+        for name, token in bad.items():
+            assert Api(port, token).ask(ROOM, "api.Bump").problem() == (401, "unauthenticated"), name
+        # The signature covers the first two parts, so any change to them must be refused.
+        mutations = random.Random(1)
+        for _ in range(100):
+            text = list(f"{header}.{payload}")
+            at = mutations.randrange(len(text))
+            text[at] = mutations.choice("Aa0_-.=%\xff".replace(text[at], ""))
+            assert Api(port, f"{''.join(text)}.{signature}").ask(ROOM, "api.Bump").status == 401
+        assert Api(port).ask(ROOM, "api.Bump").problem() == (401, "unauthenticated"), "loopback is not trusted beside end users"
+        assert Api(port, key.token(rooms=["attic"])).ask(ROOM, "api.Bump").problem() == (403, "forbidden")
+        assert "lobby" not in node.ctl("grain", "list")
+
+        good = [rsa.token(algorithm=f"{family}{bits}", **MEMBER) for family in ("RS", "PS") for bits in (256, 384, 512)]
+        good += [secret.token(algorithm=f"HS{bits}", **MEMBER) for bits in (256, 384, 512)]
+        good += [one.token(**MEMBER) for one in (key, *curves)]
+        good += [key.token(header={"kid": None}, **MEMBER), key.token(aud=["other", AUDIENCE], nbf=now + 30, exp=1e300, **MEMBER)]
+        for number, token in enumerate(good):
+            assert Api(port, token).ask(ROOM, "api.Add").json()["message"] == {"value": 0}, number
+        assert "lobby" in node.ctl("grain", "list")
+        node.stop()
+
+
+def test_keys_from_a_url_rotate_and_outlast_its_outages(folder):
+    certificate, private = make_loopback_certificate(folder, "login")
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain(certificate, private)
+    old, new, secret = Key("old"), Key("new"), Key("secret", "HS256")
+    (port,) = free_ports(1)
+    with KeyServer(tls) as server, Cluster(folder, 1, *PATIENT_MAP).start(
+            0, f"--api.listen=127.0.0.1:{port}", *issuer_flags(server.url), f"--api.jwt.tls.ca={certificate}",
+            "--api.jwt.refresh=200ms", "--api.jwt.rate=0") as node:
+        node.ready()
+        assert Api(port, old.token()).get("/v1/openapi.json").problem() == (503, "starting")
+        server.publish(old.jwk(), secret.jwk())
+        eventually("the keys have arrived", lambda: status_with(port, old.token()) == 200)
+        assert status_with(port, new.token()) == status_with(port, secret.token()) == 401
+
+        for response, error in (((500, b""), "status 500"), ((200, b"<html>"), "not valid JSON"), ((200, b'{"keys": []}'), "no usable"),
+                                ((200, b" " * (2 << 20)), "1 MiB")):
+            server.response = response
+            check_says(node, {"jwks": error})
+            assert status_with(port, old.token()) == 200
+        assert metric(node, "goakt_api_jwks_keys") == 1
+
+        server.publish(new.jwk())
+        eventually("the keys are replaced", lambda: status_with(port, new.token()) == 200)
+        assert status_with(port, old.token()) == 401
+        eventually("the finding has ended", lambda: "jwks" not in [one["check"] for one in findings(node)])
+        server.close()
+        eventually("the outage is noticed", lambda: metric(node, "goakt_api_jwks_failing") == 1)
+        assert (status_with(port, new.token()), Api(port).get("/readyz").status) == (200, 200)
+        node.stop()
+
+
+def test_an_unknown_key_hurries_the_next_fetch_but_cannot_flood_the_issuer(folder):
+    certificate, private = make_loopback_certificate(folder, "login")
+    tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+    tls.load_cert_chain(certificate, private)
+    old, new = Key("old"), Key("new")
+    with KeyServer(tls) as server:
+        server.publish(old.jwk())
+        with serving(folder / "untrusting", *issuer_flags(server.url)) as (node, _):
+            eventually("the certificate is refused", lambda: "its certificate is not trusted" in node.log())
+        begin = time.monotonic()
+        with serving(folder, *issuer_flags(server.url), f"--api.jwt.tls.ca={certificate}", "--api.jwt.refresh=1h") as (_, port):
+            eventually("the keys have arrived", lambda: status_with(port, old.token()) == 200)
+            server.publish(old.jwk(), new.jwk())
+            token = new.token()
+            eventually("the new key has arrived", lambda: status_with(port, token) == 200)
+            # One fetch in five seconds; the rest is for retries on a slow machine.
+            assert server.requests <= 2 + (time.monotonic() - begin) / 2
+
+
+def test_streams_end_with_their_credentials(folder):
+    issuer, other = Issuer(folder), Key("other")
+    issuer.publish(issuer.key.jwk(), other.jwk())
+    kept, revoked, operator = new_token(folder, "kept"), new_token(folder, "revoked"), new_token(folder, "ops", "operator")
+    (admin_port,) = free_ports(1)
+    with serving(folder, *issuer.flags, f"--admin.token-file={folder}/tokens", f"--admin.listen=127.0.0.1:{admin_port}",
+                 "--log.level=debug") as (node, port), contextlib.ExitStack() as connections:
+        def follow(token, at=port, path=f"/v1/grains/{ROOM}/events?access_token="):
+            api, path = (Api(at), path + token) if at == port else (Api(at, token), path)
+            connection = api.send("GET", path, None, {"Accept": "text/event-stream"})
+            response = connections.enter_context(contextlib.closing(connection)).getresponse()
+            return response.status == 200 and response
+
+        def follow_briefly():
+            return follow(issuer.token(exp=int(time.time()) + 3, **MEMBER))
+
+        def rest_of(stream):
+            text = stream.read().decode()
+            assert '"reason":"unauthenticated"' in text
+            return text
+
+        # A node that stands still can receive the token after its end.
+        rest_of(eventually("a brief token is accepted", follow_briefly))
+
+        user = issuer.token(**MEMBER)
+        lasting = [follow(user), follow(kept)]
+        ending = [follow(other.token(**MEMBER)), follow(revoked), follow(operator, admin_port, "/v1/state/events?follow")]
+        issuer.publish(issuer.key.jwk())
+        for name in ("revoked", "ops"):
+            assert run_goaktd(f"--admin.token-file={folder}/tokens", "token", "revoke", name).returncode == 0
+        node.ctl("reload")
+        assert Api(port, user).ask(ROOM, "api.Bump").status == 204
+        for stream in lasting:
+            assert any(b"api.Bump" in line for line in stream)
+        for stream in ending:
+            assert "api.Bump" not in rest_of(stream)
+
+        issuer.file.write_text("{", encoding="utf-8")
+        assert "api.jwt.jwks" in node.try_ctl("reload").stderr
+        assert status_with(port, user) == 200
+
+        refusals = [Api(port).post(f"/v1/grains/{ROOM}/ask/api.Bump?access_token={user}", {}),
+                    Api(port, user).get(f"/v1/openapi.json?access_token={user}"),
+                    Api(port).get(f"/v1/openapi.json?access_token={user}x"), Api(port).get(f"/nothing?access_token={user}"),
+                    Api(admin_port).get(f"/v1/state/events?access_token={user}")]
+        assert [one.status for one in refusals] == [400, 400, 401, 404, 403]
+        node.stop()
+        written = node.log() + node.stderr() + "".join(one.body.decode() for one in refusals)
+        assert not any(secret in written for secret in (user.split(".")[2], kept, revoked))
+
+
+def test_each_caller_has_its_own_rate(folder):
+    issuer, service = Issuer(folder), new_token(folder, "shop")
+    with serving(folder, *issuer.flags, f"--admin.token-file={folder}/tokens", "--api.jwt.rate=1", "--api.rate=1") as (_, port):
+        def limited(token):
+            responses = (Api(port, token()).get("/v1/openapi.json") for _ in range(100))
+            return next(one for one in responses if one.status != 200)
+
+        # Each of Alice's tokens is a new one.
+        for token, setting in ((issuer.token, "api.jwt.rate"), (lambda: service, "api.rate")):
+            response = limited(token)
+            assert (response.problem(), response.headers["Retry-After"]) == ((429, "rate-limited"), "1")
+            assert response.json()["hint"].startswith(setting)
+        assert [status_with(port, issuer.token(f"user-{number}")) for number in range(10)] == [200] * 10
+
+
+def test_pages_of_allowed_origins_can_call_with_a_token(folder):
+    issuer, shop, evil = Issuer(folder), "https://shop.example", "https://shop.example.evil"
+    config = folder / "node.toml"
+    config.write_text(f'[api]\nallowed-origins = ["{shop}"]\n', encoding="utf-8")
+    with serving(folder, *issuer.flags, f"--config={config}", "--api.loopback-role=caller") as (node, port):
+        def preflight(origin):
+            return Api(port).request("OPTIONS", f"/v1/grains/{ROOM}/ask", None, {
+                "Origin": origin, "Access-Control-Request-Method": "POST", "Access-Control-Request-Headers": "authorization,content-type"})
+
+        def outcome(response):
+            return response.status, response.headers["Access-Control-Allow-Origin"]
+
+        allowed = preflight(shop)
+        assert (outcome(allowed), outcome(preflight(evil))) == ((204, shop), (403, None))
+        assert allowed.headers["Access-Control-Allow-Headers"] == "authorization,content-type"
+        assert "POST" in allowed.headers["Access-Control-Allow-Methods"] and "Access-Control-Allow-Credentials" not in allowed.headers
+        user = Api(port, issuer.token(**MEMBER))
+        assert outcome(user.ask(ROOM, "api.Add", {"Origin": shop})) == (200, shop)
+        assert outcome(user.ask(ROOM, "api.Add", {"Origin": evil})) == (200, None)
+        assert outcome(user.request("GET", f"/v1/grains/{ROOM}/events?maxAge=1ms", None, {"Origin": shop})) == (200, shop)
+        assert outcome(Api(port, "a.b.c").ask(ROOM, "api.Add", {"Origin": shop})) == (401, shop)
+        # A page does not get the rights of the browser's address.
+        assert (Api(port).ask("tally/a", "api.Add").status, Api(port).ask("tally/a", "api.Add", {"Origin": shop}).status) == (200, 403)
+
+        config.write_text('[api]\nallowed-origins = ["*"]\n', encoding="utf-8")
+        node.ctl("reload")
+        assert outcome(preflight(evil)) == (204, evil)
+
+
+def test_mistakes_in_the_settings_are_refused(folder):
+    issuer = Issuer(folder)
+    (folder / "weak.json").write_text('{"keys": [{"kty": "oct", "k": "c2VjcmV0"}]}', encoding="utf-8")
+    for flags, error in (([f"--api.jwt.jwks={issuer.file}"], "requires api.jwt.audience"),
+                         (issuer_flags(folder / "missing"), "cannot read"),
+                         (issuer_flags(folder / "weak.json"), "no usable signing key"),
+                         (issuer_flags("http://login.example/keys"), "use https://"),
+                         ([*issuer.flags, "--api.listen=0.0.0.0:4259"], "reachable from other machines"),
+                         (["--api.allowed-origins=https://shop.example/"], "nor an origin")):
+        result = run_goaktd(*flags, "config", "check")
+        assert result.returncode == 78 and error in result.stderr, result.stderr
+    certificate, key = make_loopback_certificate(folder, "node")
+    accepted = run_goaktd(*issuer_flags("https://login.example/keys"), "--api.listen=0.0.0.0:4259", f"--admin.tls.cert={certificate}",
+                          f"--admin.tls.key={key}", "config", "check")
+    assert accepted.returncode == 0, accepted.stderr

@@ -1,0 +1,92 @@
+"""An issuer of JSON Web Tokens for end users. PyJWT makes them, so they share no code with the node."""
+import http.server
+import json
+import secrets
+import threading
+import time
+
+import jwt
+from cryptography.hazmat.primitives.asymmetric import ec, rsa
+
+NAME, AUDIENCE = "https://login.example", "shop"
+CURVES = {"ES256": ec.SECP256R1, "ES384": ec.SECP384R1, "ES512": ec.SECP521R1}
+
+
+class Key:
+    def __init__(self, kid, algorithm="ES256", bits=2048):
+        self.kid, self.algorithm = kid, algorithm
+        if algorithm in CURVES:
+            self.private = ec.generate_private_key(CURVES[algorithm]())
+        else:
+            self.private = secrets.token_hex(32) if algorithm.startswith("HS") else rsa.generate_private_key(65537, bits)
+
+    def jwk(self, **members):
+        public = self.private if self.algorithm.startswith("HS") else self.private.public_key()
+        text = jwt.algorithms.get_default_algorithms()[self.algorithm].to_jwk(public)
+        return {**json.loads(text), "kid": self.kid, **members}
+
+    def token(self, subject="alice", *, algorithm=None, header=None, **claims):
+        """A claim or a member of the header that is None is left out."""
+        def present(members):
+            return {name: value for name, value in members.items() if value is not None}
+        usual = {"iss": NAME, "aud": AUDIENCE, "sub": subject, "exp": int(time.time()) + 3600}
+        return jwt.encode(present({**usual, **claims}), self.private, algorithm or self.algorithm,
+                          present({"kid": self.kid, **(header or {})}))
+
+
+def issuer_flags(jwks):
+    return [f"--api.jwt.issuer={NAME}", f"--api.jwt.audience={AUDIENCE}", f"--api.jwt.jwks={jwks}"]
+
+
+class Issuer:
+    """Has its keys in a file. `token` signs with the first one."""
+
+    def __init__(self, folder):
+        self.key = Key("first")
+        self.token = self.key.token
+        self.file = folder / "jwks.json"
+        self.flags = issuer_flags(self.file)
+        self.publish(self.key.jwk())
+
+    def publish(self, *jwks):
+        self.file.write_text(json.dumps({"keys": jwks}), encoding="utf-8")
+
+
+class KeyServer:
+    """Serves `response`, a status and a body, over HTTPS."""
+
+    def __init__(self, tls):
+        self.response = (503, b"")
+        self.requests = 0
+        owner = self
+
+        class Handler(http.server.BaseHTTPRequestHandler):
+            def do_GET(self):
+                status, body = owner.response if self.path == "/keys?v=1" else (404, b"")
+                owner.requests += 1
+                self.send_response(status)
+                self.send_header("Content-Length", str(len(body)))
+                self.end_headers()
+                self.wfile.write(body)
+
+            def log_message(self, *_):
+                pass
+
+        self.server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+        self.server.socket = tls.wrap_socket(self.server.socket, server_side=True, do_handshake_on_connect=False)
+        self.server.handle_error = lambda *_: None
+        self.url = f"https://127.0.0.1:{self.server.server_port}/keys?v=1"
+
+    def __enter__(self):
+        threading.Thread(target=self.server.serve_forever, args=[0.05], daemon=True).start()
+        return self
+
+    def __exit__(self, *_):
+        self.close()
+
+    def close(self):
+        self.server.shutdown()
+        self.server.server_close()
+
+    def publish(self, *jwks):
+        self.response = (200, json.dumps({"keys": jwks}).encode())
