@@ -254,14 +254,17 @@ paths:
       tags: [state]
       operationId: listStoredEvents
       x-role: operator
-      summary: "The feed of recorded events, oldest first; with follow, a stream that continues with new ones"
-      description: A stream ends if the database fails or its next events have expired. Reconnect with the last position.
+      summary: "The feed of recorded events or the history of one actor, oldest first; with follow, a stream that continues with new ones"
+      description: A stream ends if the database fails or its next events have expired. Reconnect with the last cursor.
       parameters:
-        - {name: after, in: query, schema: {type: integer, minimum: 0}, description: "begin after this position; 410 page-expired if the next events have expired or the feed ends before it. By default, the list begins with the oldest event"}
+        - {name: actor, in: query, schema: {type: string}, description: "KIND/NAME of the actor whose history is read instead of the feed"}
+        - {name: kind, in: query, schema: {type: string}, description: "only the events of these kinds, separated by commas; not together with actor"}
+        - {name: after, in: query, schema: {type: string}, description: "begin after this cursor; 410 page-expired if the next events have expired or the cursor's event is not in the store. By default, the list begins with the oldest event"}
+        - {name: last, in: query, schema: {type: integer, minimum: 0}, description: "without a cursor, begin this many events before the end"}
         - {$ref: "#/components/parameters/follow"}
         - {$ref: "#/components/parameters/maxAge"}
         - {$ref: "#/components/parameters/limit"}
-        - {name: Last-Event-ID, in: header, schema: {type: string}, description: a position that replaces `after`}
+        - {name: Last-Event-ID, in: header, schema: {type: string}, description: a cursor that replaces `after`}
       responses: {"200": {description: events, content: {application/json: {schema: {$ref: "#/components/schemas/StoredEventList"}}, application/x-ndjson: {schema: {$ref: "#/components/schemas/StoredEvent"}}, text/event-stream: {schema: {type: string}}}}, default: {$ref: "#/components/responses/Problem"}}
 
   /v1/events:
@@ -1105,15 +1108,17 @@ components:
     StoredMessageList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/StoredMessage"}}, next: {type: string}}}
     StoredEvent:
       type: object
-      required: [kind, position, time, actor, messageType, message]
+      required: [kind, cursor, time, actor, number, messageType, message]
       properties:
         kind: {const: StoredEvent}
-        position: {type: integer, minimum: 1}
+        cursor: {type: string, description: the value of after that continues behind this event}
+        position: {type: integer, minimum: 1, description: in the feed; the history of an actor omits it}
+        number: {type: integer, minimum: 1, description: in the history of its actor}
         time: {$ref: "#/components/schemas/Time"}
         actor: {type: string}
         messageType: {type: string}
         message: {}
-    StoredEventList: {type: object, required: [items, next], properties: {items: {type: array, items: {$ref: "#/components/schemas/StoredEvent"}}, next: {type: integer, minimum: 0, description: "the value of after for the next page; the reader has all events when it no longer advances"}}}
+    StoredEventList: {type: object, required: [items, next, hasMore], properties: {items: {type: array, items: {$ref: "#/components/schemas/StoredEvent"}}, next: {type: string, description: the value of after for the next page}, hasMore: {type: boolean, description: false if the reader has reached the end}}}
     DeadLetter:
       type: object
       required: [id, time, node, from, to, type, reason, replayable]

@@ -48,19 +48,19 @@ def report():
     """Follows the feed into a table. The position is stored with the counts, so each event is counted once."""
     db = sqlite3.connect("report.db")
     db.executescript("""CREATE TABLE IF NOT EXISTS totals (outcome, article, count, PRIMARY KEY (outcome, article));
-                        CREATE TABLE IF NOT EXISTS feed AS SELECT 0 AS position""")
+                        CREATE TABLE IF NOT EXISTS feed AS SELECT 0 AS cursor""")
     while True:
         totals = db.execute("SELECT count, article, outcome FROM totals ORDER BY outcome, article")
         print(", ".join("%d %s %s" % row for row in totals) or "no cart is closed yet", flush=True)
-        (position,) = db.execute("SELECT position FROM feed").fetchone()
-        while not (events := call(f"/v1/state/events?after={position}")["items"]):
+        (cursor,) = db.execute("SELECT cursor FROM feed").fetchone()
+        while not (events := call(f"/v1/state/events?after={cursor}")["items"]):
             time.sleep(0.2)
         with db:  # one transaction
             for closed in (event["message"] for event in events if event["messageType"] == "cart.Closed"):
                 for article in closed["articles"]:
                     db.execute("INSERT INTO totals VALUES (?, ?, 1) ON CONFLICT DO UPDATE SET count = count + 1",
                                (closed["outcome"], article))
-            db.execute("UPDATE feed SET position = ?", (events[-1]["position"],))
+            db.execute("UPDATE feed SET cursor = ?", (events[-1]["cursor"],))
 
 
 commands = {"add": add, "checkout": checkout, "report": report}

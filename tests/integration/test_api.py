@@ -339,21 +339,27 @@ def test_feed(folder):
         for position, name in enumerate(("a", "user@example.com", "a"), 1):
             assert api.ask(f"ledger/{name}", "api.Bump").status == 204
             for event in map(next, followers):
-                assert event.pop("time")
+                assert event.pop("time") and re.fullmatch(f"{position}-[0-9a-f]{{8}}", cursor := event.pop("cursor"))
                 assert event == {"kind": "StoredEvent", "position": position, "actor": f"ledger/{name}", "messageType": "api.Bump",
-                                 "message": {}}
+                                 "number": 2 if position == 3 else 1, "message": {}}
         page = api.get("/v1/state/events?after=1&limit=1").json()
-        assert ([event["position"] for event in page["items"]], page["next"]) == ([2], 2)
+        assert ([event["position"] for event in page["items"]], page["next"]) == ([2], page["items"][0]["cursor"])
         assert request(node, "GET", "/v1/state/events?after=1&limit=1") == (200, page)
         resumed = api.request("GET", "/v1/state/events?after=0&maxAge=1ms", None, {"Accept": "text/event-stream", "Last-Event-ID": "2"})
-        assert re.findall(rb"(?m)^(?:id|event): (.*)", resumed.body) == [b"3", b"end"]
-        assert api.get("/v1/state/events?after=3").json() == {"items": [], "next": 3}
-        assert Api(api.port, token).get("/v1/state/events").json() == {"items": [], "next": 3}
-        for query in ("after=-1", "after=x", "limit=0", "folow"):
+        assert re.findall(rb"(?m)^(?:id|event): (.*)", resumed.body) == [cursor.encode(), b"end"]
+        end = {"items": [], "next": cursor, "hasMore": False}
+        assert api.get(f"/v1/state/events?after={cursor}").json() == api.get("/v1/state/events?last=0").json() == end
+        assert Api(api.port, token).get("/v1/state/events").json() == api.get("/v1/state/events?kind=tally").json() == end
+        assert len(api.get("/v1/state/events?kind=tally,Ledger").json()["items"]) == 3
+        history = api.get("/v1/state/events?actor=Ledger/a").json()
+        assert ([event["number"] for event in history["items"]], history["next"]) == ([1, 2], "2" + cursor[1:])
+        for query in ("actor=ledger/a", "kind=ledger"):
+            assert Api(api.port, token).get(f"/v1/state/events?{query}").problem() == (403, "forbidden")
+        for query in ("after=-1", "after=x", "after=1-x", "limit=0", "folow", "last=-1", "actor=a", "actor=a/b&kind=a", "kind=a/b"):
             assert api.get(f"/v1/state/events?{query}").problem() == (400, "invalid-argument")
         with contextlib.closing(sqlite3.connect(folder / "state.db", timeout=DEADLINE, isolation_level=None)) as database:
             database.execute("DELETE FROM events WHERE rowid = 1")
-        for query in ("after=0", "after=0&follow", "after=4"):
+        for query in ("after=0", "after=0&follow", "after=4", f"after=3-{int(cursor[2:], 16) ^ 1:08x}"):
             assert api.get(f"/v1/state/events?{query}").problem() == (410, "page-expired")
         followers.pop().close()
         connections.pop().close()
@@ -368,7 +374,6 @@ def test_a_page_of_the_feed_ends_at_its_limit_or_its_size(folder):
             return [event["position"] for event in api.get(f"/v1/state/events?{query}").json()["items"]]
 
         assert positions("after=0") == []
-        # These take more than one query.
         for _ in range(70):
             assert api.ask("ledger/a", "api.Bump").status == 204
         assert (positions("after=0"), positions("limit=66")) == (list(range(1, 71)), list(range(1, 67)))

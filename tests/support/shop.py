@@ -30,7 +30,7 @@ def is_even(counts):
 def read_events(node, events):
     """Appends the events of the feed that follow the last one."""
     while True:
-        path = f"/v1/state/events?after={events[-1]['position'] if events else 0}&limit=500"
+        path = f"/v1/state/events?after={events[-1]['cursor'] if events else 0}&limit=500"
         status, page = eventually("a page of the feed", lambda path=path: (got := request(node, "GET", path))[0] != 503 and got)
         assert status == 200, page
         if not page["items"]:

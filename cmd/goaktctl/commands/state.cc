@@ -273,7 +273,7 @@ Command changing_messages(Command command, const char* method, const char* rest,
 
 Command state_events_command() {
   struct Options {
-    std::string after;
+    std::string actor, kinds, after, last;
     bool follow = false;
     Paging paging;
   };
@@ -284,9 +284,14 @@ Command state_events_command() {
       .verb = "events",
       .summary = "Print the events that durable actors have recorded, oldest first",
       .http = "GET /v1/state/events",
-      .examples = {"goaktctl state events", "goaktctl state events --after 0 -o ndjson"},
-      .flags = {{"--after", &o->after,
-                 "begin after this position; exit with 3 if the next events have expired"},
+      .examples = {"goaktctl state events", "goaktctl state events account/4711 --last 10",
+                   "goaktctl state events --kind account --after 0 -o ndjson"},
+      .flags = {{"ACTOR", &o->actor, "only the history of the actor KIND/NAME", false, "@state"},
+                {"--kind", &o->kinds, "only the events of these kinds, separated by commas", false,
+                 "@grain-kind"},
+                {"--after", &o->after,
+                 "begin after this cursor; exit with 3 if the next events have expired"},
+                {"--last", &o->last, "without --after, begin this many events before the end"},
                 {"-f,--follow", &o->follow, "print new events until interrupted"},
                 {"--limit", &o->paging.limit, "maximum number of events, without --follow"},
                 {"--all", &o->paging.all, "show all rows; tables stop at 10 000 rows otherwise"}},
@@ -294,10 +299,12 @@ Command state_events_command() {
         if (o->follow && o->paging.limit != 0)
           return session.usage("--limit cannot be used with --follow");
         Query query("/v1/state/events");
+        query.add("actor", state_id(o->actor)).add("kind", o->kinds).add("last", o->last);
         const Schema& schema = schema_of("StoredEvent");
-        if (o->follow) return print_stream(session, schema, query.add("after", o->after));
+        const std::string_view after = plain_id(schema.noun, o->after);
+        if (o->follow) return print_stream(session, schema, query.add("after", after));
         o->paging.is_feed = true;
-        o->paging.page = o->after;
+        o->paging.page = after;
         return print_pages(session, schema, query, o->paging);
       },
       .exits = {Exit::not_found},

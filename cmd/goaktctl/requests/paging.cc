@@ -46,7 +46,8 @@ class PageFetcher {
       const auto own = response.items("items");
       items.insert(items.end(), own.begin(), own.end());
       if (page.token.empty()) approximate_total_ += response.count("approxTotal").value_or(0);
-      if (auto token = response.text("next"); !token.empty() && !(is_feed_ && own.empty()))
+      const bool has_ended = is_feed_ && !response.is_true("hasMore");
+      if (auto token = response.text("next"); !token.empty() && !has_ended)
         next_.push_back({page.nodes.empty() ? page.nodes : std::vector{response.text("node")},
                          std::move(token)});
     }

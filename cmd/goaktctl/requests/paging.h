@@ -29,7 +29,7 @@ struct Paging {
   std::vector<std::string> nodes = {};
   // The member by which the items of several nodes are ordered; a leading minus reverses the order.
   std::string order = {};
-  // The list is a feed: `page` is sent as the parameter `after`, and it ends with an empty page.
+  // The list is a feed: `page` is sent as the parameter `after`, and `hasMore` says if it goes on.
   bool is_feed = false;
 };
 

@@ -85,9 +85,8 @@ int follow(Session& session, goakt::admin::Call call, AtEnd at_end, const Receiv
       last_received = Clock::now();
       failures = 0;
       const std::string type = object.text("type");
-      // The events of durable actors are identified by their positions.
-      if (auto id = object.text("id", object.text("position")); !id.empty())
-        last_id = std::move(id);
+      // The events of durable actors are identified by their cursors.
+      if (auto id = object.text("id", object.text("cursor")); !id.empty()) last_id = std::move(id);
       if (type == "heartbeat") return true;
       if (type == "end") {
         if (resumes)

@@ -214,7 +214,7 @@ class Durable : public internal::DurableActor {
   // Removes a reminder, if it exists. It has no effect afterwards, even if it was due.
   void cancel_reminder(std::string_view name) { remove_reminder(name); }
 
-  // Appends an event to the feed that all durable actors share.
+  // Appends an event to this grain's history, and to the feed that all durable actors share.
   template <internal::ProtobufMessage M>
   void record(const M& event) {
     add_event(Message::of(event));

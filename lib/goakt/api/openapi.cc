@@ -30,11 +30,14 @@ constexpr std::string_view kDocument = R"json({
   "/v1/state/events": {"get": {"operationId": "read_events", "tags": ["feed"],
     "summary": "Reads the events that durable actors have recorded, in the order of their positions.",
     "parameters": [
-      {"name": "after", "in": "query", "description": "The last position that the reader has. Without it, the oldest events are returned.", "schema": {"type": "integer", "format": "int64", "minimum": 0}},
+      {"name": "actor", "in": "query", "description": "KIND/NAME of a grain. Reads its history instead of the feed.", "schema": {"type": "string"}},
+      {"name": "kind", "in": "query", "description": "Only the events of these kinds, separated by commas.", "schema": {"type": "string"}},
+      {"name": "after", "in": "query", "description": "The cursor of the last event that the reader has. Without it, the oldest events are returned.", "schema": {"type": "string"}},
+      {"name": "last", "in": "query", "description": "Without a cursor, begins this many events before the end.", "schema": {"type": "integer", "format": "int64", "minimum": 0}},
       {"name": "limit", "in": "query", "schema": {"type": "integer", "minimum": 1, "maximum": 1000, "default": 100}},
       {"name": "follow", "in": "query", "description": "Sends all events, and those recorded later, as lines of application/x-ndjson.", "schema": {"type": "boolean"}},
       {"name": "maxAge", "in": "query", "description": "Ends the stream after this time, such as 10m.", "schema": {"type": "string"}},
-      {"name": "Last-Event-ID", "in": "header", "description": "A position that replaces after.", "schema": {"type": "string"}}],
+      {"name": "Last-Event-ID", "in": "header", "description": "A cursor that replaces after.", "schema": {"type": "string"}}],
     "responses": {
       "200": {"description": "A page of events, or a stream.", "content": {
         "application/json": {"schema": {"$ref": "#/components/schemas/EventPage"}}, "application/x-ndjson": {}, "text/event-stream": {}}},
@@ -58,13 +61,17 @@ constexpr std::string_view kDocument = R"json({
     "TypedMessage": {"type": "object", "required": ["type"], "additionalProperties": false, "properties": {
       "type": {"type": "string", "description": "The full name of a protobuf message."},
       "message": {"description": "The message in protobuf's JSON form."}}},
-    "Event": {"type": "object", "required": ["position", "time", "actor", "messageType", "message"], "properties": {
+    "Event": {"type": "object", "required": ["cursor", "time", "actor", "number", "messageType", "message"], "properties": {
       "kind": {"type": "string", "enum": ["StoredEvent"]},
-      "position": {"type": "integer", "format": "int64"}, "time": {"type": "string", "format": "date-time"},
+      "cursor": {"type": "string", "description": "The value of after that continues behind this event."},
+      "position": {"type": "integer", "format": "int64", "description": "In the feed. The history of a grain omits it."},
+      "number": {"type": "integer", "format": "int64", "description": "In the history of its grain."},
+      "time": {"type": "string", "format": "date-time"},
       "actor": {"type": "string", "description": "KIND/NAME"}, "messageType": {"type": "string"}, "message": {}}},
-    "EventPage": {"type": "object", "required": ["items", "next"], "properties": {
+    "EventPage": {"type": "object", "required": ["items", "next", "hasMore"], "properties": {
       "items": {"type": "array", "items": {"$ref": "#/components/schemas/Event"}},
-      "next": {"type": "integer", "format": "int64", "description": "The value of after for the next page."}}},
+      "next": {"type": "string", "description": "The value of after for the next page."},
+      "hasMore": {"type": "boolean", "description": "False if the reader has reached the end."}}},
     "Problem": {"type": "object", "required": ["status", "code", "detail", "retryable"], "properties": {
       "type": {"type": "string"}, "title": {"type": "string"}, "status": {"type": "integer"},
       "detail": {"type": "string"}, "instance": {"type": "string"}, "code": {"type": "string"},

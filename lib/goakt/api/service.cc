@@ -176,12 +176,14 @@ rest::Response Service::handle(const rest::Request& request) {
 }
 
 void Service::read_feed(Exchange&& exchange) {
+  constexpr std::string_view kEventParameters[] = {"actor", "kind",   "after", "last",
+                                                   "limit", "follow", "maxAge"};
   // A misspelled parameter would lose or repeat events.
   for (const auto& [name, value] : exchange.request.query)
-    if (name != "after" && name != "limit" && name != "follow" && name != "maxAge")
-      return exchange.respond(
-          problem(Problem::invalid_argument,
-                  "\"" + name + "\" is none of after, limit, follow and maxAge"));
+    if (std::ranges::count(kEventParameters, name) == 0)
+      return exchange.respond(problem(
+          Problem::invalid_argument,
+          "\"" + name + "\" is none of actor, kind, after, last, limit, follow and maxAge"));
   const rest::Request request = exchange.request;
   feed_.serve(request, [exchange = std::move(exchange)](rest::HandlerResult result) mutable {
     exchange.respond(std::move(result));

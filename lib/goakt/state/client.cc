@@ -186,7 +186,7 @@ void Client::record_background(BackgroundRequest& background, const Error* error
   const TimePoint now = host_.clock.now();
   metrics_.request_ns.record(static_cast<std::uint64_t>((now - began).count()));
   background.began = began;
-  if (error == nullptr) {
+  if (error == nullptr || error->is(ErrorCode::cursor_expired)) {
     record_success();
     // One success proves little: a poll skips the rows that a slow, failing one still has locked.
     if (now >= time_after(background.last_failure, options_.timeout))
@@ -240,6 +240,32 @@ void Client::read_backlog() {
     // A reading that began before a loss may not show it.
     if (backlog->lost_actors != 0 || backlog_reading_.began > last_loss_)
       metrics_.backlog = *std::move(backlog);
+  });
+}
+
+void Client::read_events(EventQuery query, Callback<EventPage> done) {
+  if (const Status available = health(); !available) return done(unexpected(available.error()));
+  MutexLock lock(mutex_);
+  reads_.emplace_back(std::move(query), std::move(done));
+  const bool is_first = reads_.size() == 1;
+  lock.unlock();
+  if (is_first) send_next_read();
+}
+
+void Client::send_next_read() {
+  MutexLock lock(mutex_);
+  const auto read = [query = reads_.front().first](Connection& connection) {
+    return state::read_events(connection, query);
+  };
+  lock.unlock();
+  send_background<EventPage>(event_reading_, read, [this](Result<EventPage> page) {
+    MutexLock finishing(mutex_);
+    const Callback<EventPage> done = std::move(reads_.front().second);
+    reads_.pop_front();
+    const bool has_next = !reads_.empty();
+    finishing.unlock();
+    if (has_next) send_next_read();
+    done(std::move(page));
   });
 }
 

@@ -8,6 +8,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/state/batcher.h"
 #include "goakt/state/event_watchers.h"
+#include "goakt/state/feed.h"
 #include "goakt/state/options.h"
 #include "goakt/state/pool.h"
 #include "goakt/state/waker.h"
@@ -21,6 +22,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace goakt::state {
@@ -69,6 +71,10 @@ class GOAKT_API Client {
   // `done` is called on any thread, but not after close(). When a save has succeeded, the receivers
   // of its messages are woken.
   CallPtr submit(Request request, Call::Done done);
+  // Calls state::read_events() and then `done`, on any thread, but not after close(). Reads take
+  // turns on one connection at a time, so that any number of readers leaves the others to actors.
+  // They fail with state_unavailable while the database is unavailable.
+  void read_events(EventQuery query, Callback<EventPage> done);
   // Has no effect if the client is polling already.
   void start_polling();
   // Waits for the requests that can be sent at once.
@@ -121,6 +127,7 @@ class GOAKT_API Client {
   Status health_of(const BackgroundRequest& background) const GOAKT_REQUIRES(mutex_);
   void send_poll(Poll poll, Callback<std::vector<WakeUp>> done);
   void read_backlog();
+  void send_next_read();
   void probe_if_silent();
 
   const Options options_;
@@ -137,7 +144,10 @@ class GOAKT_API Client {
   std::size_t free_connections_ GOAKT_GUARDED_BY(mutex_);
   // Each takes the next free connection.
   std::deque<std::function<void()>> due_background_ GOAKT_GUARDED_BY(mutex_);
+  // The first one has been sent. A reader waits for its result, so each has at most one.
+  std::deque<std::pair<EventQuery, Callback<EventPage>>> reads_ GOAKT_GUARDED_BY(mutex_);
   // The mutex guards their members.
+  BackgroundRequest event_reading_{"events cannot be read"};
   BackgroundRequest poll_{
       "the poll fails, so reminders, retries of durable messages and the feed stall"};
   BackgroundRequest backlog_reading_{

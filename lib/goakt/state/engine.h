@@ -3,6 +3,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 #include "goakt/base/uuid.h"
+#include "goakt/state/event_cursor.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -25,6 +26,10 @@
 // An actor with waiting messages has one wake-up, which says when a poll should return it. The
 // requests that change its messages keep the wake-up current, and never wait for each other to do
 // so.
+//
+// Each event is in two sequences without gaps: the history of its actor, which gives it a number,
+// and the feed of all actors, which gives it a position. Both outlive the actor's row, and both
+// remember the cursor of their last event that has expired.
 namespace goakt::state {
 
 // The state of an actor as it is stored.
@@ -47,14 +52,14 @@ struct Effect {
     forget,     // Removes the actor's reminder `key`, or all its reminders if `key` is empty.
     remind,     // Adds the reminder `key` with `body` and `schedule`, due in `number` milliseconds.
     remind_at,  // Like `remind`, but `number` is the due time, in milliseconds since 1970.
-    event,      // Appends the event `body` of type `key` to the feed.
+    event,      // Appends the event `body` of type `key`, with the tag `number`.
     reply,      // Keeps `body` under the idempotency key `key` for `number` milliseconds.
     release,    // Removes the actor's row if it has no state.
   };
 
   Op op;                      // what it does
   std::string key = {};       // an id, a name, a type, an error or an idempotency key
-  std::int64_t number = 0;    // of a message, or a delay
+  std::int64_t number = 0;    // of a message, a delay, or a tag
   std::string body = {};      // of a message, an event or a reply
   std::string schedule = {};  // of a recurring reminder; the database does not interpret it
 };
@@ -263,12 +268,29 @@ struct MessageQuery {
   std::size_t limit = 100;         // of rows
 };
 
-// An entry of the feed.
+// An event that an actor has recorded.
 struct EventRow {
-  std::int64_t position = 0;  // 1, 2, 3 and so on, without gaps
-  std::string id;             // of the actor that has recorded it
+  std::int64_t position = 0;  // in the feed, from 1; it may be 0 until the next poll
+  std::string id;             // of the actor; empty if Connection::delete_events has emptied it
   Value event;                // what it has recorded
   WallTime at{};              // by the database's clock
+  std::int64_t number = 0;    // in the history of the actor, from 1
+  std::uint32_t tag = 0;      // see EventCursor
+};
+
+// Selects consecutive events. They end after the one with which the bodies reach kMaxFetchedBytes.
+struct EventRange {
+  std::string id = {};        // of the actor whose history is read; empty for the feed
+  std::int64_t after = 0;     // a number in that history, or a position in the feed
+  std::size_t limit = 100;    // of rows; may be 0
+  bool omits_bodies = false;  // leaves the bytes of the events empty
+};
+
+// What one moment of the database has for an EventRange.
+struct EventRows {
+  // The last stored event that is not behind `after`. If there is none, the last expired event.
+  EventCursor before = {};
+  std::vector<EventRow> rows = {};
 };
 
 // One connection to a database. Each call blocks, at most for the engine's timeout, and connects
@@ -328,14 +350,13 @@ class Connection {
   virtual Result<std::vector<MessageRow>> list_messages(const MessageQuery& query) = 0;
   // Makes a message or a dead letter due at once. Returns false if there is none of that number.
   virtual Result<bool> retry_message(std::string_view id, std::int64_t number) = 0;
-  // Returns the first events behind a position. Those that have expired or were deleted are
-  // missing.
-  virtual Result<std::vector<EventRow>> list_events(std::int64_t after, std::size_t limit) = 0;
-  // Returns StoreStatus::last_event, without counting rows.
-  virtual Result<std::int64_t> last_event() = 0;
-  // Removes the events of an actor. Returns their number.
+  // Reads only the rows that it returns. Readers use read_events() of feed.h.
+  virtual Result<EventRows> list_events(const EventRange& range) = 0;
+  // Removes the history of an actor, which then counts from 1 again. In the feed, its events keep
+  // their positions and tags, and lose all else. Returns their number.
   virtual Result<std::int64_t> delete_events(std::string_view id) = 0;
-  // Removes the rows without a state, which fences their activations. Returns their number.
+  // Removes the rows without a state, which fences their activations, and returns their number.
+  // Also removes the histories of actors that have neither a state nor a stored event.
   virtual Result<std::int64_t> prune() = 0;
   // Copies the store to a new file. Error: invalid_argument if the engine cannot do that.
   virtual Status backup(const std::string& path) = 0;

@@ -3,30 +3,47 @@
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/state/engine.h"
+#include "goakt/state/event_cursor.h"
 
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <string>
 #include <vector>
 
+// How all readers read events, from the feed or from the history of one actor.
 namespace goakt::state {
 
-// A part of the feed of events.
-struct FeedPage {
-  std::vector<EventRow> events = {};
-  // Set, in place of events, if a reader cannot continue after its position: the nearest position
-  // after which it can. That is a later one if events have expired, and an earlier one if the feed
-  // has not reached the position, as after a restore.
-  std::optional<std::int64_t> nearest = {};
+// What a reader wants next. It follows the events by replacing `after` with EventPage::next.
+struct EventQuery {
+  std::string id = {};                  // of the actor whose history is read; empty for the feed
+  std::vector<std::string> kinds = {};  // of the actors, in any case; empty for all
+  // Without a cursor, the reader begins with the oldest stored event or, if `last` is set, so many
+  // events before the end, whatever their kinds.
+  std::optional<EventCursor> after = {};
+  std::optional<std::int64_t> last = {};
+  std::size_t limit = 100;    // of events; a page also ends when it has kMaxFetchedBytes
+  bool omits_bodies = false;  // see EventRange
+
+  EventCursor cursor_of(const EventRow& row) const {
+    return {id.empty() ? row.position : row.number, row.tag};
+  }
+
+  friend auto operator<=>(const EventQuery&, const EventQuery&) = default;
 };
 
-// Returns the first events after a position, or the oldest ones if none is given. Events that were
-// deleted behind an older one are skipped; others cannot be told from expired events.
-GOAKT_API Result<FeedPage> read_feed(Connection& database, std::optional<std::int64_t> after,
-                                     std::size_t limit);
-// The same for a reader that polls after read_feed() has accepted a position. It saves a query,
-// and so notices expired events only when there is a later one.
-GOAKT_API Result<FeedPage> continue_feed(Connection& database, std::optional<std::int64_t> after,
-                                         std::size_t limit);
+struct EventPage {
+  std::vector<EventRow> events = {};
+  // Behind these events, and behind those that the query has passed over.
+  EventCursor next = {};
+  // If it is false, the reader has reached the end. A page without events can have more, because
+  // the work of one read is bounded.
+  bool has_more = false;
+};
+
+// Blocks. Skips only the events of other kinds, and those that Connection::delete_events has
+// emptied. Errors: those of a Connection; cursor_expired if the next event is gone, or if the event
+// of the cursor is not the one that the reader has seen. Its hint says where the reader can go on.
+GOAKT_API Result<EventPage> read_events(Connection& database, const EventQuery& query);
 
 }  // namespace goakt::state

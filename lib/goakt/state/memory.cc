@@ -27,6 +27,14 @@ struct Reply {
   WallTime expires;
 };
 
+// The history of an actor.
+struct MemoryHistory {
+  EventCursor expired = {};
+  std::deque<std::int64_t> positions = {};  // of its stored events
+
+  std::int64_t last_number() const { return expired.position + std::ssize(positions); }
+};
+
 using ReplyKey = std::pair<std::string, std::string>;  // actor and idempotency key
 
 struct Tables {
@@ -37,6 +45,8 @@ struct Tables {
   std::map<std::string, Actor, std::less<>> actors = {};
   MemoryMessages messages = {};
   std::deque<EventRow> events = {};
+  EventCursor last_expired = {};  // of the feed
+  std::map<std::string, MemoryHistory, std::less<>> histories = {};
   std::map<ReplyKey, Reply> replies = {};
   std::set<std::pair<WallTime, ReplyKey>> expiries = {};  // of the replies
   std::map<std::int64_t, WallTime> tombstones = {};       // their expiries, by Actor::created
@@ -118,7 +128,7 @@ class MemoryConnection final : public Connection {
     const Duration retention = db_->options.event_retention;
     while (retention.count() > 0 && !db_->events.empty() &&
            db_->events.front().at < now() - retention)
-      db_->events.pop_front();
+      expire_oldest_event();
     for (auto& expiries = db_->expiries; !expiries.empty() && expiries.begin()->first <= now();
          expiries.erase(expiries.begin()))
       db_->replies.erase(expiries.begin()->second);
@@ -187,27 +197,37 @@ class MemoryConnection final : public Connection {
     return db_->messages.retry(std::string(id), number, now());
   }
 
-  Result<std::int64_t> last_event() override {
+  Result<EventRows> list_events(const EventRange& range) override {
     MutexLock lock(db_->mutex);
-    return db_->last_event;
-  }
-
-  Result<std::vector<EventRow>> list_events(std::int64_t after, std::size_t limit) override {
-    MutexLock lock(db_->mutex);
-    std::vector<EventRow> rows;
-    for (auto it = std::ranges::upper_bound(db_->events, after, {}, &EventRow::position);
-         it != db_->events.end() && rows.size() < limit; ++it)
-      rows.push_back(*it);
-    return rows;
+    if (range.id.empty())
+      return list_range(range, db_->last_expired, std::ssize(db_->events),
+                        [&](std::size_t index) -> EventRow& { return db_->events[index]; });
+    const auto found = db_->histories.find(range.id);
+    if (found == db_->histories.end()) return EventRows();
+    const MemoryHistory& history = found->second;
+    return list_range(
+        range, history.expired, std::ssize(history.positions),
+        [&](std::size_t index) -> EventRow& { return event_at(history.positions[index]); });
   }
 
   Result<std::int64_t> delete_events(std::string_view id) override {
     MutexLock lock(db_->mutex);
-    return std::erase_if(db_->events, [&](const EventRow& event) { return event.id == id; });
+    const auto history = db_->histories.extract(std::string(id));
+    if (!history) return 0;
+    for (const std::int64_t position : history.mapped().positions) {
+      event_at(position).id.clear();
+      event_at(position).event = {};
+    }
+    return std::ssize(history.mapped().positions);
   }
 
   Result<std::int64_t> prune() override {
     MutexLock lock(db_->mutex);
+    std::erase_if(db_->histories, [&](const auto& entry) {
+      const auto actor = db_->actors.find(entry.first);
+      return entry.second.positions.empty() &&
+             (actor == db_->actors.end() || actor->second.state.type.empty());
+    });
     return std::erase_if(db_->actors, [&](const auto& entry) {
       const Actor& actor = entry.second;
       if (actor.state.type.empty() && actor.version > 0) add_tombstone(actor);
@@ -258,6 +278,46 @@ class MemoryConnection final : public Connection {
     db_->expiries.emplace(stored.expires, key);
   }
 
+  EventRow& event_at(std::int64_t position) {
+    return *std::ranges::lower_bound(db_->events, position, {}, &EventRow::position);
+  }
+
+  // Lists from a sequence in which `count` events follow the expired ones.
+  template <class At>
+  static EventRows list_range(const EventRange& range, EventCursor expired, std::int64_t count,
+                              At at) {
+    const std::int64_t skipped = std::clamp<std::int64_t>(range.after - expired.position, 0, count);
+    auto index = static_cast<std::size_t>(skipped);
+    EventRows found{expired};
+    if (index > 0) found.before = {expired.position + skipped, at(index - 1).tag};
+    for (std::size_t bytes = 0;
+         std::cmp_less(index, count) && found.rows.size() < range.limit && bytes < kMaxFetchedBytes;
+         ++index) {
+      EventRow& row = found.rows.emplace_back(at(index));
+      if (range.omits_bodies) row.event.bytes.clear();
+      bytes += row.event.bytes.size();
+    }
+    return found;
+  }
+
+  void add_event(const std::string& id, const Effect& effect, WallTime time) {
+    MemoryHistory& history = db_->histories[id];
+    history.positions.push_back(++db_->last_event);
+    db_->events.push_back({db_->last_event, id, Value{effect.key, effect.body}, time,
+                           history.last_number(), static_cast<std::uint32_t>(effect.number)});
+  }
+
+  void expire_oldest_event() {
+    const EventRow& row = db_->events.front();
+    db_->last_expired = {row.position, row.tag};
+    if (!row.id.empty()) {
+      MemoryHistory& history = db_->histories.at(row.id);
+      history.expired = {row.number, row.tag};
+      history.positions.pop_front();
+    }
+    db_->events.pop_front();
+  }
+
   void apply(const std::string& id, const Effect& effect, WallTime time) {
     switch (effect.op) {
       case Effect::Op::send:
@@ -273,8 +333,7 @@ class MemoryConnection final : public Connection {
       case Effect::Op::remind_at:
         return db_->messages.remind(id, effect, time);
       case Effect::Op::event:
-        db_->events.push_back({++db_->last_event, id, {effect.key, effect.body}, time});
-        return;
+        return add_event(id, effect, time);
       case Effect::Op::reply:
         return add_reply({id, effect.key},
                          {effect.body, time_after(time, std::chrono::milliseconds(effect.number))});

@@ -1,11 +1,10 @@
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/state/client.h"
+#include "goakt/state/feed.h"
 #include "goakt/state/repair.h"
 #include "goakt/testkit/internal/text.h"
 #include "goakt/testkit/testkit.h"
 
-#include <cstddef>
-#include <cstdint>
 #include <memory>
 #include <string>
 #include <utility>
@@ -22,19 +21,18 @@ std::unique_ptr<state::Connection> connect_to_database(const ActorSystem& system
   return state_client(system)->options().engine->connect();
 }
 
-Result<std::vector<Message>> read_events(state::Connection& database, const GrainId* grain,
-                                         const MessageType* type) {
-  constexpr std::size_t kPage = 1'000;
+Result<std::vector<Message>> read_messages(state::Connection& database, const GrainId* grain,
+                                           const MessageType* type) {
   std::vector<Message> events;
-  for (std::int64_t after = 0;;) {
-    GOAKT_TRY(const auto rows, database.list_events(after, kPage));
-    if (rows.empty()) return events;
-    after = rows.back().position;
-    for (const state::EventRow& row : rows) {
+  for (state::EventQuery query{.limit = 1'000};;) {
+    GOAKT_TRY(const state::EventPage page, state::read_events(database, query));
+    for (const state::EventRow& row : page.events) {
       if ((grain && GrainId(row.id) != *grain) || (type && row.event.type != type->name)) continue;
       GOAKT_TRY(Message event, Message::parse(row.event.type, row.event.bytes));
       events.push_back(std::move(event));
     }
+    if (!page.has_more) return events;
+    query.after = page.next;
   }
 }
 
@@ -52,7 +50,7 @@ Status write_state(state::Connection& database, const std::string& id, const Mes
 
 std::vector<Message> TestKit::recorded_events(const GrainId* grain, const MessageType* type,
                                               TestLine at) const {
-  auto events = read_events(*connect_to_database(*system_), grain, type);
+  auto events = read_messages(*connect_to_database(*system_), grain, type);
   if (!events) fail("cannot read the events: " + events.error().message(), at);
   return std::move(*events);
 }

@@ -97,8 +97,6 @@ class Database::Attempt final : public db::Connection {
 
   Result<db::StoreStatus> status() override { return not_for_nodes(); }
 
-  Result<std::int64_t> last_event() override { return not_for_nodes(); }
-
   Result<std::vector<db::ActorRow>> list_actors(std::string_view, std::string_view,
                                                 std::size_t) override {
     return not_for_nodes();
@@ -114,9 +112,7 @@ class Database::Attempt final : public db::Connection {
 
   Result<bool> retry_message(std::string_view, std::int64_t) override { return not_for_nodes(); }
 
-  Result<std::vector<db::EventRow>> list_events(std::int64_t, std::size_t) override {
-    return not_for_nodes();
-  }
+  Result<db::EventRows> list_events(const db::EventRange&) override { return not_for_nodes(); }
 
   Result<std::int64_t> delete_events(std::string_view) override { return not_for_nodes(); }
 

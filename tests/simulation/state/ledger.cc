@@ -350,9 +350,11 @@ void Ledger::consume(Id id, const RunRecord& run) {
 }
 
 std::vector<db::EventRow> Ledger::read_events() {
-  std::vector<db::EventRow> events = *connection_->list_events(last_event_, kAllRows);
-  for (const db::EventRow& event : events)
+  std::vector<db::EventRow> events = connection_->list_events({{}, last_event_, kAllRows})->rows;
+  for (const db::EventRow& event : events) {
     require(event.position == ++last_event_, "feed", "a position is missing");
+    require(event.number == ++last_numbers_[event.id], "feed", "a history has a gap");
+  }
   return events;
 }
 

@@ -282,6 +282,7 @@ class Ledger {
   std::set<Id> notices_;     // that are stored, or have been
   std::vector<Id> waiting_;  // durable letters, in the order of their commits
   std::int64_t last_event_ = 0;
+  std::map<std::string, std::int64_t> last_numbers_;  // of the histories, by actor
   bool is_idle_ = false;
   std::optional<Violation> violation_;
   std::vector<std::string> log_;

@@ -182,7 +182,7 @@ TEST_CASE_FIXTURE(Fixture, "a rejection or a failure after a change discards it 
   CHECK(read(actor) == "kept");
   CHECK(stored() == "kept");
   CHECK(messages().empty());
-  CHECK(database->connection->list_events(0, 10)->empty());
+  CHECK(database->connection->list_events({})->rows.empty());
   probe.expect_none();
 }
 
@@ -214,7 +214,7 @@ TEST_CASE_FIXTURE(Fixture,
   CHECK(database->connection->status()->reminders == std::ssize(expected));
   start("b");
   CHECK(stored("b") == expected);
-  const auto events = *database->connection->list_events(0, 10);
+  const auto events = database->connection->list_events({})->rows;
   REQUIRE(events.size() == expected.size());
   for (std::size_t i = 0; i < events.size(); ++i)
     CHECK(events[i].event.bytes == text_of(expected.substr(i, 1)).SerializeAsString());

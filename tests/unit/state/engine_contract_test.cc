@@ -1,8 +1,7 @@
 // What state/engine.h promises, on each engine.
 
-#include "goakt/state/memory.h"
 #include "goakt/state/repair.h"
-#include "tests/unit/state/stores.h"
+#include "tests/unit/state/contract.h"
 
 #include <doctest/doctest.h>
 
@@ -19,60 +18,12 @@ namespace {
 using Op = Effect::Op;
 using Ids = std::vector<std::string>;
 
-// All nodes share one engine, which has the options of the first.
-class MemoryStore final : public TestStore {
- public:
-  std::shared_ptr<Engine> open(const EngineOptions& options) override {
-    if (!engine_) engine_ = open_memory(clock_, options);
-    return engine_;
-  }
-
-  void pass(std::chrono::seconds time) override { clock_->set_wall(clock_->wall() + time); }
-
-  WallTime now() const override { return clock_->wall(); }
-
- private:
-  const std::shared_ptr<FakeClock> clock_ = std::make_shared<FakeClock>();
-  std::shared_ptr<Engine> engine_;
-};
-
-// Runs the test case once for each engine.
-#define ON_EACH_ENGINE(name) ON_EACH_ENGINE_(name, GOAKT_CONCAT(contract_, __LINE__))
-#define ON_EACH_ENGINE_(name, function)                                   \
-  void function(TestStore& store, Connection& db);                        \
-  TEST_CASE("engine: " name) {                                            \
-    SUBCASE("memory") {                                                   \
-      run_on<MemoryStore>(function);                                      \
-    }                                                                     \
-    SUBCASE("SQLite") {                                                   \
-      run_on<SqliteStore>(function);                                      \
-    }                                                                     \
-    SUBCASE("PostgreSQL") {                                               \
-      if (PostgresStore::is_installed()) run_on<PostgresStore>(function); \
-    }                                                                     \
-  }                                                                       \
-  void function([[maybe_unused]] TestStore& store, Connection& db)
-
-constexpr auto kRetention = 24h;
-
-template <class Store>
-void run_on(void (*test)(TestStore&, Connection&)) {
-  Store store;
-  test(store,
-       *store.connect(
-           {.timeout = kPatient.timeout, .event_retention = kRetention, .max_loaded_keys = 3}));
-}
-
 Effect send_to(std::string id, std::string body) {
   return {Op::send, std::move(id), 0, std::move(body)};
 }
 
 Effect reminder(std::string name, std::chrono::milliseconds delay, std::string body) {
   return {Op::remind, std::move(name), delay.count(), std::move(body)};
-}
-
-Effect event(std::string body) {
-  return {Op::event, "test.Event", 0, std::move(body)};
 }
 
 Effect reply(std::string key, std::string body, std::chrono::milliseconds retention = 1h) {
@@ -104,33 +55,10 @@ void check_taken(TestStore& store, Connection& db, WallTime since) {
   CHECK((ids.empty() || store.now() - since >= kWakeInterval));
 }
 
-// For any thread. On a busy machine, a save can time out while another one extends a table.
-void commit_beside_others(Writer& actor, std::vector<Effect> effects) {
-  const Save save = actor.next(std::move(effects));
-  Result<bool> saved = actor.try_save(save);
-  if (!saved && saved.error().is(ErrorCode::request_timeout)) saved = actor.try_save(save);
-  CHECK(saved.value_or(false));
-}
-
-// Returns the events as POSITION=BODY.
-std::string feed(Connection& db, std::int64_t after = 0, std::size_t limit = 100) {
-  value_of(db.poll({}));
-  std::string text;
-  for (const EventRow& row : value_of(db.list_events(after, limit)))
-    text += (text.empty() ? "" : " ") + std::to_string(row.position) + "=" + row.event.bytes;
-  return text;
-}
-
 std::string listed(Connection& db, const MessageQuery& query = {}) {
   std::string bodies;
   for (const MessageRow& row : value_of(db.list_messages(query))) bodies += row.message.body;
   return bodies;
-}
-
-// Checks that a time is `delay` after a moment between `begin` and now.
-void check_time(TestStore& store, WallTime time, WallTime begin, Duration delay) {
-  CHECK(time >= std::chrono::floor<std::chrono::microseconds>(begin) + delay);
-  CHECK(time <= store.now() + delay);
 }
 
 ON_EACH_ENGINE("a load returns what was saved") {
@@ -737,81 +665,6 @@ TEST_CASE("PostgreSQL: a locked row is left out of its batch, but a single reque
   CHECK(feed(*db) == "1=x");
 }
 
-ON_EACH_ENGINE("events are listed by position") {
-  const WallTime begin = store.now();
-  Writer(db, "a/2").commit({event("x"), event("y")});
-  Writer(db, "a/1").commit({event("z")});
-  CHECK(feed(db) == "1=x 2=y 3=z");
-  CHECK(feed(db, 1, 1) == "2=y");
-  CHECK(feed(db, 3) == "");
-  const EventRow row = value_of(db.list_events(2, 1)).at(0);
-  CHECK(row.id == "a/1");
-  CHECK(row.event.type == "test.Event");
-  check_time(store, row.at, begin, 0s);
-
-  CHECK(value_of(db.delete_events("a/1")) == 1);
-  CHECK(value_of(db.status()).last_event == 3);
-  CHECK(value_of(db.last_event()) == 3);
-  Writer(db, "a/1").commit({event("w")});
-  CHECK(feed(db) == "1=x 2=y 4=w");
-}
-
-ON_EACH_ENGINE("events expire, and their positions are not used again") {
-  Writer actor(db, "a/1");
-  actor.commit({event("x"), event("y")});
-  store.pass(kRetention - 1h);
-  actor.commit({event("z")});
-  CHECK(feed(db) == "1=x 2=y 3=z");
-  store.pass(2h);
-  CHECK(feed(db) == "3=z");
-  store.pass(kRetention);
-  CHECK(feed(db) == "");
-  actor.commit({event("w")});
-  CHECK(feed(db) == "4=w");
-}
-
-TEST_CASE("engine: without a retention, events stay") {
-  const auto check = [](TestStore&& store) {
-    const auto db = store.connect();
-    Writer(*db, "a/1").commit({event("x")});
-    store.pass(std::chrono::years(10));
-    CHECK(feed(*db) == "1=x");
-  };
-  check(MemoryStore());
-  check(SqliteStore());
-  if (PostgresStore::is_installed()) check(PostgresStore());
-}
-
-ON_EACH_ENGINE("a reader of the feed misses nothing while several nodes write and poll") {
-  constexpr int kWriters = 4, kSaves = 40;
-  const std::shared_ptr<Engine> nodes[] = {store.open(kPatient), store.open(kPatient)};
-  std::atomic<int> running = kWriters;
-  std::vector<std::jthread> threads;
-  for (int i = 0; i < kWriters; ++i) {
-    std::shared_ptr<Connection> connection = nodes[i % 2]->connect();
-    threads.emplace_back(
-        [&running, connection, actor = Writer(*connection, "a/" + std::to_string(i))]() mutable {
-          for (int n = 0; n < 2 * kSaves; n += 2) {
-            commit_beside_others(actor, {event(std::to_string(n)), event(std::to_string(n + 1))});
-            CHECK(connection->poll({}).has_value());
-          }
-          --running;
-        });
-  }
-
-  std::int64_t position = 0;
-  std::map<std::string, int> counts;
-  for (bool is_last = false; !is_last;) {
-    is_last = running == 0;
-    value_of(db.poll({}));
-    for (const EventRow& row : value_of(db.list_events(position, 1000))) {
-      REQUIRE(row.position == ++position);
-      REQUIRE(row.event.bytes == std::to_string(counts[row.id]++));
-    }
-  }
-  CHECK(position == 2 * kWriters * kSaves);
-}
-
 ON_EACH_ENGINE("ids, names, types, bodies and errors may contain any bytes") {
   std::string bytes;
   for (int byte = 0; byte < 256; ++byte) bytes += static_cast<char>(byte);
@@ -828,7 +681,7 @@ ON_EACH_ENGINE("ids, names, types, bodies and errors may contain any bytes") {
   REQUIRE(messages.size() == 1);
   CHECK(messages[0].id == actor.id);
   CHECK(messages[0].error == bytes);
-  const EventRow row = value_of(db.list_events(0, 1)).at(0);
+  const EventRow row = value_of(db.list_events({actor.id})).rows.at(0);
   CHECK(row.id + row.event.type + row.event.bytes == actor.id + bytes + bytes);
   const Value loaded = Writer(db, actor.id).row.state;
   CHECK(loaded.type + loaded.bytes == bytes + bytes);

@@ -1,5 +1,6 @@
 // The migrations of the SQL engines, and to which actor system their stores belong.
 
+#include "goakt/state/feed.h"
 #include "goakt/state/postgres/postgres.h"
 #include "goakt/state/repair.h"
 #include "tests/unit/state/stores.h"
@@ -64,10 +65,11 @@ void check_migrated(Connection& db) {
   actor.commit({{Effect::Op::done, {}, actor.fetch().at(0).number},
                 {Effect::Op::event, "test.Event", 0, "second"}});
   value_of(db.poll({}));
-  const std::vector<EventRow> events = value_of(db.list_events(0, 10));
+  const std::vector<EventRow> events = value_of(db.list_events({})).rows;
   REQUIRE(events.size() == 2);
   CHECK(events[0].event.bytes == "first");
   CHECK(events[1].position == 2);
+  CHECK(events[1].number == 2);
   CHECK(value_of(db.delete_events("a/1")) == 2);
   CHECK(value_of(apply_repair(db, delete_state("a/1"))));
   CHECK(actor.refusal() == Refusal::fenced);
@@ -113,6 +115,35 @@ TEST_CASE("layout: a migration gives each receiver a wake-up, and keeps quaranti
     CHECK(store.sql("SELECT count(*) FROM wake_ups") == "2");
     CHECK(value_of(db->poll({{"big"}, 10})).at(0).id == "Big/1");
     CHECK(Writer(*db, "Big/1").due() == "mm");
+  });
+}
+
+TEST_CASE("layout: a migration numbers the events, and keeps the positions of readers valid") {
+  on_sql_engines([](auto& store) {
+    fill_as_1_2(store);
+    const bool is_sqlite = std::is_same_v<decltype(store), SqliteStore&>;
+    // Position 1 has expired, and 4 and 6 were deleted.
+    for (const std::string event : {"2, 'b/1'", "3, 'a/1'", "5, 'b/1'"})
+      store.sql("INSERT INTO events (position, id, at, type, body) SELECT " + event +
+                ", at, type, body FROM events LIMIT 1");
+    store.sql("DELETE FROM events WHERE coalesce(position, 1) = 1");
+    store.sql(is_sqlite ? "UPDATE sqlite_sequence SET seq = 6 WHERE name = 'events'"
+                        : "UPDATE meta SET last_event = 6");
+
+    const auto db = store.open(kPatient)->connect();
+    const auto numbers_after = [&](std::int64_t position) {
+      std::string numbers;
+      const EventPage page = value_of(read_events(*db, {.after = EventCursor{position}}));
+      for (const EventRow& row : page.events) numbers += std::to_string(row.number);
+      return numbers;
+    };
+    CHECK(numbers_after(1) == "112");
+    CHECK(numbers_after(4) == "2");
+    CHECK(numbers_after(6) == "");
+    check_error(read_events(*db, {.after = EventCursor()}), ErrorCode::cursor_expired, "1 to 1");
+    Writer(*db, "b/1").commit({{Effect::Op::event, "t"}});
+    value_of(db->poll({}));
+    CHECK(numbers_after(6) == "3");
   });
 }
 

@@ -2,11 +2,13 @@
 #include "goakt/actor/durable.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/names.h"
+#include "goakt/base/random.h"
 #include "goakt/state/message_body.h"
 #include "goakt/state/recurrence.h"
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <string>
 #include <utility>
 #include <vector>
@@ -109,7 +111,8 @@ void DurableActor::remove_reminder(std::string_view name) {
 void DurableActor::add_event(const Message& event) {
   Durability& durability = Durability::of_handler(*this);
   auto [type, bytes] = value_of(event);
-  durability.add_effect({Op::event, std::move(type), 0, std::move(bytes)});
+  const auto tag = static_cast<std::uint32_t>(Rng::local()());
+  durability.add_effect({Op::event, std::move(type), tag, std::move(bytes)});
 }
 
 }  // namespace goakt::internal

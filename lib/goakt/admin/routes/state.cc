@@ -28,15 +28,6 @@ namespace goakt::admin {
 
 namespace {
 
-// Stored ids spell their kind as its class does, whereas the ids of grains have it in lower case.
-std::string stored_id(const StateStore& store, std::string_view id) {
-  const auto slash = id.find('/');
-  const Kind* const kind =
-      slash == id.npos ? nullptr : store.node.kinds().find(id.substr(0, slash));
-  if (kind == nullptr || !kind->durable) return std::string(id);
-  return std::string(kind->durable->name).append(id.substr(slash));
-}
-
 // -- Repairs
 
 // Makes the repair and returns the version that it has saved. `unmet` is the problem if its
@@ -168,8 +159,8 @@ ProblemDetails no_state(const std::string& id) {
 HandlerResult list_states(const Request& request, const StateStore& store) {
   const auto page = IdPage::of(request);
   if (!page) return problem(page.error());
-  const auto rows = store.database->list_actors(stored_id(store, request.query_value("prefix")),
-                                                page->after, page->limit);
+  const auto rows = store.database->list_actors(
+      stored_id(store.node, request.query_value("prefix")), page->after, page->limit);
   if (!rows) return read_problem(rows.error());
   std::vector<Json> items;
   for (const state::ActorRow& row : *rows) items.push_back(stored_state_json(row));
@@ -177,7 +168,7 @@ HandlerResult list_states(const Request& request, const StateStore& store) {
 }
 
 HandlerResult get_state(const Request& request, const StateStore& store) {
-  const std::string id = stored_id(store, request.param("id"));
+  const std::string id = stored_id(store.node, request.param("id"));
   const auto row = store.database->get_actor(id);
   if (!row) return read_problem(row.error());
   if (!*row) return problem(no_state(id));
@@ -210,7 +201,7 @@ OrProblem<state::Value> encode_state(const StateStore& store, std::string type,
 
 // {"ifVersion", "type", "state"}
 Prepared replace_state(const Request& request, const StateStore& store) {
-  const std::string id = stored_id(store, request.param("id"));
+  const std::string id = stored_id(store.node, request.param("id"));
   if (const Status valid = GrainId(id).validate(); !valid)
     return problem(Problem::invalid_argument, valid.error().message());
   const auto body = Json::parse(request.body);
@@ -245,7 +236,7 @@ Prepared replace_state(const Request& request, const StateStore& store) {
 }
 
 Prepared remove_state(const Request& request, const StateStore& store) {
-  const std::string id = stored_id(store, request.param("id"));
+  const std::string id = stored_id(store.node, request.param("id"));
   const bool with_events = query_flag(request, "events");
   const state::Repair repair = state::delete_state(id);
   const auto run = [=]() -> HandlerResult {
@@ -316,7 +307,7 @@ HandlerResult list_stored_messages(const Request& request, const StateStore& sto
   const auto after = page->after.empty() ? MessageId() : MessageId::parse(page->after);
   if (!after) return IdPage::invalid();
   const auto rows =
-      store.database->list_messages({.id = stored_id(store, request.query_value("to")),
+      store.database->list_messages({.id = stored_id(store.node, request.query_value("to")),
                                      .only_failed = query_flag(request, "failed"),
                                      .only_reminders = query_flag(request, "reminders"),
                                      .only_dead_letters = query_flag(request, "dead"),
@@ -368,7 +359,7 @@ Prepared drop_stored_message(const Request& request, const StateStore& store) {
 }
 
 Prepared cancel_stored_reminder(const Request& request, const StateStore& store) {
-  const std::string id = stored_id(store, request.param("id"));
+  const std::string id = stored_id(store.node, request.param("id"));
   const std::string name(request.param("reminder"));
   const std::string what = "reminder \"" + name + "\" of " + id;
   return plan_removal(

@@ -45,6 +45,13 @@ std::string StateStore::json_of(const state::Value& value) const {
       .await_print(Message::make<UnknownMessage>(value.type, value.bytes), {.is_lossless = true});
 }
 
+std::string stored_id(const manage::LocalNode& node, std::string_view id) {
+  const auto slash = id.find('/');
+  const Kind* const kind = slash == id.npos ? nullptr : node.kinds().find(id.substr(0, slash));
+  if (kind == nullptr || !kind->durable) return std::string(id);
+  return std::string(kind->durable->name).append(id.substr(slash));
+}
+
 tl::unexpected<ProblemDetails> read_problem(const Error& error) {
   return state::is_rejection(error) ? problem(error)
                                     : problem(Problem::state_unavailable, error.message());

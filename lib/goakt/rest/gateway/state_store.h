@@ -37,6 +37,10 @@ struct StateStore {
   std::string json_of(const state::Value& value) const;
 };
 
+// Returns KIND/NAME as it is stored. Stored ids spell their kind as its class does, whereas the ids
+// of grains have it in lower case.
+std::string stored_id(const manage::LocalNode& node, std::string_view id);
+
 // Turns a function of a request and the store into a Handler or a Preparer.
 template <class F>
 auto with_store(const manage::LocalNode& node, const schema::CurrentTypes& types, F function) {

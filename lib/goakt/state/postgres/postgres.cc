@@ -343,32 +343,31 @@ class ServerConnection final : public Connection {
     return row.number(0, 0) != 0;
   }
 
-  Result<std::int64_t> last_event() override {
-    GOAKT_TRY(const Table row,
-              execute("SELECT last_event FROM {schema}.meta WHERE {schema}.guard($1)"));
-    GOAKT_CHECK(check_rows(row, 1));
-    return row.number(0, 0);
-  }
-
-  Result<std::vector<EventRow>> list_events(std::int64_t after, std::size_t limit) override {
-    GOAKT_TRY(const Table rows, execute(R"(
-      SELECT position, id, type, body, at FROM {schema}.events
-      WHERE {schema}.guard($1) AND position > $2 ORDER BY position LIMIT $3)",
-                                        bigint(after), row_limit(limit)));
-    std::vector<EventRow> events;
-    for (int i = 0; i < rows.rows(); ++i)
-      events.push_back({rows.number(i, 0),
-                        rows.text(i, 1),
-                        {rows.text(i, 2), std::string(rows.bytes(i, 3))},
-                        rows.time(i, 4)});
-    return events;
+  Result<EventRows> list_events(const EventRange& range) override {
+    GOAKT_TRY(const Table rows,
+              execute("SELECT * FROM {schema}.list_events($1, $2, $3, $4, $5, $6)", text(range.id),
+                      bigint(range.after), row_limit(range.limit), boolean(!range.omits_bodies),
+                      row_limit(kMaxFetchedBytes)));
+    EventRows found;
+    for (int i = 0; i < rows.rows(); ++i) {
+      const auto tag = static_cast<std::uint32_t>(rows.number(i, 6));
+      if (rows.is_null(i, 1))
+        found.before = {rows.number(i, 5), tag};
+      else
+        found.rows.push_back({rows.number(i, 0), rows.text(i, 1),
+                              Value{rows.text(i, 2), std::string(rows.bytes(i, 3))},
+                              rows.time(i, 4), rows.number(i, 5), tag});
+    }
+    return found;
   }
 
   Result<std::int64_t> delete_events(std::string_view id) override {
     // With the lock on `meta`, polls leave the events alone instead of waiting for them.
     GOAKT_TRY(const Table row, execute(R"(
-      WITH deleted AS (DELETE FROM {schema}.events
-        WHERE (SELECT {schema}.guard($1) FROM {schema}.meta FOR UPDATE) AND id = $2 RETURNING n)
+      WITH locked AS (SELECT {schema}.guard($1) AND $2 <> '' FROM {schema}.meta FOR UPDATE),
+      forgotten AS (DELETE FROM {schema}.horizons WHERE (TABLE locked) AND id = $2),
+      deleted AS (UPDATE {schema}.events SET id = '', type = '', body = ''
+        WHERE (TABLE locked) AND id = $2 RETURNING n)
       SELECT count(*) FROM deleted)",
                                        text(id)));
     return row.number(0, 0);
@@ -381,7 +380,10 @@ class ServerConnection final : public Connection {
         SELECT id FROM {schema}.actors WHERE type = '' FOR UPDATE SKIP LOCKED)
         RETURNING id, created, version),
       marked AS (INSERT INTO {schema}.tombstones
-        SELECT id, created, {schema}.after($2) FROM deleted WHERE version > 0 ON CONFLICT DO NOTHING)
+        SELECT id, created, {schema}.after($2) FROM deleted WHERE version > 0 ON CONFLICT DO NOTHING),
+      forgotten AS (DELETE FROM {schema}.horizons h WHERE {schema}.guard($1) AND id <> ''
+        AND NOT EXISTS (SELECT FROM {schema}.events WHERE id = h.id)
+        AND NOT EXISTS (SELECT FROM {schema}.actors WHERE id = h.id AND type <> ''))
       SELECT count(*) FROM deleted)",
                                        in_milliseconds(kTombstoneTime)));
     return row.number(0, 0);

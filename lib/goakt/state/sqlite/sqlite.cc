@@ -2,6 +2,7 @@
 
 #include "goakt/base/checked_time.h"
 #include "goakt/state/sqlite/internal/database.h"
+#include "goakt/state/sqlite/internal/events.h"
 #include "goakt/state/sqlite/internal/files.h"
 #include "goakt/state/sqlite/internal/layout.h"
 #include "goakt/state/sqlite/internal/messages.h"
@@ -51,9 +52,7 @@ void apply_effect(Database& db, Messages& messages, const std::string& id, const
     case Effect::Op::remind_at:
       return messages.remind(id, effect);
     case Effect::Op::event:
-      db.run("INSERT INTO events (id, at, type, body) VALUES (?, ?, ?, ?)", id, stored_time(),
-             effect.key, Blob{effect.body});
-      return;
+      return Events(db).add(id, effect, stored_time());
     case Effect::Op::reply:
       db.run("INSERT OR REPLACE INTO replies (id, key, expires, body) VALUES (?, ?, ?, ?)", id,
              effect.key, stored_time(saturated(std::chrono::milliseconds(effect.number))),
@@ -134,17 +133,6 @@ Found look_up_one(Database& db, const Lookup& lookup) {
   return row.next() ? Found(row.bytes(0)) : std::nullopt;
 }
 
-// Returns the position up to which all events have expired, but at most that of the first `limit`.
-// Returns 0 if there are none.
-std::int64_t last_expired(Database& db, Duration retention, std::int64_t limit) {
-  std::int64_t last = 0;
-  if (retention <= Duration::zero()) return last;
-  const std::int64_t oldest = stored_time(-retention);
-  auto row = db.query("SELECT position, at FROM events ORDER BY position LIMIT ?", limit);
-  while (row.next() && row.number(1) < oldest) last = row.number(0);
-  return last;
-}
-
 void remove_expired_tombstones(Database& db) {
   std::int64_t newest = 0;
   for (auto row = db.query("DELETE FROM tombstones WHERE rowid IN "
@@ -221,17 +209,21 @@ class FileConnection final : public Connection {
 
   Result<std::vector<WakeUp>> poll(const Poll& poll) override {
     const Duration retention = store_->options.event_retention;
+    const auto last_expired = [retention](Database& db, std::int64_t limit) -> std::int64_t {
+      if (retention <= Duration::zero()) return 0;
+      return Events(db).last_before(stored_time(-retention), limit);
+    };
     // An idle poll does not take the write lock.
     GOAKT_TRY(const bool has_work, read<bool>([&](Database& db) {
                 return Messages(db).has_due_wake_up(poll) ||
                        db.number("SELECT 1 FROM replies WHERE expires <= ?", stored_time()) != 0 ||
                        db.number("SELECT 1 FROM tombstones WHERE expires <= ?", stored_time()) !=
                            0 ||
-                       last_expired(db, retention, 1) != 0;
+                       last_expired(db, 1) != 0;
               }));
     if (!has_work) return {};
     return write<std::vector<WakeUp>>([&](Database& db) {
-      db.run("DELETE FROM events WHERE position <= ?", last_expired(db, retention, kMaxExpired));
+      if (const std::int64_t last = last_expired(db, kMaxExpired)) Events(db).expire(last);
       db.run(
           "DELETE FROM replies WHERE rowid IN "
           "(SELECT rowid FROM replies WHERE expires <= ? ORDER BY expires LIMIT ?)",
@@ -284,7 +276,7 @@ class FileConnection final : public Connection {
         status.messages = row.number(0);
         status.reminders = row.number(1);
       }
-      status.last_event = last_event_in(db);
+      status.last_event = db.number("SELECT seq FROM sqlite_sequence WHERE name = 'events'");
       status.keys = db.number("SELECT count(*) FROM replies");
       return status;
     });
@@ -330,31 +322,17 @@ class FileConnection final : public Connection {
     });
   }
 
-  Result<std::int64_t> last_event() override { return read<std::int64_t>(last_event_in); }
-
-  Result<std::vector<EventRow>> list_events(std::int64_t after, std::size_t limit) override {
-    return read<std::vector<EventRow>>([&](Database& db) {
-      std::vector<EventRow> rows;
-      auto row = db.query(
-          "SELECT position, id, type, body, at FROM events "
-          "WHERE position > ? ORDER BY position LIMIT ?",
-          after, row_limit(limit));
-      while (row.next())
-        rows.push_back({row.number(0),
-                        row.bytes(1),
-                        {row.bytes(2), row.bytes(3)},
-                        WallTime(Duration(row.number(4)))});
-      return rows;
-    });
+  Result<EventRows> list_events(const EventRange& range) override {
+    return read<EventRows>([&](Database& db) { return Events(db).list(range); });
   }
 
   Result<std::int64_t> delete_events(std::string_view id) override {
-    return write<std::int64_t>(
-        [&](Database& db) { return db.run("DELETE FROM events WHERE id = ?", id); });
+    return write<std::int64_t>([&](Database& db) { return Events(db).remove_history(id); });
   }
 
   Result<std::int64_t> prune() override {
     return write<std::int64_t>([](Database& db) {
+      Events(db).prune();
       db.run(
           "INSERT OR REPLACE INTO tombstones "
           "SELECT id, created, ? FROM actors WHERE type = '' AND version > 0",
@@ -385,10 +363,6 @@ class FileConnection final : public Connection {
   }
 
  private:
-  static std::int64_t last_event_in(Database& db) {
-    return db.number("SELECT seq FROM sqlite_sequence WHERE name = 'events'");
-  }
-
   template <class T, class Body>
   Result<T> read(Body body) {
     return transact<T>("BEGIN", deadline_of(store_->options), body);

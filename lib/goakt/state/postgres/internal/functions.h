@@ -194,7 +194,9 @@ DECLARE i text; t uuid; op text; k text; x bigint; b bytea; c bigint; fresh bool
         INSERT INTO messages (id, name, body, due, schedule) VALUES (i, k, b, d, s);
         s := NULL;
         IF d <= now() THEN reminded := reminded || i; ELSE changed := changed || i; END IF;
-      WHEN 'event' THEN INSERT INTO events (id, type, body, at) VALUES (i, k, b, now());
+      WHEN 'event' THEN INSERT INTO events (id, type, body, at, tag, number) VALUES (i, k, b, now(), x,
+        1 + coalesce((SELECT number FROM events WHERE id = i ORDER BY number DESC LIMIT 1),
+          (SELECT number FROM horizons WHERE id = i), 0));
       WHEN 'reply' THEN INSERT INTO replies VALUES (i, k, b, after(x))
         ON CONFLICT (id, key) DO UPDATE SET body = b, expires = after(x);
       WHEN 'release' THEN
@@ -310,7 +312,7 @@ END $$ LANGUAGE plpgsql;
 CREATE FUNCTION poll(caller text[], kinds text[], most bigint, wake_interval bigint, retention bigint,
   most_keys bigint) RETURNS TABLE (woken text, is_repeated bool) AS $$
 DECLARE oldest timestamptz := after(-nullif(retention, 0)); last bigint; e tid; recorded timestamptz;
-  newest bigint; BEGIN
+  newest bigint; p bigint; expired bigint; BEGIN
   PERFORM guard(caller);
   IF (SELECT true FROM events WHERE position IS NULL ORDER BY position, n LIMIT 1)
      OR (SELECT at < oldest FROM events ORDER BY position LIMIT 1)
@@ -325,10 +327,17 @@ DECLARE oldest timestamptz := after(-nullif(retention, 0)); last bigint; e tid; 
       UPDATE events SET position = last WHERE ctid = e;
     END LOOP;
     UPDATE meta SET last_event = last WHERE last_event <> last;
-    FOR e, recorded IN SELECT ctid, at FROM events WHERE position IS NOT NULL ORDER BY position LIMIT 20000 LOOP
+    FOR p, recorded IN SELECT position, at FROM events WHERE position IS NOT NULL
+        ORDER BY position LIMIT 20000 LOOP
       EXIT WHEN oldest IS NULL OR recorded >= oldest;
-      DELETE FROM events WHERE ctid = e;
+      expired := p;
     END LOOP;
+    IF expired IS NOT NULL THEN
+      WITH removed AS (DELETE FROM events WHERE position <= expired RETURNING position, id, number, tag)
+      INSERT INTO horizons (id, number, tag) SELECT '', position, tag FROM removed WHERE position = expired
+        UNION ALL (SELECT DISTINCT ON (id) id, number, tag FROM removed WHERE id <> '' ORDER BY id, number DESC)
+        ON CONFLICT (id) DO UPDATE SET number = excluded.number, tag = excluded.tag;
+    END IF;
     FOR e IN SELECT ctid FROM tombstones WHERE expires <= now() ORDER BY expires LIMIT most_keys LOOP
       DELETE FROM tombstones WHERE ctid = e RETURNING greatest(created, newest) INTO newest;
     END LOOP;
@@ -339,6 +348,22 @@ DECLARE oldest timestamptz := after(-nullif(retention, 0)); last bigint; e tid; 
     DELETE FROM replies WHERE ctid = e;
   END LOOP;
   RETURN QUERY SELECT * FROM take(kinds, most, after(wake_interval));
+END $$ LANGUAGE plpgsql;
+
+-- Returns the events of the history of `i`, or of the feed if that is empty, behind `x`. One row
+-- without `actor` has the cursor of EventRows::before. It is one statement, so it has one snapshot.
+CREATE FUNCTION list_events(caller text[], i text, x bigint, most bigint, has_bodies bool, max_bytes bigint)
+RETURNS TABLE (p bigint, actor text, t text, b bytea, w timestamptz, num bigint, g bigint) AS $$ BEGIN
+  PERFORM guard(caller);
+  RETURN QUERY SELECT NULL::bigint, NULL::text, NULL::text, NULL::bytea, NULL::timestamptz, c.* FROM (
+      (SELECT position, tag FROM events WHERE i = '' AND position <= x ORDER BY position DESC LIMIT 1)
+      UNION ALL (SELECT number, tag FROM events WHERE i <> '' AND id = i AND number <= x ORDER BY number DESC LIMIT 1)
+      UNION ALL (SELECT number, tag FROM horizons WHERE id = i) ORDER BY 1 DESC LIMIT 1) c
+    UNION ALL SELECT position, id, type, CASE WHEN has_bodies THEN body END, at, number, tag FROM (
+      SELECT *, sum(length(body)) OVER (ROWS UNBOUNDED PRECEDING) - length(body) AS earlier FROM (
+        (SELECT * FROM events WHERE i = '' AND position > x ORDER BY position LIMIT most)
+        UNION ALL (SELECT * FROM events WHERE i <> '' AND id = i AND number > x ORDER BY number LIMIT most)) q) r
+      WHERE earlier < max_bytes OR NOT has_bodies;
 END $$ LANGUAGE plpgsql;
 
 -- Counts up to `most` rows of each sort. A row without `kind_at` comes first, and has these numbers.
@@ -370,7 +395,8 @@ END $$ LANGUAGE plpgsql;
 
 -- A background request gives up early, so that it does not keep a connection from the actors. Unlike
 -- a bitmap scan, an index scan marks the entries of deleted rows, and later ones skip them.
-FOREACH f IN ARRAY '{fence, read, save, save_each, retry_message, verify, look_up, poll, backlog}'::text[] LOOP
+FOREACH f IN ARRAY '{fence, read, save, save_each, retry_message, verify, look_up, poll, list_events,
+    backlog}'::text[] LOOP
   EXECUTE format('ALTER FUNCTION {schema}.%I SET search_path = {schema}, pg_temp SET enable_seqscan = off '
     'SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan '
     'SET lock_timeout = %L', f, CASE WHEN f IN ('poll', 'backlog') THEN '250ms' ELSE '500ms' END);
@@ -380,6 +406,6 @@ END LOOP;
 // The names of the functions of this layout and of all earlier ones, as an array of PostgreSQL.
 inline constexpr const char* kFunctionNames =
     "{after, retry, guard, refuse, is_free, lock_row, fence, read, rewake, save, save_each, "
-    "retry_message, verify, look_up, take, poll, backlog}";
+    "retry_message, verify, look_up, take, poll, list_events, backlog}";
 
 }  // namespace goakt::state::postgres

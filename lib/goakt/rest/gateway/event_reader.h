@@ -1,0 +1,60 @@
+#pragma once
+
+#include "goakt/rest/gateway/state_store.h"
+#include "goakt/rest/message.h"
+#include "goakt/rest/problem_details.h"
+#include "goakt/schema/message_types.h"
+#include "goakt/state/event_cursor.h"
+#include "goakt/state/feed.h"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace goakt::manage {
+class LocalNode;
+}
+
+// The events of durable actors as the routes of both ports select and print them.
+namespace goakt::rest {
+
+// Returns what a request asks for: the history of the route's {kind} and {name} or of the parameter
+// `actor`, or else the feed, of the kinds that the caller may see. Never blocks. Problems:
+// invalid_argument, forbidden.
+OrProblem<state::EventQuery> event_query_of(const manage::LocalNode& node, const Request& request);
+
+struct PrintedEvent {
+  EventCursor cursor;
+  std::string json;  // a StoredEvent, on one line
+};
+
+// A state::EventPage in JSON.
+struct PrintedPage {
+  std::vector<PrintedEvent> events = {};
+  EventCursor next = {};
+  bool has_more = false;
+
+  // Returns the body of a response that does not follow the events.
+  std::string json() const;
+};
+
+// Reads with a connection of its own, so that no actor waits for it. Use it from one thread at a
+// time.
+class EventReader {
+ public:
+  EventReader(const manage::LocalNode& node, const schema::CurrentTypes& types)
+      : node_(node), types_(types) {}
+
+  // Both block. Problems: page_expired concerns only this query. After any other, the next read
+  // would probably wait as long for the same one.
+  OrProblem<state::EventPage> read_rows(const state::EventQuery& query);
+  // The page ends with the event whose JSON exceeds 1 MiB together with that of the earlier ones.
+  OrProblem<PrintedPage> read(const state::EventQuery& query);
+
+ private:
+  const manage::LocalNode& node_;
+  const schema::CurrentTypes& types_;
+  std::optional<StateStore> store_;  // opened by the first read, and after an error
+};
+
+}  // namespace goakt::rest
