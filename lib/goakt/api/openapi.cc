@@ -159,6 +159,22 @@ void add_untyped_calls(Json& paths, const std::string& receiver, const std::stri
             std::nullopt, true});
 }
 
+// It is the operation of the feed, whose filters the path replaces.
+void add_grain_events(Json& paths) {
+  Json operation = paths["/v1/state/events"]["get"];
+  Json parameters, tags;
+  for (const char* name : {"Kind", "Name"}) parameters.push_back(component("parameters", name));
+  for (const Json& parameter : operation["parameters"].items())
+    if (parameter.text("name") != "actor" && parameter.text("name") != "kind")
+      parameters.push_back(parameter);
+  tags.push_back("grains");
+  operation.set("operationId", "read_grain_events").set("tags", std::move(tags));
+  operation.set("summary",
+                "Reads the events of one durable grain, or pushes them as they are committed.");
+  operation.set("parameters", std::move(parameters));
+  paths["/v1/grains/{kind}/{name}/events"].set("get", std::move(operation));
+}
+
 // Returns nothing unless the type is a protobuf message.
 std::optional<Json> schema_of(const MessageType* type, const schema::MessageTypes& types,
                               JsonSchemas& schemas) {
@@ -204,6 +220,7 @@ Json openapi_document(const Kinds& kinds, const schema::MessageTypes& types,
   Json document = json_constant(kDocument);
   document["info"].set("version", GOAKT_VERSION);
   Json& paths = document["paths"];
+  add_grain_events(paths);
   if (request.identity.is_user()) paths.erase("/v1/state/events");
   add_untyped_calls(paths, "grain", "/v1/grains/{kind}/{name}");
   if (grant.kinds.empty()) add_untyped_calls(paths, "actor", "/v1/actors/{name}");

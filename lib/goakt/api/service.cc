@@ -2,6 +2,7 @@
 
 #include "goakt/api/guard.h"
 #include "goakt/api/openapi.h"
+#include "goakt/net/listener.h"
 #include "goakt/net/tls.h"
 #include "goakt/node/node.h"
 #include "goakt/observe/exposition.h"
@@ -35,6 +36,13 @@ rest::HttpServer::Options server_options(const config::Settings& settings) {
   return options;
 }
 
+// A stream keeps its connection, so an eighth of the connections is left for calls.
+std::size_t max_followers(const config::Settings& settings) {
+  const std::size_t connections =
+      net::connection_limit(static_cast<std::size_t>(settings.number("api.max-connections")));
+  return connections - connections / 8;
+}
+
 rest::Response healthy_response() {
   rest::Response response;
   response.content_type = rest::kTextType;
@@ -48,6 +56,7 @@ Service::Service(const config::Settings& settings, node::Node& node)
     : node_(node),
       calls_(node.local(), node.types(),
              static_cast<std::size_t>(settings.number("api.max-calls"))),
+      followers_(Limit::api_streams, max_followers(settings)),
       feed_(node.local(), node.types(), followers_) {
   add_routes();
 }
@@ -114,7 +123,8 @@ void Service::add_routes() {
   for (const std::string receiver : {"/v1/grains/{kind}/{name}", "/v1/actors/{name}"})
     for (const char* const verb : {"/ask", "/ask/{type}", "/messages"})
       add_async("POST", receiver + verb, std::bind_front(&Calls::start, &calls_));
-  add_async("GET", "/v1/state/events", std::bind_front(&Service::read_feed, this));
+  for (const char* const events : {"/v1/state/events", "/v1/grains/{kind}/{name}/events"})
+    add_async("GET", events, std::bind_front(&Service::read_feed, this));
   router_.add("GET", "/v1/openapi.json", Role::caller, [this](const rest::Request& request) {
     rest::Response response;
     response.body =
@@ -203,8 +213,10 @@ void Service::write_metrics(observe::Exposition& out) const {
             static_cast<double>(counters_->calls));
   out.gauge("goakt_api_connections", "Open connections of applications.",
             static_cast<double>(server_->connections()));
-  out.gauge("goakt_api_followers", "Applications that follow the feed of events.",
+  out.gauge("goakt_api_followers", "Open streams of events and of replies.",
             static_cast<double>(followers_.used()));
+  out.counter("goakt_api_event_reads_total", "Queries for pages of events and for their followers.",
+              static_cast<double>(feed_.reads()));
   authenticator_->write_metrics(out);
   counters_->requests.write(out, "goakt_api", "the API for applications");
 }

@@ -54,8 +54,6 @@ class Service {
   void write_metrics(observe::Exposition& out) const;
 
  private:
-  static constexpr std::size_t kMaxFollowers = 256;  // of the feed
-
   enum class Phase : std::uint8_t { starting, open, stopping };
 
   Service(const config::Settings& settings, node::Node& node);
@@ -82,7 +80,7 @@ class Service {
   std::shared_ptr<net::TlsContext> tls_;
   const std::shared_ptr<Counters> counters_ = std::make_shared<Counters>();
   Calls calls_;
-  Quota followers_{Limit::feed_requests, kMaxFollowers};
+  Quota followers_;  // of events, and the readers of streamed replies
   rest::Feed feed_;
   rest::Router router_;
   std::unique_ptr<rest::HttpServer> server_;

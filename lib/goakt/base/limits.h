@@ -84,6 +84,8 @@
   X(api_calls, refused) \
   X(api_large_bodies, refused) \
   X(feed_requests, refused) \
+  X(api_streams, refused) \
+  X(unsent_events, delayed) \
   X(remote_kinds, evicted) \
   X(conversions, refused) \
   X(admin_requests, refused) \

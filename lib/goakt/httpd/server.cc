@@ -25,6 +25,7 @@ net::ListenOptions listen_options(const ServerOptions& options) {
   // The session table limits the connections, including those that never finish a TLS handshake.
   listen.max_connections = std::numeric_limits<std::size_t>::max();
   listen.accept_before_handshake = true;
+  listen.backlog = net::ServerSocket::kBacklog;
   listen.tls = options.tls;
   net::ConnectionOptions& connection = listen.connection;
   connection.read_limit = 16 << 10;  // also limits the pipelined requests that are stored

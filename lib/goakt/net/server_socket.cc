@@ -14,8 +14,6 @@ namespace goakt::net {
 
 namespace {
 
-constexpr int kBacklog = 1024;
-
 Error os_error(const std::string& what, int number) {
   const ErrorCode code = number == EADDRINUSE                  ? ErrorCode::address_in_use
                          : number == EACCES || number == EPERM ? ErrorCode::permission_denied

@@ -15,6 +15,10 @@ namespace goakt::net {
 // unix socket, its file.
 class GOAKT_API ServerSocket {
  public:
+  // The connections that can wait to be accepted, unless net.core.somaxconn is lower. A client
+  // beyond them tries again after a second.
+  static constexpr int kBacklog = 4096;
+
   ServerSocket(ServerSocket&& other) noexcept;
   ServerSocket& operator=(ServerSocket&& other) noexcept;
   ~ServerSocket();

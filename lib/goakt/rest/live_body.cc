@@ -42,11 +42,14 @@ class LiveBody::State : public std::enable_shared_from_this<State> {
     return writer_ && unconfirmed_ < kWindow;
   }
 
-  void put(net::Bytes encoded) {
+  void put(net::Bytes encoded, std::string_view resume_id) {
     MutexLock lock(mutex_);
     if (!writer_) return;
-    if (writer_->is_authenticated()) send(std::move(encoded));
-    writer_->postpone_heartbeat();
+    if (encoded.size() != 0 && writer_->is_authenticated()) {
+      send(std::move(encoded));
+      writer_->postpone_heartbeat();
+    }
+    writer_->resume_after(resume_id);
     if (!flush()) report(lock);
   }
 
@@ -165,11 +168,11 @@ ObjectWriter::Format LiveBody::format() const {
 void LiveBody::put(std::string_view json, std::string_view id, std::string_view type) {
   std::string text;
   ObjectWriter::encode(text, format(), json, id, type);
-  state_->put(net::Bytes::own(std::move(text)));
+  state_->put(net::Bytes::own(std::move(text)), id);
 }
 
-void LiveBody::put(SharedText encoded) {
-  state_->put(net::Bytes::own(SharedTextOwner{std::move(encoded)}));
+void LiveBody::put(SharedText encoded, std::string_view resume_id) {
+  state_->put(net::Bytes::own(SharedTextOwner{std::move(encoded)}), resume_id);
 }
 
 void LiveBody::end(std::string_view reason, const ProblemDetails* problem) {

@@ -48,8 +48,9 @@ class LiveBody {
 
   // See ObjectWriter::encode.
   void put(std::string_view json, std::string_view id = {}, std::string_view type = {});
-  // Sends objects that were encoded in format().
-  void put(SharedText encoded);
+  // Sends objects that were encoded in format(), if there are any. A client that reconnects can
+  // continue after `resume_id` once it has them.
+  void put(SharedText encoded, std::string_view resume_id);
   // See ObjectWriter::take_last.
   void end(std::string_view reason, const ProblemDetails* problem = nullptr);
 

@@ -76,7 +76,7 @@ BodyStream::Chunk ObjectWriter::take() {
   }
   const auto now = Clock::now();
   if (end_ && now >= *end_) return {take_last("max-age"), true};
-  if (text_.empty() && now - last_ >= kHeartbeat) put_heartbeat();
+  if (text_.empty() && now - last_ >= kHeartbeat) put_heartbeat(resume_id_);
   if (!text_.empty()) last_ = now;
   return {std::exchange(text_, {}), false};
 }

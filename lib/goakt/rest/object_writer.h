@@ -52,6 +52,9 @@ class ObjectWriter {
   // Tells a browser how long it waits before it reconnects.
   void put_retry(std::chrono::milliseconds delay);
 
+  // Further heartbeats have this id, so that a client also gets past events that were not for it.
+  void resume_after(std::string_view id) { resume_id_ = id; }
+
   // Objects that were encoded elsewhere have been sent.
   void postpone_heartbeat() { last_ = Clock::now(); }
 
@@ -71,6 +74,7 @@ class ObjectWriter {
 
   Format format_ = Format::lines;
   std::string text_;  // not yet sent
+  std::string resume_id_;
   Clock::time_point last_ = Clock::now();
   std::optional<Clock::time_point> end_;
   Validity validity_;

@@ -204,6 +204,8 @@ class Ledger final : public goakt::Durable<Int64Value> {
     return count_of(sends);
   }
 
+  void announce(const StringValue& text) { record(text); }
+
   goakt::Status remind_tomorrow(const Empty&) {
     remind(this, count_of(0), 24h, "tomorrow");
     return {};
@@ -212,7 +214,7 @@ class Ledger final : public goakt::Durable<Int64Value> {
  public:
   static constexpr std::string_view kind = "neighbour.ledger";
   static constexpr auto handles =
-      goakt::handlers(&Ledger::work, &Ledger::spread, &Ledger::remind_tomorrow);
+      goakt::handlers(&Ledger::work, &Ledger::spread, &Ledger::announce, &Ledger::remind_tomorrow);
 };
 
 // A grain that keeps that many bytes on the heap.

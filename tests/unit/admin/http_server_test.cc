@@ -1,12 +1,16 @@
 #include "goakt/admin/rest.h"
+#include "goakt/rest/live_body.h"
 #include "goakt/rest/server.h"
+#include "tests/unit/admin/running_node.h"
 #include "tests/unit/admin/support.h"
 
 #include <doctest/doctest.h>
 
 #include <arpa/inet.h>
 #include <atomic>
+#include <future>
 #include <list>
+#include <memory>
 #include <optional>
 #include <poll.h>
 #include <sys/resource.h>
@@ -61,6 +65,11 @@ class RawClient {
   void send(std::string_view text) const {
     REQUIRE(::send(socket_, text.data(), text.size(), MSG_NOSIGNAL) ==
             static_cast<ssize_t>(text.size()));
+  }
+
+  void skip(std::size_t bytes) const {
+    std::string skipped(bytes, ' ');
+    REQUIRE(::recv(socket_, skipped.data(), bytes, MSG_WAITALL) == static_cast<ssize_t>(bytes));
   }
 
   // Reads until the text appears, the server closes the connection, or ten seconds have elapsed.
@@ -346,6 +355,59 @@ TEST_CASE("a request gets status 429 while too many wait for a thread") {
   const ServerPtr server = serve_on(free_port(), std::move(options), echo);
   auto client = client_of(server);
   CHECK(must(client.send(get("/"))).status == 429);
+}
+
+// A server for one request, and the body of its response.
+struct LiveServer {
+  LiveServer() {
+    client.send("GET / HTTP/1.1\r\nHost: x\r\nAccept: text/event-stream\r\n\r\n");
+    body.emplace(begun.get_future().get());
+    body->watch([changes = changes] { ++*changes; });
+  }
+
+  Response respond(Request& request) {
+    request.validity.warrant = warrant;
+    return rest::LiveBody::respond(
+        *rest::ObjectWriter::open(request, streams),
+        [this](rest::LiveBody made) { begun.set_value(std::move(made)); });
+  }
+
+  void await_change() const {
+    while (changes->exchange(0) == 0) std::this_thread::sleep_for(1ms);
+  }
+
+  Quota streams{Limit::admin_streams, 1};
+  std::shared_ptr<const void> warrant = std::make_shared<int>();
+  const std::shared_ptr<std::atomic<int>> changes = std::make_shared<std::atomic<int>>(0);
+  std::promise<rest::LiveBody> begun;
+  ServerPtr server = serve([this](Request& request) { return respond(request); }, {.write = 1h});
+  RawClient client{server};
+  std::optional<rest::LiveBody> body;
+};
+
+TEST_CASE("a live body has no room until its client has read") {
+  LiveServer live;
+  // This is more than the kernel stores.
+  live.body->put(std::make_shared<const std::string>(12 << 20, 'x'), {});
+  live.body->put("{}", "7");
+  live.client.read_until("xxx");
+  CHECK(!live.body->has_room());
+  live.client.skip(11 << 20);
+  CHECK(contains(live.client.read_until("data: {}"), "id: 7\ndata: {}"));
+  live.await_change();
+  CHECK(live.body->has_room());
+}
+
+TEST_CASE("a live body sends no object after its credential was revoked") {
+  LiveServer live;
+  live.warrant.reset();
+  live.body->put(R"({"secret":1})");
+  const std::string rest = live.client.read_until("\r\n0\r\n\r\n");
+  CHECK(contains(rest, R"({"type":"end","reason":"unauthenticated"})"));
+  CHECK(!contains(rest, "secret"));
+  live.await_change();
+  CHECK(!live.body->is_open());
+  CHECK(live.streams.used() == 0);
 }
 
 }  // namespace http_server_test

@@ -141,7 +141,8 @@ OrProblem<PrintedPage> EventReader::read(const state::EventQuery& query) {
       break;
     }
     const state::EventRow& row = rows->events[i];
-    page.events.push_back({query.cursor_of(row), stored_event_json(query, row, (*texts)[i])});
+    page.events.push_back(
+        {query.cursor_of(row), row.id, stored_event_json(query, row, (*texts)[i])});
     bytes += page.events.back().json.size();
   }
   return page;

@@ -25,7 +25,8 @@ OrProblem<state::EventQuery> event_query_of(const manage::LocalNode& node, const
 
 struct PrintedEvent {
   EventCursor cursor;
-  std::string json;  // a StoredEvent, on one line
+  std::string actor;  // the stored id, KIND/NAME
+  std::string json;   // a StoredEvent, on one line
 };
 
 // A state::EventPage in JSON.

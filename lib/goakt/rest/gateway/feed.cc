@@ -1,21 +1,23 @@
 #include "goakt/rest/gateway/feed.h"
 
 #include "goakt/actor/durability/state_access.h"
+#include "goakt/base/limits.h"
+#include "goakt/base/random.h"
 #include "goakt/manage/local_node.h"
 #include "goakt/net/loop.h"
 #include "goakt/rest/gateway/event_reader.h"
+#include "goakt/rest/gateway/followers.h"
+#include "goakt/rest/gateway/read_queue.h"
+#include "goakt/rest/gateway/shared_page.h"
+#include "goakt/rest/live_body.h"
 #include "goakt/rest/object_writer.h"
 #include "goakt/state/client.h"
 #include "goakt/state/feed.h"
 
-#include <algorithm>
-#include <atomic>
 #include <chrono>
-#include <cstdint>
-#include <list>
+#include <functional>
+#include <map>
 #include <optional>
-#include <span>
-#include <string>
 #include <utility>
 #include <vector>
 
@@ -23,53 +25,26 @@ namespace goakt::rest {
 
 namespace {
 
-constexpr std::size_t kEventsPerPoll = 256;
-// Between the polls for a follower that is behind.
-constexpr std::chrono::milliseconds kCatchUpInterval{10};
+constexpr std::size_t kEventsPerFollowerRead = 256;
+// Of the pages that wait for slow followers. Beyond it, a page has one event.
+constexpr std::size_t kMaxUnsentEventBytes = 256 << 20;
 
-struct FeedQuery {
-  state::EventQuery events;
+// A request that waits for its first page.
+struct FeedRequest {
+  net::Function<void(HandlerResult)> done;
+  EventFilter filter;
   std::optional<ObjectWriter> writer = {};  // of a follower
+  Quota::Share place = {};                  // of any other
 };
-
-struct Follower {
-  httpd::Stream stream;
-  ObjectWriter writer;
-  state::EventQuery query;
-  bool is_behind = false;  // its last poll has not sent all events
-  // False while the client has not read what was written.
-  std::shared_ptr<std::atomic<bool>> is_ready = std::make_shared<std::atomic<bool>>(true);
-
-  // Returns false if the stream has reached its end.
-  bool send(const PrintedPage& page) {
-    for (const PrintedEvent& event : page.events) writer.put(event.json, event.cursor.text());
-    query.after = page.next;
-    is_behind = page.has_more;
-    BodyStream::Chunk chunk = writer.take();
-    if (!chunk.text.empty()) {
-      *is_ready = false;
-      stream.write(std::move(chunk.text), [flag = is_ready] { *flag = true; });
-    }
-    return !chunk.end;
-  }
-};
-
-OrProblem<FeedQuery> read_feed_query(const manage::LocalNode& node, const Request& request,
-                                     Quota& streams) {
-  auto events = event_query_of(node, request);
-  if (!events) return problem(std::move(events).error());
-  FeedQuery query{*std::move(events)};
-  if (!wants_to_follow(request)) return query;
-  query.events.limit = kEventsPerPoll;
-  auto writer = ObjectWriter::open(request, streams);
-  if (!writer) return problem(std::move(writer).error());
-  query.writer = *std::move(writer);
-  return query;
-}
 
 Status database_health(const manage::LocalNode& node) {
   const state::Client* const client = state_client(node.system());
   return client != nullptr ? client->health() : Status();
+}
+
+// Browsers wait three seconds by default, and so would all reconnect at the same moment.
+std::chrono::milliseconds reconnect_delay() {
+  return std::chrono::milliseconds(250 + Rng::local().below(1'000));
 }
 
 }  // namespace
@@ -77,75 +52,93 @@ Status database_health(const manage::LocalNode& node) {
 // The thread, and what belongs to it.
 class Feed::Reader {
  public:
-  Reader(const manage::LocalNode& node, const schema::CurrentTypes& types)
-      : node_(node), reader_(node, types) {}
+  explicit Reader(Feed& feed) : feed_(feed), events_(feed.node_, feed.types_) {}
 
   ~Reader() { thread_.stop(); }
 
   // Thread-safe.
-  void post(net::Loop::Task task) const { thread_.post(std::move(task)); }
-
-  HandlerResult answer(FeedQuery query) {
-    // The requests that were queued before the database failed do not wait for it one by one.
-    if (const Status health = database_health(node_); !health) return problem(health.error());
-    const auto events = reader_.read(query.events);
-    if (!events) return problem(events.error());
-    Response response;
-    if (query.writer) {
-      response.content_type = query.writer->content_type();
-      response.subscribe = [this, query = std::move(query)](httpd::Stream stream) {
-        post([this, follower = Follower{std::move(stream), *query.writer, query.events}]() mutable {
-          add(std::move(follower));
-        });
-      };
-      return response;
-    }
-    response.body = events->json();
-    return response;
+  void submit(state::EventQuery query, FeedRequest request) {
+    thread_.post([this, query = std::move(query), request = std::move(request)]() mutable {
+      const bool follows = request.writer.has_value();
+      const auto [entry, is_new] = waiting_.try_emplace({follows, std::move(query)});
+      entry->second.push_back(std::move(request));
+      if (is_new)
+        queue_.add(follows ? ReadQueue::Class::join : ReadQueue::Class::page,
+                   [this, waiting = entry] { answer(waiting); });
+    });
   }
 
  private:
-  void add(Follower follower) {
-    if (followers_.empty()) next_poll_.start({}, [this] { poll(); });
-    followers_.push_back(std::move(follower));
+  // By whether they follow, and their query.
+  using Waiting = std::map<std::pair<bool, state::EventQuery>, std::vector<FeedRequest>>;
+
+  OrProblem<PrintedPage> read(const state::EventQuery& query) {
+    // The reads that were queued before the database failed do not wait for it one by one.
+    if (const Status health = database_health(feed_.node_); !health) return problem(health.error());
+    ++feed_.reads_;
+    return events_.read(query);
   }
 
-  void poll() {
-    followers_.sort([](const Follower& a, const Follower& b) { return a.query < b.query; });
-    std::optional<OrProblem<PrintedPage>> events;
-    state::EventQuery asked;
-    bool is_behind = false;
-    for (auto follower = followers_.begin(); follower != followers_.end();) {
-      const bool is_canceled = follower->stream.is_canceled();
-      if (is_canceled) follower->stream.write(follower->writer.take_last());
-      // After an error of the database, the others do not wait for theirs one by one.
-      bool ends =
-          is_canceled || (events && !*events && events->error().code() != Problem::page_expired);
-      if (!ends && *follower->is_ready) {
-        if (!events || asked != follower->query) events = reader_.read(asked = follower->query);
-        ends = !events->has_value() || !follower->send(**events);
-      }
-      if (ends) {
-        // The client reconnects with its last position, and gets any problem as the response. Its
-        // place is freed first, because it may need that place.
-        httpd::Stream stream = std::move(follower->stream);
-        follower = followers_.erase(follower);
-        stream.end();
+  OrProblem<PrintedPage> read_for_followers(state::EventQuery query) {
+    if (at_limit(Limit::unsent_events, unsent_.used() >= unsent_.capacity())) query.limit = 1;
+    return read(query);
+  }
+
+  void answer(Waiting::iterator entry) {
+    const auto waiting = waiting_.extract(entry);
+    const auto& [follows, query] = waiting.key();
+    const auto page = follows ? read_for_followers(query) : read(query);
+    if (!page) {
+      for (FeedRequest& request : waiting.mapped()) request.done(problem(page.error()));
+      return;
+    }
+    SharedPage shared(*page, unsent_);
+    Followers::Place reached = query;
+    reached.after = page->next;
+    reached.last.reset();
+    for (FeedRequest& request : waiting.mapped()) {
+      if (follows) {
+        request.done(follow(request, shared, reached));
       } else {
-        is_behind = is_behind || follower->is_behind;
-        ++follower;
+        Response response;
+        response.body = shared.json(request.filter);
+        request.done(std::move(response));
       }
     }
-    if (followers_.empty()) return;
-    next_poll_.start(is_behind ? kCatchUpInterval : state::Client::kPollInterval,
-                     [this] { poll(); });
   }
 
-  const manage::LocalNode& node_;
-  EventReader reader_;
-  std::list<Follower> followers_;                   // poll() is scheduled unless it is empty
+  Response follow(FeedRequest& request, SharedPage& page, const Followers::Place& reached) {
+    ObjectWriter writer = *std::move(request.writer);
+    const SharedText first = page.text(writer.format(), request.filter);
+    if (writer.format() == ObjectWriter::Format::events) {
+      writer.put_retry(reconnect_delay());
+      // A browser that has had no event yet must continue here, too.
+      if (first->empty()) writer.put_heartbeat(reached.after->text());
+    }
+    return LiveBody::respond(
+        std::move(writer), [this, first, reached, filter = request.filter](LiveBody body) {
+          body.put(first, reached.after->text());
+          thread_.post([this, reached, filter, body = std::move(body)]() mutable {
+            followers().add(reached, std::move(body), filter);
+          });
+        });
+  }
+
+  // A read has succeeded, so the node has a client of the database.
+  Followers& followers() {
+    if (!followers_)
+      followers_.emplace(thread_, queue_, *state_client(feed_.node_.system()),
+                         std::bind_front(&Reader::read_for_followers, this), unsent_);
+    return *followers_;
+  }
+
+  Feed& feed_;
   net::LoopThread thread_{{.name = "goakt-feed"}};  // has no sockets, so its tasks may block
-  net::Timer next_poll_{thread_};
+  EventReader events_;
+  Quota unsent_{Limit::unsent_events, kMaxUnsentEventBytes};
+  Waiting waiting_;
+  ReadQueue queue_{thread_};
+  std::optional<Followers> followers_;
 };
 
 Feed::Feed(const manage::LocalNode& node, const schema::CurrentTypes& types, Quota& streams)
@@ -153,15 +146,24 @@ Feed::Feed(const manage::LocalNode& node, const schema::CurrentTypes& types, Quo
 
 Feed::~Feed() = default;
 
-void Feed::serve(const Request& request, net::Function<void(HandlerResult)> done) {
-  auto query = read_feed_query(node_, request, streams_);
+void Feed::serve(const Request& request, net::Function<void(HandlerResult)> done,
+                 EventFilter filter) {
+  auto query = event_query_of(node_, request);
   if (!query) return done(problem(std::move(query).error()));
   if (const Status health = database_health(node_); !health) return done(problem(health.error()));
-  Quota::Share place = waiting_.take();
-  if (!place) return done(problem(Problem::rate_limited, "too many requests wait for the feed"));
-  std::call_once(has_reader_, [this] { reader_ = std::make_unique<Reader>(node_, types_); });
-  reader_->post([reader = reader_.get(), query = *std::move(query), place = std::move(place),
-                 done = std::move(done)]() mutable { done(reader->answer(std::move(query))); });
+  FeedRequest waiting{std::move(done), std::move(filter)};
+  if (wants_to_follow(request)) {
+    auto writer = ObjectWriter::open(request, streams_);
+    if (!writer) return waiting.done(problem(std::move(writer).error()));
+    waiting.writer = *std::move(writer);
+    query->limit = kEventsPerFollowerRead;
+  } else {
+    waiting.place = waiting_.take();
+    if (!waiting.place)
+      return waiting.done(problem(Problem::rate_limited, "too many requests wait for the feed"));
+  }
+  std::call_once(has_reader_, [this] { reader_ = std::make_unique<Reader>(*this); });
+  reader_->submit(*std::move(query), std::move(waiting));
 }
 
 }  // namespace goakt::rest

@@ -5,9 +5,13 @@
 #include "goakt/rest/router.h"
 #include "goakt/schema/message_types.h"
 
+#include <atomic>
 #include <cstddef>
+#include <cstdint>
+#include <functional>
 #include <memory>
 #include <mutex>
+#include <string_view>
 
 namespace goakt::manage {
 class LocalNode;
@@ -15,20 +19,28 @@ class LocalNode;
 
 namespace goakt::rest {
 
-// Serves GET /v1/state/events. One thread with one connection to the database reads for all
-// clients, and followers at the same position share a query. Each port has its own object, so that
-// applications cannot keep operators out. Thread-safe.
+// Returns true if a client may see the events of the grain KIND/NAME. An empty filter admits all.
+using EventFilter = std::function<bool(std::string_view id)>;
+
+// Serves the feed and the events of single grains, as pages and as streams. One thread with one
+// connection to the database reads for all clients, and those who want the same events share a
+// query (docs/design/048-live-clients.md). Each port has its own object, so that applications
+// cannot keep operators out. Thread-safe.
 class Feed {
  public:
-  static constexpr std::size_t kMaxWaiting = 512;  // requests that wait for the thread
+  static constexpr std::size_t kMaxWaiting = 512;  // requests for pages that wait for the thread
 
   // Each follower has one of the `streams`.
   Feed(const manage::LocalNode& node, const schema::CurrentTypes& types, Quota& streams);
   ~Feed();
 
-  // Calls `done` once, on any thread, with the events of the kinds that the caller may see. Never
-  // blocks.
-  void serve(const Request& request, net::Function<void(HandlerResult)> done);
+  // Calls `done` once, on any thread, with the events that event_query_of() selects and the filter
+  // admits. Never blocks.
+  void serve(const Request& request, net::Function<void(HandlerResult)> done,
+             EventFilter filter = {});
+
+  // Returns the number of queries for pages and followers so far.
+  std::uint64_t reads() const { return reads_; }
 
  private:
   class Reader;
@@ -37,6 +49,7 @@ class Feed {
   const schema::CurrentTypes& types_;
   Quota& streams_;
   Quota waiting_{Limit::feed_requests, kMaxWaiting};
+  std::atomic<std::uint64_t> reads_ = 0;
   // The first request starts the thread.
   std::once_flag has_reader_;
   std::unique_ptr<Reader> reader_;
