@@ -11,8 +11,8 @@ from support.neighbours import BLOCKING_THREADS, WORKLOADS
 from support.shared_cluster import NODES, SharedCluster
 from support.waiting import DEADLINE
 
-# Each of their units is an activation or a row, so they are scaled down further.
-COSTLY = "reminders", "backlog", "transactions", "names"
+# Each of their units is an activation, a row or a connection, so they are scaled down further.
+COSTLY = "reminders", "backlog", "transactions", "names", "reconnects"
 
 
 def small(name):
@@ -31,4 +31,5 @@ def test_a_bystander_gets_no_error_beside_all_hostile_workloads_and_its_actors_f
     assert all(each.calls and not each.refused for each in outcome.rounds)
     assert outcome.tally["blocked threads"] == len(NODES) * BLOCKING_THREADS
     assert all(outcome.tally.get(what) for what in ("tells", "calls given up", "runs fired", "api 400", "admin 400", "reminders due",
-                                                    "messages queued", "large transactions", "calls to the locked row", "new names")), outcome.tally
+                                                    "messages queued", "large transactions", "calls to the locked row", "new names",
+                                                    "followers that stall", "followers that reconnect")), outcome.tally

@@ -5,14 +5,17 @@ and, if it yields again, after the second round. Its background work continues u
 `load`, and counts in `tally` what shows that it has run. To add one, write such a function and list it in WORKLOADS.
 """
 import asyncio
+import contextlib
 import itertools
 import json
 import math
+import pathlib
+import sys
 import time
 import typing
 
 from support.backlogs import multiply_reminder
-from support.shared_cluster import NODES, VICTIM
+from support.shared_cluster import API_PORT, NODES, VICTIM
 from support.waiting import DEADLINE
 
 # The default of system.blocking-threads.
@@ -200,6 +203,44 @@ async def hostile_bodies(cluster, load, tally):
     yield
 
 
+async def crowd(cluster, tally, behaviour, count, events_per_second, size):
+    """Followers of one grain, on the first node. They have a process of their own, so that they do not slow the bystander's."""
+    grain = f"grains/{LEDGER}/{behaviour}"
+    clients = await asyncio.create_subprocess_exec(
+        sys.executable, "-m", "support.followers", str(API_PORT), f"/v1/{grain}/events?last=0", str(count), behaviour,
+        cwd=pathlib.Path(__file__).parents[1], stdout=asyncio.subprocess.PIPE, preexec_fn=cluster.hosts[0].enter)
+
+    async def count_connections():
+        try:
+            while line := await clients.stdout.readline():
+                tally[f"followers that {behaviour}"] += int(line)
+            raise AssertionError("the followers have failed")
+        finally:
+            with contextlib.suppress(ProcessLookupError):
+                clients.kill()
+            await clients.wait()
+
+    async def record(_):
+        await cluster.ask(1, grain, "google.protobuf.StringValue", "x" * size)
+    counting = cluster.in_background(count_connections())
+    await record(0)
+    while not tally[f"followers that {behaviour}"] and not counting.done():
+        await asyncio.sleep(0.05)
+    cluster.repeat(events_per_second, record)
+
+
+async def stalled_followers(cluster, load, tally):
+    """100 clients follow a grain that records 2 MB per second, and never read."""
+    await crowd(cluster, tally, "stall", math.ceil(100 * load), 20, math.ceil(100_000 * load))
+    yield
+
+
+async def reconnecting_followers(cluster, load, tally):
+    """10,000 clients follow a grain that records an event per second. They reconnect at once, a second after the last has connected."""
+    await crowd(cluster, tally, "reconnect", math.ceil(10_000 * load), 1, 100)
+    yield
+
+
 class Workload(typing.NamedTuple):
     run: typing.Callable
     # The method of SharedCluster that begins the second round.
@@ -222,5 +263,7 @@ WORKLOADS = {
     "names": Workload(new_names, flags=("--system.memory.limit=512MiB",)),
     "cron": Workload(cron),
     "bodies": Workload(hostile_bodies),
+    "stalled-followers": Workload(stalled_followers),
+    "reconnects": Workload(reconnecting_followers),
     "crash": Workload(crashing_request, fault="expect_crash"),
 }
