@@ -42,6 +42,19 @@ void unlink(Cell& cell, AsyncReceive& receive) {
   }
 }
 
+// Removes a wait from those of its handler, and returns the coroutine that is suspended on it.
+std::coroutine_handle<> end_wait(PendingReply::State& state) {
+  (state.previous != nullptr ? state.previous->next : state.receive->waits) = state.next;
+  if (state.next != nullptr) state.next->previous = state.previous;
+  return std::exchange(state.waiting, {});
+}
+
+// Waits remain if they belong to a stream that outlives the handler. They never continue.
+void destroy_coroutine(AsyncReceive& receive) {
+  receive.destroy(receive.task);
+  while (receive.waits != nullptr) end_wait(*receive.waits);
+}
+
 void finish(Cell& cell, AsyncReceive* receive) {
   unlink(cell, *receive);
   try {
@@ -52,7 +65,7 @@ void finish(Cell& cell, AsyncReceive* receive) {
                                     ? std::string()
                                     : failure_place(cell, *Access::envelope(receive->ctx))));
   }
-  receive->destroy(receive->task);
+  destroy_coroutine(*receive);
   Access::async(receive->ctx) = nullptr;
   conclude(cell, receive->ctx);
   const auto after_start = std::move(receive->after_start);
@@ -60,9 +73,10 @@ void finish(Cell& cell, AsyncReceive* receive) {
   if (after_start) (*after_start)();
 }
 
-// Runs the coroutine to its next suspension or its end.
-void resume(Cell& cell, AsyncReceive& receive, std::coroutine_handle<> handle) {
-  receive.waiting_for = nullptr;
+// Runs the coroutine that is suspended on a wait to its next suspension or its end.
+void resume(Cell& cell, PendingReply::State& state) {
+  AsyncReceive& receive = *state.receive;
+  const std::coroutine_handle<> handle = end_wait(state);
   if (const Envelope* message = Access::envelope(receive.ctx); message && !receive.after_start)
     note_handling(message->type);
   const GateScope gated(receive.after_start ? nullptr : gate_of(cell));
@@ -80,7 +94,7 @@ void notify_actor(ReplySlot& slot, std::uint64_t word, Cell& asker,
     // The coroutine has taken the reply without suspending, and the slot may serve another ask.
     if (slot.word.load(std::memory_order_acquire) != word) return;
     auto* state = static_cast<PendingReply::State*>(slot.waiter);
-    if (state->waiting) resume(c, *state->receive, std::exchange(state->waiting, {}));
+    if (state->waiting) resume(c, *state);
   });
 }
 
@@ -94,6 +108,12 @@ void notify_spawner(ReplySlot&, std::uint64_t, Cell& asker, std::uint32_t) {
 bool has_reply(const PendingReply::State& state) {
   return state.slot == nullptr ||
          ReplySlot::state_of(state.slot->word.load(std::memory_order_acquire)) == ReplySlot::done;
+}
+
+// Returns true if the search for ask cycles follows this wait. Of several waits, it follows the
+// latest ask.
+bool is_followed(const PendingReply::State& state) {
+  return state.next == nullptr || state.target.actor != nullptr || state.target.grain != nullptr;
 }
 
 // Publishes which actor the coroutine waits for, so that ask cycles are found.
@@ -166,7 +186,8 @@ void start_async(AsyncReceive* receive, void* task, std::coroutine_handle<> root
   ++x.awaiting;
   cell.masked |= kMaskAwaiting;
   if (GOAKT_UNLIKELY(!x.is_wait_watched)) cell.system->long_waits.watch(cell);
-  if (receive->waiting_for != nullptr) publish_awaited(x, *receive->waiting_for);
+  for (const PendingReply::State* state = receive->waits; state != nullptr; state = state->next)
+    if (is_followed(*state)) return publish_awaited(x, *state);
 }
 
 void cancel_async(Cell& cell) {
@@ -174,21 +195,17 @@ void cancel_async(Cell& cell) {
   if (x == nullptr) return;
   while (AsyncReceive* receive = x->async) {
     receive->canceled = true;
-    if (PendingReply::State* state = receive->waiting_for) {
+    if (PendingReply::State* state = receive->waits) {
       close_slot(*state);
       state->error = std::make_unique<Error>(ErrorCode::request_canceled);
-      auto waiting = std::exchange(state->waiting, {});
       const GateScope gated(gate_of(cell));
-      receive->waiting_for = nullptr;
-      if (waiting) waiting.resume();
-      if (receive->root.done()) {
-        finish(cell, receive);
-        continue;
-      }
+      end_wait(*state).resume();
+      if (receive->root.done()) finish(cell, receive);
+      continue;
     }
     // The coroutine waits for something else: destroy it.
     unlink(cell, *receive);
-    receive->destroy(receive->task);
+    destroy_coroutine(*receive);
     if (Envelope* message = Access::envelope(receive->ctx)) {
       fail_ask(*message, Error(ErrorCode::dead));
       delete_envelope(message);
@@ -203,15 +220,16 @@ void run_async_here(Cell& cell) {
   constexpr auto kCheckInterval = std::chrono::milliseconds(100);
   CellExtension& x = extension_of(cell);
   while (AsyncReceive* const receive = x.async) {
-    PendingReply::State* const state = receive->waiting_for;
-    if (state == nullptr || !cell.system->running()) return cancel_async(cell);
+    if (receive->waits == nullptr || !cell.system->running()) return cancel_async(cell);
     const auto progress = std::make_shared<Completion>();
     {
       MutexLock lock(x.shared_mutex);
       x.start_progress = progress;
     }
-    if (has_reply(*state))
-      resume(cell, *receive, std::exchange(state->waiting, {}));
+    PendingReply::State* state = receive->waits;
+    while (state != nullptr && !has_reply(*state)) state = state->next;
+    if (state != nullptr)
+      resume(cell, *state);
     else
       static_cast<void>(await_completion(*cell.system, *progress, kCheckInterval));
   }
@@ -281,7 +299,9 @@ PendingReply::PendingReply() = default;
 PendingReply::PendingReply(PendingReply&& other) noexcept = default;
 
 PendingReply::~PendingReply() {
-  if (state_) close_slot(*state_);
+  if (!state_) return;
+  if (state_->waiting) end_wait(*state_);
+  close_slot(*state_);
 }
 
 bool PendingReply::ready() const noexcept {
@@ -291,10 +311,13 @@ bool PendingReply::ready() const noexcept {
 void PendingReply::suspend(std::coroutine_handle<> waiting) {
   if (Transactions* const transactions = transactions_of(*PidAccess::cell(state_->self)))
     transactions->before_wait();
-  state_->waiting = waiting;
-  state_->receive->waiting_for = state_.get();
-  if (state_->receive->holds_messages)
-    publish_awaited(extension_of(*PidAccess::cell(state_->self)), *state_);
+  State& state = *state_;
+  state.waiting = waiting;
+  state.previous = nullptr;
+  state.next = std::exchange(state.receive->waits, &state);
+  if (state.next != nullptr) state.next->previous = &state;
+  if (state.receive->holds_messages && is_followed(state))
+    publish_awaited(extension_of(*PidAccess::cell(state.self)), state);
 }
 
 Result<Message> PendingReply::take() {

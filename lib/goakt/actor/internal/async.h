@@ -17,8 +17,11 @@
 //
 // Invariants:
 // - They continue only in turns of their actor, and none outlasts a stop or a restart.
+// - A handler may have several suspended waits, of which one continues at a time. None outlasts it.
 // - The mask kMaskAwaiting is set exactly while CellExtension::awaiting is not zero.
 namespace goakt::internal {
+
+struct StreamCounters;
 
 // A running coroutine handler. Only the thread that runs its actor's turn may use it.
 struct AsyncReceive {
@@ -35,14 +38,17 @@ struct AsyncReceive {
   std::coroutine_handle<> root;
   void (*complete)(void* task, ReceiveContext&) = nullptr;
   void (*destroy)(void* task) = nullptr;
-  PendingReply::State* waiting_for = nullptr;  // the reply that it is suspended on
-  bool holds_messages = false;                 // user messages wait until it ends
-  bool canceled = false;                       // the actor is stopping: co_await no longer suspends
-  std::uint8_t reviews = 0;                    // how often LongWaits has found it waiting
+  PendingReply::State* waits = nullptr;  // the replies that it is suspended on, the latest first
+  bool holds_messages = false;           // user messages wait until it ends
+  bool canceled = false;                 // the actor is stopping: co_await no longer suspends
+  std::uint8_t reviews = 0;              // how often LongWaits has found it waiting
   // Set if the coroutine starts the actor (start.h). Called last, because it may end the actor.
   std::unique_ptr<std::function<void()>> after_start;
   AsyncReceive* previous = nullptr;  // list of the actor's handlers
   AsyncReceive* next = nullptr;
+  // For the streams that it reads (actor/streaming/).
+  std::int64_t slice_end = 0;          // when they end the turn; 0 if the slice has not begun
+  StreamCounters* counters = nullptr;  // set if they belong to a named stream
 };
 
 // One reply that a coroutine awaits.
@@ -57,9 +63,11 @@ struct PendingReply::State {
   AsyncReceive* receive = nullptr;
   ReplySlot* slot = nullptr;  // null when the reply has been taken
   Timers::Id timer = 0;
-  Awaited target;                // for cycle detection
-  std::unique_ptr<Error> error;  // set if the ask failed before it was sent
-  std::coroutine_handle<> waiting;
+  Awaited target;                   // for cycle detection
+  std::unique_ptr<Error> error;     // set if the ask failed before it was sent
+  std::coroutine_handle<> waiting;  // set exactly while it is in AsyncReceive::waits
+  State* previous = nullptr;
+  State* next = nullptr;
   std::unique_ptr<Span> span;  // of an ask, if it is recorded
 };
 

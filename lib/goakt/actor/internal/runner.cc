@@ -509,7 +509,20 @@ TurnEnd Runner::run(Cell& cell, const std::uint32_t allowance) {
   for (;;) {
     if (GOAKT_UNLIKELY(cell.control.load(std::memory_order_acquire) != nullptr)) {
       if (budget != allowance) stamp(system.now_ms());  // the passivator may read it
-      if (!run_control(cell)) break;
+      const bool is_alive = run_control(cell);
+      if (GOAKT_UNLIKELY(this_thread.ends_turn)) {
+        this_thread.ends_turn = false;
+        if (is_alive) {
+          if constexpr (!kPlain) {
+            free_owed_places(admission.get());
+            if (timed != nullptr && budget != allowance)
+              ended = record_processing_time(cell, began, allowance - budget);
+          }
+          end = TurnEnd::yielded;
+          break;
+        }
+      }
+      if (!is_alive) break;
       if (system.pause.is_immediate()) system.pause.hold(cell);
     }
     if (GOAKT_LIKELY(cell.masked == 0)) {

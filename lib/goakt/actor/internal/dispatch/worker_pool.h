@@ -76,6 +76,7 @@ struct ThreadState {
   Cell* running = nullptr;       // the actor whose turn this thread runs
   Gate* gate = nullptr;          // takes the output of the code that runs (output.h)
   bool gone = false;             // that actor has ended during the turn: its cell is not ours now
+  bool ends_turn = false;        // a control task has asked to leave the rest to a later turn
   std::uint64_t lane_owner = 0;  // id of the pool that `lane` belongs to
   Lane* lane = nullptr;
   const MessageType* handling = nullptr;  // what `running` is handling; null in control tasks
