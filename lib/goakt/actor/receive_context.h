@@ -33,6 +33,7 @@ namespace goakt {
 
 namespace internal {
 
+class Pacer;
 struct AsyncReceive;
 struct ReceiveAccess;
 
@@ -460,6 +461,7 @@ class GOAKT_API ReceiveContext {
  private:
   friend struct internal::ReceiveAccess;
   friend struct internal::AsyncReceive;
+  friend class internal::Pacer;
 
   explicit ReceiveContext(Pid self) : self_(self) {}
 
@@ -523,8 +525,9 @@ class GOAKT_API ReceiveContext {
   // Where forward() sends the message. A Ref would cost every turn more to construct and destroy.
   Pid forward_to_;
   std::unique_ptr<GrainId> forward_to_grain_;
-  Pid answered_;              // the sender of an ask that already has its reply
-  std::uint8_t outcome_ = 0;  // bits of ReceiveAccess::Outcome
+  Pid answered_;                 // the sender of an ask that already has its reply
+  std::uint8_t outcome_ = 0;     // bits of ReceiveAccess::Outcome
+  std::uint32_t reader_id_ = 0;  // of a coroutine handler, once it has read a stream
 };
 
 }  // namespace goakt

@@ -37,6 +37,10 @@ namespace internal {
 class System;
 }  // namespace internal
 
+template <class T>
+class Stream;
+class StreamHandle;
+
 // An actor system: a tree of actors with its threads and timers (GoAkt's ActorSystem). A process
 // may have several; handles of one must not be used with another. Thread-safe, except where a
 // method says otherwise.
@@ -98,6 +102,13 @@ class GOAKT_API ActorSystem {
   // those of spawn() and of connections.
   Result<Pid> spawn_on(std::string_view name, std::string_view kind,
                        const SpawnOnOptions& options = {}) const;
+
+  // Reads a stream to its end in a new actor of this node, and discards the elements. The name
+  // labels its metrics. Requires <goakt/streams.h>. Errors: actor_already_exists (a stream of that
+  // name is running), invalid_argument (the name, or Stream::check_transferable),
+  // actor_system_not_started.
+  template <class T>
+  Result<StreamHandle> run(std::string_view name, Stream<T> stream);
 
   // Makes the actor class A a kind of grain, under its member `kind`. Each activation constructs an
   // A from copies of `args`. Errors: actor_system_not_started, grain_kind_conflict (the kind is

@@ -87,6 +87,7 @@ namespace goakt {
   X(shutdown_forbidden, "shutdown forbidden for this actor", system_actor)                         \
   X(not_local, "operation requires a local actor PID", invalid_argument)                           \
   X(mailbox_full, "mailbox is full", mailbox_full)                                                 \
+  X(channel_closed, "channel is closed", wrong_state)                                              \
   X(mailbox_disposed, "mailbox has been disposed", wrong_state)                                    \
   X(invalid_passivation_strategy,                                                                  \
     "invalid passivation strategy, must be one of: 'time-based', 'messages-count-based', or "      \

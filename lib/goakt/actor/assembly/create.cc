@@ -9,6 +9,7 @@
 #include "goakt/actor/quarantine/screening.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/actor/remote/remote_cell.h"
+#include "goakt/actor/streaming/stream_table.h"
 #include "goakt/actor/system.h"
 #include "goakt/actor/timers/scheduler.h"
 #include "goakt/actor/topics/topics.h"
@@ -73,6 +74,7 @@ internal::Hooks features_of(internal::System& system) {
   hooks.schedules = std::make_unique<internal::Scheduler>(system, system.clock, system.timers,
                                                           system.ports.directory);
   hooks.topics = std::make_unique<internal::Topics>(system);
+  hooks.streams = std::make_unique<internal::StreamTable>();
   hooks.durability = std::make_unique<internal::DurableGrains>(system);
   hooks.quarantine = std::make_unique<internal::Screening>(system);
   return hooks;

@@ -290,6 +290,7 @@ struct Hooks {
   std::unique_ptr<GrainHooks> grains;
   std::unique_ptr<ScheduleHooks> schedules;
   std::unique_ptr<Feature> topics;
+  std::unique_ptr<Feature> streams;
   std::unique_ptr<DurabilityHooks> durability;
   std::unique_ptr<QuarantineHooks> quarantine;
 
@@ -297,8 +298,8 @@ struct Hooks {
   template <class... Args>
   void notify(void (Feature::*event)(Args...), Args... args) const {
     for (Feature* const feature :
-         std::array<Feature*, 7>{remote.get(), names.get(), moves.get(), grains.get(),
-                                 schedules.get(), topics.get(), durability.get()})
+         std::array<Feature*, 8>{remote.get(), names.get(), moves.get(), grains.get(),
+                                 schedules.get(), topics.get(), streams.get(), durability.get()})
       if (feature != nullptr) (feature->*event)(args...);
   }
 };

@@ -1,0 +1,1 @@
+goakt_component(NAME stream DEPENDS actor)

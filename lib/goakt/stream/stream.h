@@ -1,0 +1,232 @@
+#pragma once
+
+#include "goakt/actor/await_checks.h"
+#include "goakt/actor/handlers.h"
+#include "goakt/actor/receive_context.h"
+#include "goakt/actor/task.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/result.h"
+#include "goakt/stream/stream_base.h"
+
+#include <coroutine>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+// The class Stream with the declarations of its operators. Include <goakt/streams.h>, which also
+// has their definitions.
+namespace goakt {
+
+template <class T>
+class Channel;
+template <class T>
+class Stream;
+
+// The number of elements that wait in a channel or an operator by default.
+inline constexpr std::size_t kStreamCapacity = 256;
+
+// What Stream::into does with the channel when the stream ends.
+enum class AtEnd : std::uint8_t {
+  close,      // its readers get the status of the stream
+  keep_open,  // for one of several writers
+};
+
+namespace internal {
+
+template <class T>
+struct StreamPromise : StreamFrame {
+  // Holds the copy of a constant element while the reader uses it.
+  struct Copy : HandOver {
+    Copy(StreamFrame* of, const T& original) : HandOver{of}, value(original) {}
+
+    void await_suspend(std::coroutine_handle<> self) noexcept {
+      frame->lend(std::addressof(value)).await_suspend(self);
+    }
+
+    T value;
+  };
+
+  template <class... Parameters>
+  explicit StreamPromise(Parameters&&... parameters) {
+    (inspect(parameters), ...);
+  }
+
+  Stream<T> get_return_object() {
+    coroutine = std::coroutine_handle<StreamPromise>::from_promise(*this);
+    return Stream<T>(*this);
+  }
+
+  HandOver yield_value(T& value) noexcept { return lend(std::addressof(value)); }
+
+  Copy yield_value(const T& value) { return Copy(this, value); }
+
+  HandOver yield_value(T&& value) noexcept {
+    static_assert(kSafeInAwait<T>,
+                  "name this element first, and yield the variable: g++ 12 destroys such a "
+                  "temporary twice in a co_yield expression");
+    return lend(std::addressof(value));
+  }
+};
+
+struct CurrentContext {
+  struct Awaiter {
+    ReceiveContext* context = nullptr;
+
+    bool await_ready() const noexcept { return false; }
+
+    template <class T>
+    bool await_suspend(std::coroutine_handle<StreamPromise<T>> stream) noexcept {
+      context = stream.promise().context;
+      return false;
+    }
+
+    ReceiveContext& await_resume() const noexcept { return *context; }
+  };
+
+  Awaiter operator co_await() const noexcept { return {}; }
+};
+
+// Calls a function of an operator, which may take the context as a second parameter.
+template <class F, class T>
+decltype(auto) call_with(F& function, T& element, ReceiveContext& ctx) {
+  if constexpr (std::is_invocable_v<F&, T, ReceiveContext&>)
+    return function(std::move(element), ctx);
+  else
+    return function(std::move(element));
+}
+
+template <class F, class T>
+using CallResult = std::remove_cvref_t<decltype(internal::call_with(
+    std::declval<F&>(), std::declval<T&>(), std::declval<ReceiveContext&>()))>;
+
+template <class R>
+struct WithoutResult {
+  using type = R;
+};
+
+template <class T>
+struct WithoutResult<tl::expected<T, Error>> {
+  using type = T;
+};
+
+template <class R>
+using ValueOf = typename WithoutResult<R>::type;
+
+}  // namespace internal
+
+// In the coroutine of a stream, `ReceiveContext& ctx = co_await current_context` returns the
+// context of the handler that reads the stream.
+inline constexpr internal::CurrentContext current_context;
+
+// A lazy sequence of elements that ends with a status. It is a coroutine that runs in the turns of
+// the actor that reads it, and only on demand. Destroying a Stream cancels it, with all its inputs.
+// One call of a coroutine handler reads it; next() throws an Error in any other.
+//
+// The coroutine takes its parameters by value, because it starts after the call has returned, and
+// ends with `co_return Status()` or an error. `co_yield variable` lends the variable to the reader,
+// which may move from it; a constant is copied. It may await whatever a handler may.
+//
+// Operators consume their stream and return another. Sinks consume a stream too, but it must be a
+// variable, because g++ 12 would destroy the lambdas of a pipeline within `co_await` twice. The
+// functions of map and for_each may take a ReceiveContext as a second parameter.
+template <class T>
+class [[nodiscard]] Stream : public StreamBase {
+ public:
+  // The compiler requires this name to treat a function that returns a Stream as a coroutine.
+  using promise_type = internal::StreamPromise<T>;
+  // The type of the elements.
+  using value_type = T;
+
+  // Makes a stream without elements.
+  Stream() = default;
+
+  // Implements co_await for next(). Only the compiler calls its functions.
+  struct [[nodiscard]] Next {
+    Stream* stream;           // the stream that is read
+    ReceiveContext* context;  // of the reader
+
+    // Runs the stream until it yields, ends or waits.
+    bool await_ready() const { return stream->poll(*context); }
+
+    // Suspends the reader while the stream waits.
+    void await_suspend(std::coroutine_handle<> reader) const { stream->await(reader); }
+
+    // Returns the element or null, or rethrows the exception of the stream.
+    T* await_resume() const { return static_cast<T*>(stream->take_element()); }
+  };
+
+  // `T* element = co_await stream.next(ctx)`. The reader may use the element, and move from it,
+  // until it calls next() again. Returns null at the end; status() then tells success from failure,
+  // and is request_canceled if the actor stops.
+  Next next(ReceiveContext& ctx) { return {this, &ctx}; }
+
+  // -- Operators that handle one element at a time (transforms.h)
+
+  // Yields `function(element)`. If that is a Result, yields its value or fails with its error.
+  template <class F>
+  Stream<internal::ValueOf<internal::CallResult<F, T>>> map(F function) &&;
+
+  // Yields the elements for which `predicate(element)` is true.
+  template <class P>
+  Stream filter(P predicate) &&;
+
+  // Sets `state = function(state, element)` for each element, and yields a copy of the state.
+  template <class S, class F>
+  Stream<S> scan(S state, F function) &&;
+
+  // Yields the first `count` elements, and cancels the input when it has read them.
+  Stream take(std::size_t count) &&;
+
+  // If the input fails, continues with the stream that `function(const Error&)` returns. It does
+  // not handle exceptions, or the stop of the actor.
+  template <class F>
+  Stream recover(F function) &&;
+
+  // Yields at most `count` elements, and then waits until `period` has passed since the first of
+  // them. Fails with invalid_argument if `count` is zero.
+  Stream throttle(std::size_t count, Duration period) &&;
+
+  // Yields the elements that the input has without waiting: at least one, and at most `limit`.
+  Stream<std::vector<T>> chunks(std::size_t limit) &&;
+
+  // -- Sinks (sinks.h)
+
+  // Calls `function(element)` for each element. It may return a Status, whose error ends the loop,
+  // or a Task, which is awaited.
+  template <class F>
+  Task<Status> for_each(ReceiveContext& ctx, F&& function) &;
+
+  // Sets `state = function(state, element)` for each element, and returns the last state.
+  template <class S, class F>
+  Task<Result<std::decay_t<S>>> fold(ReceiveContext& ctx, S&& state, F&& function) &;
+
+  // Returns all elements. Error: invalid_argument if there are more than `limit`.
+  Task<Result<std::vector<T>>> collect(ReceiveContext& ctx, std::size_t limit) &;
+
+  // Returns the first element, or nothing if the stream is empty, and cancels the stream.
+  Task<Result<std::optional<T>>> first(ReceiveContext& ctx) &;
+
+  // Writes all elements to a channel. Errors: those of the stream and of Channel::write.
+  Task<Status> into(ReceiveContext& ctx, Channel<T> channel, AtEnd at_end = AtEnd::close) &;
+
+ private:
+  friend promise_type;
+
+  explicit Stream(internal::StreamFrame& frame) : StreamBase(frame) {}
+};
+
+namespace internal {
+
+template <class S>
+struct IsStream : std::false_type {};
+
+template <class T>
+struct IsStream<Stream<T>> : std::true_type {};
+
+}  // namespace internal
+
+}  // namespace goakt

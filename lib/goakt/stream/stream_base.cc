@@ -1,0 +1,147 @@
+#include "goakt/stream/stream_base.h"
+
+#include "goakt/base/errors.h"
+#include "goakt/base/log.h"
+
+#include <optional>
+
+namespace goakt {
+
+using internal::StreamFrame;
+using StreamState = StreamFrame::State;
+
+struct StreamBase::Failure {
+  ~Failure() {
+    if (unread)
+      unread->warn("stream failed, and its status was not read", {{"error", error.message()}});
+  }
+
+  Error error;
+  std::optional<Logger> unread;  // the log of the reader, until it has read the status
+};
+
+StreamBase::StreamBase() noexcept = default;
+
+StreamBase::StreamBase(StreamFrame& frame) noexcept : frame_(&frame) {}
+
+StreamBase::StreamBase(StreamBase&& other) noexcept
+    : frame_(std::exchange(other.frame_, nullptr)), failure_(std::move(other.failure_)) {}
+
+StreamBase& StreamBase::operator=(StreamBase&& other) noexcept {
+  StreamBase former(std::move(other));
+  std::swap(frame_, former.frame_);
+  std::swap(failure_, former.failure_);
+  return *this;
+}
+
+StreamBase::~StreamBase() {
+  if (frame_ != nullptr) frame_->coroutine.destroy();
+}
+
+Status StreamBase::status() const {
+  if (!failure_) return {};
+  failure_->unread.reset();
+  return unexpected(failure_->error.clone());
+}
+
+bool StreamBase::poll_with_checks(ReceiveContext& ctx) {
+  StreamFrame& frame = *frame_;
+  frame.pacer.bind(ctx);
+  frame.context = &ctx;
+  if (frame.state != StreamState::idle) return frame.state != StreamState::running;
+  switch (frame.pacer.check_step(ctx, frame.coroutine)) {
+    case internal::Pacer::Step::now:
+      frame.state = StreamState::running;
+      frame.coroutine.resume();
+      break;
+    case internal::Pacer::Step::postponed:
+      frame.state = StreamState::running;
+      break;
+    case internal::Pacer::Step::canceled:
+      frame.state = StreamState::ended;
+      frame.status = fail(ErrorCode::request_canceled);
+      break;
+  }
+  return frame.state != StreamState::running;
+}
+
+void StreamBase::notify(Waker waker) {
+  if (frame_ == nullptr || frame_->state != StreamState::running) return waker.wake();
+  frame_->waker = waker;
+  frame_->is_awaited = true;
+}
+
+void StreamBase::await(std::coroutine_handle<> reader) {
+  if (frame_->reader)
+    throw Error(ErrorCode::invalid_argument, "two coroutines wait for the same stream");
+  frame_->reader = reader;
+  frame_->is_awaited = true;
+}
+
+// Destroys the frame at once, which cancels the inputs.
+void StreamBase::end() {
+  if (frame_ == nullptr) return;
+  const StreamBase ended(*std::exchange(frame_, nullptr));
+  StreamFrame& frame = *ended.frame_;
+  if (frame.exception) {
+    failure_.reset(new Failure{internal::error_of(frame.exception), std::nullopt});
+    std::rethrow_exception(frame.exception);
+  }
+  if (frame.status) return;
+  failure_.reset(new Failure{std::move(frame.status).error(), std::nullopt});
+  if (!internal::is_canceled(*frame.context)) failure_->unread = frame.context->log();
+}
+
+Status StreamBase::check_transferable() const {
+  if (frame_ == nullptr) return {};
+  if (frame_->pacer.is_bound())
+    return fail(ErrorCode::invalid_argument,
+                "a stream that has been started cannot run in another actor");
+  if (frame_->uses_actor)
+    return fail(ErrorCode::invalid_argument,
+                "a stream that uses an actor or its context cannot run in another actor; make its "
+                "coroutine a free or static function that takes its data by value");
+  for (const StreamBase* input = frame_->inputs; input != nullptr; input = input->next_input_)
+    GOAKT_CHECK(input->check_transferable());
+  return {};
+}
+
+namespace internal {
+
+StreamFrame::StreamFrame() = default;
+
+StreamFrame::~StreamFrame() = default;
+
+void StreamFrame::continue_reader() noexcept {
+  is_awaited = false;
+  std::exchange(waker, {}).wake();
+  if (reader) std::exchange(reader, {}).resume();
+}
+
+void StreamFrame::add_input(StreamBase& input) {
+  input.next_input_ = std::exchange(inputs, &input);
+}
+
+void StreamAccess::start(StreamBase& stream, ReceiveContext& ctx) {
+  StreamFrame& frame = *stream.frame_;
+  frame.pacer.bind(ctx);
+  frame.context = &ctx;
+  frame.state = StreamState::running;
+  frame.coroutine.resume();
+}
+
+void StreamAccess::for_each_source(StreamBase& stream,
+                                   const std::function<void(StreamBase&)>& visit) {
+  if (stream.frame_ == nullptr) return;
+  if (stream.frame_->inputs == nullptr) return visit(stream);
+  for (StreamBase* input = stream.frame_->inputs; input != nullptr; input = input->next_input_)
+    for_each_source(*input, visit);
+}
+
+Error error_of(std::exception_ptr exception) {
+  return guarded([&]() -> Status { std::rethrow_exception(exception); }).error();
+}
+
+}  // namespace internal
+
+}  // namespace goakt

@@ -1,0 +1,198 @@
+#pragma once
+
+#include "goakt/actor/actor.h"
+#include "goakt/actor/receive_context.h"
+#include "goakt/actor/streaming/pacer.h"
+#include "goakt/actor/streaming/wakeup.h"
+#include "goakt/actor/task.h"
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+
+#include <concepts>
+#include <coroutine>
+#include <cstdint>
+#include <exception>
+#include <functional>
+#include <memory>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+// How a stream and its reader take turns, whatever the type of the elements.
+//
+// The reader calls the stream's coroutine, which returns when it yields, ends or waits. Only after
+// a wait does the stream call its reader instead. A wait unwinds all these calls, so the stack
+// grows with the length of the pipeline, never with the number of elements, and needs no tail
+// calls.
+namespace goakt {
+
+class StreamBase;
+
+namespace internal {
+
+// The promise of a stream's coroutine.
+//
+//   idle --poll--> running --co_yield--> yielded --next--> idle
+//                     \--co_return or an exception--> ended
+struct GOAKT_API StreamFrame : PooledFrame {
+  enum class State : std::uint8_t { idle, running, yielded, ended };
+
+  // Suspends the coroutine, and continues whatever has waited for it.
+  struct HandOver {
+    StreamFrame* frame;
+
+    bool await_ready() const noexcept { return false; }
+
+    void await_suspend(std::coroutine_handle<>) const noexcept {
+      if (frame->is_awaited) [[unlikely]]
+        frame->continue_reader();
+    }
+
+    void await_resume() const noexcept {}
+  };
+
+  StreamFrame();
+  ~StreamFrame();
+
+  std::suspend_always initial_suspend() const noexcept { return {}; }
+
+  HandOver final_suspend() noexcept {
+    state = State::ended;
+    return {this};
+  }
+
+  void return_value(Status result) { status = std::move(result); }
+
+  void unhandled_exception() noexcept { exception = std::current_exception(); }
+
+  HandOver lend(void* yielded) noexcept {
+    element = yielded;
+    state = State::yielded;
+    return {this};
+  }
+
+  // The frame may have been destroyed when this returns.
+  void continue_reader() noexcept;
+
+  // Called with each parameter of the coroutine, and with the object of a member function.
+  template <class P>
+  void inspect(P& parameter) {
+    using Object = std::remove_pointer_t<std::remove_cv_t<P>>;
+    if constexpr (std::is_convertible_v<P*, StreamBase*>)
+      add_input(parameter);
+    else if constexpr (std::is_convertible_v<Object*, const Actor*> ||
+                       std::is_convertible_v<Object*, const ReceiveContext*>)
+      uses_actor = true;
+  }
+
+  template <std::derived_from<StreamBase> S>
+  void inspect(std::vector<S>& streams) {
+    for (S& stream : streams) add_input(stream);
+  }
+
+  void add_input(StreamBase& input);
+
+  std::coroutine_handle<> coroutine;
+  void* element = nullptr;
+  State state = State::idle;
+  bool is_awaited = false;  // `reader` or `waker` is set
+  bool uses_actor = false;
+  Pacer pacer;
+  std::coroutine_handle<> reader;
+  Waker waker;
+  ReceiveContext* context = nullptr;  // of the reading handler; null until the first step
+  StreamBase* inputs = nullptr;       // a list of parameters; valid until the first step
+  Status status;
+  std::exception_ptr exception;
+};
+
+struct StreamAccess;
+
+}  // namespace internal
+
+// The part of Stream that does not depend on the type of the elements.
+class GOAKT_API StreamBase {
+ public:
+  StreamBase() noexcept;
+  StreamBase(StreamBase&& other) noexcept;
+  StreamBase& operator=(StreamBase&& other) noexcept;
+  ~StreamBase();
+
+  // Returns the error with which the stream has ended, after next() has returned null. An error
+  // that is never read is logged.
+  Status status() const;
+
+  // Begins to compute the next element, unless that has begun already, and returns true if next()
+  // will not wait. The computation continues while the handler does something else, so one handler
+  // can read several streams at once. As next(), it invalidates the previous element.
+  bool poll(ReceiveContext& ctx) {
+    using State = internal::StreamFrame::State;
+    internal::StreamFrame* const frame = frame_;
+    if (frame == nullptr || frame->state == State::yielded) return true;
+    if (frame->state != State::idle || !frame->pacer.take_free_step(ctx)) [[unlikely]]
+      return poll_with_checks(ctx);
+    frame->state = State::running;
+    frame->coroutine.resume();
+    return frame->state != State::running;
+  }
+
+  // After poll() has returned true: tells an element from the end of the stream.
+  bool has_element() const {
+    return frame_ != nullptr && frame_->state == internal::StreamFrame::State::yielded;
+  }
+
+  // After poll() has returned false: wakes a Wakeup when next() will no longer wait. It replaces
+  // the waker of an earlier call.
+  void notify(Waker waker);
+
+  // Succeeds if another actor may read the stream. Error: invalid_argument if the stream or one of
+  // its inputs has been started, is a coroutine that is a member function of an actor, or has an
+  // actor or a ReceiveContext as a parameter. What a lambda captures cannot be checked.
+  Status check_transferable() const;
+
+ protected:
+  // Takes ownership of a coroutine that has not started.
+  explicit StreamBase(internal::StreamFrame& frame) noexcept;
+
+  // Resumes `reader` when the element is there. Requires that poll() has returned false.
+  void await(std::coroutine_handle<> reader);
+
+  // Returns the address of the element, or null at the end. Requires that next() need not wait.
+  void* take_element() {
+    if (!has_element()) [[unlikely]] {
+      end();
+      return nullptr;
+    }
+    frame_->state = internal::StreamFrame::State::idle;
+    return frame_->element;
+  }
+
+ private:
+  friend struct internal::StreamAccess;
+  friend struct internal::StreamFrame;
+  struct Failure;
+
+  bool poll_with_checks(ReceiveContext& ctx);
+  void end();
+
+  internal::StreamFrame* frame_ = nullptr;  // null after the end
+  std::unique_ptr<Failure> failure_;
+  StreamBase* next_input_ = nullptr;  // of the stream whose parameter this is; does not move
+};
+
+namespace internal {
+
+struct GOAKT_API StreamAccess {
+  // Takes the first step of a stream at once, even if the handler's slice is used up.
+  static void start(StreamBase& stream, ReceiveContext& ctx);
+  // Calls `visit` for the streams of a pipeline that have no inputs. It may replace them. Requires
+  // that check_transferable() succeeds.
+  static void for_each_source(StreamBase& stream, const std::function<void(StreamBase&)>& visit);
+};
+
+// Returns the error that stands for an exception where it cannot be thrown.
+GOAKT_API Error error_of(std::exception_ptr exception);
+
+}  // namespace internal
+
+}  // namespace goakt

@@ -1,0 +1,13 @@
+#pragma once
+
+// Streams, channels and their operators; see docs/guides/streams.md. They are not part of
+// <goakt/goakt.h>, so that actors without streams compile faster.
+
+#include "goakt/actor/streaming/stream_metrics.h"
+#include "goakt/actor/system.h"
+#include "goakt/stream/channel.h"
+#include "goakt/stream/run.h"
+#include "goakt/stream/sinks.h"
+#include "goakt/stream/sources.h"
+#include "goakt/stream/stream.h"
+#include "goakt/stream/transforms.h"
