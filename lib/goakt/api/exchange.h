@@ -5,6 +5,7 @@
 #include "goakt/httpd/responder.h"
 #include "goakt/rest/request_metrics.h"
 #include "goakt/rest/router.h"
+#include "goakt/rest/stream_quota.h"
 
 #include <atomic>
 #include <cstddef>
@@ -14,6 +15,10 @@ namespace goakt::api {
 
 // What the API counts. Calls share it, because a reply can arrive after the server has stopped.
 struct Counters {
+  Counters(std::size_t max_streams, std::size_t max_streams_of_user)
+      : streams(Limit::api_streams, max_streams, max_streams_of_user) {}
+
+  rest::StreamQuota streams;  // of events and of replies
   rest::RequestMetrics requests;
   std::atomic<std::size_t> calls = 0;       // in flight
   std::atomic<std::size_t> call_bytes = 0;  // of their bodies

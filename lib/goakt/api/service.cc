@@ -37,7 +37,7 @@ rest::HttpServer::Options server_options(const config::Settings& settings) {
 }
 
 // A stream keeps its connection, so an eighth of the connections is left for calls.
-std::size_t max_followers(const config::Settings& settings) {
+std::size_t max_streams(const config::Settings& settings) {
   const std::size_t connections =
       net::connection_limit(static_cast<std::size_t>(settings.number("api.max-connections")));
   return connections - connections / 8;
@@ -54,10 +54,11 @@ rest::Response healthy_response() {
 
 Service::Service(const config::Settings& settings, node::Node& node)
     : node_(node),
+      counters_(std::make_shared<Counters>(
+          max_streams(settings), static_cast<std::size_t>(settings.number("api.jwt.max-streams")))),
       calls_(node.local(), node.types(),
              static_cast<std::size_t>(settings.number("api.max-calls"))),
-      followers_(Limit::api_streams, max_followers(settings)),
-      feed_(node.local(), node.types(), followers_) {
+      feed_(node.local(), node.types(), counters_->streams) {
   add_routes();
 }
 
@@ -214,7 +215,7 @@ void Service::write_metrics(observe::Exposition& out) const {
   out.gauge("goakt_api_connections", "Open connections of applications.",
             static_cast<double>(server_->connections()));
   out.gauge("goakt_api_followers", "Open streams of events and of replies.",
-            static_cast<double>(followers_.used()));
+            static_cast<double>(counters_->streams.used()));
   out.counter("goakt_api_event_reads_total", "Queries for pages of events and for their followers.",
               static_cast<double>(feed_.reads()));
   authenticator_->write_metrics(out);

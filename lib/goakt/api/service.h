@@ -3,7 +3,6 @@
 #include "goakt/api/authenticator.h"
 #include "goakt/api/calls.h"
 #include "goakt/api/exchange.h"
-#include "goakt/base/async/quota.h"
 #include "goakt/base/result.h"
 #include "goakt/rest/gateway/feed.h"
 #include "goakt/rest/router.h"
@@ -78,9 +77,8 @@ class Service {
   std::atomic<Phase> phase_ = Phase::starting;
   std::unique_ptr<Authenticator> authenticator_;
   std::shared_ptr<net::TlsContext> tls_;
-  const std::shared_ptr<Counters> counters_ = std::make_shared<Counters>();
+  const std::shared_ptr<Counters> counters_;
   Calls calls_;
-  Quota followers_;  // of events, and the readers of streamed replies
   rest::Feed feed_;
   rest::Router router_;
   std::unique_ptr<rest::HttpServer> server_;

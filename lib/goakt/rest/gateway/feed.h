@@ -3,6 +3,7 @@
 #include "goakt/base/async/quota.h"
 #include "goakt/net/function.h"
 #include "goakt/rest/router.h"
+#include "goakt/rest/stream_quota.h"
 #include "goakt/schema/message_types.h"
 
 #include <atomic>
@@ -31,7 +32,7 @@ class Feed {
   static constexpr std::size_t kMaxWaiting = 512;  // requests for pages that wait for the thread
 
   // Each follower has one of the `streams`.
-  Feed(const manage::LocalNode& node, const schema::CurrentTypes& types, Quota& streams);
+  Feed(const manage::LocalNode& node, const schema::CurrentTypes& types, StreamQuota& streams);
   ~Feed();
 
   // Calls `done` once, on any thread, with the events that event_query_of() selects and the filter
@@ -47,7 +48,7 @@ class Feed {
 
   const manage::LocalNode& node_;
   const schema::CurrentTypes& types_;
-  Quota& streams_;
+  StreamQuota& streams_;
   Quota waiting_{Limit::feed_requests, kMaxWaiting};
   std::atomic<std::uint64_t> reads_ = 0;
   // The first request starts the thread.
