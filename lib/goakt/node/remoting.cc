@@ -1,6 +1,5 @@
 #include "goakt/node/remoting.h"
 
-#include "goakt/base/address.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/mutex.h"
 #include "goakt/config/remoting.h"
@@ -11,7 +10,7 @@
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/observe/audit_log.h"
 #include "goakt/remoting/client.h"
-#include "goakt/remoting/remote_nodes.h"
+#include "goakt/remoting/client_remote_nodes.h"
 #include "goakt/remoting/server.h"
 #include "goakt/remoting/service.h"
 #include "goakt/remoting/socket_dialer.h"
@@ -69,32 +68,6 @@ void write_audit_line(const observe::AuditLog& audit_log, const remoting::Change
        {"micros", std::chrono::duration_cast<std::chrono::microseconds>(change.took).count()}});
 }
 
-// Creates the handles of RemoteNodes with the node's client.
-class ClientRemoteNodes final : public remoting::RemoteNodes {
- public:
-  Result<Pid> pid_of(std::string_view address) const override {
-    GOAKT_TRY(const Address parsed, Address::parse(address));
-    std::shared_ptr<remoting::Client> client;
-    {
-      MutexLock lock(mutex_);
-      client = client_;
-    }
-    if (!client) return fail(ErrorCode::remoting_disabled);
-    return client->pid_of(parsed);
-  }
-
-  // Called after remoting has started, and with null before the system is destroyed. The previous
-  // client is destroyed with the argument, after the mutex has been released.
-  void use(std::shared_ptr<remoting::Client> client) {
-    MutexLock lock(mutex_);
-    client_.swap(client);
-  }
-
- private:
-  mutable Mutex mutex_;
-  std::shared_ptr<remoting::Client> client_ GOAKT_GUARDED_BY(mutex_);
-};
-
 }  // namespace
 
 remoting::ClientOptions client_options(const config::Settings& settings) {
@@ -121,7 +94,8 @@ struct Remoting::Parts {
   std::shared_ptr<remoting::Client> client;
   std::shared_ptr<remoting::Client> unpooled_client;
   std::shared_ptr<remoting::Service> service;
-  const std::shared_ptr<ClientRemoteNodes> for_actors = std::make_shared<ClientRemoteNodes>();
+  const std::shared_ptr<remoting::ClientRemoteNodes> for_actors =
+      std::make_shared<remoting::ClientRemoteNodes>();
   std::string host;
   Mutex admin_mutex;
   remoting::AdminHandler admin_handler GOAKT_GUARDED_BY(admin_mutex);

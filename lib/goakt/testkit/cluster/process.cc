@@ -16,6 +16,7 @@
 #include "goakt/plugin/application.h"
 #include "goakt/plugin/hosting.h"
 #include "goakt/remoting/client.h"
+#include "goakt/remoting/client_remote_nodes.h"
 #include "goakt/remoting/service.h"
 #include "goakt/state/client.h"
 
@@ -127,6 +128,8 @@ Status Process::create_system() {
   options.host = host_of(machine_);
   options.port = kRemotingPort;
   options.extensions = application_->extensions();
+  remote_nodes_ = std::make_shared<remoting::ClientRemoteNodes>();
+  options.extensions.insert(options.extensions.begin(), remote_nodes_);
   options.state.engine = site_.servers.engine();
   options.state.pool = site_.servers.connect_database(machine_, to_servers_);
   const auto make = [this](SystemOptions of_kit) -> Result<std::unique_ptr<ActorSystem>> {
@@ -158,6 +161,7 @@ void Process::open_remoting() {
   remoting::ClientOptions client = node::client_options(settings_);
   client.serializers = kinds_.serializers();
   client_ = std::make_shared<remoting::Client>(kit_->system(), sockets_, client);
+  remote_nodes_->use(client_);
   remoting::ServiceOptions options = services_->service_options();
   options.client = client_;
   service_ = std::make_unique<remoting::Service>(kit_->system(), std::move(options));
@@ -280,6 +284,7 @@ void Process::crash() {
   // The actors cannot simply be dropped, because they own memory. None of this leaves the process.
   static_cast<void>(services_->stop());
   if (service_) service_->close();
+  remote_nodes_->use(nullptr);
   if (client_) client_->close(Duration::zero());
 }
 

@@ -30,6 +30,7 @@ class Application;
 
 namespace goakt::remoting {
 class Client;
+class ClientRemoteNodes;
 class Service;
 }  // namespace goakt::remoting
 
@@ -124,6 +125,7 @@ class GOAKT_API Process {
   config::Settings settings_;
   std::unique_ptr<plugin::Application> application_;
   std::shared_ptr<Members> members_;
+  std::shared_ptr<remoting::ClientRemoteNodes> remote_nodes_;
   std::unique_ptr<TestKit> kit_;
   // These use the system of the kit.
   std::shared_ptr<Sockets> sockets_;
