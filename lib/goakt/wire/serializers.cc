@@ -3,6 +3,7 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/type_names.h"
 #include "goakt/wire/internal/protobuf_message.h"
+#include "goakt/wire/stream_messages.h"
 
 #include <algorithm>
 #include <utility>
@@ -32,6 +33,22 @@ auto call_serializer(const PayloadType& type, const Convert& convert) {
 
 }  // namespace
 
+const PayloadType* Serializers::find(const MessageType& type) const {
+  if (const auto found = by_type_.find(&type); found != by_type_.end()) return found->second;
+  for (const PayloadType& built_in : stream_payload_types())
+    if (built_in.type == &type) return &built_in;
+  return nullptr;
+}
+
+const PayloadType* Serializers::find(std::string_view name) const {
+  if (const auto found = by_name_.find(name); found != by_name_.end()) return &found->second;
+  for (const PayloadType& built_in : stream_payload_types())
+    if (built_in.name == name) return &built_in;
+  if (by_name_.empty()) return nullptr;
+  const auto found = by_name_.find(names::normalize_type(name));
+  return found == by_name_.end() ? nullptr : &found->second;
+}
+
 Status Serializers::add(PayloadType type) {
   type.name = names::normalize_type(type.name);
   if (type.name.empty())
@@ -60,9 +77,9 @@ Result<OutgoingPayload> Serializers::encode(const Message& message) const {
   }
   if (const auto* unknown = message.as<UnknownMessage>())
     return OutgoingPayload::named_view(unknown->type_name, unknown->bytes);
-  const auto found = by_type_.find(&message.type());
-  if (found == by_type_.end()) return unexpected(no_serializer(message));
-  const PayloadType& type = *found->second;
+  const PayloadType* const found = find(message.type());
+  if (found == nullptr) return unexpected(no_serializer(message));
+  const PayloadType& type = *found;
   GOAKT_TRY(std::string body, call_serializer(type, [&] { return type.encode(message); }));
   return OutgoingPayload::named(type.name, std::move(body));
 }
@@ -97,11 +114,8 @@ Result<Incoming> Serializers::decode_other(std::string_view payload, UnknownType
   if (auto sentinel = parse_sentinel(payload)) return Incoming(*std::move(sentinel));
 
   const auto named = read_named(payload);
-  auto found = named ? by_name_.find(named->type_name) : by_name_.end();
-  if (named && found == by_name_.end() && !by_name_.empty())
-    found = by_name_.find(names::normalize_type(named->type_name));
-  if (found != by_name_.end()) {
-    const PayloadType& type = found->second;
+  if (const PayloadType* const found = named ? find(named->type_name) : nullptr) {
+    const PayloadType& type = *found;
     GOAKT_TRY(Message message, call_serializer(type, [&] { return type.decode(named->body); }));
     return Incoming(std::move(message));
   }

@@ -62,6 +62,10 @@ class GOAKT_API Serializers {
   std::string type_name(std::string_view payload_name) const;
 
  private:
+  // These also find the messages of streams, and return null for an unknown type.
+  const PayloadType* find(const MessageType& type) const;
+  const PayloadType* find(std::string_view name) const;
+
   std::map<std::string, PayloadType, std::less<>> by_name_;
   std::unordered_map<const MessageType*, const PayloadType*> by_type_;
 };

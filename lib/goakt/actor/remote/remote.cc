@@ -138,6 +138,12 @@ Status RemoteAccess::tell(RefView to, Message message, const Pid& from) const {
   return internal::deliver(system_, to, message.release());
 }
 
+void RemoteAccess::tell_urgently(const Pid& to, Message message, const Pid& from) const {
+  message.get()->origin = internal::origin_of_actor(from);
+  if (const auto remote = pin(to)) return forward(*remote, std::move(message), true);
+  static_cast<void>(tell(to, std::move(message), from));
+}
+
 namespace {
 
 // An error is the reply.

@@ -220,6 +220,9 @@ class GOAKT_API RemoteAccess {
   // As ReceiveContext::try_tell of the actor `from`. Never blocks, as ask(). A message that a grain
   // refuses also becomes a dead letter.
   Status tell(RefView to, Message message, const Pid& from) const;
+  // As tell(), for a message that a full queue to another node must not refuse. The sender must
+  // limit the number of these.
+  void tell_urgently(const Pid& to, Message message, const Pid& from) const;
 
   // Sends on a message that a RemoteRoute got, with its sender; an ask is answered by `to`. If it
   // cannot be delivered, it becomes a dead letter, and the ask fails. `was_held`: see

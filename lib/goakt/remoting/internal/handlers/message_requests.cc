@@ -11,6 +11,7 @@
 #include "goakt/remoting/internal/tell_stream.h"
 #include "goakt/wire/batch.h"
 #include "goakt/wire/durations.h"
+#include "goakt/wire/stream_messages.h"
 
 #include <algorithm>
 #include <chrono>
@@ -91,7 +92,11 @@ class TellBatchDelivery {
     auto message =
         has_waited ? Result<Message>(std::exchange(waiting, Message()))
                    : decode(node_.serializers(), remote.payload, unknown_types(is_from_goaktd_));
-    if (!message) return drop_undecodable(remote, message.error());
+    if (!message) {
+      if (!wire::is_stream_reader(remote.receiver))
+        return drop_undecodable(remote, message.error());
+      message = Message::make<wire::UndecodableElement>(message.error().message());
+    }
     ContextRef context = context_;
     if (!headers.empty()) {
       auto own = node_.context_of(headers, is_from_goaktd_);
