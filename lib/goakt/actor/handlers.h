@@ -26,6 +26,10 @@ namespace goakt {
 
 class ReceiveContext;
 struct ActivateGrain;
+template <class T>
+class Stream;
+template <class T>
+struct SourceRef;
 
 namespace internal {
 
@@ -80,9 +84,34 @@ struct ReplyOf<Task<T>> : ReplyOf<T> {};
 template <class T>
 struct ReplyOf<tl::expected<T, Error>> : ReplyOf<T> {};
 
+template <class T>
+struct ReplyOf<Stream<T>> {
+  using type = SourceRef<T>;
+};
+
+template <class T>
+inline constexpr bool kIsStreamReply = false;
+template <class T>
+inline constexpr bool kIsStreamReply<Stream<T>> = true;
+
+// True for a streamed reply. `Value` is then the type of its elements.
+template <class R>
+struct ReplyContent : std::false_type {
+  using Value = R;
+};
+
+template <class T>
+struct ReplyContent<SourceRef<T>> : std::true_type {
+  using Value = T;
+};
+
 // Completes the message with a reply or an error (receive_context.cc). `answer` takes ownership.
 GOAKT_API void answer(ReceiveContext& ctx, Envelope* reply);
 GOAKT_API void reject(ReceiveContext& ctx, Error error);
+
+// Replies with a reference to the stream. <goakt/streams.h> has the definition.
+template <class T>
+void answer_with_stream(ReceiveContext& ctx, Stream<T> stream);
 
 template <class R>
 void answer_with(ReceiveContext& ctx, R&& result) {
@@ -94,6 +123,10 @@ void answer_with(ReceiveContext& ctx, R&& result) {
     } else {
       answer_with(ctx, *std::forward<R>(result));
     }
+  } else if constexpr (kIsStreamReply<Value>) {
+    internal::answer_with_stream(ctx, std::forward<R>(result));
+  } else if constexpr (HasReplyForm<Value>) {
+    answer(ctx, result.to_reply().release());
   } else {
     answer(ctx, Message::of(std::forward<R>(result)).release());
   }
@@ -158,6 +191,7 @@ struct Behaviour {
     const MessageType* type;   // the type that selects this entry
     Handler handler;           // called with each message of that type
     const MessageType* reply;  // type of the reply; null if there is none
+    bool is_streamed = false;  // the reply is a stream, and `reply` is the type of its elements
   };
 
   const void* list = nullptr;       // passed to the handlers: the HandlerList
@@ -213,10 +247,13 @@ struct HandlerList {
 
   template <std::size_t I>
   static Behaviour::Entry entry() {
-    using Reply = typename internal::ReplyOf<typename Traits<I>::Reply>::type;
+    using Content =
+        internal::ReplyContent<typename internal::ReplyOf<typename Traits<I>::Reply>::type>;
+    using Reply = typename Content::Value;
     const MessageType* reply = nullptr;
     if constexpr (!std::is_void_v<Reply>) reply = &message_type<Reply>();
-    return {&message_type<typename Traits<I>::Message>(), &HandlerList::template invoke<I>, reply};
+    return {&message_type<typename Traits<I>::Message>(), &HandlerList::template invoke<I>, reply,
+            Content::value};
   }
 
   // Lists with the same signatures but other functions have the same C++ type. The first one uses

@@ -37,7 +37,7 @@ class GOAKT_API HeldMessage {
   // Sends the reply. Returns false if the ask is over or the message is a tell.
   template <class M>
   bool reply(M&& value) {
-    return send_reply(internal::to_message(std::forward<M>(value)));
+    return send_reply(internal::to_reply(std::forward<M>(value)));
   }
 
   // Makes the ask fail with the error. Returns false if the ask is over or the message is a tell.

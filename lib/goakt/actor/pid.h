@@ -82,12 +82,27 @@ bool is_nothing(const M& message) {
     return false;
 }
 
+// True for the references to streams, which have one form in all replies (stream/refs/refs.h).
+template <class R>
+concept HasReplyForm = R::kHasReplyForm;
+
+// Converts the result of a handler to its reply.
+template <class M>
+Message to_reply(M&& value) {
+  if constexpr (HasReplyForm<std::remove_cvref_t<M>>)
+    return value.to_reply();
+  else
+    return to_message(std::forward<M>(value));
+}
+
 // Converts a reply to R. Error: invalid_response if it has another type.
 template <class R>
 Result<R> reply_as(Result<Message> reply) {
   if (!reply) return unexpected(std::move(reply).error());
   if constexpr (std::same_as<R, Message>) {
     return reply;
+  } else if constexpr (HasReplyForm<R>) {
+    return R::from_reply(*reply);
   } else {
     R* value = reply->template as<R>();
     if (value == nullptr)

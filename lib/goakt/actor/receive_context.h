@@ -190,7 +190,7 @@ class GOAKT_API ReceiveContext {
   // Sends the reply to an ask. Only the first reply counts. Has no effect for a tell.
   template <class M>
   void response(M&& reply) {
-    internal::answer(*this, internal::to_message(std::forward<M>(reply)).release());
+    internal::answer(*this, internal::to_reply(std::forward<M>(reply)).release());
   }
 
   // Rejects this message: an ask fails with the error; a tell becomes a dead letter with that

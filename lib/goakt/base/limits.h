@@ -28,6 +28,7 @@
   X(grain_lookups, delayed) \
   X(publication_ids, evicted) \
   X(topic_tail, evicted) \
+  X(stream_ends, refused) \
   X(unconfirmed_steps, delayed) \
   X(transaction_size, delayed) \
   X(lone_attempts, delayed) \

@@ -327,6 +327,10 @@ R TestAsk<R>::get(TestLine at) {
     kit_->fail("expected " + expected + ", got the error: " + reply.error().message(), at);
   if constexpr (std::same_as<R, Message>) {
     return std::move(*reply);
+  } else if constexpr (internal::HasReplyForm<R>) {
+    Result<R> reference = R::from_reply(*reply);
+    if (!reference) kit_->fail("expected " + expected + ": " + reference.error().message(), at);
+    return *std::move(reference);
   } else {
     R* value = reply->template as<R>();
     if (value == nullptr)
