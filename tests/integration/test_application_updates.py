@@ -107,6 +107,10 @@ def test_an_old_node_accepts_new_messages_fields_and_kinds(folder):
         assert old.refusal("shop.cart/stays", "LabeledCart") == (424, "unhandled-message")
         assert old.ask("shop.cart/stays", "Get")["version"] == 1
 
+        # The authorize of the new version decides, whether or not the old node can parse the message.
+        for grain, message_type in (("shop.cart", "SetLabel"), ("shop.wishlist", "SetLabel"), ("shop.wishlist", "Get")):
+            assert old.refusal(f"{grain}/closed", message_type) == (403, "forbidden")
+
         # A durable message of a new type moves its receiver.
         assert new.call("shop.cart/api-type", "ShareLabel", cart="stays")[0] == 204
         eventually("the durable message", lambda: old.ask("shop.cart/stays", "Get")["label"] == "z")

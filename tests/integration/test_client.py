@@ -150,16 +150,18 @@ class Holder:
             self.context.maximum_version = ssl.TLSVersion.MAXIMUM_SUPPORTED
         return True
 
-    def request(self, port, protocol, type_name, body):
+    def request(self, port, protocol, type_name, body, metadata=b""):
         """Returns the response, or nothing if the node closes the connection. With duplex, it claims to be a goaktd."""
         with self.connect(port, self.session) as connection, connection.makefile("rb") as stream:
             if protocol == "legacy":
-                connection.sendall(frame(type_name, body))
+                rest = type_name.encode() + metadata + body
+                connection.sendall(struct.pack(">III", 12 + len(rest), len(type_name), len(metadata)) + rest if metadata
+                                   else frame(type_name, body))
                 size = stream.read(4)
                 response = size and stream.read(int.from_bytes(size, "big") - 4)
             else:
                 def exchange(kind, flags, content, answers):
-                    connection.sendall(struct.pack(">BBBBIQ", 2, kind, flags, 0, len(content), flags) + content)
+                    connection.sendall(struct.pack(">BBBBIQ", 2, kind, flags, 0, len(content), flags & 2) + content)
                     while True:
                         _, kind, _, _, size, _ = struct.unpack(">BBBBIQ", stream.read(16))
                         content = stream.read(size)
@@ -167,7 +169,9 @@ class Holder:
                             return content
                 is_goaktd = b"\xa0\x06\x01"
                 assert is_goaktd in exchange(1, 0, b"\x08\x01" + is_goaktd, answers=[2])
-                response = exchange(3, 2, bytes([0, 0, 0, 0, 0, len(type_name)]) + type_name.encode() + b"\0" + body, answers=[4, 5])
+                head = bytes([0, 0, 0, 0, 0, len(type_name)]) + type_name.encode() + b"\0"
+                block = metadata and struct.pack(">I", len(metadata)) + metadata
+                response = exchange(3, 3 if metadata else 2, head + block + body, answers=[4, 5])
             self.session, self.has_resumed = connection.session, self.has_resumed or connection.session_reused
             # The node forgets the session of a connection that ends without a TLS close message.
             with contextlib.suppress(OSError):
@@ -182,8 +186,11 @@ def test_a_client_certificate_permits_only_the_calls_of_applications(folder):
     at_node = field(1, b"127.0.0.1") + bytes([2 << 3, port & 127 | 128, port >> 7 & 127 | 128, port >> 14])
     text, pill = frame("google.protobuf.StringValue", field(1, b"hi")), bytes.fromhex("deadbeefcafebabe")
 
-    def to_actor(name, payload, sender=b""):
-        return field(1, field(1, sender) + field(2, f"goakt://s@127.0.0.1:{port}/{name}".encode()) + field(3, payload))
+    boss = b"10:user\t\tboss"
+    as_boss = struct.pack(">HH", 1, 13) + b"goaktd-caller" + struct.pack(">H", len(boss)) + boss + bytes(8)
+
+    def to_actor(name, payload, sender=b"", more=b""):
+        return field(1, field(1, sender) + field(2, f"goakt://s@127.0.0.1:{port}/{name}".encode()) + field(3, payload) + more)
 
     def to_grain(payload):
         return field(1, field(1, field(3, b"grains.counter/g")) + field(2, b"127.0.0.1") + b"\x18" + at_node[-3:]) + field(2, payload)
@@ -197,6 +204,7 @@ def test_a_client_certificate_permits_only_the_calls_of_applications(folder):
               ("internalpb.RemoteAskRequest", to_actor("echo", pill)),
               ("internalpb.RemoteTellRequest", to_actor("echo", text, sender=b"goakt://s@127.0.0.1:1/boss")),
               ("internalpb.RemoteTellRequest", to_actor("echo", frame("goakt::WakeUp", b""))),
+              ("internalpb.RemoteTellRequest", to_actor("echo", text, more=field(4, field(1, b"goaktd-caller") + field(2, boss)))),
               ("internalpb.RemoteTellRequest", to_actor("GoAktTopicActor", text)),
               ("internalpb.RemoteTellGrainRequest", to_grain(pill)),
               ("internalpb.RemoteAskGrainRequest", to_grain(pill)),
@@ -221,6 +229,7 @@ def test_a_client_certificate_permits_only_the_calls_of_applications(folder):
                 assert type_name.replace("Request", "Response").encode() in member.request(port, protocol, type_name, body)
             for type_name, body, expected in permitted:
                 assert expected in client.request(port, protocol, type_name, body), (protocol, type_name)
+                assert b"may not name a caller" in client.request(port, protocol, type_name, body, as_boss), (protocol, type_name)
         assert client.has_resumed and member.has_resumed
 
 

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <stdexcept>
+#include <string>
 #include <string_view>
 #include <unistd.h>
 
@@ -112,6 +113,50 @@ class Room final : public goakt::Durable<Count> {
   }
 };
 
+// Serves the service "shop", and end users with the name in their claim "desks".
+bool may_use_desk(const goakt::Caller& caller, std::string_view name) {
+  return caller.is_user() ? caller.has_claim("desks", name) : caller.subject() == "token:shop";
+}
+
+class Desk final : public goakt::Durable<Count> {
+  Count add(const Add& order) {
+    record(order);
+    return change() = plus(state(), order.amount());
+  }
+
+  void bump(const Bump&) { change() = plus(state(), 1); }
+
+  goakt::Status fail(const Fail& order) { return fail_as(order); }
+
+  Sample who(const Sample&, goakt::ReceiveContext& ctx) {
+    Sample reply;
+    reply.set_first_name(
+        std::string(ctx.caller().subject()).append(" ").append(ctx.caller().claim("desks")));
+    return reply;
+  }
+
+ public:
+  static constexpr std::string_view kind = "desk";
+  static constexpr auto handles = goakt::handlers(&Desk::add, &Desk::bump, &Desk::fail, &Desk::who);
+  static constexpr auto exposes = goakt::messages<Add, Fail, Sample>();
+
+  static bool authorize(const goakt::Caller& caller, std::string_view name) {
+    return may_use_desk(caller, name);
+  }
+};
+
+// A Sink that exposes one message.
+class Teller final : public goakt::Actor {
+ public:
+  void receive(goakt::ReceiveContext& ctx) override { ctx.response(Count()); }
+
+  static constexpr auto exposes = goakt::messages<Sample>();
+
+  static bool authorize(const goakt::Caller& caller, std::string_view name) {
+    return may_use_desk(caller, name);
+  }
+};
+
 }  // namespace
 
 GOAKT_PLUGIN("api", plugin) {
@@ -119,4 +164,6 @@ GOAKT_PLUGIN("api", plugin) {
   plugin.grain<Ledger>();
   plugin.grain<Room>();
   plugin.actor<Sink>("api.sink");
+  plugin.grain<Desk>();
+  plugin.actor<Teller>("api.teller");
 }

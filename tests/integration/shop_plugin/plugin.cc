@@ -102,6 +102,10 @@ class Basket final : public goakt::Durable<CartState> {
   static constexpr auto handles =
       goakt::handlers(&Basket::add, &Basket::get, &Basket::remind_again, &Basket::set_label,
                       &Basket::get_label, &Basket::share_label);
+
+  static bool authorize(const goakt::Caller&, std::string_view name) {
+    return name != "closed";
+  }
 #endif
 };
 

@@ -29,10 +29,11 @@ struct Echo final : Actor {
   static constexpr auto handles = handlers(&Echo::echo);
 };
 
-// Replies with the idempotency keys of all messages so far.
+// Replies with the idempotency keys and the callers of all messages so far.
 struct KeyLog final : Actor {
   StringValue note(const StringValue&, ReceiveContext& ctx) {
     keys += ctx.context() == nullptr ? "-" : ctx.context()->idempotency_key;
+    keys += ctx.caller().subject();
     return words(keys);
   }
 
@@ -204,6 +205,17 @@ TEST_CASE("tells and asks keep their idempotency keys in both protocols") {
     const Result<StringValue> reply = log.ask(with_key("c", words("x")), kTimeout);
     REQUIRE(reply);
     CHECK(reply->value() == "a-Bc");
+
+    const Caller alice = Caller::user("Alice");
+    REQUIRE(log.tell(with_caller(alice, words("x"))));
+    // A value of a context never becomes a caller.
+    REQUIRE(log.tell(Message::of(words("x"))
+                         .with_context(make_context(
+                             {{std::string(wire::kCallerHeader), std::string(alice.encode())}}))));
+    const Result<StringValue> last =
+        log.ask(with_caller(alice, with_key("d", words("x"))), kTimeout);
+    REQUIRE(last);
+    CHECK(last->value() == "a-BcAlice-dAlice");
   }
 }
 

@@ -50,6 +50,20 @@ TEST_CASE("header keys are case-insensitive, and the last of several applies") {
   CHECK(headers_of(context.get()).size() == 2);
 }
 
+TEST_CASE("a header that GoAkt has propagated asserts no caller") {
+  const Caller alice = Caller::user("alice");
+  const auto caller_in = [](Header header) {
+    return attributes_of(std::span(&header, 1))
+        .map([](const MessageAttributes& attributes) {
+          return std::string(attributes.caller.subject());
+        })
+        .value_or("malformed");
+  };
+  CHECK(caller_in({"goaktd-caller", alice.encode()}) == "alice");
+  CHECK(caller_in({"Goaktd-Caller", alice.encode()}).empty());
+  CHECK(caller_in({"goaktd-caller", "alice"}) == "malformed");
+}
+
 TEST_CASE("without headers, there is no context") {
   CHECK(!context_of({}));
   CHECK(headers_of(nullptr).empty());

@@ -65,6 +65,31 @@ class Wrong final : public Actor {
 #endif
 };
 
+// A mistake must not leave the kind open to all end users.
+class Guarded final : public Actor {
+  void text(const google::protobuf::StringValue&) {}
+
+#if CASE != 60
+ public:
+#elif CASE == 60  // expect only: `authorize` must be public
+#endif
+  static bool authorize(const Caller&, std::string_view) {
+    return false;
+  }
+
+ public:
+  static constexpr auto handles = handlers(&Guarded::text);
+#if CASE != 61
+  static constexpr auto exposes = messages<google::protobuf::StringValue>();
+#elif CASE == 61  // expect only: `exposes` lists a message that `handles` does not
+  static constexpr auto exposes = messages<google::protobuf::BoolValue>();
+#endif
+};
+
+[[maybe_unused]] void register_guarded(Plugin& plugin) {
+  plugin.actor<Guarded>("guarded");
+}
+
 // All messages in one function, as in GoAkt.
 class Generic final : public Actor {
   void receive(ReceiveContext&) override {}

@@ -1,0 +1,122 @@
+"""Tests `exposes`, `authorize`, `ctx.caller()` and the keys of callers on the API for applications, with two nodes."""
+import contextlib
+import dataclasses
+
+import pytest
+
+from support import build
+from support.api import Api
+from support.cluster import PATIENT_MAP, Cluster, wait_for_members
+from support.node import run_goaktd
+from support.ports import free_ports
+from support.tokens import Issuer
+from support.waiting import eventually
+
+FORBIDDEN = (403, "forbidden")
+
+
+@dataclasses.dataclass
+class Setting:
+    nodes: list
+    ports: list
+    issuer: Issuer
+    tokens: dict
+
+    def user(self, node, subject, *desks):
+        return Api(self.ports[node], self.issuer.token(subject, desks=desks))
+
+    def service(self, node, name="shop"):
+        return Api(self.ports[node], self.tokens[name])
+
+
+@pytest.fixture(name="setting")
+def two_nodes(folder):
+    issuer, ports, token_file = Issuer(folder), free_ports(2), f"--admin.token-file={folder}/tokens"
+    tokens = {name: run_goaktd(token_file, "token", "new", "--role", "caller", "--name", name).stdout.strip() for name in ("shop", "audit")}
+    cluster = Cluster(folder, 2, f"--plugin={build.plugin('api_plugin')}", f"--state.sqlite.path={folder}/state.db", "--state.timeout=60s",
+                      token_file, *issuer.flags, "--api.jwt.rate=0", "--cluster.grain-rebalance-rate=0", *PATIENT_MAP)
+    cluster.seeds = cluster.gossip[:1]
+    with contextlib.ExitStack() as running:
+        nodes = [running.enter_context(cluster.start(number, f"--api.listen=127.0.0.1:{ports[number]}")).ready() for number in range(2)]
+        for node in nodes:
+            wait_for_members(node, [cluster.id(0), cluster.id(1)])
+        yield Setting(nodes, ports, issuer, tokens)
+
+
+def settled(call):
+    """Repeats a call while it is not applied, as it may be while the store of names is slow."""
+    return eventually("a status other than 503", lambda: (response := call()).status != 503 and response)
+
+
+def check_refusals(setting):
+    alice, shop = setting.user(0, "alice", "a"), setting.service(0)
+    for api, grain, message in ((alice, "desk/b", "api.Add"), (alice, "desk/a", "api.Bump"), (shop, "desk/a", "api.Bump"),
+                                (alice, "desk/a", "api.Nothing"), (alice, "ledger/a", "api.Add"), (alice, "nothing/a", "api.Add"),
+                                (setting.service(0, "audit"), "desk/a", "api.Add")):
+        assert api.ask(grain, message).problem() == FORBIDDEN, (grain, message)
+        assert api.post(f"/v1/grains/{grain}/messages", {"type": message}).problem() == FORBIDDEN
+        assert api.post(f"/v1/grains/{grain}/ask/{message}", b"", {"Content-Type": "application/x-protobuf"}).problem() == FORBIDDEN
+    for path in ("/v1/state/events", "/v1/state/events?actor=desk/a", "/v1/grains/desk/b/events", "/v1/grains/ledger/a/events"):
+        assert alice.get(path).problem() == FORBIDDEN, path
+    assert settled(lambda: alice.post("/v1/actors/nobody/ask", {"type": "api.Add"})).problem() == FORBIDDEN
+    active = setting.nodes[0].try_ctl("grain", "list", "-o", "name")
+    assert (active.returncode, active.stdout) == (0, "")
+
+
+def check_the_description(setting):
+    by_user, by_service = (api.get("/v1/openapi.json").json()["paths"] for api in (setting.user(0, "alice"), setting.service(0)))
+    for paths in (by_user, by_service):
+        assert "/v1/grains/desk/{name}/ask/api.Add" in paths and "/v1/grains/desk/{name}/ask/api.Bump" not in paths
+    for path in ("/v1/grains/ledger/{name}/ask/api.Add", "/v1/state/events"):
+        assert path in by_service and path not in by_user
+
+
+def check_identities_and_keys(setting):
+    forged = {"goaktd-caller": "10:user\t\tboss"}
+    for node in (0, 1):
+        for api, expected in ((setting.user(node, "alice", "a"), "alice a"), (setting.service(node), "token:shop ")):
+            assert settled(lambda: api.ask("desk/a", "api.Sample", forged)).json()["message"]["firstName"] == expected
+
+    def outcome(api, key, message, **fields):
+        response = settled(lambda: api.ask("desk/a", message, {"Idempotency-Key": key}, **fields))
+        value = response.json()["message"]["value"] if response.status == 200 else response.status
+        return value, response.headers["Idempotency-Replayed"]
+
+    # Each user has a new token for each call.
+    for node, replayed in ((1, None), (1, "true"), (0, "true")):
+        callers = (setting.user(node, "alice", "a"), setting.user(node, "bob", "a", str(node)), setting.service(node))
+        assert [outcome(api, "k", "api.Add", amount=1) for api in callers] == [(1, replayed), (2, replayed), (3, replayed)]
+        assert outcome(callers[0], "rejected", "api.Fail") == (424, replayed)
+    assert outcome(setting.service(1), "k", "api.Add", amount=2) == (422, None)
+
+
+def check_the_feed(setting):
+    assert settled(lambda: setting.service(0).ask("ledger/a", "api.Bump")).status == 204
+
+    def actors(name):
+        return [event["actor"] for event in settled(lambda: setting.service(1, name).get("/v1/state/events")).json()["items"]]
+
+    assert actors("shop") == ["desk/a"] * 3 + ["ledger/a"]
+    assert actors("audit") == ["ledger/a"]
+    assert setting.service(1, "audit").get("/v1/state/events?actor=DESK/a").problem() == FORBIDDEN
+
+
+def check_named_actors(setting):
+    def status(api, message):
+        return settled(lambda: api.post("/v1/actors/a/ask", {"type": message})).status
+
+    # The second actor takes the name while the other node has the first one's kind in its cache.
+    setting.nodes[0].ctl("spawn", "a", "--kind", "api.sink")
+    assert status(setting.user(1, "alice", "a"), "api.Add") == 403
+    assert status(setting.service(1), "api.Bump") == 200
+    setting.nodes[0].ctl("kill", "a", "--yes")
+    setting.nodes[0].ctl("spawn", "a", "--kind", "api.teller")
+    for node in (1, 0):
+        assert status(setting.service(node), "api.Bump") == 403
+        assert status(setting.user(node, "alice", "a"), "api.Sample") == 200
+        assert status(setting.user(node, "bob", "b"), "api.Sample") == 403
+
+
+def test_callers_reach_what_a_kind_allows_them_through_any_node(setting):
+    for check in (check_refusals, check_the_description, check_identities_and_keys, check_the_feed, check_named_actors):
+        check(setting)
