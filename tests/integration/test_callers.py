@@ -96,9 +96,11 @@ def check_the_feed(setting):
     def actors(name):
         return [event["actor"] for event in settled(lambda: setting.service(1, name).get("/v1/state/events")).json()["items"]]
 
-    assert actors("shop") == ["desk/a"] * 3 + ["ledger/a"]
+    eventually("all events", lambda: actors("shop") == ["desk/a"] * 3 + ["ledger/a"])
     assert actors("audit") == ["ledger/a"]
     assert setting.service(1, "audit").get("/v1/state/events?actor=DESK/a").problem() == FORBIDDEN
+    assert setting.service(1, "audit").get("/v1/grains/desk%2Fa/b/events").problem() == (400, "invalid-argument")
+    assert len(settled(lambda: setting.user(1, "carol", "a").get("/v1/grains/desk/a/events")).json()["items"]) == 3
 
 
 def check_named_actors(setting):

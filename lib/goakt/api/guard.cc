@@ -1,5 +1,6 @@
 #include "goakt/api/guard.h"
 
+#include "goakt/base/grain_id.h"
 #include "goakt/manage/local_node.h"
 #include "goakt/message/exposure.h"
 #include "goakt/plugin/kinds.h"
@@ -13,11 +14,19 @@ using rest::problem;
 
 namespace {
 
-rest::OrProblem<void> check_grain(const rest::Request& request, const manage::LocalNode& node) {
-  const Kind* const found = node.kinds().find(request.param("kind"));
-  const Kind* const kind = found != nullptr && found->grain ? found : nullptr;
+// Returns null if this node has no such kind of grain.
+const Kind* kind_of_grain(const GrainId& grain, const manage::LocalNode& node) {
+  const Kind* const kind = node.kinds().find(grain.kind());
+  return kind != nullptr && kind->grain ? kind : nullptr;
+}
+
+rest::OrProblem<void> check_grain(const GrainId& grain, const rest::Request& request,
+                                  const manage::LocalNode& node) {
+  // A kind with an encoded slash would be unknown here, and name another grain later.
+  if (const Status valid = grain.validate(); !valid) return problem(valid.error());
+  const Kind* const kind = kind_of_grain(grain, node);
   const Status allowed =
-      goakt::internal::check_caller(exposure_of(kind), request.identity, request.param("name"));
+      goakt::internal::check_caller(exposure_of(kind), request.identity, grain.name());
   if (allowed) return {};
   if (kind != nullptr || !rest::has_newer_member(node))
     return problem(rest::problem_of_ask(allowed.error()));
@@ -35,12 +44,23 @@ rest::OrProblem<void> check_access(const rest::Request& request, const manage::L
     if (!grant.allows(request.param("kind")))
       return problem(Problem::forbidden,
                      "the role " + grant.text() + " may call only the grains of these kinds");
-    return request.params.contains("kind") ? check_grain(request, node) : rest::OrProblem<void>();
+    if (!request.params.contains("kind")) return {};
+    return check_grain(GrainId(request.param("kind"), request.param("name")), request, node);
   }
   // A new route is closed to end users until it is listed here.
   if (request.identity.is_user() && request.route_path() != "/v1/openapi.json")
     return problem(Problem::forbidden, "end users reach only single grains and actors");
-  return {};
+  if (!request.has_query("actor")) return {};
+  return check_grain(GrainId(request.query_value("actor")), request, node);
+}
+
+rest::EventFilter event_filter_of(const rest::Request& request, const manage::LocalNode& node) {
+  if (request.params.contains("kind") || request.has_query("actor")) return {};
+  return [&node, caller = request.identity](std::string_view id) {
+    const GrainId grain(id);
+    const auto* const exposure = exposure_of(kind_of_grain(grain, node));
+    return goakt::internal::check_caller(exposure, caller, grain.name()).has_value();
+  };
 }
 
 }  // namespace goakt::api

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/rest/gateway/feed.h"
 #include "goakt/rest/message.h"
 #include "goakt/rest/problem_details.h"
 
@@ -13,8 +14,12 @@ namespace goakt::api {
 // names. So a refusal parses nothing and activates nothing. Calls checks what needs more than the
 // head: the type of a message, and the kind of a named actor.
 //
-// Requires: the request has its route and is authenticated. Problems: forbidden;
+// Requires: the request has its route and is authenticated. Problems: forbidden, invalid_argument;
 // cluster_unavailable if only a newer member can decide.
 rest::OrProblem<void> check_access(const rest::Request& request, const manage::LocalNode& node);
+
+// Returns what removes the events that `authorize` keeps from the caller from a response. It is
+// empty if check_access() has decided already, and refers to the node.
+rest::EventFilter event_filter_of(const rest::Request& request, const manage::LocalNode& node);
 
 }  // namespace goakt::api

@@ -196,9 +196,12 @@ void Service::read_feed(Exchange&& exchange) {
           Problem::invalid_argument,
           "\"" + name + "\" is none of actor, kind, after, last, limit, follow and maxAge"));
   const rest::Request request = exchange.request;
-  feed_.serve(request, [exchange = std::move(exchange)](rest::HandlerResult result) mutable {
-    exchange.respond(std::move(result));
-  });
+  feed_.serve(
+      request,
+      [exchange = std::move(exchange)](rest::HandlerResult result) mutable {
+        exchange.respond(std::move(result));
+      },
+      event_filter_of(request, node_.local()));
 }
 
 // The details are left to the admin API, because anybody can ask.
