@@ -5,6 +5,8 @@
 #include "goakt/actor/streaming/wakeup.h"
 #include "goakt/base/names.h"
 #include "goakt/stream/channel.h"
+#include "goakt/stream/drain.h"
+#include "goakt/stream/opaque_stream.h"
 
 #include <atomic>
 #include <cstddef>
@@ -15,35 +17,10 @@ namespace goakt {
 
 namespace {
 
-// A channel without elements. Closing it announces an event, once, to any number of waiters.
+using internal::OpaqueStream;
+
+// A channel without elements. Closing it passes a status to any number of waiters.
 using Latch = Channel<std::byte>;
-
-// A stream whose elements are only passed on, by their addresses, so that their type is irrelevant.
-using OpaqueStream = Stream<std::byte>;
-
-OpaqueStream opaque(StreamBase stream) {
-  OpaqueStream result;
-  static_cast<StreamBase&>(result) = std::move(stream);
-  return result;
-}
-
-// An element that the source has produced is never lost.
-OpaqueStream until_drained(OpaqueStream source, Latch drain) {
-  ReceiveContext& ctx = co_await current_context;
-  while (!drain.is_closed()) {
-    while (!source.poll(ctx)) {
-      if (drain.is_closed()) co_return Status();
-      Wakeup change(ctx);
-      source.notify(change.waker());
-      drain.notify_readable(change.waker());
-      GOAKT_CO_CHECK(co_await change);
-    }
-    std::byte* const element = co_await source.next(ctx);
-    if (element == nullptr) break;
-    co_yield *element;
-  }
-  co_return source.status();
-}
 
 Task<Status> read_and_count(ReceiveContext& ctx, OpaqueStream stream,
                             internal::StreamCounters& counters) {
@@ -106,7 +83,7 @@ class NamedStream final : public internal::StreamJob {
 }  // namespace
 
 struct StreamHandle::State {
-  Latch drain;
+  std::shared_ptr<internal::Drain> drain = std::make_shared<internal::Drain>();
   Latch ended;
   internal::StreamActor actor;
 };
@@ -116,10 +93,8 @@ Result<StreamHandle> StreamHandle::run(ActorSystem& system, std::string_view nam
   GOAKT_CHECK(names::check_actor(name));
   GOAKT_CHECK(stream.check_transferable());
   const auto state = std::make_shared<State>();
-  internal::StreamAccess::for_each_source(stream, [&](StreamBase& source) {
-    source = until_drained(opaque(std::move(source)), state->drain);
-  });
-  auto job = std::make_unique<NamedStream>(name, opaque(std::move(stream)), state->ended);
+  internal::Drain::attach(state->drain, stream);
+  auto job = std::make_unique<NamedStream>(name, internal::opaque(std::move(stream)), state->ended);
   GOAKT_TRY(state->actor, internal::StreamActor::spawn(system, name, std::move(job)));
   state->actor.release();
   return StreamHandle(state);
@@ -135,7 +110,7 @@ Task<Status> StreamHandle::wait(ReceiveContext& ctx) const {
 }
 
 void StreamHandle::drain() const {
-  state_->drain.close();
+  state_->drain->drain();
 }
 
 void StreamHandle::cancel() const {

@@ -90,7 +90,7 @@ Stream<T> concat(Stream<T> first, Streams... others) {
 template <class R>
 Stream<R> start(ReceiveContext& ctx, Task<R> task) {
   Stream<R> result = internal::result_stream(std::move(task));
-  internal::StreamAccess::start(result, ctx);
+  internal::start_stream(result, ctx);
   return result;
 }
 

@@ -23,8 +23,6 @@ namespace goakt {
 
 template <class T>
 class Channel;
-template <class T>
-class Stream;
 
 // The number of elements that wait in a channel or an operator by default.
 inline constexpr std::size_t kStreamCapacity = 256;

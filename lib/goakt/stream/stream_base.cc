@@ -122,20 +122,12 @@ void StreamFrame::add_input(StreamBase& input) {
   input.next_input_ = std::exchange(inputs, &input);
 }
 
-void StreamAccess::start(StreamBase& stream, ReceiveContext& ctx) {
+void start_stream(StreamBase& stream, ReceiveContext& ctx) {
   StreamFrame& frame = *stream.frame_;
   frame.pacer.bind(ctx);
   frame.context = &ctx;
   frame.state = StreamState::running;
   frame.coroutine.resume();
-}
-
-void StreamAccess::for_each_source(StreamBase& stream,
-                                   const std::function<void(StreamBase&)>& visit) {
-  if (stream.frame_ == nullptr) return;
-  if (stream.frame_->inputs == nullptr) return visit(stream);
-  for (StreamBase* input = stream.frame_->inputs; input != nullptr; input = input->next_input_)
-    for_each_source(*input, visit);
 }
 
 Error error_of(std::exception_ptr exception) {

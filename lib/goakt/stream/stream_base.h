@@ -8,11 +8,9 @@
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 
-#include <concepts>
 #include <coroutine>
 #include <cstdint>
 #include <exception>
-#include <functional>
 #include <memory>
 #include <type_traits>
 #include <utility>
@@ -26,9 +24,23 @@
 // calls.
 namespace goakt {
 
+template <class T>
+class Stream;
 class StreamBase;
 
 namespace internal {
+
+class Drain;
+
+// What feeds a stream from elsewhere, such as the input of a fan-out. A coroutine that takes a
+// shared_ptr to one is not ended by a drain: the drain is passed on, and the coroutine ends when it
+// has yielded the rest.
+class GOAKT_API Drainable {
+ public:
+  virtual ~Drainable() = default;
+  // Called on any thread, possibly before the stream has started and more than once.
+  virtual void drain() = 0;
+};
 
 // The promise of a stream's coroutine.
 //
@@ -85,9 +97,14 @@ struct GOAKT_API StreamFrame : PooledFrame {
       uses_actor = true;
   }
 
-  template <std::derived_from<StreamBase> S>
-  void inspect(std::vector<S>& streams) {
-    for (S& stream : streams) add_input(stream);
+  template <class T>
+  void inspect(std::vector<Stream<T>>& streams) {
+    for (Stream<T>& stream : streams) add_input(stream);
+  }
+
+  template <class D>
+  void inspect(std::shared_ptr<D>& object) {
+    if constexpr (std::is_convertible_v<D*, Drainable*>) drainable = object;
   }
 
   void add_input(StreamBase& input);
@@ -102,11 +119,16 @@ struct GOAKT_API StreamFrame : PooledFrame {
   Waker waker;
   ReceiveContext* context = nullptr;  // of the reading handler; null until the first step
   StreamBase* inputs = nullptr;       // a list of parameters; valid until the first step
+  std::weak_ptr<Drainable> drainable;
   Status status;
   std::exception_ptr exception;
 };
 
-struct StreamAccess;
+// Takes the first step of a stream at once, even if the handler's slice is used up.
+GOAKT_API void start_stream(StreamBase& stream, ReceiveContext& ctx);
+
+// Returns the error that stands for an exception where it cannot be thrown.
+GOAKT_API Error error_of(std::exception_ptr exception);
 
 }  // namespace internal
 
@@ -168,7 +190,8 @@ class GOAKT_API StreamBase {
   }
 
  private:
-  friend struct internal::StreamAccess;
+  friend void internal::start_stream(StreamBase&, ReceiveContext&);
+  friend class internal::Drain;
   friend struct internal::StreamFrame;
   struct Failure;
 
@@ -179,20 +202,5 @@ class GOAKT_API StreamBase {
   std::unique_ptr<Failure> failure_;
   StreamBase* next_input_ = nullptr;  // of the stream whose parameter this is; does not move
 };
-
-namespace internal {
-
-struct GOAKT_API StreamAccess {
-  // Takes the first step of a stream at once, even if the handler's slice is used up.
-  static void start(StreamBase& stream, ReceiveContext& ctx);
-  // Calls `visit` for the streams of a pipeline that have no inputs. It may replace them. Requires
-  // that check_transferable() succeeds.
-  static void for_each_source(StreamBase& stream, const std::function<void(StreamBase&)>& visit);
-};
-
-// Returns the error that stands for an exception where it cannot be thrown.
-GOAKT_API Error error_of(std::exception_ptr exception);
-
-}  // namespace internal
 
 }  // namespace goakt

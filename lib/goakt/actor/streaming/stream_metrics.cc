@@ -2,6 +2,7 @@
 
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/dead_letters.h"
+#include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/receive_access.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/streaming/stream_table.h"
@@ -42,6 +43,12 @@ void report_dropped(ReceiveContext& ctx, std::string_view type, std::string_view
   count_in_stream(ctx, &StreamCounters::dropped);
   const std::string path = ctx.self().path();
   dead_letter(System::of(ctx.system()), path, path, type, reason);
+}
+
+void report_dropped(ReceiveContext& ctx, Message element, std::string_view reason) {
+  count_in_stream(ctx, &StreamCounters::dropped);
+  element.get()->origin = origin_of_actor(ctx.self());
+  dead_letter(*PidAccess::cell(ctx.self()), element.release(), reason);
 }
 
 void count_stream_error(ReceiveContext& ctx) {

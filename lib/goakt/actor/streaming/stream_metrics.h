@@ -2,6 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
+#include "goakt/message/envelope.h"
 
 #include <atomic>
 #include <cstdint>
@@ -41,6 +42,8 @@ GOAKT_API StreamCounters& count_as_stream(ReceiveContext& ctx, std::string_view 
 
 // Records an element that a stream has dropped as a dead letter, and counts it.
 GOAKT_API void report_dropped(ReceiveContext& ctx, std::string_view type, std::string_view reason);
+// As above, and the dead letter keeps the element.
+GOAKT_API void report_dropped(ReceiveContext& ctx, Message element, std::string_view reason);
 // Counts an error that an operator handles.
 GOAKT_API void count_stream_error(ReceiveContext& ctx);
 

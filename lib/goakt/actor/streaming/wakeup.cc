@@ -47,7 +47,8 @@ bool internal::is_canceled(ReceiveContext& ctx) {
 }
 
 bool internal::may_wait_for_room() {
-  return this_thread.running == nullptr && thread_role == ThreadRole::application;
+  return this_thread.worker == nullptr && this_thread.running == nullptr &&
+         thread_role == ThreadRole::application;
 }
 
 }  // namespace goakt

@@ -1,0 +1,64 @@
+#include "goakt/stream/drain.h"
+
+#include "goakt/stream/opaque_stream.h"
+
+#include <cstddef>
+#include <utility>
+
+namespace goakt::internal {
+
+namespace {
+
+// An element that the source has produced is never lost.
+OpaqueStream until_drained(OpaqueStream source, std::shared_ptr<Drain> drain) {
+  ReceiveContext& ctx = co_await current_context;
+  while (!drain->has_begun()) {
+    while (!source.poll(ctx)) {
+      if (drain->has_begun()) co_return Status();
+      Wakeup change(ctx);
+      source.notify(change.waker());
+      drain->notify(change.waker());
+      GOAKT_CO_CHECK(co_await change);
+    }
+    std::byte* const element = co_await source.next(ctx);
+    if (element == nullptr) break;
+    co_yield *element;
+  }
+  co_return source.status();
+}
+
+}  // namespace
+
+void Drain::attach(const std::shared_ptr<Drain>& drain, StreamBase& pipeline) {
+  const StreamFrame* const frame = pipeline.frame_;
+  if (frame == nullptr) return;
+  if (const auto follower = frame->drainable.lock()) return drain->forward_to(follower);
+  if (frame->inputs == nullptr) pipeline = until_drained(opaque(std::move(pipeline)), drain);
+  for (StreamBase* input = frame->inputs; input != nullptr; input = input->next_input_)
+    attach(drain, *input);
+}
+
+void Drain::forward_to(const std::shared_ptr<Drainable>& follower) {
+  MutexLock lock(mutex_);
+  if (!has_begun()) return followers_.push_back(follower);
+  lock.unlock();
+  follower->drain();
+}
+
+void Drain::drain() {
+  MutexLock lock(mutex_);
+  has_begun_.store(true, std::memory_order_release);
+  sources_.wake_all();
+  const auto followers = std::exchange(followers_, {});
+  lock.unlock();
+  for (const auto& one : followers)
+    if (const auto follower = one.lock()) follower->drain();
+}
+
+void Drain::notify(Waker waker) {
+  MutexLock lock(mutex_);
+  if (has_begun()) return waker.wake();
+  sources_.add(waker);
+}
+
+}  // namespace goakt::internal
