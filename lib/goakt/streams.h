@@ -6,6 +6,7 @@
 #include "goakt/actor/streaming/stream_metrics.h"
 #include "goakt/actor/system.h"
 #include "goakt/stream/channel.h"
+#include "goakt/stream/feed.h"
 #include "goakt/stream/run.h"
 #include "goakt/stream/sinks.h"
 #include "goakt/stream/sources.h"

@@ -37,7 +37,7 @@ unit_tests(test_unit_actor CONCURRENT FOLDERS actor LINK actor)
 set_source_files_properties(actor/coroutine_codegen_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 unit_tests(test_unit_state CONCURRENT FOLDERS state SOURCES ../interop/server_process.cc
-           LINK testkit state/sqlite state/postgres protobuf::libprotobuf SQLite::SQLite3 PostgreSQL::PostgreSQL)
+           LINK testkit stream state/sqlite state/postgres protobuf::libprotobuf SQLite::SQLite3 PostgreSQL::PostgreSQL)
 
 unit_tests(test_unit_router FOLDERS router LINK router testkit)
 

@@ -1,0 +1,74 @@
+#include "goakt/stream/feed.h"
+
+#include "goakt/actor/durability/state_access.h"
+#include "goakt/actor/streaming/wakeup.h"
+#include "goakt/actor/task.h"
+#include "goakt/state/client.h"
+#include "goakt/state/feed.h"
+
+#include <memory>
+
+namespace goakt::internal {
+
+namespace {
+
+using EventPageResult = Result<state::EventPage>;
+
+Task<EventPageResult> read_event_page(ReceiveContext& ctx, state::Client& database,
+                                      const state::EventQuery& query) {
+  // The read may outlast this coroutine.
+  const auto page = std::make_shared<EventPageResult>();
+  Wakeup has_page(ctx);
+  database.read_events(query, [page, waker = has_page.waker()](EventPageResult result) {
+    *page = std::move(result);
+    waker.wake();
+  });
+  GOAKT_CO_CHECK(co_await has_page);
+  co_return std::move(*page);
+}
+
+// Waits until there are events behind the cursor of the query, which it advances meanwhile.
+Task<EventPageResult> await_event_page(ReceiveContext& ctx, state::Client& database,
+                                       state::EventQuery& query) {
+  for (;;) {
+    // The watch precedes the read, so that no commit falls between them.
+    Wakeup may_have_more(ctx, ctx.clock().now() + state::Client::kPollInterval);
+    state::EventWatchers::Watch watch;
+    if (!query.id.empty())
+      watch =
+          database.watchers().watch(query.id, [waker = may_have_more.waker()] { waker.wake(); });
+    EventPageResult page = co_await read_event_page(ctx, database, query);
+    if (page ? page->has_more || !page->events.empty() : state::is_rejection(page.error()))
+      co_return page;
+    if (page) query.after = page->next;
+    GOAKT_CO_CHECK(co_await may_have_more);
+  }
+}
+
+}  // namespace
+
+Stream<StoredEvent> stored_events(std::string id, std::vector<std::string> kinds,
+                                  EventOptions options) {
+  ReceiveContext& ctx = co_await current_context;
+  state::Client* const database = state_client(ctx.system());
+  if (database == nullptr)
+    co_return fail(ErrorCode::invalid_argument, "events need an engine in SystemOptions::state");
+  if (!id.empty()) GOAKT_CO_CHECK(GrainId(id).validate());
+  state::EventQuery query{std::move(id), std::move(kinds), options.after, options.last,
+                          kStreamCapacity};
+  for (;;) {
+    auto reading = options.follows ? await_event_page(ctx, *database, query)
+                                   : read_event_page(ctx, *database, query);
+    GOAKT_CO_TRY(const state::EventPage page, co_await reading);
+    for (const state::EventRow& row : page.events) {
+      GOAKT_CO_TRY(Message message, Message::parse(row.event.type, row.event.bytes));
+      StoredEvent event{query.cursor_of(row), GrainId(row.id), row.number, row.at,
+                        std::move(message)};
+      co_yield event;
+    }
+    if (!options.follows && !page.has_more) co_return Status();
+    query.after = page.next;
+  }
+}
+
+}  // namespace goakt::internal
