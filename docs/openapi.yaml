@@ -966,6 +966,7 @@ components:
         type: {enum: [actor, grain]}
         from: {type: string}
         accepts: {type: array, items: {type: string}, description: the handled message types; empty if the kind accepts any}
+        exposes: {type: array, items: {type: string}, description: the types that the API for applications admits; absent if the kind does not declare them}
         nodes: {type: array, items: {type: string}, description: "the nodes that have registered the kind; in lists, only the node that responds"}
     KindList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Kind"}}}}
     TypeList: {type: object, required: [items], properties: {items: {type: array, items: {type: object, required: [name], properties: {name: {type: string}, from: {type: string, description: the file of its descriptor set; absent if the type is compiled in}}}}}}

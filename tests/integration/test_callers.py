@@ -5,6 +5,7 @@ import dataclasses
 import pytest
 
 from support import build
+from support.admin import request
 from support.api import Api
 from support.cluster import PATIENT_MAP, Cluster, wait_for_members
 from support.node import run_goaktd
@@ -69,6 +70,7 @@ def check_the_description(setting):
         assert "/v1/grains/desk/{name}/ask/api.Add" in paths and "/v1/grains/desk/{name}/ask/api.Bump" not in paths
     for path in ("/v1/grains/ledger/{name}/ask/api.Add", "/v1/state/events"):
         assert path in by_service and path not in by_user
+    assert request(setting.nodes[0], "GET", "/v1/kinds/desk")[1]["exposes"] == ["api.Add", "api.Fail", "api.Sample"]
 
 
 def check_identities_and_keys(setting):

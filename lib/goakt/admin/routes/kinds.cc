@@ -19,9 +19,13 @@ std::string_view type_of_kind(const Kind& kind) {
   return kind.grain ? "grain" : "actor";
 }
 
+Json names_of_types(const std::vector<const MessageType*>& types) {
+  Json list = Json::array();
+  for (const MessageType* type : types) list.push_back(type->name);
+  return list;
+}
+
 Json kind_json(const Kind& kind, const std::string& node_id) {
-  Json accepts = Json::array();
-  for (const MessageType* type : kind.accepts) accepts.push_back(type->name);
   Json nodes = Json::array();
   nodes.push_back(node_id);
   Json json;
@@ -29,7 +33,10 @@ Json kind_json(const Kind& kind, const std::string& node_id) {
       .set("name", kind.name)
       .set("type", type_of_kind(kind))
       .set("from", kind.from);
-  json.set("accepts", std::move(accepts)).set("nodes", std::move(nodes));
+  json.set("accepts", names_of_types(kind.accepts));
+  if (kind.exposure != nullptr && kind.exposure->messages)
+    json.set("exposes", names_of_types(*kind.exposure->messages));
+  json.set("nodes", std::move(nodes));
   return json;
 }
 
