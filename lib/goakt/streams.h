@@ -7,6 +7,7 @@
 #include "goakt/actor/system.h"
 #include "goakt/stream/channel.h"
 #include "goakt/stream/feed.h"
+#include "goakt/stream/refs/refs.h"
 #include "goakt/stream/run.h"
 #include "goakt/stream/sinks.h"
 #include "goakt/stream/sources.h"

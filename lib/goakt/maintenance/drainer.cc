@@ -12,6 +12,7 @@
 #include "goakt/config/reload.h"
 #include "goakt/maintenance/internal/waiting_tells.h"
 #include "goakt/plugin/kinds.h"
+#include "goakt/stream/refs/drain.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -242,6 +243,7 @@ Status Drainer::drain(Operation& operation, const DrainRequest& request) {
   };
   std::uint64_t tells = 0;
   const auto finish = [&]() -> Status {
+    if (!operation.is_cancelled()) refs::drain_endpoints(parts_.system);
     tells = deliver_tells(operation, parts_, time_after(began, request.limits.deadline));
     if (tells == 0) return {};
     return unexpected(

@@ -3,5 +3,5 @@ find_package(Protobuf REQUIRED)
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cc ../plugin/*.cc ../schema/*.cc ../manage/*.cc
      ../maintenance/*.cc)
 goakt_component(NAME node SOURCES ${sources}
-                DEPENDS base config state/sqlite state/postgres actor observe net remoting cluster discovery datacenter
+                DEPENDS base config state/sqlite state/postgres actor observe net remoting stream/refs cluster discovery datacenter
                 EXTERNAL protobuf::libprotobuf)

@@ -23,6 +23,8 @@ namespace goakt {
 
 template <class T>
 class Channel;
+template <class T>
+struct SinkRef;
 
 // The number of elements that wait in a channel or an operator by default.
 inline constexpr std::size_t kStreamCapacity = 256;
@@ -210,6 +212,17 @@ class [[nodiscard]] Stream : public StreamBase {
 
   // Writes all elements to a channel. Errors: those of the stream and of Channel::write.
   Task<Status> into(ReceiveContext& ctx, Channel<T> channel, AtEnd at_end = AtEnd::close) &;
+
+  // -- Other actors and nodes (refs/refs.h)
+
+  // Moves the stream to an actor of its own, and returns a reference with which one actor of any
+  // node can read it. Errors: those of check_transferable(), overloaded, actor_system_not_started.
+  Result<SourceRef<T>> offer(ActorSystem& system) &&;
+
+  // Writes all elements to a reference. Succeeds when the reader's node has them; with GoAkt (Go),
+  // when they are sent. Errors: those of the stream and of references, and request_canceled if the
+  // reader cancels.
+  Task<Status> into(ReceiveContext& ctx, const SinkRef<T>& sink) &;
 
  private:
   friend promise_type;

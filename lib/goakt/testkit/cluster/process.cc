@@ -19,6 +19,7 @@
 #include "goakt/remoting/client_remote_nodes.h"
 #include "goakt/remoting/service.h"
 #include "goakt/state/client.h"
+#include "goakt/stream/refs/drain.h"
 
 #include <algorithm>
 #include <chrono>
@@ -257,6 +258,7 @@ void Process::drain() {
     placement.evacuate_some_grains(settings_.duration("shutdown.actor-grace"));
     wait(cluster::kEvacuationInterval);
   }
+  refs::drain_endpoints(kit_->system());
   enter(cluster::NodeState::leaving);
   wait(cluster::kForwardingQuietPeriod);
   site_.world.run_until(

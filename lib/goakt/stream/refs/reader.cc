@@ -1,0 +1,154 @@
+#include "goakt/stream/refs/reader.h"
+
+#include "goakt/remoting/client.h"
+#include "goakt/stream/stream.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+
+namespace goakt::refs {
+
+namespace {
+
+// How many messages the writer may be ahead of the consumer.
+constexpr std::uint64_t kBatchWindow = 4;
+constexpr std::uint64_t kGoWriterWindow = 1'024;
+// A source of GoAkt runs regardless of demand, and fails when 1,024 elements wait for it.
+constexpr std::uint64_t kGoSourceWindow = 65'536;
+
+// Takes the value of the message that is being handled.
+Message take_message(ReceiveContext& ctx) {
+  const MessageType& type = ctx.message_type();
+  if (type.move_construct == nullptr) return {};
+  Envelope* const envelope = internal::new_envelope();
+  type.move_construct(internal::reserve_value(*envelope, type),
+                      const_cast<void*>(ctx.message_value()));
+  return Message(envelope);
+}
+
+}  // namespace
+
+// The second window is the head start of on_open().
+Reader::Buffer::Buffer() : batches(2 * kGoSourceWindow), bell(1) {}
+
+Reader::Reader(std::optional<StreamRef> source, const MessageType* type, Buffer buffer)
+    : StreamEnd(std::move(source)), type_(type), buffer_(std::move(buffer)) {}
+
+Task<void> Reader::run(ReceiveContext& ctx) {
+  Stream<Ack> rings = buffer_.bell.read();
+  while (co_await rings.next(ctx)) request_more();
+  static_cast<void>(rings.status());  // It is always request_canceled.
+  // A subscriber that has not found its source yet cancels it then.
+  if (phase() == Phase::open || !is_subscriber()) cancel();
+}
+
+void Reader::cancel() {
+  close(fail(ErrorCode::request_canceled, "the reader has canceled the stream"));
+}
+
+void Reader::on_open() {
+  if (!is_subscriber()) return request_more();
+  // A source of GoAkt starts with the subscription, and may fail before a request behind it
+  // arrives. Until then its id is empty, so this demand is a head start. Others ignore it.
+  constexpr auto kElements = static_cast<std::int64_t>(kGoSourceWindow);
+  if (!is_peer_goaktd_) send(Message::make<wire::StreamRequest>("", kElements));
+  send(Message::make<wire::StreamSubscribe>(stream(), true));
+  if (buffer_.bell.is_closed()) return cancel();
+  // This request suits both kinds of endpoints.
+  send(Message::make<wire::StreamRequest>(stream(), kElements, kBatchWindow));
+  demanded_ = is_peer_goaktd_ ? kBatchWindow : kGoSourceWindow;
+}
+
+void Reader::request_more() {
+  if (phase() != Phase::open) return;
+  const std::uint64_t window = is_peer_goaktd_   ? kBatchWindow
+                               : is_subscriber() ? kGoSourceWindow
+                                                 : kGoWriterWindow;
+  const std::uint64_t wanted = received_ - buffer_.batches.size() + window;
+  if (wanted < demanded_ + window / 2) return;
+  const auto more = static_cast<std::int64_t>(wanted - std::exchange(demanded_, wanted));
+  if (is_peer_goaktd_) return send_heartbeat();
+  send(Message::make<wire::StreamRequest>(stream(), more));
+}
+
+void Reader::send_heartbeat() {
+  send(Message::of(wire::StreamRequest{.stream = stream(), .batches = demanded_}));
+}
+
+bool Reader::on_message(ReceiveContext& ctx) {
+  Status received;
+  if (const auto* batch = ctx.message<wire::StreamBatch>()) {
+    if (is_from_peer(batch->stream)) received = on_batch(ctx.take<wire::StreamBatch>());
+  } else if (const auto* complete = ctx.message<wire::StreamComplete>()) {
+    if (is_from_peer(complete->stream)) on_complete(*complete);
+  } else if (is_peer_goaktd_ || !is_from_peer(ctx.sender())) {
+    return false;
+  } else if (const auto* element = ctx.message<wire::UndecodableElement>()) {
+    received = fail(ErrorCode::invalid_message, element->reason);
+  } else if (Message value = take_message(ctx); value && phase() == Phase::open) {
+    Elements elements;
+    elements.push_back(std::move(value));
+    received = deliver(std::move(elements));
+  }
+  if (!received) break_off(std::move(received).error());
+  return true;
+}
+
+Status Reader::on_batch(wire::StreamBatch batch) {
+  if (!std::exchange(is_peer_goaktd_, true)) demanded_ = kBatchWindow;
+  if (phase() != Phase::open) return {};
+  GOAKT_CHECK(check_position(batch.number));
+  if (!batch.elements && batch.payloads.empty()) return {};
+  if (received_ >= demanded_)
+    return fail(ErrorCode::invalid_message, "the writer has exceeded the demand");
+  if (batch.elements) return deliver(std::move(*batch.elements));
+  if (client() == nullptr) return fail(ErrorCode::invalid_message);
+  Elements elements;
+  Status decoded = decode_batch(client()->serializers(), batch, elements);
+  GOAKT_CHECK(deliver(std::move(elements)));
+  return decoded;
+}
+
+void Reader::on_complete(const wire::StreamComplete& complete) {
+  if (is_peer_goaktd_ || complete.batches != 0)
+    if (Status whole = check_position(complete.batches); !whole)
+      break_off(std::move(whole).error());
+  on_last_word(Status());
+}
+
+Status Reader::check_position(std::uint64_t sent) const {
+  if (sent == received_) return {};
+  return fail(ErrorCode::connection_lost, "the stream is broken: " + std::to_string(received_) +
+                                              " of " + std::to_string(sent) +
+                                              " batches have arrived");
+}
+
+// Passes the elements on, up to the first one of another type.
+Status Reader::deliver(Elements elements) {
+  const auto wrong = std::ranges::find_if(
+      elements, [&](const Message& element) { return type_ && &element.type() != type_; });
+  Status checked;
+  if (wrong != elements.end())
+    checked = fail(ErrorCode::invalid_message, "the stream has an element of type " +
+                                                   std::string(wrong->type_name()) + ", expected " +
+                                                   type_->name);
+  elements.erase(wrong, elements.end());
+  GOAKT_TRY(const bool had_room, buffer_.batches.try_push(elements));
+  if (!had_room) return fail(ErrorCode::invalid_message, "the writer has exceeded the demand");
+  ++received_;
+  return checked;
+}
+
+// GoAkt's sources understand only Cancel, and its writers only Error.
+Message Reader::last_word(const Status& outcome) const {
+  if (outcome || (is_subscriber() && !is_peer_goaktd_))
+    return Message::make<wire::StreamCancel>(stream());
+  return Message::of(wire::StreamError::of(stream(), outcome.error()));
+}
+
+void Reader::on_outcome(Status outcome) {
+  buffer_.batches.close(std::move(outcome));
+}
+
+}  // namespace goakt::refs
