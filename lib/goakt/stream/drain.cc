@@ -32,8 +32,10 @@ OpaqueStream until_drained(OpaqueStream source, std::shared_ptr<Drain> drain) {
 void Drain::attach(const std::shared_ptr<Drain>& drain, StreamBase& pipeline) {
   const StreamFrame* const frame = pipeline.frame_;
   if (frame == nullptr) return;
-  if (const auto follower = frame->drainable.lock()) return drain->forward_to(follower);
-  if (frame->inputs == nullptr) pipeline = until_drained(opaque(std::move(pipeline)), drain);
+  if (const auto follower = frame->drainable.lock())
+    drain->forward_to(follower);
+  else if (frame->inputs == nullptr)
+    pipeline = until_drained(opaque(std::move(pipeline)), drain);
   for (StreamBase* input = frame->inputs; input != nullptr; input = input->next_input_)
     attach(drain, *input);
 }

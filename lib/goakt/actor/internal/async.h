@@ -47,7 +47,7 @@ struct AsyncReceive {
   AsyncReceive* previous = nullptr;  // list of the actor's handlers
   AsyncReceive* next = nullptr;
   // For the streams that it reads (actor/streaming/).
-  std::int64_t slice_end = 0;          // when they end the turn; 0 if the slice has not begun
+  std::int64_t slice_end = 0;          // see pacer.cc; 0 if their slice has not begun
   StreamCounters* counters = nullptr;  // set if they belong to a named stream
 };
 

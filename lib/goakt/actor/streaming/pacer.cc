@@ -16,7 +16,8 @@ namespace goakt::internal {
 namespace {
 
 constexpr std::int64_t kSliceNanoseconds = 1'000'000;
-// A seeded system counts steps instead of time, so that its runs can be repeated.
+// A seeded system counts steps in AsyncReceive::slice_end instead, so that its runs can be
+// repeated.
 constexpr std::int64_t kSliceSteps = 1024;
 constexpr int kMaxStride = 64;
 

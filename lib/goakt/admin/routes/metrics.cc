@@ -3,6 +3,7 @@
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/quarantine/quarantine.h"
 #include "goakt/actor/remote/remote.h"
+#include "goakt/actor/streaming/stream_metrics.h"
 #include "goakt/admin/admin_metrics.h"
 #include "goakt/admin/findings/monitor.h"
 #include "goakt/admin/resources/each_actor.h"
@@ -35,6 +36,7 @@
 #include <chrono>
 #include <cstdio>
 #include <dirent.h>
+#include <functional>
 #include <map>
 #include <optional>
 #include <sys/resource.h>
@@ -144,6 +146,27 @@ void grains(Exposition& out, const manage::LocalNode& node) {
            "Grains that have left for a newer member, because this one cannot read their state or "
            "a message.",
            &GrainKindMetric::moves_to_newer);
+}
+
+void named_streams(Exposition& out, const manage::LocalNode& node) {
+  const std::vector<StreamMetric> streams = stream_metrics(node.system());
+  if (streams.empty()) return;
+  const auto per_stream = [&](std::string_view name, std::string_view help, auto value) {
+    out.family(name, Type::counter, help);
+    for (const StreamMetric& one : streams)
+      out.sample({{"stream", one.name}}, static_cast<double>(std::invoke(value, one)));
+  };
+  per_stream("goakt_stream_elements_total", "Elements that have reached the end of a named stream.",
+             &StreamMetric::elements);
+  per_stream("goakt_stream_dropped_total",
+             "Elements that an overflow has dropped, or that were skipped after an error.",
+             &StreamMetric::dropped);
+  per_stream("goakt_stream_errors_total", "Errors, including those that an operator has handled.",
+             &StreamMetric::errors);
+  per_stream(
+      "goakt_stream_wait_seconds_total",
+      "Time for which the end of a named stream has waited for elements.",
+      [](const StreamMetric& one) { return std::chrono::duration<double>(one.waited).count(); });
 }
 
 // The current mailbox depths of all user actors and grains. They are read one by one, because the
@@ -562,6 +585,7 @@ std::string metrics_text(const MetricSources& sources, const AdminMetrics& admin
   Exposition out(open_metrics);
   actors(out, node);
   grains(out, node);
+  named_streams(out, node);
   mailboxes(out, node);
   runtime(out, node);
   if (sources.remoting != nullptr) remoting_traffic(out, *sources.remoting);
