@@ -14,6 +14,7 @@ class TestCoroutines:
     def test_refuses_what_g12_miscompiles(self):
         for body in (
                 'co_await ask(pid, Debit{5, "x"});',
+                'co_yield Debit{5, "x"};',
                 "co_await f({.role = s});",
                 "auto r = co_await f({});",
                 "co_await offload([s] { use(s); });",

@@ -3,7 +3,7 @@
 
 In a statement that awaits, g++ 12 destroys some temporaries twice: aggregates made by braces and
 lambdas that capture by value; and `?:` of class type yields garbage. So a statement with co_await
-must have no `{` that makes an object, no capture by value and no `?:`: name the object first.
+or co_yield must have no `{` that makes an object, no capture by value and no `?:`: name the object first.
 Where the rule is known not to matter (a `?:` of ints), say so in a comment on the line:
 `await-ok: reason`.
 """
@@ -21,6 +21,7 @@ TOKEN = re.compile(
     re.S | re.M | re.X)
 
 BEFORE_BODY = {")", "else", "do", "try", "const", "noexcept", "override", "final", "mutable"}
+SUSPENDS = {"co_await", "co_yield"}
 DEFINES = {"namespace", "class", "struct", "enum", "union", "extern"}
 
 
@@ -37,7 +38,7 @@ def tokens_of(text):
 class Statement:
     def __init__(self):
         self.words = []
-        self.awaits = None  # line of the first co_await
+        self.awaits = None  # line of the first co_await or co_yield
         self.faults = []
 
 
@@ -135,7 +136,7 @@ class Parser:
             if token == "[" and self.lambda_intro(statement):
                 pending_lambda = True
                 continue
-            if token == "co_await" and statement.awaits is None:
+            if token in SUSPENDS and statement.awaits is None:
                 statement.awaits = self.line()
             if token == "?":
                 statement.faults.append((self.line(), "?: in the statement"))
@@ -166,7 +167,7 @@ class Parser:
 
 def check(text):
     """-> [(line, what)] of a source text."""
-    if "co_await" not in text:
+    if not any(word in text for word in SUSPENDS):
         return []
     parser = Parser(text)
     while parser.at < len(parser.tokens):
@@ -179,7 +180,7 @@ def main():
     problems = []
     for name in project_files(".h", ".cc"):
         for line, what in check(read(name)):
-            problems.append(f"{name}:{line}: with co_await, {what}: g++ 12 miscompiles it; name it first")
+            problems.append(f"{name}:{line}: with co_await or co_yield, {what}: g++ 12 miscompiles it; name it first")
     finish(problems)
 
 

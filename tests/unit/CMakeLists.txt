@@ -39,7 +39,7 @@ set_source_files_properties(actor/coroutine_codegen_test.cc PROPERTIES SKIP_UNIT
 unit_tests(test_unit_state CONCURRENT FOLDERS state SOURCES ../interop/server_process.cc
            LINK testkit stream state/sqlite state/postgres protobuf::libprotobuf SQLite::SQLite3 PostgreSQL::PostgreSQL)
 
-unit_tests(test_unit_router FOLDERS router LINK router testkit)
+unit_tests(test_unit_router CONCURRENT FOLDERS router stream LINK router stream testkit protobuf::libprotobuf)
 
 # This program replaces malloc.
 unit_tests(test_unit_actor_memory FOLDERS actor_memory LINK actor)

@@ -5,6 +5,7 @@
 #include "goakt/actor/durable.h"
 #include "goakt/actor/system.h"
 #include "goakt/plugin/plugin.h"
+#include "goakt/stream/stream.h"
 
 #include <google/protobuf/wrappers.pb.h>
 
@@ -172,6 +173,16 @@ class Alarm final : public Durable<google::protobuf::BoolValue> {
   static_cast<void>(ctx.system().schedule(RefOf<Account>("account"), Number(), 1s));
 #endif
   co_return;
+}
+
+[[maybe_unused]] Stream<Text> yields() {
+  Text text{"named"};
+#if CASE == 0
+  co_yield text;
+#elif CASE == 70  // expect only: name this element first
+  co_yield Text{"temporary"};                                         // await-ok: refused
+#endif
+  co_return Status();
 }
 
 }  // namespace
