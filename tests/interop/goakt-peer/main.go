@@ -185,6 +185,9 @@ func (n *node) do(ctx context.Context, command, host string, port int, name, tex
 	if operation, ok := strings.CutPrefix(command, "client-"); ok {
 		return n.doAsClient(ctx, operation, net.JoinHostPort(host, strconv.Itoa(port)), name, text)
 	}
+	if operation, ok := strings.CutPrefix(command, "stream-"); ok {
+		return n.doStream(ctx, operation, host, port, name, text)
+	}
 	if host == "cluster" {
 		return n.doInCluster(ctx, command, name, text)
 	}
@@ -362,7 +365,7 @@ func start(name, compression, cluster string, port int) (*node, error) {
 		return nil, err
 	}
 	options := []actor.Option{actor.WithLogger(logger), actor.WithPubSub(),
-		actor.WithRemote(remote.NewConfig(*ownHost, port, append(structOptions(), remote.WithCompression(kind))...))}
+		actor.WithRemote(remote.NewConfig(*ownHost, port, append(append(structOptions(), streamOptions()...), remote.WithCompression(kind))...))}
 	if cluster != "" {
 		options = append(options, clusterOf(name, cluster))
 	}

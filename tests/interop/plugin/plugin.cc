@@ -1,3 +1,5 @@
+#include "streams.h"
+
 #include <goakt/goakt.h>
 
 #include <google/protobuf/empty.pb.h>
@@ -140,4 +142,5 @@ GOAKT_PLUGIN("interop", plugin) {
   plugin.actor<Watcher>("interop.watcher");
   plugin.actor<Caller>("interop.caller");
   plugin.grain<SharedGrain>("main.sharedgrain", {});
+  add_streams(plugin);
 }
