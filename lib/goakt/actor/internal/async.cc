@@ -49,10 +49,25 @@ std::coroutine_handle<> end_wait(PendingReply::State& state) {
   return std::exchange(state.waiting, {});
 }
 
-// Waits remain if they belong to a stream that outlives the handler. They never continue.
+void close_slot(PendingReply::State& state) {
+  if (state.timer != 0)
+    PidAccess::cell(state.self)->system->timers.cancel(std::exchange(state.timer, 0));
+  if (state.slot != nullptr) drop_slot(*std::exchange(state.slot, nullptr));
+}
+
+// Fails a wait, and all further ones of its handler, with request_canceled.
+void cancel_wait(PendingReply::State& state) {
+  state.receive->canceled = true;
+  close_slot(state);
+  state.error = std::make_unique<Error>(ErrorCode::request_canceled);
+  end_wait(state).resume();
+}
+
+// Waits remain if they belong to a stream that outlives the handler. That stream must end, because
+// other actors may wait for what it writes to a channel.
 void destroy_coroutine(AsyncReceive& receive) {
   receive.destroy(receive.task);
-  while (receive.waits != nullptr) end_wait(*receive.waits);
+  while (receive.waits != nullptr) cancel_wait(*receive.waits);
 }
 
 void finish(Cell& cell, AsyncReceive* receive) {
@@ -144,12 +159,6 @@ void open_slot(PendingReply::State& state) {
   state.slot = &slot;
 }
 
-void close_slot(PendingReply::State& state) {
-  if (state.timer != 0)
-    PidAccess::cell(state.self)->system->timers.cancel(std::exchange(state.timer, 0));
-  if (state.slot != nullptr) drop_slot(*std::exchange(state.slot, nullptr));
-}
-
 // Sets the timer of an ask to a Pid or a GrainId. As a Ref, a handle would cost more to copy.
 template <class Receiver>
 void limit_ask(PendingReply::State& state, const Receiver& to, std::string_view type,
@@ -196,10 +205,8 @@ void cancel_async(Cell& cell) {
   while (AsyncReceive* receive = x->async) {
     receive->canceled = true;
     if (PendingReply::State* state = receive->waits) {
-      close_slot(*state);
-      state->error = std::make_unique<Error>(ErrorCode::request_canceled);
       const GateScope gated(gate_of(cell));
-      end_wait(*state).resume();
+      cancel_wait(*state);
       if (receive->root.done()) finish(cell, receive);
       continue;
     }
