@@ -63,6 +63,15 @@ Stream<T> failed(Error error) {
 // positive.
 GOAKT_API Stream<WallTime> tick(Duration interval);
 
+// Makes a vector of streams, which braces cannot do: `merge(vector_of(a, b), {3, 1})`.
+template <class T, std::same_as<Stream<T>>... Streams>
+std::vector<Stream<T>> vector_of(Stream<T> first, Streams... others) {
+  std::vector<Stream<T>> streams;
+  streams.push_back(std::move(first));
+  (streams.push_back(std::move(others)), ...);
+  return streams;
+}
+
 // Yields the elements of one stream after those of the other. A stream starts when the previous one
 // has ended.
 template <class T>
@@ -78,10 +87,7 @@ Stream<T> concat(std::vector<Stream<T>> inputs) {
 // As above: `concat(a, b, c)`.
 template <class T, std::same_as<Stream<T>>... Streams>
 Stream<T> concat(Stream<T> first, Streams... others) {
-  std::vector<Stream<T>> inputs;
-  inputs.push_back(std::move(first));
-  (inputs.push_back(std::move(others)), ...);
-  return concat(std::move(inputs));
+  return stream::concat(stream::vector_of(std::move(first), std::move(others)...));
 }
 
 // Runs a task until its first wait, and from then on beside the calling coroutine, in the same

@@ -2,7 +2,9 @@
 
 #include "goakt/actor/await_checks.h"
 #include "goakt/actor/handlers.h"
+#include "goakt/actor/mailbox.h"
 #include "goakt/actor/receive_context.h"
+#include "goakt/actor/ref.h"
 #include "goakt/actor/task.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
@@ -23,6 +25,7 @@ namespace goakt {
 
 template <class T>
 class Channel;
+class OnError;
 template <class T>
 struct SinkRef;
 
@@ -33,6 +36,18 @@ inline constexpr std::size_t kStreamCapacity = 256;
 enum class AtEnd : std::uint8_t {
   close,      // its readers get the status of the stream
   keep_open,  // for one of several writers
+};
+
+// The order in which Stream::map_async yields its results.
+enum class Ordering : std::uint8_t {
+  ordered,    // that of the elements
+  unordered,  // as the calls end
+};
+
+// Where Stream::split cuts, relative to an element that matches.
+enum class SplitSide : std::uint8_t {
+  before,  // the element begins a piece
+  after,   // the element ends a piece
 };
 
 namespace internal {
@@ -132,7 +147,8 @@ inline constexpr internal::CurrentContext current_context;
 //
 // Operators consume their stream and return another. Sinks consume a stream too, but it must be a
 // variable, because g++ 12 would destroy the lambdas of a pipeline within `co_await` twice. The
-// functions of map and for_each may take a ReceiveContext as a second parameter.
+// functions of map, flat_map, map_async and for_each may take a ReceiveContext as a second
+// parameter. An operator whose count, capacity or breadth is zero fails with invalid_argument.
 template <class T>
 class [[nodiscard]] Stream : public StreamBase {
  public:
@@ -187,11 +203,80 @@ class [[nodiscard]] Stream : public StreamBase {
   Stream recover(F function) &&;
 
   // Yields at most `count` elements, and then waits until `period` has passed since the first of
-  // them. Fails with invalid_argument if `count` is zero.
+  // them.
   Stream throttle(std::size_t count, Duration period) &&;
 
   // Yields the elements that the input has without waiting: at least one, and at most `limit`.
   Stream<std::vector<T>> chunks(std::size_t limit) &&;
+
+  // -- Operators whose function waits or returns many elements (map_async.h, flat_map.h)
+
+  // As map(), with a strategy for errors. The function gets the element as a constant, because it
+  // may be needed again.
+  template <class F>
+  auto map(F function, OnError on_error) &&;
+
+  // As map(), for a function that returns a Task, an ask or an offload. At most `limit` calls are
+  // running or have a result that waits. A call without a value yields Ack.
+  template <class F>
+  auto map_async(std::size_t limit, F function, Ordering ordering = Ordering::ordered) &&;
+
+  // As above, with a strategy for errors. The function gets the element as a constant.
+  template <class F>
+  auto map_async(std::size_t limit, F function, Ordering ordering, OnError on_error) &&;
+
+  // Sends each element to an actor as an ask, in order, and yields the replies. At most `in_flight`
+  // asks are open. R is the type of the replies, as for ReceiveContext::ask.
+  template <class R = internal::AsListed, Addressable To>
+  auto ask_each(const To& to, std::size_t in_flight, Duration timeout) &&;
+
+  // Yields the elements of the range or stream that `function(element)` returns. It merges up to
+  // `breadth` of them at a time.
+  template <class F>
+  auto flat_map(F function, std::size_t breadth = 1) &&;
+
+  // -- Operators in which elements wait (buffers.h)
+
+  // Yields `size` elements together, or fewer when the first of them has waited for `max_wait` or
+  // the input ends.
+  Stream<std::vector<T>> batch(std::size_t size, Duration max_wait) &&;
+
+  // Reads up to `capacity` elements ahead, in the same handler. The policy applies when that many
+  // wait. Dropped elements become dead letters.
+  Stream buffer(std::size_t capacity = kStreamCapacity, Overflow overflow = Overflow::block) &&;
+
+  // Reads up to kStreamCapacity elements ahead in a child actor, in parallel with the reader. Fails
+  // with the error of check_transferable().
+  Stream async() &&;
+
+  // -- Operators with several outputs (fan_out.h)
+
+  // Returns `count` streams that each yield all elements. The input starts with the first of them,
+  // runs at most kStreamCapacity elements ahead of the slowest, and is cancelled when the last has
+  // gone. The outputs may be read by different actors, so a transferable input runs in an actor of
+  // its own, and must own its data. Any other runs in the handler that reads first.
+  std::vector<Stream> broadcast(std::size_t count) &&;
+
+  // As broadcast(), but each element goes to one output: the first that demands it.
+  std::vector<Stream> balance(std::size_t count) &&;
+
+  // As broadcast(), but each element goes to the output with the index `function(element)`, and is
+  // discarded if that has gone. Any other index fails all outputs with invalid_argument.
+  template <class F>
+  std::vector<Stream> partition(std::size_t count, F function) &&;
+
+  // -- Operators that yield streams (substreams.h)
+
+  // Yields a stream for each value of `key(element)`, which must have operator<. The input waits
+  // until its element is taken, so read all groups at once or destroy them: give flat_map() a
+  // breadth of `max_groups`. With more keys than that, all streams fail with invalid_argument.
+  template <class K>
+  Stream<Stream> group_by(K key, std::size_t max_groups) &&;
+
+  // Cuts the stream into pieces at the elements for which `predicate(element)` is true. No piece is
+  // empty, and the next comes when the previous one has been read or destroyed.
+  template <class P>
+  Stream<Stream> split(P predicate, SplitSide side) &&;
 
   // -- Sinks (sinks.h)
 

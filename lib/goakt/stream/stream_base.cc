@@ -4,6 +4,7 @@
 #include "goakt/base/log.h"
 
 #include <optional>
+#include <string>
 
 namespace goakt {
 
@@ -128,6 +129,11 @@ void start_stream(StreamBase& stream, ReceiveContext& ctx) {
   frame.context = &ctx;
   frame.state = StreamState::running;
   frame.coroutine.resume();
+}
+
+Status check_count(std::string_view what, std::size_t count) {
+  if (count > 0) return {};
+  return fail(ErrorCode::invalid_argument, std::string(what) + " must be at least 1");
 }
 
 Error error_of(std::exception_ptr exception) {

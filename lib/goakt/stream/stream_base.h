@@ -9,9 +9,11 @@
 #include "goakt/base/result.h"
 
 #include <coroutine>
+#include <cstddef>
 #include <cstdint>
 #include <exception>
 #include <memory>
+#include <string_view>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -31,6 +33,7 @@ class StreamBase;
 namespace internal {
 
 class Drain;
+class Selector;
 
 // What feeds a stream from elsewhere, such as the input of a fan-out. A coroutine that takes a
 // shared_ptr to one is not ended by a drain: the drain is passed on, and the coroutine ends when it
@@ -127,6 +130,9 @@ struct GOAKT_API StreamFrame : PooledFrame {
 // Takes the first step of a stream at once, even if the handler's slice is used up.
 GOAKT_API void start_stream(StreamBase& stream, ReceiveContext& ctx);
 
+// For the parameter of an operator. Error: invalid_argument if the count is zero.
+GOAKT_API Status check_count(std::string_view what, std::size_t count);
+
 // Returns the error that stands for an exception where it cannot be thrown.
 GOAKT_API Error error_of(std::exception_ptr exception);
 
@@ -192,6 +198,7 @@ class GOAKT_API StreamBase {
  private:
   friend void internal::start_stream(StreamBase&, ReceiveContext&);
   friend class internal::Drain;
+  friend class internal::Selector;
   friend struct internal::StreamFrame;
   struct Failure;
 

@@ -77,8 +77,7 @@ Stream<T> recovered(Stream<T> input, F function) {
 
 template <class T>
 Stream<T> throttled(Stream<T> input, std::size_t count, Duration period) {
-  if (count == 0)
-    co_return fail(ErrorCode::invalid_argument, "throttle needs a count of at least 1");
+  GOAKT_CO_CHECK(check_count("the count of throttle", count));
   ReceiveContext& ctx = co_await current_context;
   TimePoint period_end = TimePoint::min();
   std::size_t left = count;

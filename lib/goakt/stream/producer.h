@@ -1,0 +1,108 @@
+#pragma once
+
+#include "goakt/actor/pid.h"
+#include "goakt/actor/streaming/stream_actor.h"
+#include "goakt/actor/task.h"
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+#include "goakt/stream/channel.h"
+#include "goakt/stream/drain.h"
+#include "goakt/stream/stream.h"
+
+#include <atomic>
+#include <cstddef>
+#include <memory>
+#include <utility>
+#include <vector>
+
+// What the operators with several outputs share. A producer writes their input to channels, and
+// each output reads a channel. Either side closes the channel when it goes, so the other never
+// waits for ever.
+namespace goakt::internal {
+
+// The reading end of a channel.
+template <class T>
+struct Outlet final : Drainable {
+  explicit Outlet(Channel<T> read, std::shared_ptr<Drain> of_input = nullptr)
+      : channel(std::move(read)), input_drain(std::move(of_input)) {}
+
+  Outlet(const Outlet&) = delete;
+  Outlet& operator=(const Outlet&) = delete;
+
+  // The elements go at once, because they may be outlets themselves.
+  ~Outlet() override {
+    channel.close();
+    while (channel.try_pop()) {
+    }
+  }
+
+  void drain() override {
+    if (input_drain) return input_drain->drain();
+    channel.close();
+  }
+
+  const Channel<T> channel;
+  const std::shared_ptr<Drain> input_drain;  // null if a drain ends only this output
+};
+
+// The writing ends. Destroying them closes the channels with request_canceled.
+class GOAKT_API Inlets {
+ public:
+  Inlets() = default;
+  Inlets(Inlets&&) = default;
+  ~Inlets();
+
+  void add(ChannelBase channel) { channels_.push_back(std::move(channel)); }
+
+  // Ends the channel that was added last.
+  void close_last();
+  // Closes all channels with the status or the exception of the task.
+  Task<Status> close_after(Task<Status> writing);
+
+ private:
+  std::vector<ChannelBase> channels_;
+};
+
+// Runs a job from the first demand for an output until the last output has gone. The outputs own it
+// together, and may be in different actors.
+class GOAKT_API Producer {
+ public:
+  // The job will run in the handler that calls start() first.
+  Producer() = default;
+  // The job will run in an actor of its own, so that it outlasts any one reader, unless its input
+  // cannot leave the actor. Call it before the job takes the input.
+  explicit Producer(StreamBase& input);
+  ~Producer();
+
+  void set_job(std::unique_ptr<StreamJob> job) { job_ = std::move(job); }
+
+  // Only the first call has an effect. Thread-safe.
+  Status start(ReceiveContext& ctx);
+
+  // Ends the sources of the input. Null unless the job gets an actor of its own.
+  const std::shared_ptr<Drain>& drain() const { return drain_; }
+
+ private:
+  std::unique_ptr<StreamJob> job_;
+  std::atomic<bool> has_started_{false};
+  std::shared_ptr<Drain> drain_;
+  StreamActor actor_;
+  Pid host_;  // set if the job runs in a handler, as `task_`
+  Stream<Status> task_;
+};
+
+// Returns a stream without elements that is not transferable, because of its parameter.
+GOAKT_API Stream<std::byte> tie_to_actor(const Actor* = nullptr);
+
+// The output is transferable if `tie` is, which is never read.
+template <class T>
+Stream<T> output_of(std::shared_ptr<Producer> producer, std::shared_ptr<Outlet<T>> outlet,
+                    [[maybe_unused]] Stream<std::byte> tie = {}) {
+  ReceiveContext& ctx = co_await current_context;
+  GOAKT_CO_CHECK(producer->start(ctx));
+  Stream<T> elements = outlet->channel.read();
+  while (T* element = co_await elements.next(ctx)) co_yield *element;
+  co_return elements.status();
+}
+
+}  // namespace goakt::internal

@@ -1,0 +1,73 @@
+#pragma once
+
+#include "goakt/actor/mailbox.h"
+#include "goakt/actor/pid.h"
+#include "goakt/actor/receive_context.h"
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+#include "goakt/stream/channel.h"
+#include "goakt/stream/producer.h"
+#include "goakt/stream/stream.h"
+
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+
+namespace goakt::internal {
+
+// Owns an actor that subscribes to a topic. The reader cannot, because its mailbox may have to
+// wait.
+class GOAKT_API TopicSubscriber {
+ public:
+  using Receive = std::function<void(ReceiveContext&)>;
+
+  TopicSubscriber() = default;
+  TopicSubscriber(const TopicSubscriber&) = delete;
+  TopicSubscriber& operator=(const TopicSubscriber&) = delete;
+  ~TopicSubscriber();
+
+  // The subscription exists when this returns.
+  Status start(ActorSystem& system, std::string topic, Receive receive);
+
+ private:
+  Pid actor_;
+};
+
+template <class T>
+TopicSubscriber::Receive pushing_to(Channel<T> channel) {
+  return [channel = std::move(channel)](ReceiveContext& ctx) {
+    if (ctx.message<T>() == nullptr) return;
+    T element = ctx.take<T>();
+    if (Result<bool> pushed = channel.try_push(element, &ctx); !pushed)
+      channel.close(unexpected(std::move(pushed).error()));
+  };
+}
+
+template <class T>
+Stream<T> subscribed(std::string topic, std::shared_ptr<Outlet<T>> outlet) {
+  ReceiveContext& ctx = co_await current_context;
+  const Channel<T>& channel = outlet->channel;
+  TopicSubscriber subscriber;
+  GOAKT_CO_CHECK(subscriber.start(ctx.system(), std::move(topic), internal::pushing_to(channel)));
+  Stream<T> elements = channel.read();
+  while (T* element = co_await elements.next(ctx)) co_yield *element;
+  co_return elements.status();
+}
+
+}  // namespace goakt::internal
+
+namespace goakt::stream {
+
+// Yields the messages of type T that are published to a topic, from the first demand on. At most
+// `capacity` of them wait for the reader. Publishers never wait, so Overflow::block ends the stream
+// with mailbox_full, as Overflow::fail does.
+template <class T>
+Stream<T> topic(std::string name, std::size_t capacity = kStreamCapacity,
+                Overflow overflow = Overflow::block) {
+  const Channel<T> channel(capacity, overflow == Overflow::block ? Overflow::fail : overflow);
+  return internal::subscribed(std::move(name), std::make_shared<internal::Outlet<T>>(channel));
+}
+
+}  // namespace goakt::stream
