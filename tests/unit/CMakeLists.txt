@@ -61,7 +61,7 @@ unit_tests(test_unit_daemon CONCURRENT FOLDERS httpd admin daemon SOURCES net/ra
 if(NOT GOAKT_SANITIZE)
   set(compiler ${CMAKE_CXX_COMPILER} -std=c++20 -I${PROJECT_SOURCE_DIR}/lib -I${PROJECT_BINARY_DIR}/include)
   set(docs ${PROJECT_SOURCE_DIR}/docs)
-  file(GLOB pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/README.md ${docs}/*-actors.md ${docs}/actors/*.md ${docs}/clustering.md
+  file(GLOB pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/README.md ${docs}/*-actors.md ${docs}/actors/*.md ${docs}/guides/*.md ${docs}/clustering.md
        ${docs}/applications/callers.md ${docs}/applications/cpp-client.md ${docs}/applications/hosting.md ${docs}/applications/observability.md
        ${docs}/datacenters.md ${docs}/using-the-library.md)
   goakt_command_test(NAME unit.docs COMMAND Python3::Interpreter ${compile_docs} ${pages}
