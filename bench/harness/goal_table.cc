@@ -140,6 +140,10 @@ constexpr Goal kTable[] = {
     {.row = "D1", .figure = "durable-postgres", .anchor = {"durable-postgres.bare", 0.6}},
     {.row = "D2", .figure = "durable-sqlite.one", .anchor = {"durable-sqlite.bare-one", 1.5}},
     {.row = "D2", .figure = "durable-postgres.one", .anchor = {"durable-postgres.bare-one", 1.5}},
+    {.row = "S1", .figure = "stream-sum", .absolute = 15},
+    {.row = "S2", .figure = "stream-map-filter", .absolute = 30},
+    {.row = "S3", .figure = "stream-async", .absolute = 40},
+    {.row = "S4", .figure = "stream-sink-ref", .absolute = 500},
 };
 
 }  // namespace

@@ -160,5 +160,9 @@ func main() {
 		{Name: "grain-tell-fan", Body: grainTell(256)},
 		{Name: "grain-ask", Body: grainAsk},
 		{Name: "grain-activate", Body: grainActivate},
+		{Name: "stream-sum", Body: streamSum},
+		{Name: "stream-map-filter", Body: streamMapFilter},
+		{Name: "stream-async", Body: streamAsync},
+		{Name: "stream-sink-ref", Body: streamSinkRef},
 	}, relocations()...), secondProcess)
 }

@@ -42,7 +42,11 @@ public final class Main {
           Map.entry("remote-ask-actor", Remote::askFromActor),
           Map.entry("remote-ask-256", run -> Remote.asksInFlight(run, 256)),
           Map.entry("grain-ask", Sharding::ask),
-          Map.entry("grain-activate", Sharding::activate));
+          Map.entry("grain-activate", Sharding::activate),
+          Map.entry("stream-sum", Streams::sum),
+          Map.entry("stream-map-filter", Streams::mapFilter),
+          Map.entry("stream-async", Streams::async),
+          Map.entry("stream-sink-ref", Streams::sinkRef));
 
   public static void main(String[] arguments) {
     try {
