@@ -232,6 +232,20 @@ def test_each_caller_has_its_own_rate(folder):
         assert [status_with(port, issuer.token(f"user-{number}")) for number in range(10)] == [200] * 10
 
 
+def test_one_user_cannot_take_the_streams_of_all(folder):
+    issuer = Issuer(folder)
+    with serving(folder, *issuer.flags, "--api.jwt.max-open=2") as (_, port):
+        alice, bob = (Api(port, issuer.token(name, **MEMBER)) for name in ("alice", "bob"))
+        connections = [alice.send("GET", f"/v1/grains/{ROOM}/events") for _ in range(2)]
+        streams = [connection.getresponse() for connection in connections]
+        assert [stream.status for stream in streams] == [200, 200]
+        assert alice.ask(ROOM, "api.Add").problem() == (429, "rate-limited")
+        assert bob.ask(ROOM, "api.Add").status == 200
+        streams[0].close()
+        connections[0].close()
+        eventually("the place is free", lambda: alice.ask(ROOM, "api.Add").status == 200)
+
+
 def test_pages_of_allowed_origins_can_call_with_a_token(folder):
     issuer, shop, evil = Issuer(folder), "https://shop.example", "https://shop.example.evil"
     config = folder / "node.toml"

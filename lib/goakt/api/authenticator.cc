@@ -43,7 +43,8 @@ Authenticator::Authenticator(const config::Settings& settings, manage::Health& h
       is_tls_(!settings.text("admin.tls.cert").empty()),
       origins_(settings.list("api.allowed-origins")),
       service_rate_(rate_limit_of(settings, "api.rate")),
-      user_rate_(rate_limit_of(settings, "api.jwt.rate")) {}
+      user_rate_(rate_limit_of(settings, "api.jwt.rate")),
+      user_places_(static_cast<std::size_t>(settings.number("api.jwt.max-open"))) {}
 
 Result<std::unique_ptr<Authenticator>> Authenticator::open(const config::Settings& settings,
                                                            manage::Health& health, Logger log) {
@@ -102,13 +103,23 @@ rest::OrProblem<rest::Grant> Authenticator::admit(const httpd::Request& head,
     return problem(Problem::forbidden, "this needs the role caller, the caller has viewer");
   request.identity = std::move(credential->identity);
   request.validity = std::move(credential->validity);
+  if (auto counted = apply_limits(request); !counted) return problem(std::move(counted).error());
+  return std::move(credential->grant);
+}
+
+rest::OrProblem<void> Authenticator::apply_limits(rest::Request& request) {
   const bool is_user = request.identity.is_user();
   const Duration wait = (is_user ? user_rate_ : service_rate_).take(request.identity.id(), false);
   if (wait > Duration::zero())
     return problem(
         ProblemDetails(Problem::rate_limited, "too many requests from this caller")
             .with_hint(is_user ? "api.jwt.rate sets the limit" : "api.rate sets the limit"));
-  return std::move(credential->grant);
+  if (!is_user) return {};
+  request.place = user_places_.take(request.identity.id());
+  if (request.place) return {};
+  return problem(
+      ProblemDetails(Problem::rate_limited, "this caller has too many open calls and streams")
+          .with_hint("api.jwt.max-open sets the limit"));
 }
 
 rest::OrProblem<rest::Credential> Authenticator::identify(const httpd::Request& head,

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/api/user_quota.h"
 #include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
@@ -43,7 +44,7 @@ class Authenticator {
                                            rest::Request& request) const;
 
   // Sets the request's `identity` and `validity`, removes a token from its query, and counts
-  // it against the caller's rate.
+  // it against the caller's limits.
   rest::OrProblem<rest::Grant> admit(const httpd::Request& head, rest::Request& request);
 
   void write_metrics(observe::Exposition& out) const;
@@ -55,6 +56,7 @@ class Authenticator {
                                              const rest::Request& request) const;
   bool trusts_loopback(const config::Settings& settings) const;
   void set_loopback(bool is_trusted);
+  rest::OrProblem<void> apply_limits(rest::Request& request);
   void note_fetch(const Status& outcome) const;
 
   manage::Health& health_;
@@ -66,6 +68,7 @@ class Authenticator {
   Guarded<std::shared_ptr<const void>> loopback_{nullptr};
   rest::RateLimit service_rate_;
   rest::RateLimit user_rate_;
+  UserQuota user_places_;
   std::unique_ptr<rest::Access> access_;
   std::unique_ptr<rest::Issuer> issuer_;  // null without api.jwt.jwks
 };

@@ -83,6 +83,7 @@
   X(http_incomplete_requests, refused) \
   X(http_stream_backlog, refused) \
   X(api_calls, refused) \
+  X(user_requests, refused) \
   X(api_large_bodies, refused) \
   X(feed_requests, refused) \
   X(api_streams, refused) \

@@ -46,8 +46,9 @@ struct Request {
   std::string caller;       // "socket", "loopback", "token:ci", "cert:alice"
   Caller identity;          // as actors see it; set by the API for applications
   WallTime certificate_expiry = WallTime::max();
-  Validity validity;           // of the credentials; no stream may last longer
-  std::string allowed_origin;  // of the web page that may read the response, if any
+  Validity validity;            // of the credentials; no stream may last longer
+  std::shared_ptr<void> place;  // among the open requests of its caller; a stream keeps it
+  std::string allowed_origin;   // of the web page that may read the response, if any
   std::string request_id;
   Role role = Role::none;
   std::vector<std::string> kinds;  // of grains, to which the caller is limited; empty: no limit

@@ -26,6 +26,7 @@ OrProblem<ObjectWriter> ObjectWriter::open(const Request& request, StreamQuota& 
   ObjectWriter writer;
   if (always_events || wants_events(request)) writer.format_ = Format::events;
   writer.validity_ = request.validity;
+  writer.callers_place_ = request.place;
   if (const std::string text(request.query_value("maxAge")); !text.empty()) {
     std::chrono::milliseconds age{};
     if (!parse_duration(text, age) || age.count() <= 0)

@@ -80,6 +80,7 @@ class ObjectWriter {
   std::optional<Clock::time_point> end_;
   Validity validity_;
   Quota::Share share_;
+  Quota::Share callers_place_;
 };
 
 }  // namespace goakt::rest
