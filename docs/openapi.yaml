@@ -140,7 +140,7 @@ paths:
     post: {tags: [message], operationId: tell, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Sends a message (tell), requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/MessageBody"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {description: "the message is on its way to the mailbox", content: {application/json: {schema: {$ref: "#/components/schemas/Accepted"}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/actors/{name}/ask:
     parameters: [{$ref: "#/components/parameters/name"}]
-    post: {tags: [message], operationId: ask, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Sends a message and waits for the reply (ask), requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/AskBody"}}}}, responses: {"200": {description: the reply, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Reply"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    post: {tags: [message], operationId: ask, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Sends a message and waits for the reply (ask), requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/AskBody"}}}}, responses: {"200": {description: "the reply, or the elements of a streamed reply", content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Reply"}}, application/x-ndjson: {schema: {$ref: "#/components/schemas/ReplyElement"}}, text/event-stream: {}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/messages:
     post:
       tags: [message]
@@ -179,7 +179,7 @@ paths:
     post: {tags: [grain], operationId: tellGrain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}], summary: "Waits until the grain is active, and sends a message (tell)", requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/MessageBody"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {description: "the message is sent or, for a durable grain, committed", content: {application/json: {schema: {$ref: "#/components/schemas/Accepted"}}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/grains/{kind}/{name}/ask:
     parameters: [{$ref: "#/components/parameters/kind"}, {$ref: "#/components/parameters/grainName"}]
-    post: {tags: [grain], operationId: askGrain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}], summary: Sends a message to a grain and waits for the reply (ask), requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/AskBody"}}}}, responses: {"200": {description: the reply, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Reply"}}}}, default: {$ref: "#/components/responses/Problem"}}}
+    post: {tags: [grain], operationId: askGrain, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}, {$ref: "#/components/parameters/idempotencyKey"}], summary: Sends a message to a grain and waits for the reply (ask), requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/AskBody"}}}}, responses: {"200": {description: "the reply, or the elements of a streamed reply", content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/json: {schema: {$ref: "#/components/schemas/Reply"}}, application/x-ndjson: {schema: {$ref: "#/components/schemas/ReplyElement"}}, text/event-stream: {}}}, default: {$ref: "#/components/responses/Problem"}}}
   /v1/tree:
     get:
       tags: [actor]
@@ -927,6 +927,7 @@ components:
         summary: {type: string, description: a description of the change}
         detail: {type: object}
     Accepted: {type: object, required: [accepted], properties: {accepted: {type: integer}, committed: {const: true, description: the handler has ended and its changes are committed}}}
+    ReplyElement: {anyOf: [{type: object, required: [type], properties: {type: {type: string}, message: {}, raw: {type: string, contentEncoding: base64}}}, {$ref: "#/components/schemas/StreamEnd"}]}
     Reply: {type: object, required: [type, nanos], properties: {type: {type: string}, message: {description: "{\"@type\", \"@raw\"} if the reply has no JSON form"}, raw: {type: string, contentEncoding: base64}, nanos: {type: integer, minimum: 0}}}
     MessageLine: {type: object, required: [to], properties: {to: {type: string, description: "the name of an actor, or grain/KIND/NAME"}, type: {type: string}, message: {}, raw: {type: string}, text: {type: string}, meta: {$ref: "#/components/schemas/MessageMeta"}, descriptors: {$ref: "#/components/schemas/MessageDescriptors"}, ask: {type: integer, minimum: 1, maximum: 300000, description: the timeout of an ask in milliseconds; absent for a tell}}}
     LineAnswer:
@@ -1045,7 +1046,7 @@ components:
         items: {type: array, items: {$ref: "#/components/schemas/Event"}}
     Gap: {type: object, required: [type], properties: {type: {const: gap}, missed: {type: integer, minimum: 1}, reason: {type: string}}}
     Heartbeat: {type: object, required: [type], properties: {type: {const: heartbeat}, id: {type: string, description: "id of the last event, to resume after it"}}}
-    StreamEnd: {type: object, required: [type, reason], properties: {type: {const: end}, reason: {type: string}}}
+    StreamEnd: {type: object, required: [type, reason], properties: {type: {const: end}, reason: {type: string}, problem: {$ref: "#/components/schemas/ShortProblem"}}}
     StreamObject: {anyOf: [{$ref: "#/components/schemas/Event"}, {$ref: "#/components/schemas/Gap"}, {$ref: "#/components/schemas/Heartbeat"}, {$ref: "#/components/schemas/StreamEnd"}]}
     LogLine: {type: object, required: [ts, level, msg], properties: {ts: {type: string}, level: {type: string}, logger: {type: string}, msg: {type: string}}}
     LogList: {type: object, required: [items], properties: {last: {type: string, description: the value of `after` for the next request}, missed: {type: integer, description: lines after `after` that are no longer kept}, items: {type: array, items: {$ref: "#/components/schemas/LogLine"}}}}

@@ -9,6 +9,7 @@
 #include "goakt/rest/gateway/ask_problem.h"
 #include "goakt/rest/gateway/call.h"
 #include "goakt/rest/gateway/converter.h"
+#include "goakt/rest/gateway/streamed_reply.h"
 #include "goakt/rest/query.h"
 #include "goakt/schema/message_json.h"
 
@@ -77,11 +78,19 @@ rest::OrProblem<Ref> receiver_of(const rest::Request& request) {
 }
 
 rest::Response json_reply(std::string json, std::string_view type, MessageBody::Format format) {
-  if (format == MessageBody::Format::wrapped_json)
-    json = std::string(R"({"type":")").append(type).append(R"(","message":)").append(json) + "}";
+  if (format == MessageBody::Format::wrapped_json) json = rest::wrapped_json(type, json);
   rest::Response response;
   response.body = std::move(json += '\n');
   return response;
+}
+
+// Server-sent events are text, so the bytes of protobuf are in base64.
+rest::ElementFormat element_format(MessageBody::Format of_request) {
+  using Shape = rest::ElementFormat::Shape;
+  const Shape shape = of_request == MessageBody::Format::protobuf    ? Shape::raw
+                      : of_request == MessageBody::Format::bare_json ? Shape::bare
+                                                                     : Shape::wrapped;
+  return {.shape = shape, .style = {schema::Defaults::printed}, .always_events = true};
 }
 
 // A response has the format of its request.
@@ -93,9 +102,11 @@ void respond_with(const Message& reply, const MessageBody& asked, Exchange& exch
                                                        std::string(type) +
                                                        " is no valid protobuf message"));
   };
-  if (!rest::is_protobuf_name(type) ||
-      (reply.type().codec == nullptr && !reply.is<UnknownMessage>()))
-    return refuse();
+  if (rest::has_stream(reply))
+    return exchange.respond(rest::respond_with_stream(
+        reply, exchange.request, exchange.counters().streams, element_format(asked.format),
+        rest::Converter(node, asked.types), node.system()));
+  if (!rest::is_protobuf(reply)) return refuse();
   if (asked.format == MessageBody::Format::protobuf) {
     auto bytes = reply.serialize();
     if (!bytes) return refuse();
@@ -132,6 +143,7 @@ struct Calls::Call final : rest::MessageCall {
     in_flight.reset();  // First, because the client's next call may need the place.
     exchange.is_replayed = is_replayed;
     if (!reply) return exchange.respond(problem(std::move(reply).error()));
+    if (!wants_reply) rest::discard_stream(*reply, node.system());
     if (!wants_reply || reply->is<Ack>()) return exchange.respond(rest::no_content());
     respond_with(*reply, body, exchange, node);
   }

@@ -120,6 +120,7 @@ struct CallOperation {
   Json message;               // the schema
   std::optional<Json> reply;  // the same, if there can be one
   bool may_lack_reply;
+  bool is_streamed = false;  // `reply` is then the schema of an element
 };
 
 void add_call(Json& paths, const std::string& path, CallOperation call) {
@@ -129,7 +130,13 @@ void add_call(Json& paths, const std::string& path, CallOperation call) {
   for (const char* name : {"Name", "Key", "Age", "Timeout"})
     parameters.push_back(component("parameters", name));
   Json responses;
-  if (call.reply)
+  if (call.reply && call.is_streamed)
+    responses["200"]
+        .set("description",
+             "Server-sent events. The data of each is an element of the reply. The last one has "
+             "the type end, and says whether the stream is complete.")
+        .set("content", content_of("text/event-stream", *std::move(call.reply)));
+  else if (call.reply)
     responses["200"]
         .set("description", "The reply.")
         .set("content", content_of("application/json", *std::move(call.reply)));
@@ -150,9 +157,11 @@ void add_call(Json& paths, const std::string& path, CallOperation call) {
 
 void add_untyped_calls(Json& paths, const std::string& receiver, const std::string& path) {
   const Json message = component("schemas", "TypedMessage");
-  add_call(paths, path + "/ask",
-           {"ask_" + receiver, receiver + "s", "Sends a message, and returns its reply.", message,
-            message, true});
+  add_call(
+      paths, path + "/ask",
+      {"ask_" + receiver, receiver + "s",
+       "Sends a message, and returns its reply. A streamed reply is sent as server-sent events.",
+       message, message, true});
   add_call(paths, path + "/messages",
            {"send_to_" + receiver, receiver + "s",
             "Sends a message, and responds when it is handled and committed.", message,
@@ -208,7 +217,8 @@ void add_typed_calls(Json& paths, const Kind& kind, const schema::MessageTypes& 
     add_call(paths, "/v1/grains/" + kind.name + "/{name}/ask/" + type,
              {kind.name + "_" + (is_unique ? name : type), kind.name,
               "Sends " + type + " to a grain of the kind " + kind.name + ".", *std::move(message),
-              is_declared ? *std::move(reply) : Json::object(), !is_declared});
+              is_declared ? *std::move(reply) : Json::object(),
+              !is_declared && !handler.is_streamed, handler.is_streamed});
   }
 }
 

@@ -1,7 +1,10 @@
-// A plain and a durable kind of grain, for the API for applications.
+// Plain, durable and streaming kinds of grains, for the API for applications.
 #include "api.pb.h"
 #include "goakt/goakt.h"
+#include "goakt/streams.h"
 
+#include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
@@ -65,6 +68,44 @@ class Sink final : public goakt::Actor {
   void receive(goakt::ReceiveContext& ctx) override {
     if (ctx.is_ask()) ctx.response(Count());
   }
+};
+
+std::atomic<std::int32_t> open_sources = 0;
+std::atomic<std::int32_t> last_number = 0;
+
+struct OpenSource {
+  OpenSource() { ++open_sources; }
+
+  ~OpenSource() { --open_sources; }
+};
+
+goakt::Stream<Item> items(List order) {
+  goakt::ReceiveContext& ctx = co_await goakt::current_context;
+  const OpenSource counted;
+  for (std::int32_t done = 0; done < order.count(); ++done) {
+    Item item;
+    item.set_number(last_number = done + 1);
+    item.set_padding(std::string(std::min(order.padding(), 4096U), '.'));
+    co_yield item;
+  }
+  if (order.then() == "wait") co_return co_await ctx.sleep(std::chrono::hours(1));
+  if (order.then() == "fail") co_return goakt::fail("api.Refused", "refused as ordered");
+  co_return goakt::Status();
+}
+
+class Fountain final : public goakt::Actor {
+  goakt::Stream<Item> list(const List& order) const { return items(order); }
+
+  Sources sources(const GetSources&) const {
+    Sources now;
+    now.set_open(open_sources);
+    now.set_last_number(last_number);
+    return now;
+  }
+
+ public:
+  static constexpr std::string_view kind = "fountain";
+  static constexpr auto handles = goakt::handlers(&Fountain::list, &Fountain::sources);
 };
 
 class Ledger final : public goakt::Durable<Count> {
@@ -163,6 +204,7 @@ GOAKT_PLUGIN("api", plugin) {
   plugin.grain<Tally>();
   plugin.grain<Ledger>();
   plugin.grain<Room>();
+  plugin.grain<Fountain>();
   plugin.actor<Sink>("api.sink");
   plugin.grain<Desk>();
   plugin.actor<Teller>("api.teller");

@@ -16,6 +16,7 @@
 #include "goakt/rest/gateway/call.h"
 #include "goakt/rest/gateway/converter.h"
 #include "goakt/rest/gateway/receiver_kinds.h"
+#include "goakt/rest/gateway/streamed_reply.h"
 
 #include <algorithm>
 #include <chrono>
@@ -91,25 +92,46 @@ class OperatorCall {
     MessageCall::send(std::move(call_), node_->system());
   }
 
-  // Returns the members of an ask's response.
-  OrProblem<Json> await_reply(bool wants_bytes) {
+  OrProblem<Message> await_reply() {
     auto reply = await();
     if (!reply && is_paused(to_, *node_))
       return problem(std::move(reply).error().with_hint(
           std::string(to_.grain() != nullptr ? "the grain" : "the actor") +
           " is paused until the store of the cluster's names responds to its node"));
-    if (!reply) return problem(std::move(reply).error());
+    return reply;
+  }
+
+  // Returns the members of an ask's response, which has no room for a stream.
+  OrProblem<Json> members_of(const Message& reply, bool wants_bytes) const {
+    if (rest::has_stream(reply)) {
+      rest::discard_stream(reply, node_->system());
+      return problem(ProblemDetails(Problem::actor_error,
+                                    "the message was handled, but its reply is a stream, which "
+                                    "this request cannot return")
+                         .with_hint("ask for it alone, and without --node: goaktctl ask"));
+    }
     Json members;
-    members.set("type", reply->type_name());
+    members.set("type", reply.type_name());
     if (wants_bytes)
-      if (const auto bytes = reply->serialize()) return members.set("raw", base64_encode(*bytes));
-    return std::move(members.set_raw("message", Converter(*node_, types_).await_print(*reply, {})));
+      if (const auto bytes = reply.serialize()) return members.set("raw", base64_encode(*bytes));
+    return std::move(members.set_raw("message", Converter(*node_, types_).await_print(reply, {})));
+  }
+
+  HandlerResult stream_of(const Message& reply, bool wants_bytes, const Request& request,
+                          StreamQuota& streams) const {
+    using Shape = rest::ElementFormat::Shape;
+    return rest::respond_with_stream(reply, request, streams,
+                                     {.shape = wants_bytes ? Shape::raw : Shape::wrapped},
+                                     Converter(*node_, types_), node_->system());
   }
 
   // Drops the reply.
   OrProblem<void> await_tell() {
     auto reply = await();
-    if (reply) return {};
+    if (reply) {
+      rest::discard_stream(*reply, node_->system());
+      return {};
+    }
     if (http_status(reply.error().code()) != 504) return problem(std::move(reply).error());
     return problem(std::move(reply).error().with_hint(
         "the message may or may not be committed; only a retry with the same idempotency key is "
@@ -191,15 +213,19 @@ HandlerResult run_tell(OperatorCall& call, const Ref& to, const Request& request
 }
 
 HandlerResult run_ask(OperatorCall& call, Duration timeout, bool wants_bytes,
-                      AdminMetrics& admin_metrics) {
+                      const Request& request, AdminMetrics& admin_metrics) {
   const auto slot = admin_metrics.begin_wait();
   if (!slot) return too_many_asks();
   const auto begin = std::chrono::steady_clock::now();
   call.send(timeout);
-  auto reply = call.await_reply(wants_bytes);
+  auto reply = call.await_reply();
   if (!reply) return problem(std::move(reply).error());
+  if (rest::has_stream(*reply) && !request.is_forwarded)
+    return call.stream_of(*reply, wants_bytes, request, admin_metrics.streams);
+  auto members = call.members_of(*reply, wants_bytes);
+  if (!members) return problem(std::move(members).error());
   const std::chrono::nanoseconds took = std::chrono::steady_clock::now() - begin;
-  return json_response(reply->set("nanos", took.count()));
+  return json_response(members->set("nanos", took.count()));
 }
 
 Prepared plan_call(bool asks, const Request& request, const manage::LocalNode& node,
@@ -235,9 +261,8 @@ Prepared plan_call(bool asks, const Request& request, const manage::LocalNode& n
                          }};
   return PlannedChange{
       noun + ".ask", name, "would ask " + name + " with a " + call->type(),
-      [call, timeout = timeout.value_or(node.ask_timeout()), wants_bytes, &admin_metrics] {
-        return run_ask(*call, timeout, wants_bytes, admin_metrics);
-      }};
+      [call, timeout = timeout.value_or(node.ask_timeout()), wants_bytes, &request,
+       &admin_metrics] { return run_ask(*call, timeout, wants_bytes, request, admin_metrics); }};
 }
 
 // The response line of a message: its number, and the members of its result.
@@ -298,7 +323,9 @@ class Batch {
   static bool waits(const OrProblem<Line>& line) { return line && line->timeout; }
 
   static OrProblem<Json> result_of(Line& line) {
-    if (!line.is_tell) return line.call.await_reply(false);
+    if (!line.is_tell)
+      return line.call.await_reply().and_then(
+          [&](const Message& reply) { return line.call.members_of(reply, false); });
     return line.call.await_tell().map([&] {
       return Json{{"status", line.timeout ? "committed" : "accepted"}};
     });

@@ -130,6 +130,15 @@ bool is_protobuf_name(std::string_view type) {
                              [](char c) { return is_letter_or_digit(c) || c == '.' || c == '_'; });
 }
 
+bool is_protobuf(const Message& message) {
+  return is_protobuf_name(message.type_name()) &&
+         (message.type().codec != nullptr || message.is<UnknownMessage>());
+}
+
+std::string wrapped_json(std::string_view type, std::string_view json) {
+  return std::string(R"({"type":")").append(type).append(R"(","message":)").append(json) + "}";
+}
+
 OrProblem<MessageBody> MessageBody::of_caller(const Request& request, Types types) {
   const std::string_view content_type = request.header("content-type");
   const std::string_view media = trimmed(content_type.substr(0, content_type.find(';')));

@@ -70,5 +70,10 @@ struct MessageBody {
 
 // Returns true if it can be the name of a protobuf message. The runtime's own have other names.
 bool is_protobuf_name(std::string_view type);
+// Returns true if an application may get the message: it has such a name, and a wire form.
+bool is_protobuf(const Message& message);
+
+// Returns {"type": TYPE, "message": JSON}. Requires is_protobuf_name(type).
+std::string wrapped_json(std::string_view type, std::string_view json);
 
 }  // namespace goakt::rest
