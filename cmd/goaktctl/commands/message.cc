@@ -6,11 +6,15 @@
 #include "interrupt.h"
 #include "output/text.h"
 #include "requests/query.h"
+#include "requests/stream.h"
 #include "session.h"
 
+#include <functional>
 #include <memory>
+#include <optional>
 #include <thread>
 #include <unistd.h>
+#include <utility>
 
 namespace goaktctl {
 
@@ -20,12 +24,55 @@ constexpr std::string_view kKeyHelp =
     "key of the message: a durable grain applies it once and repeats its first reply, through any "
     "node, for state.key-retention; other receivers ignore the key";
 
-std::optional<Json> post_message(Session& session, std::string target, const Json& body,
-                                 std::string key, int& exit) {
+goakt::admin::Call message_call(std::string target, const Json& body, std::string key) {
   goakt::admin::Call call{"POST", std::move(target), body.dump(), "application/json", {}};
   if (!key.empty()) call.headers.push_back({std::string(goakt::admin::kKeyHeader), std::move(key)});
-  return session.send(std::move(call), exit);
+  return call;
 }
+
+// Prints the elements of a streamed reply as they arrive, one on each line.
+class ElementPrinter {
+ public:
+  explicit ElementPrinter(Session& session) : session_(session) {}
+
+  // Takes an object of the stream. Returns false if no other is wanted.
+  bool take(const Json& object) {
+    if (!std::exchange(has_begun_, true)) exit_with_reader();
+    const Json* element = object.find("message");
+    if (element == nullptr) element = object.find("raw");
+    if (element == nullptr) {
+      if (object.text("type") == "end") exit_ = exit_of(object);
+    } else {
+      if (session_.out().is_table())
+        session_.out().raw(element->dump() + "\n");
+      else
+        session_.out().document_line(object);
+      if (!session_.out().flush()) exit_ = Exit::broken_pipe;
+    }
+    return !exit_;
+  }
+
+  // Returns the exit code, after the response has ended.
+  int finish() {
+    if (exit_) return *exit_;
+    return session_.fail(Exit::unreachable, "stream-broken",
+                         "the connection was lost before the end of the stream");
+  }
+
+ private:
+  int exit_of(const Json& end) {
+    if (const Json* const failure = end.find("problem"))
+      return session_.report(goakt::admin::CallFailure::from_answer(
+          static_cast<int>(failure->number("status").value_or(500)), failure->dump()));
+    if (end.text("reason") == "completed") return Exit::ok;
+    return session_.fail(Exit::unreachable, "stream-broken",
+                         "the node closed the stream: " + printable(end.text("reason")));
+  }
+
+  Session& session_;
+  bool has_begun_ = false;
+  std::optional<int> exit_;
+};
 
 Command send_command() {
   struct Options {
@@ -119,7 +166,7 @@ int SendOptions::send(Session& session, const std::string& target) const {
     const std::string own_key =
         key.empty() || accepted == 0 ? key : key + "-" + std::to_string(accepted);
     // There is no response after an error or a dry run.
-    const auto response = post_message(session, target, *document, own_key, exit);
+    const auto response = session.send(message_call(target, *document, own_key), exit);
     if (!response) break;
     is_committed = response->find("committed") != nullptr;
   }
@@ -154,8 +201,14 @@ int AskOptions::ask(Session& session, const std::string& target) const {
   // Gives the node time to report that the actor has not replied.
   if (session.settings().duration("timeout") < timeout + std::chrono::seconds(2))
     session.client().set_timeout(timeout + std::chrono::seconds(2));
+  ElementPrinter elements(session);
+  goakt::admin::Call call = message_call(session.with_node(target), *document, key);
+  call.receive_stream = split_objects(std::bind_front(&ElementPrinter::take, &elements));
+  auto response = session.client().call(std::move(call));
+  if (response && response->content_type == goakt::admin::kLinesAnswer) return elements.finish();
+  if (const auto planned = response ? session.print_plan(*response) : std::nullopt) return *planned;
   int exit = Exit::ok;
-  const auto answer = post_message(session, target, *document, key, exit);
+  const auto answer = session.document(std::move(response), exit);
   if (!answer) return exit;
   if (!session.out().is_table()) {
     session.out().document(*answer);

@@ -55,6 +55,11 @@ std::string stream_line(const std::vector<Field>& fields, const Json& object) {
 
 }  // namespace
 
+goakt::http::Receiver split_objects(ReceiveObject receive) {
+  return [splitter = ObjectSplitter(), receive = std::move(receive)](
+             std::string_view piece) mutable { return splitter.feed(piece, receive); };
+}
+
 std::string gap_text(const Json& gap) {
   const std::string missed = gap.text("missed");
   // A node that has restarted does not know how many events its previous run had.
@@ -80,7 +85,6 @@ int follow(Session& session, goakt::admin::Call call, AtEnd at_end, const Receiv
   for (int failures = 0;; ++failures) {
     goakt::admin::Call attempt = call;
     if (!last_id.empty()) attempt.headers.push_back({"Last-Event-ID", last_id});
-    ObjectSplitter splitter;
     const auto receive_object = [&](const Json& object) {
       last_received = Clock::now();
       failures = 0;
@@ -102,8 +106,7 @@ int follow(Session& session, goakt::admin::Call call, AtEnd at_end, const Receiv
       is_done = !receive(object);
       return !is_done;
     };
-    const auto result = session.client().stream(
-        attempt, [&](std::string_view piece) { return splitter.feed(piece, receive_object); });
+    const auto result = session.client().stream(attempt, split_objects(receive_object));
     if (is_done || (!resumes && (result || has_ended))) return Exit::ok;
     const bool is_temporary = result || result.error().exit == Exit::unreachable;
     if (!is_temporary || !resumes || Clock::now() - last_received > timeout) {

@@ -12,6 +12,9 @@ namespace goaktctl {
 // Receives an object of a stream. Returns false to end the stream.
 using ReceiveObject = std::function<bool(const Json&)>;
 
+// Returns a receiver of a stream's bytes that passes on all its objects, also heartbeats.
+goakt::http::Receiver split_objects(ReceiveObject receive);
+
 enum class AtEnd : std::uint8_t {
   finish,  // the end of the stream is the end of the command
   resume,  // reconnect and continue after the last event that was received

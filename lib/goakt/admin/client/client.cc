@@ -132,6 +132,8 @@ http::Request Client::prepare(Call call, std::string& id) {
   request.body = std::move(call.body);
   request.content_type = std::move(call.content_type);
   request.headers = std::move(call.headers);
+  if (call.receive_stream)
+    request.stream = {std::string(kLinesAnswer), std::move(call.receive_stream), kStreamIdle};
   request.headers.push_back({"X-Request-Id", id});
   request.headers.push_back({"Accept", "*/*"});
   request.headers.push_back({"Request-Timeout", std::to_string(options_.timeout.count())});

@@ -22,6 +22,9 @@ struct Answer {
 // The media type of a plan, the response to a call with Options::dry_run.
 inline constexpr std::string_view kPlanAnswer = "application/vnd.goakt.plan+json";
 
+// The media type of a stream.
+inline constexpr std::string_view kLinesAnswer = "application/x-ndjson";
+
 // A POST without this header gets a new key, unless it sends messages to actors or grains.
 inline constexpr std::string_view kKeyHeader = "Idempotency-Key";
 
@@ -34,6 +37,9 @@ struct Call {
   std::string body;
   std::string content_type;
   std::vector<http::Header> headers;
+  // For Client::call(): gets the body if the response turns out to be a stream of lines. The call
+  // then succeeds without a body, however the stream ends.
+  http::Receiver receive_stream = {};
 };
 
 // Calls the admin API at the first endpoint that responds, and keeps using it. One thread at a
@@ -65,6 +71,9 @@ class Client {
     std::function<void(std::string_view)> trace;
   };
 
+  // How long a stream may be silent. Servers send a heartbeat every 15 seconds.
+  static constexpr std::chrono::seconds kStreamIdle{40};
+
   Client(Endpoints endpoints, Options options);
 
   [[nodiscard]] CallResult call(Call call);
@@ -73,9 +82,9 @@ class Client {
                                 std::string_view content_type = "application/json");
   // Receives a stream until its end and passes each part to `receive`. It is not repeated after an
   // error, because only the caller knows where to continue. `idle` is the maximum time without
-  // data; servers send a heartbeat every 15 seconds.
+  // data.
   [[nodiscard]] CallResult stream(Call call, const http::Client::Receiver& receive,
-                                  std::chrono::milliseconds idle = std::chrono::seconds(40));
+                                  std::chrono::milliseconds idle = kStreamIdle);
 
   // Sets the timeout of the following calls, for requests that take long.
   void set_timeout(std::chrono::milliseconds timeout);

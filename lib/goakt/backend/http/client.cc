@@ -10,6 +10,7 @@
 #include <openssl/ssl.h>
 #include <openssl/x509_vfy.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <fcntl.h>
 #include <netdb.h>
@@ -238,7 +239,6 @@ Client::Client(Address address, Timeouts timeouts, const Tls& tls)
   // Targets are encoded already.
   client.set_url_encode(false);
   client.set_connection_timeout(timeouts_.connect);
-  client.set_read_timeout(timeouts_.request);
   client.set_write_timeout(timeouts_.request);
   if (const auto interval = static_cast<int>(timeouts_.keep_alive.count()); interval > 0)
     client.set_socket_options([interval](int socket) { enable_keep_alive(socket, interval); });
@@ -278,12 +278,18 @@ Result<Response> Client::run(const Request& request, const Receiver* receive) {
 
   Response response;
   bool ended_by_receiver = false;
-  ResponseTimeout timeout(*connection_->client,
-                          receive ? 2 * timeouts_.connect : std::chrono::milliseconds(0));
+  const std::optional<PossibleStream>& possible = request.stream;
+  connection_->client->set_read_timeout(possible ? std::max(possible->idle, timeouts_.request)
+                                                 : timeouts_.request);
+  ResponseTimeout timeout(*connection_->client, receive    ? 2 * timeouts_.connect
+                                                : possible ? timeouts_.request
+                                                           : std::chrono::milliseconds(0));
   const auto read_head = [&](const httplib::Response& head) {
     timeout.cancel();
     response.status = head.status;
     for (const auto& [name, value] : head.headers) response.headers.push_back({name, value});
+    if (possible && response.header("Content-Type") == possible->media_type)
+      receive = &possible->receive;
     return true;
   };
   out.response_handler = read_head;
@@ -303,7 +309,7 @@ Result<Response> Client::run(const Request& request, const Receiver* receive) {
     if (response.status == 0) read_head(*result);
     return response;
   }
-  if (receive && (ended_by_receiver || response.status >= 400)) return response;
+  if (receive && (possible || ended_by_receiver || response.status >= 400)) return response;
   // cpp-httplib takes trailers for an error. They follow the complete body; etcd sends them with
   // its error messages.
   if (!response.body.empty() && !response.header("Trailer").empty()) return response;

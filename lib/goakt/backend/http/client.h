@@ -7,6 +7,7 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,6 +19,19 @@ struct Header {
   std::string value;
 };
 
+// Receives a chunk of a response body. Returns false to end the request.
+using Receiver = std::function<bool(std::string_view)>;
+
+// For a request whose response is a stream only if it has a certain media type.
+struct PossibleStream {
+  std::string media_type;
+  // It gets the body in place of Response::body. Once the stream has begun, the request succeeds,
+  // so the receiver must recognize whether it has got all.
+  Receiver receive;
+  // Maximum time between two chunks.
+  std::chrono::milliseconds idle;
+};
+
 struct Request {
   std::string method = "GET";
   // Path and query, percent-encoded.
@@ -25,6 +39,7 @@ struct Request {
   std::vector<Header> headers;
   std::string body;
   std::string content_type;
+  std::optional<PossibleStream> stream = {};  // for Client::send()
 };
 
 struct GOAKT_API Response {
@@ -67,8 +82,7 @@ class GOAKT_API Client {
     std::chrono::seconds keep_alive{0};
   };
 
-  // Receives a chunk of a response body. Returns false to end the request.
-  using Receiver = std::function<bool(std::string_view)>;
+  using Receiver = http::Receiver;
 
   Client(Address address, Timeouts timeouts, const Tls& tls = {});
   Client(Client&&) noexcept;

@@ -1,0 +1,130 @@
+"""Streamed replies over HTTP, on both ports."""
+import base64
+import contextlib
+import http.client
+import json
+import subprocess
+import time
+
+from support import build
+from support.api import Api
+from support.node import Node
+from support.ports import free_ports
+from support.waiting import DEADLINE, eventually
+
+FOUNTAIN = "/v1/grains/fountain/f"
+COMPLETED = "end", {"type": "end", "reason": "completed"}
+UNREACHABLE, ACTOR_ERROR = 6, 12  # exit codes of goaktctl
+
+
+@contextlib.contextmanager
+def serving(folder, *flags):
+    (port,) = free_ports(1)
+    with Node(folder, f"--plugin={build.plugin('api_plugin')}", f"--api.listen=127.0.0.1:{port}", *flags) as node:
+        yield node.ready(), Api(port)
+
+
+def events_of(response):
+    """Yields the type and the data of each server-sent event."""
+    assert (response.status, response.headers["Content-Type"]) == (200, "text/event-stream"), response.read()
+    kind = None
+    for line in response:
+        if line.startswith(b"event: "):
+            kind = line[7:].strip().decode()
+        elif line.startswith(b"data: ") and line.endswith(b"\n"):
+            yield kind, json.loads(line[6:])
+            kind = None
+
+
+@contextlib.contextmanager
+def streamed(api, body, verb="ask/api.List", headers=None):
+    with contextlib.closing(api.send("POST", f"{FOUNTAIN}/{verb}", body, headers)) as connection, connection.getresponse() as response:
+        yield events_of(response)
+
+
+def whole(*request):
+    with streamed(*request) as events:
+        return list(events)
+
+
+def sources(api):
+    return api.post(f"{FOUNTAIN}/ask/api.GetSources", {}).json()
+
+
+def test_an_application_gets_the_elements_and_then_the_status(folder):
+    with serving(folder) as (_, api):
+        one, two = ({"number": number, "padding": ""} for number in (1, 2))
+        assert whole(api, {"count": 2}) == [(None, one), (None, two), COMPLETED]
+        assert whole(api, {}) == [COMPLETED]
+        assert whole(api, {"type": "api.List", "message": {"count": 1}}, "ask") == [(None, {"type": "api.Item", "message": one}), COMPLETED]
+        assert whole(api, b"\x08\x01", "ask/api.List", {"Content-Type": "application/x-protobuf"}) == [
+            (None, {"type": "api.Item", "raw": base64.b64encode(b"\x08\x01").decode()}), COMPLETED]
+
+        element, (kind, end) = whole(api, {"count": 1, "then": "fail"})
+        assert (element, kind, end["reason"], end["problem"]["errorType"]) == ((None, one), "end", "failed", "api.Refused")
+        assert api.post(f"{FOUNTAIN}/messages", {"type": "api.List", "message": {"count": 1}}).status == 204
+
+        response = api.get("/v1/openapi.json").json()["paths"]["/v1/grains/fountain/{name}/ask/api.List"]["post"]["responses"]["200"]
+        assert response["content"] == {"text/event-stream": {"schema": {"$ref": "#/components/schemas/api.Item"}}}
+
+
+def test_a_slow_client_slows_the_source_and_its_disconnection_cancels_it(folder):
+    def has_halted():
+        before = sources(api)
+        time.sleep(0.2)
+        return before["open"] == 1 and sources(api) == before and before["lastNumber"]
+
+    def pause_and_continue():
+        """Returns false if the machine is so slow that the node has closed the connection during the pause."""
+        eventually("no source is open", lambda: sources(api)["open"] == 0)
+        with streamed(api, {"count": 2**31 - 1, "padding": 4096}) as events, contextlib.suppress(OSError, http.client.HTTPException):
+            assert next(events)[1]["number"] == 1
+            halted_at = eventually("the source halts or ends", lambda: has_halted() or (sources(api)["open"] == 0 and -1))
+            assert halted_at * 4096 < 32 << 20
+            for expected, (_, item) in enumerate(events, 2):
+                assert item["number"] == expected
+                if expected > halted_at > 0:
+                    return True
+        return False
+
+    with serving(folder) as (_, api):
+        eventually("the source halts while the client does not read, and continues afterwards", pause_and_continue)
+        eventually("the endless source is cancelled", lambda: sources(api)["open"] == 0)
+
+        with streamed(api, {"count": 1, "then": "wait"}) as events:
+            assert next(events)[1]["number"] == 1 and sources(api)["open"] == 1
+        eventually("the idle source is cancelled", lambda: sources(api)["open"] == 0)
+
+
+def test_a_stream_beyond_the_limit_is_refused_and_a_stop_ends_the_others(folder):
+    with serving(folder, "--api.max-connections=16") as (node, api), contextlib.ExitStack() as stack:
+        streams = [stack.enter_context(streamed(api, {"count": 1, "then": "wait"})) for _ in range(14)]
+        assert [next(events)[1]["number"] for events in streams] == [1] * 14
+        refusal = api.post(f"{FOUNTAIN}/ask/api.List", {"count": 1})
+        assert refusal.status == 504 and "the message was handled" in refusal.json()["detail"]
+        node.stop()
+        for ((kind, end),) in streams:
+            # The node may cancel the source before it closes the port.
+            assert kind == "end" and end["reason"] in ("node-leaving", "failed")
+
+
+def test_goaktctl_prints_the_elements_as_they_arrive(folder):
+    def ask(**message):
+        return "grain", "ask", "fountain/f", "--type", "api.List", "--json", json.dumps(message), "--ask-timeout", "50s"
+
+    with serving(folder) as (node, api):
+        assert node.ctl(*ask(count=2)) == '{"number":1}\n{"number":2}\n'
+        assert json.loads(node.ctl(*ask(count=1), "-o", "ndjson")) == {"type": "api.Item", "message": {"number": 1}}
+        failed = node.try_ctl(*ask(count=1, then="fail"))
+        assert (failed.returncode, failed.stdout) == (ACTOR_ERROR, '{"number":1}\n') and "refused as ordered" in failed.stderr
+        line = json.dumps({"to": "grain/fountain/f", "type": "api.List", "ask": 50_000})
+        assert "its reply is a stream" in node.try_ctl("send", "-f", "-", stdin=line).stdout
+
+        with subprocess.Popen([build.goaktctl(), *ask(count=1, then="wait")], env=node.environment, text=True,
+                              stdout=subprocess.PIPE, stderr=subprocess.PIPE) as waiting:
+            try:
+                assert waiting.stdout.readline() == '{"number":1}\n' and sources(api)["open"] == 1
+            finally:
+                node.kill()
+            assert "before the end of the stream" in waiting.communicate(timeout=DEADLINE)[1]
+            assert waiting.returncode == UNREACHABLE
