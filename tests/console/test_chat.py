@@ -1,0 +1,157 @@
+"""The chat of examples/chat in Chromium, behind nginx: scripts/test console. The screenshots are in BUILD/screenshots."""
+import contextlib
+import json
+import re
+import shutil
+import subprocess
+import sys
+
+from support import build
+from support.admin import get, post
+from support.browser import Browser
+from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, three_nodes
+from support.ports import free_ports, listens
+from support.server import Server
+from support.waiting import eventually
+
+EXAMPLE = build.SOURCE / "examples/chat"
+STATUS, ACTIVITY = "//*[@id='status']", "//*[@id='activity']"
+MARKUP = '<img src="x" onerror="alert(1)"> is only text, é'
+
+
+class Proxy(Server):
+    """nginx with the example's configuration. It uses the first of the nodes for as long as that one accepts connections."""
+
+    def __init__(self, folder, nodes):
+        (self.port,) = free_ports(1)
+        folder.mkdir()
+        shutil.copy(EXAMPLE / "index.html", folder)
+        servers = "".join(f"server 127.0.0.1:{port} max_fails=0 {'backup' if n else ''};" for n, port in enumerate(nodes))
+        text = re.sub(r"(?<=upstream nodes {)[^}]*", servers, (EXAMPLE / "nginx.conf").read_text(encoding="utf-8"))
+        (folder / "nginx.conf").write_text(text.replace(":8080", f":{self.port}"), encoding="utf-8")
+        super().__init__([shutil.which("nginx") or "/usr/sbin/nginx", "-e", "stderr", "-p", folder, "-c", "nginx.conf"], folder / "nginx.log")
+
+    def is_ready(self):
+        return listens(self.port)
+
+
+class User(Browser):
+    def __init__(self, name, token, proxy):
+        super().__init__()
+        self.name, self.said = name, []
+        self.address = f"http://127.0.0.1:{proxy.port}/#token={token}"
+
+    def enter(self, room="lobby"):
+        self.driver.get("about:blank")
+        self.driver.get(f"{self.address}&room={room}")
+
+    def say(self, *texts):
+        """Does not wait for the responses."""
+        self.said += texts
+        self.driver.execute_script("""for (const text of arguments) {
+            document.querySelector("input").value = text;
+            document.querySelector("form").requestSubmit();
+        }""", *texts)
+
+    def lines(self):
+        return self.driver.execute_script("""return [...document.querySelectorAll("li")].map(
+            (line) => [line.querySelector("small").textContent.split(" ")[0], line.querySelector("p").textContent])""")
+
+    def sees_typing(self, other):
+        def look():
+            other.type("//input", "Well")
+            return self.text(ACTIVITY) == f"{other.name} is typing…"
+        self.eventually(f"{other.name} is typing", look, CRASH_DETECTION)
+
+    def photograph(self, title):
+        (build.folder / "screenshots").mkdir(exist_ok=True)
+        self.driver.save_screenshot(str(build.folder / f"screenshots/chat-{title}.png"))
+
+
+def sign(folder, user, *rooms):
+    return subprocess.check_output([sys.executable, EXAMPLE / "sign.py", folder / "jwks.json", user, *rooms], text=True).strip()
+
+
+def converse(users, when):
+    for number in (1, 2, 3):
+        for user in users:
+            user.say(f"Line {number} of {user.name}, {when}")
+
+
+def assert_each_line_is_seen_once_and_in_order(users):
+    for reader in users:
+        reader.eventually("the last line of each user", lambda reader=reader: all(
+            [user.name, user.said[-1]] in reader.lines() for user in users), CRASH_DETECTION)
+    lines = users[0].lines()
+    for user in users:
+        assert user.lines() == lines
+        assert [text for name, text in lines if name == user.name] == user.said
+
+
+def test_two_users_see_each_line_once_while_nodes_fail_and_leave(folder):
+    tokens = {"ada": sign(folder, "ada", "lobby", "engines"), "grace": sign(folder, "grace", "lobby", "engines", "compilers")}
+    ports = free_ports(3)
+    # Without the resolver, no member stops itself if a busy machine makes it suspect the others.
+    cluster = Cluster(folder, 3, f"--plugin={build.plugin('chat')}", f"--state.sqlite.path={folder}/chat.db", *PATIENT_MAP,
+                      "--cluster.split-brain.strategy=off", "--api.jwt.issuer=chat-demo", "--api.jwt.audience=chat",
+                      f"--api.jwt.jwks={folder}/jwks.json")
+    with three_nodes(cluster, *([f"--api.listen=127.0.0.1:{port}"] for port in ports)) as nodes, contextlib.ExitStack() as stack:
+        eventually("the room is active", lambda: post(nodes[0], "/v1/grains/room/lobby/activate", {})[0] == 200)
+        owner = eventually("the node of the room", lambda: json.loads(get(nodes[0], "/v1/grains/room/lobby")[1]).get("node"))
+        of_ada, of_grace, of_room = sorted(range(3), key=lambda number: cluster.id(number) == owner)
+        assert cluster.id(of_room) == owner
+
+        def connect(name, number):
+            proxy = stack.enter_context(Proxy(folder / name, ports[number:] + ports[:number]))
+            user = stack.enter_context(User(name, tokens[name], proxy))
+            user.enter()
+            user.shows("Live", STATUS)
+            return user, proxy
+
+        (ada, proxy_of_ada), (grace, _) = connect("ada", of_ada), connect("grace", of_grace)
+        users = ada, grace
+        for user, text in ((ada, "The engine weaves algebraic patterns, as the loom weaves flowers and leaves."),
+                           (grace, "Does it still do so if I pull the plug of a node?"),
+                           (ada, "Try it. We should not miss a line."), (grace, "It is easier to ask forgiveness than permission.")):
+            user.say(text)
+            ada.shows(text)
+        ada.sees_typing(grace)
+        ada.photograph("typing")
+        grace.say(MARKUP)
+
+        converse(users, "before the crash")
+        nodes[of_room].kill()
+        converse(users, "during the failover")
+        assert_each_line_is_seen_once_and_in_order(users)
+        grace.sees_typing(ada)
+        grace.photograph("after-the-crash")
+
+        converse(users, "before the drain")
+        eventually("the drain", lambda: nodes[of_ada].try_ctl("drain", "self", "-y").returncode == 0, CRASH_DETECTION)
+        converse(users, "after the drain")
+        nodes[of_ada].stop()
+        converse(users, "after the stop")
+        assert_each_line_is_seen_once_and_in_order(users)
+        ada.sees_typing(grace)
+        ada.photograph("after-the-drain")
+
+        # These lines are certain to be said while Ada has no connection.
+        proxy_of_ada.stop()
+        ada.shows("Reconnecting", STATUS)
+        converse(users, "without the proxy")
+        grace.shows(grace.said[-1])
+        proxy_of_ada.start()
+        assert_each_line_is_seen_once_and_in_order(users)
+
+        before = ada.lines()
+        ada.driver.set_window_size(390, 800)
+        ada.enter()
+        ada.eventually("the history", lambda: ada.lines() == before[-50:])
+        ada.photograph("narrow")
+        ada.enter("compilers")
+        ada.shows("does not admit you", STATUS)
+        assert [user.errors() for user in users] == [[], []]
+
+
+def test_the_server_is_short():
+    assert len((EXAMPLE / "chat.cc").read_text(encoding="utf-8").splitlines()) <= 80
