@@ -203,3 +203,29 @@ def test_the_page_survives_its_node_and_its_token(folder, page, port, flags):
         node.ctl("config", "reload")
         page.shows("no longer accepts your token")
         assert "newcomer" not in page.text()
+
+
+def test_recorded_events_and_streamed_replies_are_live(folder, page, port, flags):
+    def bump():
+        change(node, "/v1/grains/ledger/a/ask", {"type": "api.Bump"})
+
+    def open_sources():
+        return post(node, "/v1/grains/fountain/f/ask", {"type": "api.GetSources"})[1]["message"].get("open", 0)
+
+    events = "//section[@aria-label='Recorded events']"
+    with Node(folder, f"--admin.listen=127.0.0.1:{port}", *flags, f"--plugin={build.plugin('api_plugin')}").ready() as node:
+        bump()
+        sign_in(page, port)
+        page.driver.get(f"http://127.0.0.1:{port}/ui/#/grain?id=ledger/a")
+        page.shows("api.Bump", events)
+        bump()
+        page.shows("2", f"{events}//tbody/tr[1]/td[1]")
+
+        page.driver.get(f"http://127.0.0.1:{port}/ui/#/grain?id=fountain/f")
+        page.shows("No event is stored", events)
+        page.click("Ask", "//main")
+        page.choose("api.List")
+        page.type("//input[@name='count']", "2")
+        page.type("//*[@name='then']", "wait")
+        confirm(page, "Ask", r'(?s)2 elements so far.*"number": 2')
+        eventually("closing the dialog cancels the stream", lambda: open_sources() == 0)

@@ -1,7 +1,8 @@
 import type { ComponentChildren } from "preact";
-import { useRef, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { newKey, request } from "../api/client";
 import { Problem } from "../api/problem";
+import { Streamed } from "../api/streamed";
 import { Command } from "../components/Command";
 import { closeDialog, Dialog } from "../components/Dialog";
 import { ProblemNotice } from "../components/Notice";
@@ -33,6 +34,9 @@ export function Confirm({ verb, subject, change, isRepeatable, children }: Props
   const [sent, setSent] = useState<Sent>();
   // A change without a response may have been made, so its repetition has the same idempotency key.
   const unanswered = useRef<{ text: string; key: string } | undefined>(undefined);
+  // A streamed reply that arrives after the dialog was closed must not stay open.
+  const isClosed = useRef(false);
+  useEffect(() => () => void (isClosed.current = true), []);
 
   async function submit(event: Event) {
     event.preventDefault();
@@ -45,6 +49,7 @@ export function Confirm({ verb, subject, change, isRepeatable, children }: Props
       (response) => ({ response }),
       (error) => ({ problem: Problem.from(error) }),
     );
+    if (isClosed.current && outcome.response instanceof Streamed) outcome.response.cancel();
     unanswered.current = outcome.problem?.status === 0 ? { text, key } : undefined;
     setSent(outcome);
     refreshAll();

@@ -1,3 +1,4 @@
+import { Streamed } from "../api/streamed";
 import type { Operation, Reply } from "../api/types";
 import { path } from "../api/url";
 import { Badge } from "../components/Badge";
@@ -7,6 +8,7 @@ import { Notice } from "../components/Notice";
 import { Progress } from "../components/Progress";
 import { usePoll } from "../state/poll";
 import { duration } from "../text/format";
+import { StreamedReply } from "./StreamedReply";
 
 const MAX_FAILURES = 5;
 
@@ -38,6 +40,7 @@ const isReply = (response: object): response is Reply => "nanos" in response;
 /** The response to a change, which is missing until it arrives. */
 export function Outcome({ response }: { response?: object }) {
   if (!response) return <Notice tone="info" title="Waiting for the response…" />;
+  if (response instanceof Streamed) return <StreamedReply stream={response} />;
   if (isOperation(response)) return <RunningOperation id={response.id} />;
   if (!isReply(response)) return <Notice tone="good" title="Done." />;
   return (

@@ -1,5 +1,6 @@
 import { rejectToken, session } from "../state/session";
 import { Problem } from "./problem";
+import { Streamed } from "./streamed";
 import { withQuery, type Query } from "./url";
 
 // A little more than the minute for which a node waits for another member.
@@ -39,6 +40,9 @@ export async function request<T>(path: string, options: Options = {}): Promise<T
     headers.set("Idempotency-Key", key ?? newKey());
   }
 
+  // The timeout does not apply to the body of a stream.
+  const timeout = new AbortController();
+  const timer = setTimeout(() => timeout.abort(), timeoutMs);
   let response: Response, text: string;
   try {
     response = await fetch(withQuery(path, query), {
@@ -46,11 +50,14 @@ export async function request<T>(path: string, options: Options = {}): Promise<T
       headers,
       body: body && JSON.stringify(body),
       cache: "no-store",
-      signal: AbortSignal.any([AbortSignal.timeout(timeoutMs), ...(signal ? [signal] : [])]),
+      signal: AbortSignal.any([timeout.signal, ...(signal ? [signal] : [])]),
     });
+    if (response.headers.get("Content-Type") === "application/x-ndjson") return new Streamed(response.body!) as T;
     text = await response.text();
   } catch {
     throw Problem.noResponse(body !== undefined && !query?.dryRun);
+  } finally {
+    clearTimeout(timer);
   }
 
   if (response.ok) return JSON.parse(text || "{}");

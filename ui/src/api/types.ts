@@ -140,6 +140,14 @@ export interface StoredState {
   state: unknown;
 }
 
+export interface StoredEvent {
+  cursor: string;
+  number: number;
+  time: string;
+  messageType: string;
+  message?: unknown;
+}
+
 export interface StoredMessage {
   id: string;
   due?: string;

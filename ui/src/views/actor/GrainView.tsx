@@ -13,6 +13,7 @@ import type { Parameters } from "../../state/route";
 import { duration } from "../../text/format";
 import { Activity } from "./Activity";
 import { StoredMessagesCard, StoredStateCard } from "./Durable";
+import { StoredEventsCard } from "./StoredEvents";
 
 function GrainFacts({ grain, kind }: { grain: Grain; kind: string }) {
   return (
@@ -50,6 +51,7 @@ export function GrainView({ id = "" }: Parameters) {
         </Card>
         <StoredStateCard id={id} />
       </div>
+      <StoredEventsCard id={id} />
       <StoredMessagesCard id={id} />
     </Page>
   );
