@@ -62,7 +62,7 @@ Integers check_sum(Integers input, std::int64_t expected) {
 }
 
 void run_to_sum(ActorSystem& system, Integers input, std::int64_t expected) {
-  must(must(system.run({}, check_sum(std::move(input), expected))).wait(kTimeout));
+  must(must(system.run("sum", check_sum(std::move(input), expected))).wait(kTimeout));
 }
 
 Integers write_to(Stream<Int64Value> input, SinkRef<Int64Value> sink) {
@@ -113,7 +113,7 @@ GOAKT_BENCHMARK("stream-sink-ref", "the source and the sink on two nodes of one 
       message.set_value(number);
       return message;
     });
-    auto writer = must(near->system().run({}, write_to(std::move(messages), ref)));
+    auto writer = must(near->system().run("writer", write_to(std::move(messages), ref)));
     run_to_sum(far->system(),
                std::move(elements).map([](const Int64Value& message) { return message.value(); }),
                sum_below(count));
