@@ -3,7 +3,6 @@
 #include "goakt/admin/rest.h"
 #include "goakt/base/async/quota.h"
 #include "goakt/rest/request_metrics.h"
-#include "goakt/rest/stream_quota.h"
 
 #include <atomic>
 #include <cstddef>
@@ -26,7 +25,7 @@ class AdminMetrics {
       : streams(Limit::admin_streams, max_streams), waits_(Limit::admin_waits, max_waits) {}
 
   RequestMetrics requests;
-  rest::StreamQuota streams;  // Each open stream has one.
+  Quota streams;  // Each open stream has one.
   // Refused requests that have no entry in the audit log, because there were too many.
   std::atomic<std::uint64_t> unaudited_refusals = 0;
   // Writes the metrics of the layers above the admin API. Set it before the first request.

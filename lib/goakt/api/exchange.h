@@ -1,11 +1,11 @@
 #pragma once
 
 #include "goakt/actor/span.h"
+#include "goakt/base/async/quota.h"
 #include "goakt/base/clock.h"
 #include "goakt/httpd/responder.h"
 #include "goakt/rest/request_metrics.h"
 #include "goakt/rest/router.h"
-#include "goakt/rest/stream_quota.h"
 
 #include <atomic>
 #include <cstddef>
@@ -15,10 +15,9 @@ namespace goakt::api {
 
 // What the API counts. Calls share it, because a reply can arrive after the server has stopped.
 struct Counters {
-  Counters(std::size_t max_streams, std::size_t max_streams_of_user)
-      : streams(Limit::api_streams, max_streams, max_streams_of_user) {}
+  explicit Counters(std::size_t max_streams) : streams(Limit::api_streams, max_streams) {}
 
-  rest::StreamQuota streams;  // of events and of replies
+  Quota streams;  // of events and of replies
   rest::RequestMetrics requests;
   std::atomic<std::size_t> calls = 0;       // in flight
   std::atomic<std::size_t> call_bytes = 0;  // of their bodies

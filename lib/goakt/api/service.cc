@@ -54,8 +54,7 @@ rest::Response healthy_response() {
 
 Service::Service(const config::Settings& settings, node::Node& node)
     : node_(node),
-      counters_(std::make_shared<Counters>(
-          max_streams(settings), static_cast<std::size_t>(settings.number("api.jwt.max-streams")))),
+      counters_(std::make_shared<Counters>(max_streams(settings))),
       calls_(node.local(), node.types(),
              static_cast<std::size_t>(settings.number("api.max-calls"))),
       feed_(node.local(), node.types(), counters_->streams) {

@@ -21,7 +21,7 @@ bool wants_to_follow(const Request& request) {
   return query_flag(request, "follow") || wants_events(request);
 }
 
-OrProblem<ObjectWriter> ObjectWriter::open(const Request& request, StreamQuota& streams,
+OrProblem<ObjectWriter> ObjectWriter::open(const Request& request, Quota& streams,
                                            bool always_events) {
   ObjectWriter writer;
   if (always_events || wants_events(request)) writer.format_ = Format::events;
@@ -33,9 +33,10 @@ OrProblem<ObjectWriter> ObjectWriter::open(const Request& request, StreamQuota& 
       return problem(Problem::invalid_argument, "maxAge must be a duration such as 10m");
     writer.end_ = Clock::now() + age;
   }
-  auto share = streams.take(request.identity);
-  if (!share) return problem(std::move(share).error());
-  writer.share_ = *std::move(share);
+  writer.share_ = streams.take();
+  if (!writer.share_)
+    return problem(Problem::too_many_streams,
+                   "all " + std::to_string(streams.capacity()) + " streams are in use");
   return writer;
 }
 

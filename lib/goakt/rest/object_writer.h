@@ -5,7 +5,6 @@
 #include "goakt/rest/auth/credential.h"
 #include "goakt/rest/message.h"
 #include "goakt/rest/problem_details.h"
-#include "goakt/rest/stream_quota.h"
 
 #include <chrono>
 #include <cstdint>
@@ -36,7 +35,7 @@ class ObjectWriter {
   ObjectWriter() = default;
   // The writer has one of the `streams` until its last copy is destroyed. Problems:
   // invalid_argument for `maxAge`, too_many_streams.
-  static OrProblem<ObjectWriter> open(const Request& request, StreamQuota& streams,
+  static OrProblem<ObjectWriter> open(const Request& request, Quota& streams,
                                       bool always_events = false);
 
   Format format() const { return format_; }

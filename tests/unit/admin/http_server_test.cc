@@ -376,7 +376,7 @@ struct LiveServer {
     while (changes->exchange(0) == 0) std::this_thread::sleep_for(1ms);
   }
 
-  rest::StreamQuota streams{Limit::admin_streams, 1};
+  Quota streams{Limit::admin_streams, 1};
   std::shared_ptr<const void> warrant = std::make_shared<int>();
   const std::shared_ptr<std::atomic<int>> changes = std::make_shared<std::atomic<int>>(0);
   std::promise<rest::LiveBody> begun;
@@ -408,19 +408,6 @@ TEST_CASE("a live body sends no object after its credential was revoked") {
   live.await_change();
   CHECK(!live.body->is_open());
   CHECK(live.streams.used() == 0);
-}
-
-TEST_CASE("an end user cannot hold all streams of a port") {
-  rest::StreamQuota streams(Limit::api_streams, 4, 1);
-  const Caller ann = Caller::user("ann", {}), shop = Caller::service("token:shop");
-  auto first = streams.take(ann).value();
-  CHECK(!streams.take(ann));
-  const auto others = {streams.take(Caller::user("bob", {})).value(), streams.take(shop).value(),
-                       streams.take(shop).value()};
-  CHECK(streams.used() == others.size() + 1);
-  CHECK(!streams.take(shop));
-  first.reset();
-  CHECK(streams.take(ann));
 }
 
 }  // namespace http_server_test

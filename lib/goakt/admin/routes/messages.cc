@@ -118,7 +118,7 @@ class OperatorCall {
   }
 
   HandlerResult stream_of(const Message& reply, bool wants_bytes, const Request& request,
-                          StreamQuota& streams) const {
+                          Quota& streams) const {
     using Shape = rest::ElementFormat::Shape;
     return rest::respond_with_stream(reply, request, streams,
                                      {.shape = wants_bytes ? Shape::raw : Shape::wrapped},

@@ -141,7 +141,7 @@ class Feed::Reader {
   std::optional<Followers> followers_;
 };
 
-Feed::Feed(const manage::LocalNode& node, const schema::CurrentTypes& types, StreamQuota& streams)
+Feed::Feed(const manage::LocalNode& node, const schema::CurrentTypes& types, Quota& streams)
     : node_(node), types_(types), streams_(streams) {}
 
 Feed::~Feed() = default;

@@ -3,7 +3,6 @@
 #include "goakt/base/async/quota.h"
 #include "goakt/net/function.h"
 #include "goakt/rest/router.h"
-#include "goakt/rest/stream_quota.h"
 #include "goakt/schema/message_types.h"
 
 #include <atomic>
@@ -32,7 +31,7 @@ class Feed {
   static constexpr std::size_t kMaxWaiting = 512;  // requests for pages that wait for the thread
 
   // Each follower has one of the `streams`.
-  Feed(const manage::LocalNode& node, const schema::CurrentTypes& types, StreamQuota& streams);
+  Feed(const manage::LocalNode& node, const schema::CurrentTypes& types, Quota& streams);
   ~Feed();
 
   // Calls `done` once, on any thread, with the events that event_query_of() selects and the filter
@@ -48,7 +47,7 @@ class Feed {
 
   const manage::LocalNode& node_;
   const schema::CurrentTypes& types_;
-  StreamQuota& streams_;
+  Quota& streams_;
   Quota waiting_{Limit::feed_requests, kMaxWaiting};
   std::atomic<std::uint64_t> reads_ = 0;
   // The first request starts the thread.

@@ -1,10 +1,10 @@
 #pragma once
 
+#include "goakt/base/async/quota.h"
 #include "goakt/message/envelope.h"
 #include "goakt/rest/gateway/converter.h"
 #include "goakt/rest/message.h"
 #include "goakt/rest/problem_details.h"
-#include "goakt/rest/stream_quota.h"
 
 #include <cstdint>
 
@@ -40,7 +40,7 @@ void discard_stream(const Message& reply, ActorSystem& system);
 // client reads, and is cancelled when the body ends for another reason. Requires has_stream().
 // Problem: node_timeout if none of the `streams` is free, because the message has been handled.
 OrProblem<Response> respond_with_stream(const Message& reply, const Request& request,
-                                        StreamQuota& streams, ElementFormat format,
-                                        Converter converter, ActorSystem& system);
+                                        Quota& streams, ElementFormat format, Converter converter,
+                                        ActorSystem& system);
 
 }  // namespace goakt::rest
