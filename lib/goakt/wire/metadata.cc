@@ -91,7 +91,7 @@ Result<MessageAttributes> attributes_of(std::span<const Header> headers) {
     if (header.key == kUncheckedHeader) attributes.is_unchecked = true;
     if (header.key == kReportsReplayHeader) attributes.reports_replay = true;
     if (header.key == kCallerHeader) {
-      GOAKT_TRY(attributes.caller, Caller::decode(header.value));
+      GOAKT_TRY(attributes.caller, goakt::Caller::decode(header.value));
     }
   }
   return attributes;

@@ -206,7 +206,7 @@ TEST_CASE("tells and asks keep their idempotency keys in both protocols") {
     REQUIRE(reply);
     CHECK(reply->value() == "a-Bc");
 
-    const Caller alice = Caller::user("Alice");
+    const auto alice = goakt::Caller::user("Alice");
     REQUIRE(log.tell(with_caller(alice, words("x"))));
     // A value of a context never becomes a caller.
     REQUIRE(log.tell(Message::of(words("x"))

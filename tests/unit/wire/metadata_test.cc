@@ -51,7 +51,7 @@ TEST_CASE("header keys are case-insensitive, and the last of several applies") {
 }
 
 TEST_CASE("a header that GoAkt has propagated asserts no caller") {
-  const Caller alice = Caller::user("alice");
+  const auto alice = goakt::Caller::user("alice");
   const auto caller_in = [](Header header) {
     return attributes_of(std::span(&header, 1))
         .map([](const MessageAttributes& attributes) {
