@@ -179,7 +179,7 @@ class GOAKT_API Node {
   config::Reloader reloader_;
   const std::unique_ptr<ClusterServices> services_;
   manage::LocalNode local_;
-  const manage::Health health_;
+  manage::Health health_;
   const manage::Spawner spawner_;
   std::unique_ptr<CrashKeeper> crashes_;
   std::unique_ptr<maintenance::Maintenance> maintenance_;
