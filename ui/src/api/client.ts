@@ -52,7 +52,8 @@ export async function request<T>(path: string, options: Options = {}): Promise<T
       cache: "no-store",
       signal: AbortSignal.any([timeout.signal, ...(signal ? [signal] : [])]),
     });
-    if (response.headers.get("Content-Type") === "application/x-ndjson") return new Streamed(response.body!) as T;
+    if (response.headers.get("Content-Type") === "application/x-ndjson")
+      return new Streamed(response.body!) as T;
     text = await response.text();
   } catch {
     throw Problem.noResponse(body !== undefined && !query?.dryRun);

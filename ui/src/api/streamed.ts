@@ -12,7 +12,7 @@ export class Streamed {
   /** Yields the objects that arrive together, without heartbeats. Fails with a Problem, also if the last object has one. */
   async *batches<T>(signal: AbortSignal): AsyncGenerator<T[]> {
     const reader = this.body.pipeThrough(new TextDecoderStream(), { signal }).getReader();
-    for (let rest = ""; ; ) {
+    for (let rest = ""; ;) {
       const { value } = await reader.read().catch(() => ({ value: undefined }));
       if (value === undefined) throw Problem.noResponse(false);
       const lines = (rest + value).split("\n");
@@ -22,7 +22,8 @@ export class Streamed {
       const end = objects.find(({ type }) => type === "end");
       if (end?.problem) throw new Problem(end.problem);
       if (end?.reason === "completed") return;
-      if (end) throw new Problem({ status: 503, code: end.reason, detail: `The stream has ended: ${end.reason}.` });
+      if (end)
+        throw new Problem({ status: 503, code: end.reason, detail: `The stream has ended: ${end.reason}.` });
     }
   }
 }
