@@ -176,7 +176,7 @@ TEST_CASE_FIXTURE(Fixture, "ask_each sends in order, at the pace of the replies"
   const auto printing = [&](Duration timeout) {
     return numbers(trace, 6)
         .map([](int x) { return Line{std::to_string(x)}; })
-        .ask_each(printer, 2, timeout)
+        .ask_each<Ack>(printer, 2, timeout)
         .map([](Ack) { return 0; });
   };
   begin(printing(1min));
