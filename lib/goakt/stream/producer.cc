@@ -1,7 +1,5 @@
 #include "goakt/stream/producer.h"
 
-#include "goakt/actor/internal/control.h"
-#include "goakt/actor/internal/dispatch/worker_pool.h"
 #include "goakt/stream/sources.h"
 
 #include <exception>
@@ -49,8 +47,7 @@ Producer::Producer(StreamBase& input) {
 
 // Only the host may destroy a coroutine that runs in it. If the host has stopped, so has the task.
 Producer::~Producer() {
-  if (host_ && this_thread.running != PidAccess::cell(host_))
-    post(host_, [task = std::move(task_)](Cell&) {});
+  if (host_) destroy_in_turn(host_, std::make_shared<Stream<Status>>(std::move(task_)));
 }
 
 Status Producer::start(ReceiveContext& ctx) {

@@ -30,7 +30,8 @@ bool post_control(Cell& cell, std::uint32_t generation, Envelope* envelope, Cont
     envelope->origin = kTaskOrigin;
     envelope->context = reinterpret_cast<const MessageContext*>(run);
   }
-  Envelope* head = cell.control.load(std::memory_order_relaxed);
+  // A task that is refused may own objects that the actor has used until it closed the queue.
+  Envelope* head = cell.control.load(std::memory_order_acquire);
   do {
     if (head == kControlClosed || !cell.is(generation)) {
       drop_control(envelope);
@@ -38,7 +39,7 @@ bool post_control(Cell& cell, std::uint32_t generation, Envelope* envelope, Cont
     }
     envelope->next = head;
   } while (!cell.control.compare_exchange_weak(head, envelope, std::memory_order_seq_cst,
-                                               std::memory_order_relaxed));
+                                               std::memory_order_acquire));
   if (cell.inbox.try_activate(generation)) cell.system->dispatcher.schedule(cell);
   return true;
 }

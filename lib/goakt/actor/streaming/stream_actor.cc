@@ -2,6 +2,8 @@
 
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/completion.h"
+#include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/dispatch/worker_pool.h"
 #include "goakt/actor/internal/receive_access.h"
 #include "goakt/actor/internal/spawn.h"
 #include "goakt/actor/internal/supervision.h"
@@ -63,6 +65,11 @@ Result<Pid> spawn_internal(System& system, Cell* parent, std::string_view name, 
 }
 
 }  // namespace
+
+void destroy_in_turn(const Pid& actor, std::shared_ptr<void> object) {
+  if (this_thread.running != PidAccess::cell(actor))
+    post(actor, [kept = std::move(object)](Cell&) {});
+}
 
 Result<Pid> spawn_local_recipe(ActorSystem& system, std::string_view name, ActorRecipe recipe,
                                SpawnOptions options) {

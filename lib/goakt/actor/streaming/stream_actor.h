@@ -83,6 +83,9 @@ class GOAKT_API StreamActor {
   bool is_released_ = false;
 };
 
+// Releases the object in a turn of the actor: at once if this is one, or if the actor has stopped.
+GOAKT_API void destroy_in_turn(const Pid& actor, std::shared_ptr<void> object);
+
 GOAKT_API Result<Pid> spawn_local_recipe(ActorSystem& system, std::string_view name,
                                          ActorRecipe recipe, SpawnOptions options);
 
