@@ -149,7 +149,7 @@ const Exposure* exposure_of_class() {
   static_assert(!HasExposes<A> || HasPublicAuthorize<A>,
                 "`authorize` must be public, and have the form "
                 "static bool authorize(const goakt::Caller&, std::string_view name)");
-  if constexpr (HasExposes<A>) {
+  if constexpr (HasExposes<A> && HasPublicAuthorize<A>) {
     static const Exposure exposure{exposed_types<A>(A::exposes), &A::authorize};
     return &exposure;
   } else if constexpr (HasPublicAuthorize<A> && !InheritsAuthorize<A>) {
