@@ -38,7 +38,7 @@ class StreamRunner final : public Actor {
       inherit_context(*context, *ReceiveAccess::envelope(ctx));
     try {
       const Task<Status> work = job_->run(ctx);
-      [[maybe_unused]] const Status status = co_await work;
+      static_cast<void>(co_await work);
     } catch (...) {
       System::of(ctx.system())
           .log_failure(*PidAccess::cell(ctx.self()), "stream", current_exception_error());
