@@ -244,7 +244,8 @@ void Client::read_backlog() {
 }
 
 void Client::read_events(EventQuery query, Callback<EventPage> done) {
-  if (const Status available = health(); !available) return done(unexpected(available.error()));
+  if (Status available = health(); !available)
+    return done(unexpected(std::move(available).error()));
   MutexLock lock(mutex_);
   reads_.emplace_back(std::move(query), std::move(done));
   const bool is_first = reads_.size() == 1;
