@@ -2,6 +2,7 @@
 
 #include "goakt/base/checked_time.h"
 #include "goakt/base/grain_id.h"
+#include "goakt/base/limits.h"
 
 #include <algorithm>
 #include <type_traits>
@@ -14,6 +15,7 @@ namespace {
 
 constexpr auto kBackgroundRetryDelay = std::chrono::seconds(1);
 constexpr auto kBacklogInterval = std::chrono::seconds(4);
+constexpr std::size_t kMaxWaitingReads = 4'096;
 // While polls succeed, no probe is needed.
 constexpr auto kMaxSilence = 2 * Client::kPollInterval;
 constexpr auto kWarningInterval = std::chrono::seconds(10);
@@ -247,6 +249,10 @@ void Client::read_events(EventQuery query, Callback<EventPage> done) {
   if (Status available = health(); !available)
     return done(unexpected(std::move(available).error()));
   MutexLock lock(mutex_);
+  if (at_limit(Limit::feed_requests, reads_.size() == kMaxWaitingReads)) {
+    lock.unlock();
+    return done(fail(ErrorCode::state_unavailable, "too many reads of events are waiting"));
+  }
   reads_.emplace_back(std::move(query), std::move(done));
   const bool is_first = reads_.size() == 1;
   lock.unlock();

@@ -6,6 +6,8 @@
 #include "goakt/state/client.h"
 #include "goakt/state/feed.h"
 
+#include <algorithm>
+#include <chrono>
 #include <memory>
 
 namespace goakt::internal {
@@ -13,6 +15,9 @@ namespace goakt::internal {
 namespace {
 
 using EventPageResult = Result<state::EventPage>;
+
+// The reader of a history is told of commits, so its polls only make up for lost notifications.
+constexpr Duration kIdleHistoryInterval = std::chrono::seconds(8);
 
 Task<EventPageResult> read_event_page(ReceiveContext& ctx, state::Client& database,
                                       const state::EventQuery& query) {
@@ -30,9 +35,11 @@ Task<EventPageResult> read_event_page(ReceiveContext& ctx, state::Client& databa
 // Waits until there are events behind the cursor of the query, which it advances meanwhile.
 Task<EventPageResult> await_event_page(ReceiveContext& ctx, state::Client& database,
                                        state::EventQuery& query) {
-  for (;;) {
+  const Duration longest = query.id.empty() ? state::Client::kPollInterval : kIdleHistoryInterval;
+  for (Duration interval = state::Client::kPollInterval;;
+       interval = std::min(2 * interval, longest)) {
     // The watch precedes the read, so that no commit falls between them.
-    Wakeup may_have_more(ctx, ctx.clock().now() + state::Client::kPollInterval);
+    Wakeup may_have_more(ctx, ctx.clock().now() + interval);
     state::EventWatchers::Watch watch;
     if (!query.id.empty())
       watch =
@@ -61,9 +68,12 @@ Stream<StoredEvent> stored_events(std::string id, std::vector<std::string> kinds
                                    : read_event_page(ctx, *database, query);
     GOAKT_CO_TRY(const state::EventPage page, co_await reading);
     for (const state::EventRow& row : page.events) {
-      GOAKT_CO_TRY(Message message, Message::parse(row.event.type, row.event.bytes));
+      Result<Message> message = Message::parse(row.event.type, row.event.bytes);
+      if (!message)
+        co_return unexpected(std::move(message).error().while_doing("reading the event " +
+                                                                    query.cursor_of(row).text()));
       StoredEvent event{query.cursor_of(row), GrainId(row.id), row.number, row.at,
-                        std::move(message)};
+                        *std::move(message)};
       co_yield event;
     }
     if (!options.follows && !page.has_more) co_return Status();

@@ -37,19 +37,19 @@ EventCursor Events::cursor_before(const EventRange& range) {
 
 EventRows Events::list(const EventRange& range) {
   EventRows found{cursor_before(range)};
-  const std::int64_t limit = row_limit(range.limit);
-  auto row = range.id.empty() ? db_.query(
-                                    "SELECT position, id, type, body, at, number, tag FROM events "
-                                    "WHERE position > ? ORDER BY position LIMIT ?",
-                                    range.after, limit)
-                              : db_.query(
-                                    "SELECT position, id, type, body, at, number, tag FROM events "
-                                    "WHERE id = ? AND number > ? ORDER BY number LIMIT ?",
-                                    range.id, range.after, limit);
+  const std::int64_t limit = row_limit(range.limit), omits = range.omits_bodies;
+  auto row = range.id.empty()
+                 ? db_.query(
+                       "SELECT position, id, type, iif(?, NULL, body), at, number, tag FROM events "
+                       "WHERE position > ? ORDER BY position LIMIT ?",
+                       omits, range.after, limit)
+                 : db_.query(
+                       "SELECT position, id, type, iif(?, NULL, body), at, number, tag FROM events "
+                       "WHERE id = ? AND number > ? ORDER BY number LIMIT ?",
+                       omits, range.id, range.after, limit);
   for (std::size_t bytes = 0; bytes < kMaxFetchedBytes && row.next();
        bytes += found.rows.back().event.bytes.size())
-    found.rows.push_back({row.number(0), row.bytes(1),
-                          Value{row.bytes(2), range.omits_bodies ? "" : row.bytes(3)},
+    found.rows.push_back({row.number(0), row.bytes(1), Value{row.bytes(2), row.bytes(3)},
                           WallTime(Duration(row.number(4))), row.number(5),
                           static_cast<std::uint32_t>(row.number(6))});
   return found;
