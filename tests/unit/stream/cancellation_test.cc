@@ -1,4 +1,5 @@
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/remote/remote.h"
 #include "goakt/base/sanitizers.h"
 #include "unit/stream/script.h"
 
@@ -74,6 +75,20 @@ TEST_CASE("a stop fails each of the waits of a handler") {
   kit.run();
   CHECK(canceled == 3);
   CHECK(trace.frames == 0);
+}
+
+TEST_CASE("a stream takes no further step while its actor is paused") {
+  Trace trace;
+  Ints seen;
+  TestKit kit;
+  kit.tell(kit.spawn<Host>("host"), reading(numbers(trace, kEndless, 10ms), seen));
+  kit.advance(25ms);
+  RemoteAccess(kit.system()).pause_actors_at(TimePoint::min());
+  kit.advance(1s);
+  CHECK(seen.size() == 3);  // The third element was under way.
+  RemoteAccess(kit.system()).pause_actors_at(TimePoint::max());
+  kit.advance(1s);
+  CHECK(seen.size() > 3);
 }
 
 // The test ends this stream, which never waits and never yields to its reader.

@@ -10,6 +10,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <chrono>
 
 namespace goakt::internal {
 
@@ -20,14 +21,26 @@ constexpr std::int64_t kSliceNanoseconds = 1'000'000;
 // repeated.
 constexpr std::int64_t kSliceSteps = 1024;
 constexpr int kMaxStride = 64;
+constexpr Duration kPauseCheckInterval = std::chrono::milliseconds(100);
 
 std::atomic<std::uint32_t> next_reader_id{0};
 
-// Completes the wait of that origin in the next turn of the actor. If the actor takes messages
-// meanwhile, up to `messages` of them go first: the runner handles one between two control tasks.
+// Another node may run the actor by now (pause.h). The runner sets the mask when a turn begins.
+bool is_paused(const Cell& cell) {
+  return (cell.masked & kMaskPaused) != 0;
+}
+
+// Completes the wait of that origin in the next turn of the actor, or after its pause. If the actor
+// takes messages meanwhile, up to `messages` of them go first: the runner handles one between two
+// control tasks.
 void continue_in_next_turn(const Pid& actor, std::uint64_t origin, std::uint32_t messages) {
   post(actor, [actor, origin, messages](Cell& cell) {
     if (!is_waiting(origin)) return;
+    if (is_paused(cell)) {
+      cell.system->timers.after(kPauseCheckInterval,
+                                [actor, origin] { continue_in_next_turn(actor, origin, 0); });
+      return;
+    }
     if (messages > 0 && cell.masked == 0 && cell.depth() > 0)
       return continue_in_next_turn(actor, origin, messages - 1);
     static_cast<PendingReply::State*>(slot_of(origin).waiter)->receive->slice_end = 0;
@@ -89,7 +102,9 @@ Pacer::Step Pacer::check_step(ReceiveContext& ctx, std::coroutine_handle<> corou
   if (cell.has(kStarting)) return cell.system->running() ? Step::now : Step::canceled;
   Transactions* const transactions = transactions_of(cell);
   if (transactions != nullptr) transactions->before_wait();
-  if (cell.system->dispatcher.seeded()) {
+  if (is_paused(cell)) {
+    stride_ = 1;
+  } else if (cell.system->dispatcher.seeded()) {
     if (++receive.slice_end < kSliceSteps) return Step::now;
   } else {
     const std::int64_t now = measure_steps();
