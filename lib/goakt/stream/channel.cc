@@ -21,6 +21,7 @@ void close_channel(ChannelState& state, Status status, std::exception_ptr except
   state.exception = std::move(exception);
   state.wake(state.readers);
   state.wake(state.writers);
+  state.idle_writers.wake_all();
 }
 
 }  // namespace
@@ -111,6 +112,13 @@ void ChannelBase::notify_writable(Waker waker) const {
   MutexLock lock(state.mutex);
   if (state.is_writable()) return waker.wake();
   state.writers.add(waker);
+}
+
+void ChannelBase::notify_closed(Waker waker) const {
+  ChannelState& state = *state_;
+  MutexLock lock(state.mutex);
+  if (state.is_closed) return waker.wake();
+  state.idle_writers.add(waker);
 }
 
 bool ChannelBase::block_until_readable() const {

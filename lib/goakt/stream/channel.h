@@ -46,6 +46,7 @@ struct GOAKT_API ChannelState {
   CondVar changed;  // for threads, whereas coroutines wait in the lists
   WaitList readers GOAKT_GUARDED_BY(mutex);
   WaitList writers GOAKT_GUARDED_BY(mutex);
+  WaitList idle_writers GOAKT_GUARDED_BY(mutex);  // only close() wakes them
   std::uint64_t dropped GOAKT_GUARDED_BY(mutex) = 0;
   bool is_closed GOAKT_GUARDED_BY(mutex) = false;
   std::optional<Error> error GOAKT_GUARDED_BY(mutex);
@@ -78,6 +79,8 @@ class GOAKT_API ChannelBase {
   void notify_readable(Waker waker) const;
   // Wakes a Wakeup as soon as the channel has room or is closed.
   void notify_writable(Waker waker) const;
+  // Wakes a Wakeup as soon as the channel is closed.
+  void notify_closed(Waker waker) const;
 
  protected:
   // Takes the state, which Channel extends by the elements.
@@ -132,7 +135,8 @@ class Channel : public ChannelBase {
     }
   }
 
-  // Waits for an element and removes it. Returns nothing at the end; see status().
+  // Waits for an element and removes it. Returns nothing at the end; see status(). In a handler,
+  // use read() instead.
   std::optional<T> pop() const {
     do {
       if (std::optional<T> element = try_pop()) return element;

@@ -38,7 +38,7 @@ Task<Status> read_and_count(ReceiveContext& ctx, OpaqueStream stream,
 
 Task<Status> status_when_closed(Latch latch, ReceiveContext& ctx) {
   Wakeup closed(ctx);
-  latch.notify_readable(closed.waker());
+  latch.notify_closed(closed.waker());
   GOAKT_CO_CHECK(co_await closed);
   co_return latch.status();
 }

@@ -72,7 +72,16 @@ Task<Result<std::optional<T>>> first_of(ReceiveContext& ctx, Stream<T> input) {
 // Leaves the channel open.
 template <class T>
 Task<Status> write_all(ReceiveContext& ctx, Stream<T> input, Channel<T> channel) {
-  while (T* element = co_await input.next(ctx)) {
+  for (;;) {
+    while (!input.poll(ctx)) {
+      if (channel.is_closed()) co_return fail(ErrorCode::channel_closed);
+      Wakeup change(ctx);
+      input.notify(change.waker());
+      channel.notify_closed(change.waker());
+      GOAKT_CO_CHECK(co_await change);
+    }
+    T* const element = co_await input.next(ctx);
+    if (element == nullptr) break;
     for (;;) {
       GOAKT_CO_TRY(const bool is_taken, channel.try_push(*element, &ctx));
       if (is_taken) break;

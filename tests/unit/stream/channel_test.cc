@@ -58,12 +58,14 @@ TEST_CASE_FIXTURE(Fixture, "the other overflow policies drop an element or fail 
   CHECK(rest_of(channel) == Ints{0, 1});
 }
 
-TEST_CASE_FIXTURE(Fixture, "a reader that closes a channel ends a writer that waits for room") {
-  const Channel<int> channel(1);
-  auto written = kit.begin_ask(writer, writing(numbers(trace, kEndless), channel));
-  kit.run();
-  channel.close();
-  CHECK(written.error().is(ErrorCode::channel_closed));
+TEST_CASE_FIXTURE(Fixture, "a reader that closes a channel ends a writer that waits") {
+  for (const Duration pause : {0h, 1h}) {  // It waits for room, or for its source.
+    const Channel<int> channel(1);
+    auto written = kit.begin_ask(writer, writing(numbers(trace, kEndless, pause), channel));
+    kit.run();
+    channel.close();
+    CHECK(written.error().is(ErrorCode::channel_closed));
+  }
   CHECK(trace.frames == 0);
 }
 
