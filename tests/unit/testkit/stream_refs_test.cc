@@ -417,6 +417,7 @@ TEST_CASE("a missing batch fails the stream, whichever message reveals it") {
     kit.run();
     CHECK(flow->consumed == 1);
     CHECK(flow->read_error() == ErrorCode::connection_lost);
+    CHECK(stream_metrics(kit.system()).at(0).errors == 1);
   }
 }
 
@@ -470,6 +471,29 @@ TEST_CASE("a drain of the endpoint's node fails the stream with a temporary erro
     CHECK((way.is_sink ? flow->write_error() : flow->read_error()) ==
           ErrorCode::relocation_in_progress);
   });
+}
+
+TEST_CASE("a drain of the consumer keeps what has arrived, and cancels a writer that has more") {
+  for (const std::int64_t length : {std::int64_t{3}, kEndless}) {
+    TestKit kit;
+    const FlowPtr flow = flow_of({.length = length});
+    stream::Accepted<Number> accepted = must(stream::accept<Number>(kit.system()));
+    auto slow = std::move(accepted.elements).throttle(1, 1s).map([flow](const Number& element) {
+      flow->has_gap |= element.value() != flow->consumed++;
+      return element;
+    });
+    const StreamHandle handle = must(kit.system().run("import", std::move(slow)));
+    write(kit, flow, accepted.ref);
+    kit.run();
+    CHECK(flow->consumed == 1);
+    handle.drain();
+    CHECK(handle.wait(1h));
+    REQUIRE(flow->written);
+    CHECK(flow->written->has_value() == (length == 3));
+    CHECK(flow->consumed >= 3);
+    CHECK_FALSE(flow->has_gap);
+    CHECK(ends_of(kit) == 0);
+  }
 }
 
 TEST_CASE("the text of a reference names an endpoint of its kind") {

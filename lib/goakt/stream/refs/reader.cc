@@ -38,7 +38,6 @@ Reader::Reader(std::optional<StreamRef> source, const MessageType* type, Buffer 
 Task<void> Reader::run(ReceiveContext& ctx) {
   Stream<Ack> rings = buffer_.bell.read();
   while (co_await rings.next(ctx)) request_more();
-  static_cast<void>(rings.status());  // It is always request_canceled.
   // A subscriber that has not found its source yet cancels it then.
   if (phase() == Phase::open || !is_subscriber()) cancel();
 }
@@ -91,7 +90,11 @@ bool Reader::on_message(ReceiveContext& ctx) {
     elements.push_back(std::move(value));
     received = deliver(std::move(elements));
   }
-  if (!received) break_off(std::move(received).error());
+  if (received) return true;
+  if (received.error().is(ErrorCode::channel_closed))
+    cancel();  // The consumer is being drained.
+  else
+    break_off(std::move(received).error());
   return true;
 }
 
@@ -100,8 +103,6 @@ Status Reader::on_batch(wire::StreamBatch batch) {
   if (phase() != Phase::open) return {};
   GOAKT_CHECK(check_position(batch.number));
   if (!batch.elements && batch.payloads.empty()) return {};
-  if (received_ >= demanded_)
-    return fail(ErrorCode::invalid_message, "the writer has exceeded the demand");
   if (batch.elements) return deliver(std::move(*batch.elements));
   if (client() == nullptr) return fail(ErrorCode::invalid_message);
   Elements elements;
@@ -126,6 +127,9 @@ Status Reader::check_position(std::uint64_t sent) const {
 
 // Passes the elements on, up to the first one of another type.
 Status Reader::deliver(Elements elements) {
+  const std::uint64_t head_start = is_subscriber() && !is_peer_goaktd_ ? kGoSourceWindow : 0;
+  if (received_ >= demanded_ + head_start)
+    return fail(ErrorCode::invalid_message, "the writer has exceeded the demand");
   const auto wrong = std::ranges::find_if(
       elements, [&](const Message& element) { return type_ && &element.type() != type_; });
   Status checked;
@@ -134,8 +138,7 @@ Status Reader::deliver(Elements elements) {
                                                    std::string(wrong->type_name()) + ", expected " +
                                                    type_->name);
   elements.erase(wrong, elements.end());
-  GOAKT_TRY(const bool had_room, buffer_.batches.try_push(elements));
-  if (!had_room) return fail(ErrorCode::invalid_message, "the writer has exceeded the demand");
+  GOAKT_CHECK(buffer_.batches.try_push(elements));  // The demand leaves room.
   ++received_;
   return checked;
 }

@@ -52,29 +52,40 @@ StreamRef reference_to(const Pid& endpoint, const MessageType* type) {
   return {std::string(endpoint.name()), node.host, node.port, type != nullptr ? type->name : "any"};
 }
 
-// The consumer's side of a Reader. The bell is a parameter, so that the stream also cancels if it
-// is never read.
-Stream<Message> consume(Channel<Elements> buffer, internal::ClosingChannel<Ack> bell) {
+// The consumer's side of a Reader. Destroying it cancels the writer. So does a drain of the
+// consumer's stream, but the elements that have arrived still pass: the writer may rely on them.
+struct Intake final : internal::Drainable {
+  ~Intake() override { buffer.bell.close(); }
+
+  void drain() override {
+    buffer.batches.close();
+    buffer.bell.close();
+  }
+
+  const Reader::Buffer buffer;
+};
+
+Result<Pid> start_reader(ActorSystem& system, const std::optional<StreamRef>& source,
+                         const MessageType* type, const Intake& intake) {
+  if (source) GOAKT_CHECK(internal::check_stream_ref(*source, internal::RefKind::source));
+  const std::string_view prefix = source ? wire::kSourceSubscriber : wire::kSinkEndpoint;
+  GOAKT_TRY(const Pid reader, spawn_end<Reader>(system, prefix, source, type, intake.buffer));
+  GOAKT_CHECK(reader.tell(StreamEnd::Start()));
+  return reader;
+}
+
+// With a source, it first subscribes. The Reader of a sink exists already.
+Stream<Message> consume(std::shared_ptr<Intake> intake, std::optional<StreamRef> source,
+                        const MessageType* type) {
   ReceiveContext& ctx = co_await current_context;
-  Stream<Elements> batches = buffer.read();
+  if (source) GOAKT_CO_CHECK(start_reader(ctx.system(), source, type, *intake));
+  Stream<Elements> batches = intake->buffer.batches.read();
   while (Elements* const batch = co_await batches.next(ctx)) {
     Ack ring;
-    static_cast<void>(bell->try_push(ring));
+    static_cast<void>(intake->buffer.bell.try_push(ring));
     for (Message& element : *batch) co_yield element;
   }
   co_return batches.status();
-}
-
-// Returns the new Reader and its elements.
-Result<std::pair<Pid, Stream<Message>>> start_reader(ActorSystem& system,
-                                                     const std::optional<StreamRef>& source,
-                                                     const MessageType* type) {
-  if (source) GOAKT_CHECK(internal::check_stream_ref(*source, internal::RefKind::source));
-  const Reader::Buffer buffer;
-  const std::string_view prefix = source ? wire::kSourceSubscriber : wire::kSinkEndpoint;
-  GOAKT_TRY(const Pid reader, spawn_end<Reader>(system, prefix, source, type, buffer));
-  GOAKT_CHECK(reader.tell(StreamEnd::Start()));
-  return std::pair(reader, consume(buffer.batches, buffer.bell));
 }
 
 Result<Pid> spawn_source(ActorSystem& system, Stream<Message> source) {
@@ -131,20 +142,18 @@ void reply_with_stream(ReceiveContext& ctx, Stream<Message> source, const Messag
 }
 
 Stream<Message> read_stream(StreamRef source, const MessageType* type) {
-  ReceiveContext& ctx = co_await current_context;
-  GOAKT_CO_TRY(auto reader, start_reader(ctx.system(), source, type));
-  while (Message* const element = co_await reader.second.next(ctx)) co_yield *element;
-  co_return reader.second.status();
+  return consume(std::make_shared<Intake>(), std::move(source), type);
 }
 
 void discard_stream(ActorSystem& system, const StreamRef& source) {
-  static_cast<void>(start_reader(system, source, nullptr));
+  static_cast<void>(start_reader(system, source, nullptr, Intake()));
 }
 
 Result<std::pair<StreamRef, Stream<Message>>> accept_stream(ActorSystem& system,
                                                             const MessageType* type) {
-  GOAKT_TRY(auto reader, start_reader(system, std::nullopt, type));
-  return std::pair(reference_to(reader.first, type), std::move(reader.second));
+  const auto intake = std::make_shared<Intake>();
+  GOAKT_TRY(const Pid reader, start_reader(system, std::nullopt, type, *intake));
+  return std::pair(reference_to(reader, type), consume(intake, std::nullopt, type));
 }
 
 // The source runs in the caller, so it need not own its data.

@@ -19,7 +19,7 @@ std::atomic<std::size_t> living_ends{0};
 
 constexpr std::chrono::milliseconds kTick{2'500};
 // For how long an open stream may be silent, and a subscriber looks for its endpoint.
-constexpr auto kPatience = std::chrono::seconds(10);
+constexpr auto kPeerTimeout = std::chrono::seconds(10);
 // For how long an endpoint waits for its subscriber, and an end for the last word of its peer.
 constexpr auto kLifetime = std::chrono::seconds(30);
 constexpr std::chrono::milliseconds kLookupPause{200};
@@ -89,6 +89,7 @@ Status StreamEnd::post_stop(Context& ctx) {
 // -- The subscription
 
 Task<void> StreamEnd::start(const Start&, ReceiveContext& ctx) {
+  counters_ = &internal::count_as_stream(ctx, "_references");
   if (is_subscriber()) look_up();
   return run(ctx);
 }
@@ -105,7 +106,8 @@ void StreamEnd::look_up() {
   client_ = remoting::ClientRemoteNodes::client_of(runtime.system());
   if (!client_) return close(fail(ErrorCode::remoting_disabled));
   client_
-      ->call({ref.host, static_cast<std::uint16_t>(ref.port)}, wire::FindActor{ref.name}, kPatience)
+      ->call({ref.host, static_cast<std::uint16_t>(ref.port)}, wire::FindActor{ref.name},
+             kPeerTimeout)
       .then([self = self_](Result<Address> address) {
         static_cast<void>(self.tell(Found{std::move(address)}));
       });
@@ -114,7 +116,7 @@ void StreamEnd::look_up() {
 // The stream stays unconnected if the lookup is worth another attempt.
 void StreamEnd::on_found(Result<Address> address) {
   if (phase_ != Phase::unconnected) return;
-  const bool is_late = ticks_ * kTick >= kPatience;
+  const bool is_late = ticks_ * kTick >= kPeerTimeout;
   if (address) {
     auto endpoint = client_->pid_of(*address);
     if (!endpoint) return break_off(std::move(endpoint).error());
@@ -179,11 +181,11 @@ void StreamEnd::on_tick(ReceiveContext& ctx) {
     report(unexpected(broken("the reader has not confirmed its end")));
     enter(Phase::closed);
   } else if (phase_ == Phase::open && is_peer_goaktd_) {
-    if (waited > kPatience) return break_off(broken("its other end is silent"));
+    if (waited > kPeerTimeout) return break_off(broken("its other end is silent"));
     send_heartbeat();
   } else if (phase_ == Phase::open) {
     if (has_lost_messages()) return break_off(broken("a connection was lost"));
-    if (waited > kPatience) probe();
+    if (waited > kPeerTimeout) probe();
   }
 }
 
@@ -194,7 +196,7 @@ void StreamEnd::probe() {
   const bool is_sink = remote_->address.name().starts_with(wire::kSinkEndpoint);
   client_
       ->call(wire::node_of(remote_->address),
-             remoting::GetMetric{std::string(remote_->address.qualified_name())}, kPatience)
+             remoting::GetMetric{std::string(remote_->address.qualified_name())}, kPeerTimeout)
       .then([self = self_, is_sink](Result<ActorMetric> metric) {
         Probed probed;
         if (!metric)
@@ -234,6 +236,7 @@ void StreamEnd::close(Status outcome) {
 
 void StreamEnd::break_off(Error error) {
   if (phase_ >= Phase::closing) return;
+  if (counters_ != nullptr) counters_->errors.fetch_add(1, std::memory_order_relaxed);
   Context(self_).log().log(LogLevel::warn, "a stream has broken", error,
                            {{"peer", peer_ ? peer_.path() : endpoint_->to_string()}});
   close(unexpected(std::move(error)));

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/streaming/stream_metrics.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/address.h"
 #include "goakt/base/result.h"
@@ -68,7 +69,7 @@ class StreamEnd : public Actor {
   // Sends a message that is no element.
   void send(Message message) const;
   // Ends the stream from this side. Both have no effect if it has ended. The second is for faults
-  // of the transport, and logs them.
+  // of the transport, and logs and counts them.
   void close(Status outcome);
   void break_off(Error error);
   void on_last_word(Status outcome);
@@ -114,6 +115,7 @@ class StreamEnd : public Actor {
 
   const std::optional<StreamRef> endpoint_;
   Pid self_;
+  internal::StreamCounters* counters_ = nullptr;  // of all references; null until Start
   Phase phase_ = Phase::unconnected;
   // Since the phase has begun or, in an open stream, since the last sign of life. A node that
   // stands still counts no ticks, and so does not blame its peers.
