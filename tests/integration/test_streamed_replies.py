@@ -1,7 +1,6 @@
 """Streamed replies over HTTP, on both ports."""
 import base64
 import contextlib
-import http.client
 import json
 import subprocess
 import time
@@ -69,26 +68,14 @@ def test_an_application_gets_the_elements_and_then_the_status(folder):
 
 
 def test_a_slow_client_slows_the_source_and_its_disconnection_cancels_it(folder):
-    def has_halted():
-        before = sources(api)
-        time.sleep(0.2)
-        return before["open"] == 1 and sources(api) == before and before["lastNumber"]
-
-    def pause_and_continue():
-        """Returns false if the machine is so slow that the node has closed the connection during the pause."""
-        eventually("no source is open", lambda: sources(api)["open"] == 0)
-        with streamed(api, {"count": 2**31 - 1, "padding": 4096}) as events, contextlib.suppress(OSError, http.client.HTTPException):
-            assert next(events)[1]["number"] == 1
-            halted_at = eventually("the source halts or ends", lambda: has_halted() or (sources(api)["open"] == 0 and -1))
-            assert halted_at * 4096 < 32 << 20
-            for expected, (_, item) in enumerate(events, 2):
-                assert item["number"] == expected
-                if expected > halted_at > 0:
-                    return True
-        return False
-
     with serving(folder) as (_, api):
-        eventually("the source halts while the client does not read, and continues afterwards", pause_and_continue)
+        with streamed(api, {"count": 2**31 - 1, "padding": 4096}) as events:
+            assert next(events)[1]["number"] == 1
+            time.sleep(7)  # The client pauses. Any other response is given up after 5 seconds.
+            now = sources(api)
+            assert now["open"] == 1 and now["lastNumber"] < (32 << 20) / 4096
+            for expected in range(2, now["lastNumber"] + 2):
+                assert next(events)[1]["number"] == expected
         eventually("the endless source is cancelled", lambda: sources(api)["open"] == 0)
 
         with streamed(api, {"count": 1, "then": "wait"}) as events:

@@ -39,6 +39,11 @@ void Stream::wait(Duration delay, net::Function<void()> done) {
   });
 }
 
+void Stream::extend_write_timeout(Duration timeout) {
+  if (session_)
+    session_->post([timeout](Session& session) { session.extend_write_timeout(timeout); });
+}
+
 void Stream::end() {
   if (const auto ended = std::move(session_))
     ended->post([](Session& session) { session.end_stream(); });

@@ -35,6 +35,8 @@ class Stream {
   // Calls `done` on the connection's loop after the delay, or as soon as is_canceled() is true. It
   // is destroyed without a call by the next wait(), by end(), and if the server has stopped.
   void wait(Duration delay, net::Function<void()> done);
+  // Gives the client this time instead of Limits::write to read a part, until the server stops.
+  void extend_write_timeout(Duration timeout);
   // Completes the body. The handle is empty afterwards.
   void end();
   // Returns true if the producer should call end(): the client has gone or has only asked for the

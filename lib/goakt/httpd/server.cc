@@ -66,6 +66,7 @@ struct Server::Impl {
     shared.is_stopping = true;
     for (const auto& busy : shared.table.busy())
       busy->post([](Session& session) {
+        session.restore_write_timeout();
         if (session.state() == Session::State::streaming) session.cancel_stream();
       });
     drain_timer.emplace(listener->loop());
@@ -81,6 +82,7 @@ struct Server::Impl {
     if (is_late)
       for (const auto& waiting : shared.table.waiting())
         waiting->post([](Session& session) {
+          session.restore_write_timeout();
           if (session.is_waiting() && !session.has_unsent()) session.drop();
         });
     drain_timer->start(kStopCheckInterval, [this, begin] { drain(begin); });

@@ -57,6 +57,10 @@ void Connection::start_compression(Compression compression) {
   core_->start_compression(compression);
 }
 
+void Connection::set_write_timeout(Duration timeout) {
+  core_->set_write_timeout(timeout);
+}
+
 void Connection::pause() {
   core_->pause();
 }

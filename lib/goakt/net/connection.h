@@ -119,6 +119,9 @@ class GOAKT_API Connection {
   // without compression that has never been paused: before start(), or in on_data().
   void start_compression(Compression compression);
 
+  // Replaces ConnectionOptions::write_timeout. A wait that has begun begins again.
+  void set_write_timeout(Duration timeout);
+
   // Stops reading until resume(), so that TCP applies back-pressure to the peer.
   void pause();
   void resume();

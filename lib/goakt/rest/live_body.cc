@@ -32,6 +32,11 @@ class LiveBody::State : public std::enable_shared_from_this<State> {
     if (writer_) changed_.swap(changed);
   }
 
+  void extend_write_timeout(Duration timeout) {
+    MutexLock lock(mutex_);
+    stream_.extend_write_timeout(timeout);
+  }
+
   bool is_open() const {
     MutexLock lock(mutex_);
     return writer_.has_value();
@@ -151,6 +156,10 @@ LiveBody::~LiveBody() {
 
 void LiveBody::watch(std::function<void()> changed) {
   state_->watch(std::move(changed));
+}
+
+void LiveBody::extend_write_timeout(Duration timeout) {
+  state_->extend_write_timeout(timeout);
 }
 
 bool LiveBody::is_open() const {

@@ -39,6 +39,9 @@ class LiveBody {
   // must not block. Earlier changes are not reported, so check both afterwards.
   void watch(std::function<void()> changed);
 
+  // See httpd::Stream::extend_write_timeout.
+  void extend_write_timeout(Duration timeout);
+
   // Returns false if the body has ended, for example because the client has gone.
   bool is_open() const;
   // Returns false while the producer should wait for the client, and after the end.

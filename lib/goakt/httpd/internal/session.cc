@@ -158,6 +158,7 @@ void Session::dispatch() {
 // `request` is null if it is invalid.
 void Session::begin_response(const Request* request) {
   is_new_ = false;
+  restore_write_timeout();
   enter(State::handling);
   is_canceled_.store(false, std::memory_order_relaxed);
   keep_alive_ = request != nullptr && request->keep_alive;
@@ -220,6 +221,17 @@ void Session::end_stream() {
 void Session::cancel_stream() {
   is_canceled_.store(true, std::memory_order_release);
   call_once(on_wait_ended_);
+}
+
+void Session::extend_write_timeout(Duration timeout) {
+  if (state_ != State::streaming || shared_.is_stopping) return;
+  has_extended_timeout_ = true;
+  connection_.set_write_timeout(timeout);
+}
+
+void Session::restore_write_timeout() {
+  if (std::exchange(has_extended_timeout_, false))
+    connection_.set_write_timeout(shared_.options.limits.write);
 }
 
 void Session::send_head(const Response& response, Framing framing) {

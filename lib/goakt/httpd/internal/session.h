@@ -57,6 +57,9 @@ class Session final : public net::ConnectionHandler, public std::enable_shared_f
   void wait(Duration delay, net::Function<void()> done);
   void end_stream();
   void cancel_stream();
+  // The longer timeout lasts until the next response, or until it is restored.
+  void extend_write_timeout(Duration timeout);
+  void restore_write_timeout();
 
   State state() const { return state_; }
 
@@ -113,6 +116,7 @@ class Session final : public net::ConnectionHandler, public std::enable_shared_f
   bool keep_alive_ = true;
   bool sends_body_ = true;
   bool has_chunks_ = true;  // HTTP/1.0 has none: a stream ends with its connection
+  bool has_extended_timeout_ = false;
   std::atomic<bool> is_canceled_ = false;
   net::Function<void()> on_wait_ended_;
   net::Function<void()> on_ready_;

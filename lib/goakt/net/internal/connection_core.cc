@@ -376,6 +376,14 @@ void ConnectionCore::ready(WaitFor event) {
   turn();
 }
 
+void ConnectionCore::set_write_timeout(Duration timeout) {
+  options_.write_timeout = timeout;
+  if (phase_ == Phase::closed || !write_deadline_) return;
+  now_ = SystemClock::instance().now();
+  write_deadline_.reset();
+  set_deadlines();
+}
+
 void ConnectionCore::set_deadlines() {
   if (unsent() == 0) {
     write_deadline_.reset();

@@ -46,6 +46,7 @@ class ConnectionCore final : public LoopResource,
   template <class Data>
   Status send(Data&& data, std::size_t size);
   void start_compression(Compression compression);
+  void set_write_timeout(Duration timeout);
   void pause();
   void resume();
   void close();
@@ -120,7 +121,7 @@ class ConnectionCore final : public LoopResource,
     return state == IoState::want_write ? WaitFor::writable : WaitFor::readable;
   }
 
-  const ConnectionOptions options_;
+  ConnectionOptions options_;
   PollableDescriptor socket_;
   DeadlineTimer timer_;
   std::unique_ptr<SocketStream> stream_;

@@ -9,6 +9,7 @@
 #include "goakt/stream/channel.h"
 #include "goakt/stream/refs/refs.h"
 
+#include <chrono>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -17,6 +18,10 @@
 namespace goakt::rest {
 
 namespace {
+
+// A client that loses the connection cannot resume. And a steady but slow one seems to pause for
+// long, because a socket becomes writable only after a large part of its buffer has been read.
+constexpr std::chrono::minutes kReplyWriteTimeout{5};
 
 // Copies a stream to the body of a response. It runs in an actor of its own, so a client that does
 // not read occupies no thread.
@@ -133,6 +138,7 @@ OrProblem<Response> respond_with_stream(const Message& reply, const Request& req
   }
   const auto begin = [source = *SourceRef<Message>::from_reply(reply), format, converter,
                       &system](LiveBody body) {
+    body.extend_write_timeout(kReplyWriteTimeout);
     auto relay = goakt::internal::StreamActor::spawn(
         system, "",
         std::make_unique<ReplyRelay>(source.read(), std::move(body), format, converter));
