@@ -435,7 +435,8 @@ def test_openapi_describes_the_kinds(folder):
         assert len({operation["operationId"] for _, _, operation in operations}) == len(operations)
         for path, method, operation in operations:
             body = {"type": "api.Add"} if "/ask/" not in path else {}
-            response = api.request(method.upper(), path.format(kind="tally", name="a"), body if method == "post" else None)
+            response = api.request(method.upper(), path.format(kind="tally", name="a"), body if method == "post" else None,
+                                   {"Accept": "application/json"})
             assert str(response.status) in operation["responses"] and b'"not-found"' not in response.body, path
 
         typed = document["paths"]["/v1/grains/ledger/{name}/ask/api.Add"]["post"]

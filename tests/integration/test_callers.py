@@ -102,7 +102,7 @@ def check_the_feed(setting):
     assert actors("audit") == ["ledger/a"]
     assert setting.service(1, "audit").get("/v1/state/events?actor=DESK/a").problem() == FORBIDDEN
     assert setting.service(1, "audit").get("/v1/grains/desk%2Fa/b/events").problem() == (400, "invalid-argument")
-    assert len(settled(lambda: setting.user(1, "carol", "a").get("/v1/grains/desk/a/events")).json()["items"]) == 3
+    assert len(settled(lambda: setting.user(1, "carol", "a").get("/v1/grains/desk/a/events?limit=9")).json()["items"]) == 3
 
 
 def check_named_actors(setting):

@@ -70,7 +70,8 @@ def test_requests_and_their_errors(folder):
         path = f"{grain_path(ROOM)}/events"
         for text in ("one", "two"):
             say(api, text)
-        assert [event["message"] for event in api.get(path).json()["items"]] == ["one", "two"]
+        assert [event["message"] for event in api.get(f"{path}?limit=9").json()["items"]] == ["one", "two"]
+        assert api.get(f"{path}?maxAge=1ms").headers["Content-Type"] == "text/event-stream"
         for query in ("after=x", "after=-1", "folow", "kind=a", "actor=a/b"):
             assert api.get(f"{path}?{query}").problem() == (400, "invalid-argument"), query
         assert api.get("/v1/grains/a%20b/c/events").status == 400

@@ -179,7 +179,7 @@ void add_grain_events(Json& paths) {
   tags.push_back("grains");
   operation.set("operationId", "read_grain_events").set("tags", std::move(tags));
   operation.set("summary",
-                "Reads the events of one durable grain, or pushes them as they are committed.");
+                "Pushes the events of one durable grain. With limit, it returns one page.");
   operation.set("parameters", std::move(parameters));
   paths["/v1/grains/{kind}/{name}/events"].set("get", std::move(operation));
 }

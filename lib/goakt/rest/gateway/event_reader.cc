@@ -11,6 +11,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <memory>
 #include <string_view>
 #include <utility>
 
@@ -64,6 +65,38 @@ std::string stored_event_json(const state::EventQuery& query, const state::Event
   json.back() = ',';
   return json.append(R"("message":)").append(message).append("}");
 }
+
+// Rows whose messages are being printed.
+struct PageInPrint {
+  PageInPrint(state::EventQuery asked, state::EventPage read, EventReader::Done callback)
+      : query(std::move(asked)),
+        rows(std::move(read)),
+        texts(rows.events.size()),
+        done(std::move(callback)) {}
+
+  OrProblem<PrintedPage> finish(bool is_late) const {
+    PrintedPage page{.next = rows.next, .has_more = rows.has_more, .is_late = is_late};
+    for (std::size_t i = 0, bytes = 0; i < texts.size(); ++i) {
+      if (bytes > kMaxPrintedBytes) {
+        page.next = page.events.back().cursor;
+        page.has_more = true;
+        break;
+      }
+      if (!texts[i]) return problem(texts[i].error());
+      const state::EventRow& row = rows.events[i];
+      page.events.push_back(
+          {query.cursor_of(row), row.id, stored_event_json(query, row, *texts[i])});
+      bytes += page.events.back().json.size();
+    }
+    return page;
+  }
+
+  const state::EventQuery query;
+  state::EventPage rows;
+  std::vector<OrProblem<std::string>> texts;
+  EventReader::Done done;
+  std::size_t elsewhere = 0;  // the texts that newer members have yet to send
+};
 
 }  // namespace
 
@@ -123,29 +156,28 @@ OrProblem<state::EventPage> EventReader::read_rows(const state::EventQuery& quer
   return read_problem(page.error());
 }
 
-OrProblem<PrintedPage> EventReader::read(const state::EventQuery& query) {
+void EventReader::read(const state::EventQuery& query, Done done) {
   auto rows = read_rows(query);
-  if (!rows) return problem(std::move(rows).error());
-  std::vector<Message> messages;
-  for (state::EventRow& row : rows->events)
-    messages.push_back(Message::make<UnknownMessage>(row.event.type, std::move(row.event.bytes)));
-  const auto texts = Converter(node_, types_.get())
-                         .await_all(messages, {schema::Defaults::printed, /*is_lossless=*/true});
-  if (!texts) return problem(texts.error());
-
-  PrintedPage page{.next = rows->next, .has_more = rows->has_more};
-  for (std::size_t i = 0, bytes = 0; i < texts->size(); ++i) {
-    if (bytes > kMaxPrintedBytes) {
-      page.next = page.events.back().cursor;
-      page.has_more = true;
-      break;
+  if (!rows) return done(problem(std::move(rows).error()));
+  const auto page = std::make_shared<PageInPrint>(query, *std::move(rows), std::move(done));
+  const Converter converter(node_, types_.get());
+  const JsonStyle style{schema::Defaults::printed, /*is_lossless=*/true};
+  for (std::size_t i = 0; i < page->texts.size(); ++i) {
+    state::Value& event = page->rows.events[i].event;
+    const Message message = Message::make<UnknownMessage>(event.type, std::move(event.bytes));
+    if (auto text = converter.print_here(message, style)) {
+      page->texts[i] = *std::move(text);
+      continue;
     }
-    const state::EventRow& row = rows->events[i];
-    page.events.push_back(
-        {query.cursor_of(row), row.id, stored_event_json(query, row, (*texts)[i])});
-    bytes += page.events.back().json.size();
+    ++page->elsewhere;
+    converter.print_elsewhere(message, style, [loop = loop_, page, i](OrProblem<std::string> text) {
+      loop.post([page, i, text = std::move(text)]() mutable {
+        page->texts[i] = std::move(text);
+        if (--page->elsewhere == 0) page->done(page->finish(/*is_late=*/true));
+      });
+    });
   }
-  return page;
+  if (page->elsewhere == 0) page->done(page->finish(/*is_late=*/false));
 }
 
 }  // namespace goakt::rest

@@ -1,5 +1,7 @@
 #pragma once
 
+#include "goakt/net/function.h"
+#include "goakt/net/loop.h"
 #include "goakt/rest/gateway/state_store.h"
 #include "goakt/rest/message.h"
 #include "goakt/rest/problem_details.h"
@@ -34,27 +36,33 @@ struct PrintedPage {
   std::vector<PrintedEvent> events = {};
   EventCursor next = {};
   bool has_more = false;
+  // It has waited for a newer member, so events may have been committed since it was read.
+  bool is_late = false;
 
   // Returns the body of a response that does not follow the events.
   std::string json() const;
 };
 
-// Reads with a connection of its own, so that no actor waits for it. Use it from one thread at a
-// time.
+// Reads with a connection of its own, so that no actor waits for it. Call it on the loop.
 class EventReader {
  public:
-  EventReader(const manage::LocalNode& node, const schema::CurrentTypes& types)
-      : node_(node), types_(types) {}
+  using Done = net::Function<void(const OrProblem<PrintedPage>&)>;
 
-  // Both block. Problems: page_expired concerns only this query. After any other, the next read
-  // would probably wait as long for the same one.
-  OrProblem<state::EventPage> read_rows(const state::EventQuery& query);
-  // The page ends with the event whose JSON exceeds 1 MiB together with that of the earlier ones.
-  OrProblem<PrintedPage> read(const state::EventQuery& query);
+  EventReader(const manage::LocalNode& node, const schema::CurrentTypes& types,
+              const net::Loop& loop)
+      : node_(node), types_(types), loop_(loop) {}
+
+  // Blocks for the database, but not for a newer member that has to print an event: `done` is
+  // then called later, on the loop. The page ends with the event whose JSON exceeds 1 MiB together
+  // with that of the earlier ones.
+  void read(const state::EventQuery& query, Done done);
 
  private:
+  OrProblem<state::EventPage> read_rows(const state::EventQuery& query);
+
   const manage::LocalNode& node_;
   const schema::CurrentTypes& types_;
+  const net::Loop loop_;
   std::optional<StateStore> store_;  // opened by the first read, and after an error
 };
 

@@ -42,6 +42,12 @@ Status database_health(const manage::LocalNode& node) {
   return client != nullptr ? client->health() : Status();
 }
 
+// The route of one grain sends server-sent events unless the client asks for a page.
+bool pushes_by_default(const Request& request) {
+  return request.params.contains("name") && !request.has_query("limit") &&
+         request.header("accept").find(kJsonType) == std::string_view::npos;
+}
+
 // Browsers wait three seconds by default, and so would all reconnect at the same moment.
 std::chrono::milliseconds reconnect_delay() {
   return std::chrono::milliseconds(250 + Rng::local().below(1'000));
@@ -52,7 +58,7 @@ std::chrono::milliseconds reconnect_delay() {
 // The thread, and what belongs to it.
 class Feed::Reader {
  public:
-  explicit Reader(Feed& feed) : feed_(feed), events_(feed.node_, feed.types_) {}
+  explicit Reader(Feed& feed) : feed_(feed), events_(feed.node_, feed.types_, thread_) {}
 
   ~Reader() { thread_.stop(); }
 
@@ -64,7 +70,7 @@ class Feed::Reader {
       entry->second.push_back(std::move(request));
       if (is_new)
         queue_.add(follows ? ReadQueue::Class::join : ReadQueue::Class::page,
-                   [this, waiting = entry] { answer(waiting); });
+                   [this, waiting = entry] { read_for(waiting); });
     });
   }
 
@@ -72,22 +78,29 @@ class Feed::Reader {
   // By whether they follow, and their query.
   using Waiting = std::map<std::pair<bool, state::EventQuery>, std::vector<FeedRequest>>;
 
-  OrProblem<PrintedPage> read(const state::EventQuery& query) {
+  void read(const state::EventQuery& query, EventReader::Done done) {
     // The reads that were queued before the database failed do not wait for it one by one.
-    if (const Status health = database_health(feed_.node_); !health) return problem(health.error());
+    if (const Status health = database_health(feed_.node_); !health)
+      return done(problem(health.error()));
     ++feed_.reads_;
-    return events_.read(query);
+    events_.read(query, std::move(done));
   }
 
-  OrProblem<PrintedPage> read_for_followers(state::EventQuery query) {
+  void read_for_followers(state::EventQuery query, EventReader::Done done) {
     if (at_limit(Limit::unsent_events, unsent_.used() >= unsent_.capacity())) query.limit = 1;
-    return read(query);
+    read(query, std::move(done));
   }
 
-  void answer(Waiting::iterator entry) {
-    const auto waiting = waiting_.extract(entry);
+  void read_for(Waiting::iterator entry) {
+    const auto [follows, query] = entry->first;
+    EventReader::Done done = [this, waiting = waiting_.extract(entry)](
+                                 const OrProblem<PrintedPage>& page) { answer(waiting, page); };
+    if (follows) return read_for_followers(query, std::move(done));
+    read(query, std::move(done));
+  }
+
+  void answer(const Waiting::node_type& waiting, const OrProblem<PrintedPage>& page) {
     const auto& [follows, query] = waiting.key();
-    const auto page = follows ? read_for_followers(query) : read(query);
     if (!page) {
       for (FeedRequest& request : waiting.mapped()) request.done(problem(page.error()));
       return;
@@ -152,8 +165,8 @@ void Feed::serve(const Request& request, net::Function<void(HandlerResult)> done
   if (!query) return done(problem(std::move(query).error()));
   if (const Status health = database_health(node_); !health) return done(problem(health.error()));
   FeedRequest waiting{std::move(done), std::move(filter)};
-  if (wants_to_follow(request)) {
-    auto writer = ObjectWriter::open(request, streams_);
+  if (const bool is_asked = wants_to_follow(request); is_asked || pushes_by_default(request)) {
+    auto writer = ObjectWriter::open(request, streams_, /*always_events=*/!is_asked);
     if (!writer) return waiting.done(problem(std::move(writer).error()));
     waiting.writer = *std::move(writer);
     query->limit = kEventsPerFollowerRead;

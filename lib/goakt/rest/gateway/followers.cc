@@ -19,12 +19,15 @@ Followers::Followers(const net::Loop& loop, ReadQueue& queue, state::Client& cli
 
 void Followers::add(const Place& place, LiveBody body, EventFilter filter) {
   const std::uint64_t number = ++last_number_;
-  body.watch([this, loop = loop_, number] { loop.post([this, number] { on_changed(number); }); });
+  body.watch([this, loop = loop_, number] {
+    loop.post([this, number] { on_changed(number, ReadQueue::Class::catch_up); });
+  });
   const auto group = group_at(place);
   std::list<Follower>& followers = group->second.followers;
   followers.push_back({number, std::move(body), std::move(filter)});
   positions_.emplace(number, Position{group, std::prev(followers.end())});
-  on_changed(number);
+  // Until a new group has read, it ignores notifications.
+  on_changed(number, place.id.empty() ? ReadQueue::Class::catch_up : ReadQueue::Class::live);
   if (!std::exchange(is_polling_, true)) poll();
 }
 
@@ -51,12 +54,12 @@ state::EventWatchers::Watch Followers::watch(const std::string& id) {
   });
 }
 
-void Followers::on_changed(std::uint64_t number) {
+void Followers::on_changed(std::uint64_t number, ReadQueue::Class of) {
   const auto found = positions_.find(number);
   if (found == positions_.end()) return;
   const auto [group, follower] = found->second;
   if (follower->body.is_open()) {
-    if (group->second.state == Group::State::stalled) enqueue(group, ReadQueue::Class::catch_up);
+    if (group->second.state == Group::State::stalled) enqueue(group, of);
     return;
   }
   positions_.erase(found);
@@ -82,10 +85,17 @@ void Followers::enqueue(Groups::iterator group, ReadQueue::Class of) {
 void Followers::advance(const Place& place) {
   const auto found = groups_.find(place);
   if (found == groups_.end() || found->second.state != Group::State::queued) return;
+  if (std::ranges::any_of(found->second.followers, &LiveBody::has_room, &Follower::body))
+    read_(place, std::bind_front(&Followers::on_read, this, place));
+  else
+    found->second.state = Group::State::stalled;
+}
+
+void Followers::on_read(const Place& place, const OrProblem<PrintedPage>& page) {
+  const auto found = groups_.find(place);
+  if (found == groups_.end() || found->second.state != Group::State::queued) return;
   Group& group = found->second;
   group.state = Group::State::stalled;
-  if (std::ranges::none_of(group.followers, &LiveBody::has_room, &Follower::body)) return;
-  const auto page = read_(place);
   if (page) return deliver(found, *page);
   // A connection that a restart of the database has broken must not make all clients reconnect.
   if (page.error().code() != Problem::state_unavailable || std::exchange(group.has_failed, true))
@@ -116,7 +126,7 @@ void Followers::deliver(Groups::iterator group, const PrintedPage& page) {
   }
   if (next->second.followers.empty())
     groups_.erase(next);
-  else if (page.has_more)
+  else if (page.has_more || page.is_late)
     enqueue(next, ReadQueue::Class::catch_up);
   else
     next->second.state = Group::State::current;
@@ -139,6 +149,7 @@ void Followers::poll() {
     is_polling_ = false;
     polled_.reset();
     failed_.clear();
+    failing_since_.reset();
     return;
   }
   state::EventQuery query{.after = polled_, .limit = kPolledEvents, .omits_bodies = true};
@@ -154,13 +165,15 @@ void Followers::on_polled(const Result<state::EventPage>& page) {
       [this] { poll(); });
   if (!page) {
     if (page.error().is(ErrorCode::cursor_expired)) return polled_.reset();
-    const Status health = client_.health();
-    if (health && !state::is_rejection(page.error())) return;
+    const TimePoint now = SystemClock::instance().now();
+    if (!failing_since_) failing_since_ = now;
+    if (now - *failing_since_ < kMaxOutage) return;
     // Another node may be able to serve the clients.
-    const auto problem = ProblemDetails::from_error(health ? page.error() : health.error());
+    const auto problem = ProblemDetails::from_error(page.error());
     while (!groups_.empty()) end(groups_.begin(), problem);
     return;
   }
+  failing_since_.reset();
   // What was recorded before a new beginning is unknown.
   if (!std::exchange(polled_, page->next))
     for (auto group = groups_.begin(); group != groups_.end(); ++group)

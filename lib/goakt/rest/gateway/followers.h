@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/async/quota.h"
+#include "goakt/base/clock.h"
 #include "goakt/net/loop.h"
 #include "goakt/rest/gateway/event_reader.h"
 #include "goakt/rest/gateway/read_queue.h"
@@ -9,6 +10,7 @@
 #include "goakt/state/event_watchers.h"
 #include "goakt/state/feed.h"
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -37,8 +39,8 @@ class Followers {
  public:
   // The next query of a follower. It has a cursor.
   using Place = state::EventQuery;
-  // Reads the next page for followers. Blocks.
-  using Read = std::function<OrProblem<PrintedPage>(Place)>;
+  // Reads the next page for followers, as EventReader::read does.
+  using Read = std::function<void(Place, EventReader::Done)>;
 
   Followers(const net::Loop& loop, ReadQueue& queue, state::Client& client, Read read,
             Quota& unsent);
@@ -48,6 +50,8 @@ class Followers {
  private:
   // Of the events that one poll looks at.
   static constexpr std::size_t kPolledEvents = 1'000;
+  // Followers outlast a failover of the database, but not a node that has lost it for good.
+  static constexpr std::chrono::seconds kMaxOutage{30};
 
   struct Follower {
     std::uint64_t number;
@@ -59,7 +63,7 @@ class Followers {
   struct Group {
     enum class State : std::uint8_t {
       current,  // Its last read has found no further events.
-      queued,   // A read is in the queue.
+      queued,   // A read is in the queue, or waits for a newer member.
       stalled,  // It may be behind, but none of its followers has room.
       failed,   // The database has failed its read. The next poll that succeeds queues another.
     };
@@ -80,11 +84,12 @@ class Followers {
   // Returns the group, which is new and stalled if there was none.
   Groups::iterator group_at(const Place& place);
   state::EventWatchers::Watch watch(const std::string& id);
-  void on_changed(std::uint64_t number);
+  void on_changed(std::uint64_t number, ReadQueue::Class of);
   // The grain, or the feed, may have events. If their last `number` is known, it spares a read.
   void on_recorded(const std::string& id, std::optional<std::int64_t> number = {});
   void enqueue(Groups::iterator group, ReadQueue::Class of);
   void advance(const Place& place);
+  void on_read(const Place& place, const OrProblem<PrintedPage>& page);
   void deliver(Groups::iterator group, const PrintedPage& page);
   void end(Groups::iterator group, const ProblemDetails& problem);
 
@@ -103,7 +108,8 @@ class Followers {
   std::vector<Place> failed_;
 
   bool is_polling_ = false;
-  std::optional<EventCursor> polled_;  // of the feed; empty if the poll has to begin anew
+  std::optional<EventCursor> polled_;       // of the feed; empty if the poll has to begin anew
+  std::optional<TimePoint> failing_since_;  // of the poll
   net::Timer next_poll_{loop_};
 };
 
