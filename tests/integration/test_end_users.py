@@ -130,13 +130,15 @@ def test_keys_from_a_url_rotate_and_outlast_its_outages(folder):
         eventually("the keys have arrived", lambda: status_with(port, old.token()) == 200)
         assert status_with(port, new.token()) == status_with(port, secret.token()) == 401
 
-        for response, error in (((500, b""), "status 500"), ((200, b"<html>"), "not valid JSON"), ((200, b'{"keys": []}'), "no usable"),
+        for response, error in (((500, b""), "status 500"), ((200, b"<html>"), "not valid JSON"), ((200, b"{}"), "no list"),
                                 ((200, b" " * (2 << 20)), "1 MiB")):
             server.response = response
             check_says(node, {"jwks": error})
             assert status_with(port, old.token()) == 200
         assert metric(node, "goakt_api_jwks_keys") == 1
 
+        server.publish()
+        eventually("the last key is withdrawn", lambda: status_with(port, old.token()) == 503)
         server.publish(new.jwk())
         eventually("the keys are replaced", lambda: status_with(port, new.token()) == 200)
         assert status_with(port, old.token()) == 401
@@ -205,7 +207,8 @@ def test_streams_end_with_their_credentials(folder):
 
         issuer.file.write_text("{", encoding="utf-8")
         assert "api.jwt.jwks" in node.try_ctl("reload").stderr
-        assert status_with(port, user) == 200
+        page = Api(port).get(f"/v1/openapi.json?access_token={user}")
+        assert (page.status, page.headers["Cache-Control"]) == (200, "private")
 
         refusals = [Api(port).post(f"/v1/grains/{ROOM}/ask/api.Bump?access_token={user}", {}),
                     Api(port, user).get(f"/v1/openapi.json?access_token={user}"),

@@ -152,8 +152,7 @@ void Authenticator::note_fetch(const Status& outcome) const {
   if (outcome)
     log_.info("the keys of api.jwt.jwks have been fetched");
   else
-    log_.warn("the keys of api.jwt.jwks cannot be fetched; known keys stay valid",
-              {{"error", error}});
+    log_.warn("the keys of api.jwt.jwks cannot be fetched", {{"error", error}});
 }
 
 void Authenticator::write_metrics(observe::Exposition& out) const {

@@ -52,6 +52,9 @@ httpd::Response to_httpd(Response& response, const Request& request) {
   httpd::Response out{.status = response.status};
   for (const auto& [name, value] : response.headers) out.add_header(name, value);
   out.add_header("X-Request-Id", request.request_id);
+  // A proxy does not know that a query has a token (RFC 6750, section 2.3). Streams have no-store.
+  if (request.identity && request.is_safe() && !response.is_stream())
+    out.add_header("Cache-Control", "private");
   if (!request.allowed_origin.empty()) add_cors_headers(request.allowed_origin, out);
   if (!response.is_stream()) out.body = std::move(response.body);
   if (!response.content_type.empty()) out.add_header("Content-Type", response.content_type);

@@ -70,6 +70,19 @@ TEST_CASE("a certificate is valid until it expires or the rules change") {
   CHECK_FALSE(access->credential_of(request)->validity.holds());
 }
 
+TEST_CASE("a certificate cannot take the name of another one") {
+  const auto access = must(Access::open(settings_with({{"admin.tls.roles", "*:caller"}})));
+  const auto name_of = [&](const char* subject) {
+    Request request = at(ListenerKind::network);
+    request.certificate = subject;
+    return std::string(access->credential_of(request)->identity.subject());
+  };
+  CHECK(name_of("O=x,CN=shop") == "cert:shop");
+  CHECK(name_of("OU=CN=shop,CN=evil") == "cert:evil");
+  CHECK(name_of("OU=x\\,CN=shop,CN=evil") == "cert:evil");
+  CHECK(name_of("CN=shop\\,x,O=y") == "cert:shop\\,x");
+}
+
 TEST_CASE("a certificate has the role of the first rule that matches its subject") {
   const auto access =
       must(Access::open(settings_with({{"admin.tls.cert", "node.pem"},

@@ -35,11 +35,15 @@ bool matches_wildcard(std::string_view pattern, std::string_view text) {
   return p == pattern.size();
 }
 
-// Returns "alice" for "CN=alice,O=ops".
+// Returns "alice" for "CN=alice,O=ops" (RFC 2253). It names the caller, so no text within another
+// attribute may pass for it.
 std::string common_name(const std::string& subject) {
-  const auto at = subject.find("CN=");
-  if (at == std::string::npos) return subject;
-  return subject.substr(at + 3, subject.find(',', at) - at - 3);
+  for (std::size_t begin = 0, end = 0; begin < subject.size(); begin = ++end) {
+    while (end < subject.size() && subject[end] != ',') end += subject[end] == '\\' ? 2U : 1U;
+    const std::string_view attribute = std::string_view(subject).substr(begin, end - begin);
+    if (attribute.starts_with("CN=")) return std::string(attribute.substr(3));
+  }
+  return subject;
 }
 
 }  // namespace

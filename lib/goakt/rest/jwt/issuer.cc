@@ -26,7 +26,9 @@ Result<KeySet> read_key_file(const std::string& file, const KeySet& previous) {
   if (!in.eof())
     return fail(ErrorCode::invalid_argument, "cannot read " + file + ", or it exceeds 1 MiB");
   json.resize(static_cast<std::size_t>(in.gcount()));
-  return KeySet::parse(json, KeySet::Secrets::accepted, previous);
+  GOAKT_TRY(KeySet keys, KeySet::parse(json, KeySet::Secrets::accepted, previous));
+  GOAKT_CHECK(keys.check_has_keys());
+  return keys;
 }
 
 // Json::text() would also print a value of another type.
@@ -80,8 +82,9 @@ Result<std::function<void()>> Issuer::prepare_reload() {
 Status Issuer::replace_keys(Result<std::string> fetched) {
   GOAKT_TRY(const std::string json, std::move(fetched));
   GOAKT_TRY(KeySet fresh, KeySet::parse(json, KeySet::Secrets::ignored, *keys_.get()));
+  // A set without keys counts, too, or the issuer could not withdraw its last one.
   keys_.set(std::make_shared<const KeySet>(std::move(fresh)));
-  return {};
+  return keys_.get()->check_has_keys();
 }
 
 OrProblem<Credential> Issuer::authenticate(std::string_view token) {
@@ -90,7 +93,7 @@ OrProblem<Credential> Issuer::authenticate(std::string_view token) {
   if (!verified && verified.error().is_key_unknown && fetcher_) {
     fetcher_->hurry();
     if (keys->size() == 0)
-      return problem(Problem::starting, "the node has not got the keys of the issuer yet");
+      return problem(Problem::starting, "the node has no key of the issuer yet");
   }
   if (!verified) return problem(Problem::unauthenticated, verified.error().reason);
   const Json claims = Json::parse(verified->payload).value_or(Json());

@@ -22,7 +22,7 @@ class Settings;
 namespace goakt::rest {
 
 // The issuer of the JSON Web Tokens (RFC 7519) of end users, as api.jwt.* describes it. Its keys
-// come from a file or a URL. They are only ever replaced by other keys, so a failure of their
+// come from a file or a URL. They are only ever replaced by another set, so a failure of their
 // source does not end them. Thread-safe.
 class Issuer {
  public:
@@ -39,7 +39,7 @@ class Issuer {
   // Errors: those of check().
   [[nodiscard]] Result<std::function<void()>> prepare_reload();
 
-  // Never blocks. Problems: unauthenticated, and starting until the first keys have arrived.
+  // Never blocks. Problems: unauthenticated, and starting while there is no key.
   OrProblem<Credential> authenticate(std::string_view token);
 
   std::size_t keys() const { return keys_.get()->size(); }

@@ -144,6 +144,8 @@ Result<KeySet> KeySet::parse(std::string_view json, Secrets secrets, const KeySe
   // The parser's error is not passed on, because it may quote a secret.
   const auto document = Json::parse(json);
   if (!document) return fail(ErrorCode::invalid_argument, "the key set is not valid JSON");
+  if (const Json* const keys = document->find("keys"); keys == nullptr || !keys->is_array())
+    return fail(ErrorCode::invalid_argument, "the key set has no list \"keys\"");
   KeySet set;
   for (const Json& jwk : document->items("keys")) {
     if (jwk.text("kty") == "oct" && secrets == Secrets::ignored) continue;
@@ -159,7 +161,11 @@ Result<KeySet> KeySet::parse(std::string_view json, Secrets secrets, const KeySe
         std::make_shared<const Key>(Key{jwk.text("kid"), std::move(algorithms), std::move(imported),
                                         set.warrants_.issue(*essentials, previous.warrants_)}));
   }
-  if (!set.keys_.empty()) return set;
+  return set;
+}
+
+Status KeySet::check_has_keys() const {
+  if (!keys_.empty()) return {};
   return fail(ErrorCode::invalid_argument,
               "the key set has no usable signing key: RSA with at least 2048 bits, EC, or in a "
               "file a secret of at least 32 bytes");

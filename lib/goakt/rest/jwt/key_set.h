@@ -34,12 +34,15 @@ class KeySet {
   };
 
   // Skips the keys that are not for signatures, of an unknown type, or too short. Takes over the
-  // warrants of those that `previous` has, too. Error: invalid_argument if none is left.
+  // warrants of those that `previous` has, too. Error: invalid_argument if it is no key set.
   [[nodiscard]] static Result<KeySet> parse(std::string_view json, Secrets secrets,
                                             const KeySet& previous);
 
   // Checks the signature of a token in the compact form (RFC 7515).
   [[nodiscard]] tl::expected<Verified, Refusal> verify(std::string_view token) const;
+
+  // Error: invalid_argument, which says what a usable key is.
+  [[nodiscard]] Status check_has_keys() const;
 
   std::size_t size() const { return keys_.size(); }
 
