@@ -8,6 +8,9 @@
 #include "goakt/rest/gateway/converter.h"
 #include "goakt/rest/router.h"
 
+#include <algorithm>
+#include <string_view>
+
 namespace goakt::api {
 
 using rest::problem;
@@ -36,6 +39,15 @@ rest::OrProblem<void> check_grain(const GrainId& grain, const rest::Request& req
                  "only a member with a newer version of the application can have this kind");
 }
 
+// The kind of a named actor takes a lookup, which an end user must not cause in vain.
+rest::OrProblem<void> check_any_actor(const Caller& caller, const manage::LocalNode& node) {
+  const auto is_open = [&](const Kind* kind) {
+    return !kind->grain && goakt::internal::is_open_to(kind->exposure, caller);
+  };
+  if (!caller.is_user() || std::ranges::any_of(node.kinds().all(), is_open)) return {};
+  return problem(Problem::forbidden, "no kind of actor with a name declares exposes");
+}
+
 }  // namespace
 
 rest::OrProblem<void> check_access(const rest::Request& request, const manage::LocalNode& node) {
@@ -44,7 +56,7 @@ rest::OrProblem<void> check_access(const rest::Request& request, const manage::L
     if (!grant.allows(request.param("kind")))
       return problem(Problem::forbidden,
                      "the role " + grant.text() + " may call only the grains of these kinds");
-    if (!request.params.contains("kind")) return {};
+    if (!request.params.contains("kind")) return check_any_actor(request.identity, node);
     return check_grain(GrainId(request.param("kind"), request.param("name")), request, node);
   }
   // A new route is closed to end users until it is listed here.

@@ -136,6 +136,12 @@ Result<Message> Message::copy() const {
   envelope_->type->copy_construct(internal::reserve_value(*envelope, *envelope_->type),
                                   envelope_->value());
   envelope->context = ContextRef::share(envelope_->context).release();
+  // A copy has another asker, if any, who expects a stored result as it is.
+  if (envelope->context != nullptr && envelope->context->reports_replay) {
+    MessageAttributes kept = attributes();
+    kept.reports_replay = false;
+    replace_context(*envelope, values_with(envelope->context, std::move(kept)));
+  }
   return Message(envelope);
 }
 

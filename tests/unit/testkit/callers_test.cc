@@ -220,4 +220,13 @@ TEST_CASE("an idempotency key belongs to its caller, whatever the credential") {
             .code() == ErrorCode::invalid_argument);
 }
 
+TEST_CASE("an actor that asks with a copy of a call gets a stored reply as it is") {
+  TestKit kit;
+  kit.register_grain<Room>();
+  const goakt::Message call =
+      goakt::Message::of(Count()).with_attributes({.idempotency_key = "k", .reports_replay = true});
+  for (int attempt = 0; attempt < 2; ++attempt)
+    CHECK(kit.ask<Count>(kLobby, *call.copy()).value() == 1);
+}
+
 }  // namespace callers_test
