@@ -87,7 +87,7 @@ std::unique_ptr<StreamJob> pump_job(Stream<T> input, const Channel<T>& channel) 
 // channel, one is being written, and one is being read.
 template <class T>
 Stream<T> read_in_child(Stream<T> input) {
-  GOAKT_CO_CHECK(input.check_transferable());
+  GOAKT_CO_CHECK(prepare_transfer(input));
   ReceiveContext& ctx = co_await current_context;
   const Channel<std::vector<T>> channel(2);
   GOAKT_CO_TRY(const StreamActor child,

@@ -57,6 +57,15 @@ void Drain::drain() {
     if (const auto follower = one.lock()) follower->drain();
 }
 
+void Drain::on_transfer() {
+  if (is_transferred_.exchange(true)) return;
+  MutexLock lock(mutex_);
+  const auto followers = followers_;
+  lock.unlock();
+  for (const auto& one : followers)
+    if (const auto follower = one.lock()) follower->on_transfer();
+}
+
 void Drain::notify(Waker waker) {
   MutexLock lock(mutex_);
   if (has_begun()) return waker.wake();

@@ -21,6 +21,11 @@ class GOAKT_API Drain final : public Drainable {
   // Only the first call has an effect.
   void drain() override;
 
+  // Passes the call on to whatever feeds the pipelines.
+  void on_transfer() override;
+
+  bool is_transferred() const { return is_transferred_.load(); }
+
   bool has_begun() const { return has_begun_.load(std::memory_order_acquire); }
 
   // Wakes a Wakeup as soon as the drain has begun.
@@ -31,6 +36,7 @@ class GOAKT_API Drain final : public Drainable {
 
   Mutex mutex_;
   std::atomic<bool> has_begun_{false};  // changes while the mutex is held
+  std::atomic<bool> is_transferred_{false};
   WaitList sources_ GOAKT_GUARDED_BY(mutex_);
   std::vector<std::weak_ptr<Drainable>> followers_ GOAKT_GUARDED_BY(mutex_);
 };

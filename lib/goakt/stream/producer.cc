@@ -52,7 +52,7 @@ Producer::~Producer() {
 
 Status Producer::start(ReceiveContext& ctx) {
   if (has_started_.exchange(true)) return {};
-  if (drain_) {
+  if (drain_ && drain_->is_transferred()) {
     GOAKT_TRY(actor_, StreamActor::spawn(ctx, std::move(job_)));
   } else {
     host_ = ctx.self();

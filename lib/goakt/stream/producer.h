@@ -41,6 +41,10 @@ struct Outlet final : Drainable {
     channel.close();
   }
 
+  void on_transfer() override {
+    if (input_drain) input_drain->on_transfer();
+  }
+
   const Channel<T> channel;
   const std::shared_ptr<Drain> input_drain;  // null if a drain ends only this output
 };
@@ -69,8 +73,8 @@ class GOAKT_API Producer {
  public:
   // The job will run in the handler that calls start() first.
   Producer() = default;
-  // The job will run in an actor of its own, so that it outlasts any one reader, unless its input
-  // cannot leave the actor. Call it before the job takes the input.
+  // If an output is transferred before the start, the job runs in an actor of its own instead, so
+  // that it outlasts any one reader. Call it before the job takes the input.
   explicit Producer(StreamBase& input);
   ~Producer();
 
@@ -79,7 +83,7 @@ class GOAKT_API Producer {
   // Only the first call has an effect. Thread-safe.
   Status start(ReceiveContext& ctx);
 
-  // Ends the sources of the input. Null unless the job gets an actor of its own.
+  // Ends the sources of the input. Null if that is not transferable.
   const std::shared_ptr<Drain>& drain() const { return drain_; }
 
  private:

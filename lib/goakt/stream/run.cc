@@ -91,7 +91,7 @@ struct StreamHandle::State {
 Result<StreamHandle> StreamHandle::run(ActorSystem& system, std::string_view name,
                                        StreamBase stream) {
   GOAKT_CHECK(names::check_actor(name));
-  GOAKT_CHECK(stream.check_transferable());
+  GOAKT_CHECK(internal::prepare_transfer(stream));
   const auto state = std::make_shared<State>();
   internal::Drain::attach(state->drain, stream);
   auto job = std::make_unique<NamedStream>(name, internal::opaque(std::move(stream)), state->ended);

@@ -231,7 +231,7 @@ class [[nodiscard]] Stream : public StreamBase {
   auto ask_each(const To& to, std::size_t in_flight, Duration timeout) &&;
 
   // Yields the elements of the range or stream that `function(element)` returns. It merges up to
-  // `breadth` of them at a time.
+  // `breadth` of them at a time. After group_by(), a breadth below the number of groups deadlocks.
   template <class F>
   auto flat_map(F function, std::size_t breadth = 1) &&;
 
@@ -251,10 +251,10 @@ class [[nodiscard]] Stream : public StreamBase {
 
   // -- Operators with several outputs (fan_out.h)
 
-  // Returns `count` streams that each yield all elements. The input starts with the first of them,
-  // runs at most kStreamCapacity elements ahead of the slowest, and is cancelled when the last has
-  // gone. The outputs may be read by different actors, so a transferable input runs in an actor of
-  // its own, and must own its data. Any other runs in the handler that reads first.
+  // Returns `count` streams that each yield all elements. The input runs at most kStreamCapacity
+  // elements ahead of the slowest, and is cancelled when the last has gone. It runs in the handler
+  // that reads first, and fails with request_canceled if that ends. If an output has been passed to
+  // run(), async() or offer() by then, the input gets an actor of its own, and must own its data.
   std::vector<Stream> broadcast(std::size_t count) &&;
 
   // As broadcast(), but each element goes to one output: the first that demands it.

@@ -107,6 +107,13 @@ Status StreamBase::check_transferable() const {
   return {};
 }
 
+void StreamBase::announce_transfer() const {
+  if (frame_ == nullptr) return;
+  if (const auto feeder = frame_->drainable.lock()) feeder->on_transfer();
+  for (const StreamBase* input = frame_->inputs; input != nullptr; input = input->next_input_)
+    input->announce_transfer();
+}
+
 namespace internal {
 
 StreamFrame::StreamFrame() = default;
@@ -129,6 +136,12 @@ void start_stream(StreamBase& stream, ReceiveContext& ctx) {
   frame.context = &ctx;
   frame.state = StreamState::running;
   frame.coroutine.resume();
+}
+
+Status prepare_transfer(const StreamBase& stream) {
+  GOAKT_CHECK(stream.check_transferable());
+  stream.announce_transfer();
+  return {};
 }
 
 Status check_count(std::string_view what, std::size_t count) {

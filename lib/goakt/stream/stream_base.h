@@ -43,6 +43,9 @@ class GOAKT_API Drainable {
   virtual ~Drainable() = default;
   // Called on any thread, possibly before the stream has started and more than once.
   virtual void drain() = 0;
+
+  // Called when the stream is passed to another actor, before it starts.
+  virtual void on_transfer() {}
 };
 
 // The promise of a stream's coroutine.
@@ -130,6 +133,9 @@ struct GOAKT_API StreamFrame : PooledFrame {
 // Takes the first step of a stream at once, even if the handler's slice is used up.
 GOAKT_API void start_stream(StreamBase& stream, ReceiveContext& ctx);
 
+// Call it before a stream is passed to another actor. Errors: those of check_transferable().
+GOAKT_API Status prepare_transfer(const StreamBase& stream);
+
 // For the parameter of an operator. Error: invalid_argument if the count is zero.
 GOAKT_API Status check_count(std::string_view what, std::size_t count);
 
@@ -197,6 +203,7 @@ class GOAKT_API StreamBase {
 
  private:
   friend void internal::start_stream(StreamBase&, ReceiveContext&);
+  friend Status internal::prepare_transfer(const StreamBase&);
   friend class internal::Drain;
   friend class internal::Selector;
   friend struct internal::StreamFrame;
@@ -204,6 +211,7 @@ class GOAKT_API StreamBase {
 
   bool poll_with_checks(ReceiveContext& ctx);
   void end();
+  void announce_transfer() const;
 
   internal::StreamFrame* frame_ = nullptr;  // null after the end
   std::unique_ptr<Failure> failure_;

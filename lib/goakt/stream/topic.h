@@ -3,6 +3,7 @@
 #include "goakt/actor/mailbox.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/receive_context.h"
+#include "goakt/actor/streaming/stream_metrics.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/stream/channel.h"
@@ -10,6 +11,7 @@
 #include "goakt/stream/stream.h"
 
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -35,13 +37,17 @@ class GOAKT_API TopicSubscriber {
   Pid actor_;
 };
 
+// The channel is closed when the subscriber stops. Drops count for the stream of the reader.
 template <class T>
-TopicSubscriber::Receive pushing_to(Channel<T> channel) {
-  return [channel = std::move(channel)](ReceiveContext& ctx) {
+TopicSubscriber::Receive pushing_to(const Channel<T>& target, StreamCounters* counters) {
+  return [closing = std::make_shared<ClosingChannel<T>>(target), counters](ReceiveContext& ctx) {
     if (ctx.message<T>() == nullptr) return;
+    const Channel<T>& channel = **closing;
+    const std::uint64_t dropped = channel.dropped();
     T element = ctx.take<T>();
     if (Result<bool> pushed = channel.try_push(element, &ctx); !pushed)
       channel.close(unexpected(std::move(pushed).error()));
+    if (counters != nullptr) counters->dropped += channel.dropped() - dropped;
   };
 }
 
@@ -50,7 +56,8 @@ Stream<T> subscribed(std::string topic, std::shared_ptr<Outlet<T>> outlet) {
   ReceiveContext& ctx = co_await current_context;
   const Channel<T>& channel = outlet->channel;
   TopicSubscriber subscriber;
-  GOAKT_CO_CHECK(subscriber.start(ctx.system(), std::move(topic), internal::pushing_to(channel)));
+  GOAKT_CO_CHECK(subscriber.start(ctx.system(), std::move(topic),
+                                  internal::pushing_to(channel, stream_counters_of(ctx))));
   Stream<T> elements = channel.read();
   while (T* element = co_await elements.next(ctx)) co_yield *element;
   co_return elements.status();
@@ -61,11 +68,10 @@ Stream<T> subscribed(std::string topic, std::shared_ptr<Outlet<T>> outlet) {
 namespace goakt::stream {
 
 // Yields the messages of type T that are published to a topic, from the first demand on. At most
-// `capacity` of them wait for the reader. Publishers never wait, so Overflow::block ends the stream
-// with mailbox_full, as Overflow::fail does.
+// `capacity` of them wait for the reader, which must allow for the largest burst. Publishers never
+// wait, so Overflow::block ends the stream with mailbox_full, as Overflow::fail does.
 template <class T>
-Stream<T> topic(std::string name, std::size_t capacity = kStreamCapacity,
-                Overflow overflow = Overflow::block) {
+Stream<T> topic(std::string name, std::size_t capacity, Overflow overflow) {
   const Channel<T> channel(capacity, overflow == Overflow::block ? Overflow::fail : overflow);
   return internal::subscribed(std::move(name), std::make_shared<internal::Outlet<T>>(channel));
 }

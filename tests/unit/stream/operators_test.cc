@@ -241,11 +241,19 @@ TEST_CASE_FIXTURE(Fixture, "balance gives an element to a reader that is free") 
   CHECK(seen.size() + others.size() == 100);
 }
 
-TEST_CASE_FIXTURE(Fixture, "a fan-out of a stream that uses its actor stays in that actor") {
+TEST_CASE_FIXTURE(Fixture, "the input of a fan-out stays in the handler unless an output leaves") {
   const auto in_host = [&](int, ReceiveContext& ctx) { return int{ctx.self() == host}; };
-  auto outputs = tied(nullptr, numbers(trace, 2).map(in_host)).broadcast(2);
-  CHECK(!outputs[0].check_transferable());
-  CHECK(read(stream::merge(std::move(outputs))) == Ints{1, 1, 1, 1});
+  CHECK(read(stream::merge(numbers(trace, 1).map(in_host).broadcast(2))) == Ints{1, 1});
+  CHECK(!tied(nullptr, numbers(trace, 1)).broadcast(1)[0].check_transferable());
+
+  // The transfer reaches a fan-out through another one.
+  auto outputs = numbers(trace, 3, 1s).map(in_host).broadcast(2);
+  Result<StreamHandle> rest =
+      kit.system().run("rest", recording(stream::merge(std::move(outputs[1]).balance(1)), others));
+  CHECK(read(std::move(outputs[0]).take(1)) == Ints{0});
+  kit.advance(1min);
+  CHECK(rest->wait(0s));
+  CHECK(others == Ints{0, 0, 0});
 }
 
 TEST_CASE_FIXTURE(Fixture, "an index without an output fails a partition") {
@@ -312,7 +320,7 @@ TEST_CASE_FIXTURE(Fixture, "a stream of a topic has its messages of one type whi
     kit.run();
   };
   publish({0});
-  begin(stream::topic<int>("news").take(2));
+  begin(stream::topic<int>("news", 8, Overflow::fail).take(2));
   REQUIRE(kit.system().publish("news", Ping{}));
   publish({1, 2, 3});
   CHECK(seen == Ints{1, 2});
@@ -329,6 +337,7 @@ TEST_CASE_FIXTURE(Fixture, "a stream of a topic has its messages of one type whi
   };
   CHECK(slowly(Overflow::drop_old));
   CHECK(others == Ints{1, 2, 4, 5});
+  CHECK(stream_metrics(kit.system()).at(0).dropped == 1);
   CHECK(slowly(Overflow::block).error().is(ErrorCode::mailbox_full));
   CHECK(others == Ints{1, 2, 3, 4});
 }

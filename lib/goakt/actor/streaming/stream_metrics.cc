@@ -21,9 +21,8 @@ StreamTable& stream_table_of(const ActorSystem& system) {
 }
 
 void count_in_stream(ReceiveContext& ctx, std::atomic<std::uint64_t> StreamCounters::*counter) {
-  const AsyncReceive* const receive = ReceiveAccess::async(ctx);
-  if (receive != nullptr && receive->counters != nullptr)
-    (receive->counters->*counter).fetch_add(1, std::memory_order_relaxed);
+  if (StreamCounters* const counters = stream_counters_of(ctx))
+    (counters->*counter).fetch_add(1, std::memory_order_relaxed);
 }
 
 }  // namespace
@@ -37,6 +36,11 @@ StreamCounters& count_as_stream(ReceiveContext& ctx, std::string_view name) {
   StreamCounters& counters = table.by_name[std::string(name)];
   ReceiveAccess::async(ctx)->counters = &counters;
   return counters;
+}
+
+StreamCounters* stream_counters_of(ReceiveContext& ctx) {
+  const AsyncReceive* const receive = ReceiveAccess::async(ctx);
+  return receive != nullptr ? receive->counters : nullptr;
 }
 
 void report_dropped(ReceiveContext& ctx, std::string_view type, std::string_view reason) {

@@ -40,6 +40,9 @@ struct StreamCounters {
 // counters last as long as the system.
 GOAKT_API StreamCounters& count_as_stream(ReceiveContext& ctx, std::string_view name);
 
+// Returns the counters of the handler, or null if it belongs to no named stream.
+GOAKT_API StreamCounters* stream_counters_of(ReceiveContext& ctx);
+
 // Records an element that a stream has dropped as a dead letter, and counts it.
 GOAKT_API void report_dropped(ReceiveContext& ctx, std::string_view type, std::string_view reason);
 // As above, and the dead letter keeps the element.

@@ -89,7 +89,7 @@ Stream<Message> consume(std::shared_ptr<Intake> intake, std::optional<StreamRef>
 }
 
 Result<Pid> spawn_source(ActorSystem& system, Stream<Message> source) {
-  GOAKT_CHECK(source.check_transferable());
+  GOAKT_CHECK(internal::prepare_transfer(source));
   return spawn_end<Writer>(system, wire::kSourceEndpoint, std::move(source));
 }
 
