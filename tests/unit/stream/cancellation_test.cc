@@ -1,7 +1,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/base/sanitizers.h"
-#include "unit/stream/script.h"
+#include "tests/unit/stream/script.h"
 
 #include <doctest/doctest.h>
 

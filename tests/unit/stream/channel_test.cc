@@ -1,6 +1,6 @@
 #include "goakt/stream/channel.h"
 
-#include "unit/stream/script.h"
+#include "tests/unit/stream/script.h"
 
 #include <doctest/doctest.h>
 

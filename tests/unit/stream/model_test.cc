@@ -1,5 +1,5 @@
 #include "goakt/base/random.h"
-#include "unit/stream/script.h"
+#include "tests/unit/stream/script.h"
 
 #include <doctest/doctest.h>
 

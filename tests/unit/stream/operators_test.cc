@@ -1,4 +1,4 @@
-#include "unit/stream/script.h"
+#include "tests/unit/stream/script.h"
 
 #include <doctest/doctest.h>
 

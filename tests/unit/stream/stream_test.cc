@@ -2,7 +2,7 @@
 
 #include "goakt/actor/durable.h"
 #include "goakt/base/log.h"
-#include "unit/stream/script.h"
+#include "tests/unit/stream/script.h"
 
 #include <doctest/doctest.h>
 #include <google/protobuf/wrappers.pb.h>
