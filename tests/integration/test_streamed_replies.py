@@ -67,6 +67,14 @@ def test_an_application_gets_the_elements_and_then_the_status(folder):
         assert response["content"] == {"text/event-stream": {"schema": {"$ref": "#/components/schemas/api.Item"}}}
 
 
+def test_a_caller_cannot_supply_the_reference_that_the_port_follows(folder):
+    with serving(folder, "--demo.kinds=true") as (node, api):
+        node.ctl("spawn", "echo", "--kind", "demo.echo")
+        path = "/v1/actors/echo/ask/goaktd.v1.StreamRef"
+        assert api.post(path, {"name": "src-ref-0123abcd", "host": "127.0.0.1", "port": 9}).problem() == (403, "forbidden")
+        assert api.post(path, b"", {"Content-Type": "application/x-protobuf"}).problem() == (403, "forbidden")
+
+
 def test_a_slow_client_slows_the_source_and_its_disconnection_cancels_it(folder):
     with serving(folder) as (_, api):
         with streamed(api, {"count": 2**31 - 1, "padding": 4096}) as events:

@@ -9,11 +9,14 @@
 #include "goakt/rest/gateway/ask_problem.h"
 #include "goakt/rest/query.h"
 
+#include <string_view>
 #include <utility>
 
 namespace goakt::rest {
 
 namespace {
+
+constexpr std::string_view kStreamRefType = "goaktd.v1.StreamRef";
 
 // Returns how long the receiver would recognize the call's key.
 Duration key_retention(const MessageCall& call, const Kind* kind, const RemoteAccess& runtime) {
@@ -61,6 +64,9 @@ OrProblem<void> MessageCall::prepare(const Kind* kind, ActorSystem& system) {
                        .with_hint("only durable grains keep keys, for state.key-retention"));
   auto parsed = body.parse_for(kind);
   if (!parsed) return problem(parsed.error());
+  // If an actor returned it, the port would read a stream at an address that the caller has chosen.
+  if (parsed->type_name() == kStreamRefType)
+    return problem(Problem::forbidden, "a reference to a stream cannot be sent over HTTP");
   MessageAttributes attributes = parsed->attributes();
   if (!key.text.empty()) attributes.idempotency_key = key.text;
   attributes.caller = key.owner;
