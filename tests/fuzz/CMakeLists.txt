@@ -8,7 +8,8 @@ endif()
 goakt_test_program(NAME test_fuzz OWN_MAIN SOURCES *_fuzz.cc amplify.cc budget.cc ports.cc round_trip.cc ${main}
                    $<TARGET_OBJECTS:goakt_admin> $<TARGET_OBJECTS:goakt_api> $<TARGET_OBJECTS:goakt_rest>
                    $<TARGET_OBJECTS:goakt_httpd>
-                   LINK adapters node archive fmt::fmt protobuf::libprotobuf OpenSSL::SSL ${GOAKT_RE2} ${CJOSE_LIBRARY})
+                   LINK adapters node archive fmt::fmt protobuf::libprotobuf OpenSSL::SSL ${GOAKT_RE2})
+target_link_libraries(test_fuzz PRIVATE ${CJOSE_LIBRARY})
 
 file(GLOB drivers CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *_fuzz.cc)
 list(TRANSFORM drivers REPLACE "_fuzz[.]cc$" "")
