@@ -68,9 +68,9 @@ def test_an_application_gets_the_elements_and_then_the_status(folder):
 
 
 def test_a_caller_cannot_supply_the_reference_that_the_port_follows(folder):
-    with serving(folder, "--demo.kinds=true") as (node, api):
-        node.ctl("spawn", "echo", "--kind", "demo.echo")
-        path = "/v1/actors/echo/ask/goaktd.v1.StreamRef"
+    with serving(folder) as (node, api):
+        node.ctl("spawn", "sink", "--kind", "api.sink")
+        path = "/v1/actors/sink/ask/goaktd.v1.StreamRef"
         assert api.post(path, {"name": "src-ref-0123abcd", "host": "127.0.0.1", "port": 9}).problem() == (403, "forbidden")
         assert api.post(path, b"", {"Content-Type": "application/x-protobuf"}).problem() == (403, "forbidden")
 
