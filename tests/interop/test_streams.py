@@ -9,8 +9,11 @@ pytestmark = pytest.mark.go
 
 
 class GoStreamer(Peer):
+    """In GoAkt 4.2.13, a stage that stops with messages in its mailbox keeps a worker busy for ever. So a peer has spare
+    workers, and serves only one test."""
+
     def __init__(self):
-        super().__init__("-name", "theirs")
+        super().__init__("-name", "theirs", environment={"GOMAXPROCS": "16"})
 
     def ref(self, command, text=""):
         return self.does(f"stream-{command}", self.place, "-", str(text), event="ref")["ref"]
@@ -35,63 +38,64 @@ def make_pair(folder):
         yield ours, go
 
 
-def test_elements_pass_in_all_four_roles(pair):
+def test_go_reads_our_source(pair):
     ours, go = pair
-    go.begin("read", ours.offer(LONG))
+    ref = ours.offer(LONG)
+    go.begin("read", ref)
     assert go.ended() == f"{LONG} ok"
-
-    assert ours.write(go.ref("accept"), LONG).result() == "ok"
-    eventually("the sink has all", lambda: go.accepted() == LONG)
-
-    go.begin("write", ours.accept(), LONG)
-    assert ours.read().result() == f"{LONG} ok"
-    assert go.ended() == "0 ok"
-
-    # A Go reader fails at 5,000. Beyond the demand that is open, a Go source may overflow.
-    count = min(LONG, 100_000)
-    assert ours.read(go.ref("offer", count)).result() == f"{count} ok"
-
-    go.begin("relay", f"{ours.name}@{ours.place}", 2000)
-    assert go.ended() == "2000 ok", "references cross as CBOR"
-
-
-def test_errors_and_cancellations_cross(pair):
-    ours, go = pair
+    go.begin("read", ref)
+    assert go.ended().endswith("has been used")
     go.begin("read", ours.offer(3, "fail"))
     assert go.ended() == "3 as told"
 
+
+def test_we_read_a_source_of_go(pair):
+    ours, go = pair
+    # A Go reader fails at 5,000. Beyond the demand that is open, a Go source may overflow.
+    count = min(LONG, 100_000)
+    ref = go.ref("offer", count)
+    assert ours.read(ref).result() == f"{count} ok"
+    assert ours.read(ref).result() == "0 user: stream: source ref already consumed"
+    assert ours.read(go.ref("offer", 500), limit=10).result() == "10 ok"
+
+
+def test_we_write_to_a_sink_of_go(pair):
+    ours, go = pair
+    assert ours.write(go.ref("accept"), LONG).result() == "ok"
+    eventually("the sink has all", lambda: go.accepted() == LONG)
+
+
+def test_go_writes_to_our_sink(pair):
+    ours, go = pair
+    go.begin("write", ours.accept(), LONG)
+    assert ours.read().result() == f"{LONG} ok"
+    assert go.ended() == "0 ok"
     go.begin("write", ours.accept(), "0 fail")
     assert ours.read().result() == "0 user: as told"
-    go.ended()
 
+
+def test_our_sink_cancels_a_writer_of_go(pair):
+    ours, go = pair
     go.begin("write", ours.accept(), ENDLESS)
     assert ours.read(limit=10).result() == "10 ok"
     assert go.ended() == "0 the reader has canceled the stream"
 
-    ref = go.ref("offer", 500)
-    assert ours.read(ref, limit=10).result() == "10 ok"
 
-
-def test_a_second_subscriber_and_a_wrong_element_get_errors(pair):
+def test_references_cross_as_cbor(pair):
     ours, go = pair
-    ref = ours.offer(1)
-    go.begin("read", ref)
-    assert go.ended() == "1 ok"
-    go.begin("read", ref)
-    assert go.ended().endswith("has been used")
+    go.begin("relay", f"{ours.name}@{ours.place}", 2000)
+    assert go.ended() == "2000 ok"
 
-    ref = go.ref("offer", 1)
-    assert ours.read(ref).result() == "1 ok"
-    assert ours.read(ref).result() == "0 user: stream: source ref already consumed"
 
+def test_an_element_of_another_type_fails_the_stream(pair):
+    ours, go = pair
     assert ours.read(go.ref("offer-texts")).result().startswith("0 invalid_message: the stream has an element of type")
     assert ours.read(go.ref("offer-strangers")).result().startswith("0 invalid_message: remote: CBOR type not registered")
 
 
-@pytest.mark.slow
 def test_a_silent_go_peer_is_examined(pair):
     ours, go = pair
-    go.begin("write-and-idle", ours.accept(), 1)
+    go.begin("write-and-idle", ours.accept())
     idle = ours.read()
     # Both streams are examined after the same time, and the second one began later.
     ours.await_progress(1)

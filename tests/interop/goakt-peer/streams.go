@@ -112,7 +112,9 @@ func (n *node) doStream(ctx context.Context, command, host string, port int, nam
 	case "write", "write-and-idle":
 		source := numbers(text)
 		if command == "write-and-idle" {
-			source = stream.Concat(source, stream.FromChannel(make(chan number)))
+			one := make(chan number, 1)
+			one <- wrapperspb.Int64(0)
+			source = stream.FromChannel(one)
 		}
 		return n.runStream(source.To(stream.SinkRef[number]{Name: name, Host: host, Port: port}.Sink(n.system)), new(counter))
 	case "relay":
