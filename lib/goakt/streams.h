@@ -5,6 +5,12 @@
 
 #include "goakt/actor/streaming/stream_metrics.h"
 #include "goakt/actor/system.h"
+
+// g++ 12 warns without cause if the frame of a coroutine in a header contains the caller's lambda.
+#pragma GCC diagnostic push
+#ifndef __clang__
+#pragma GCC diagnostic ignored "-Wsubobject-linkage"
+#endif
 #include "goakt/stream/buffers.h"
 #include "goakt/stream/channel.h"
 #include "goakt/stream/fan_out.h"
@@ -21,3 +27,4 @@
 #include "goakt/stream/substreams.h"
 #include "goakt/stream/topic.h"
 #include "goakt/stream/transforms.h"
+#pragma GCC diagnostic pop
