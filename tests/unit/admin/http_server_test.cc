@@ -360,7 +360,7 @@ TEST_CASE("a request gets status 429 while too many wait for a thread") {
 // A server for one request, and the body of its response.
 struct LiveServer {
   LiveServer() {
-    client.send("GET / HTTP/1.1\r\nHost: x\r\nAccept: text/event-stream\r\n\r\n");
+    client.send("GET / HTTP/1.1\r\nHost: localhost\r\nAccept: text/event-stream\r\n\r\n");
     body.emplace(begun.get_future().get());
     body->watch([changes = changes] { ++*changes; });
   }
