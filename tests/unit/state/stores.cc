@@ -1,5 +1,6 @@
 #include "tests/unit/state/stores.h"
 
+#include "goakt/base/random.h"
 #include "goakt/state/postgres/postgres.h"
 #include "goakt/state/sqlite/sqlite.h"
 #include "tests/skip.h"
@@ -109,7 +110,8 @@ std::string PostgresStore::certificate() {
   return postgres_server().folder.path() / "postgres/server.pem";
 }
 
-PostgresStore::PostgresStore() : name("test" + std::to_string(Uuid::random().low())) {
+// The generator of the thread would repeat names after a TestKit has seeded it.
+PostgresStore::PostgresStore() : name("test" + std::to_string(Rng::entropy())) {
   const std::string local =
       "user=goakt host=" + (postgres_server().folder.path() / "postgres").string() +
       " port=" + postgres_server().port + " dbname=";
