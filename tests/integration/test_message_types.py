@@ -80,7 +80,8 @@ def test_ask_accepts_the_example_of_each_linked_type(folder):
             status, shape = request(node, "GET", f"/v1/types/{name}")
             assert status == 200, name
             status, reply = request(node, "POST", "/v1/actors/sink/ask", {"type": name, "message": shape["skeleton"]})
-            assert status == 200, (name, reply)
+            # Only actors make references to streams.
+            assert status == (403 if name == "goaktd.v1.StreamRef" else 200), (name, reply)
         for name, example in (("FloatValue", 0), ("Value", None), ("UninterpretedOption.NamePart", {"namePart": "", "isExtension": False})):
             shown = node.ctl("type", "show", f"google.protobuf.{name}")
             assert json.dumps(json.loads(shown)) == json.dumps(example)
