@@ -15,7 +15,7 @@ processes=()
 
 finish() {
   local code=$?
-  { kill -KILL "${processes[@]}"; wait; } 2>/dev/null || true
+  { kill -KILL "${processes[@]}"; wait "${processes[@]}"; } 2>/dev/null || true
   [ $code -eq 0 ] || [ $code -ge 128 ] || tail -n 5 "$work"/*.log >&2
   rm -rf "$work"
 }
@@ -58,7 +58,7 @@ The chat runs until Ctrl-C. Open these links in separate windows:
 
   grace  $page/#token=$grace
 
-  alan   $page/#token=$alan
+  alan   ${page/127.0.0.1/localhost}/#token=$alan
 
 While you chat, end a node in another terminal. The processes of the nodes 1 to 3 are ${processes[*]:0:3}.
 

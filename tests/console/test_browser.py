@@ -219,7 +219,7 @@ def test_recorded_events_and_streamed_replies_are_live(folder, page, port, flags
         page.driver.get(f"http://127.0.0.1:{port}/ui/#/grain?id=ledger/a")
         page.shows("api.Bump", events)
         bump()
-        page.shows("2", f"{events}//tbody/tr[1]/td[1]")
+        page.shows("api.Bump", f"{events}//tbody/tr[2]")
 
         page.driver.get(f"http://127.0.0.1:{port}/ui/#/grain?id=fountain/f")
         page.shows("No event is stored", events)
