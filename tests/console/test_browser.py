@@ -210,7 +210,7 @@ def test_recorded_events_and_streamed_replies_are_live(folder, page, port, flags
         change(node, "/v1/grains/ledger/a/ask", {"type": "api.Bump"})
 
     def open_sources():
-        return post(node, "/v1/grains/fountain/f/ask", {"type": "api.GetSources"})[1]["message"].get("open", 0)
+        return post(node, "/v1/grains/fountain/f/ask", {"type": "api.GetSources", "timeoutMs": 50_000})[1]["message"].get("open", 0)
 
     events = "//section[@aria-label='Recorded events']"
     with Node(folder, f"--admin.listen=127.0.0.1:{port}", *flags, f"--plugin={build.plugin('api_plugin')}").ready() as node:

@@ -5,7 +5,7 @@ import dataclasses
 import pytest
 
 from support import build
-from support.admin import request
+from support.admin import create_actor, request
 from support.api import Api
 from support.cluster import PATIENT_MAP, Cluster, wait_for_members
 from support.node import run_goaktd
@@ -110,11 +110,11 @@ def check_named_actors(setting):
         return settled(lambda: api.post("/v1/actors/a/ask", {"type": message})).status
 
     # The second actor takes the name while the other node has the first one's kind in its cache.
-    setting.nodes[0].ctl("spawn", "a", "--kind", "api.sink")
+    create_actor(setting.nodes[0], {"name": "a", "kind": "api.sink"})
     assert status(setting.user(1, "alice", "a"), "api.Add") == 403
     assert status(setting.service(1), "api.Bump") == 200
     setting.nodes[0].ctl("kill", "a", "--yes")
-    setting.nodes[0].ctl("spawn", "a", "--kind", "api.teller")
+    create_actor(setting.nodes[0], {"name": "a", "kind": "api.teller"})
     for node in (1, 0):
         assert status(setting.service(node), "api.Bump") == 403
         assert status(setting.user(node, "alice", "a"), "api.Sample") == 200

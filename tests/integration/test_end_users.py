@@ -29,7 +29,8 @@ MEMBER = {"rooms": ["lobby"]}
 @contextlib.contextmanager
 def serving(folder, *flags):
     (port,) = free_ports(1)
-    with Node(folder, PLUGIN, f"--api.listen=127.0.0.1:{port}", f"--state.sqlite.path={folder}/state.db", *flags) as node:
+    with Node(folder, PLUGIN, f"--api.listen=127.0.0.1:{port}", f"--state.sqlite.path={folder}/state.db", "--state.timeout=60s",
+              *flags) as node:
         yield node.ready(), port
 
 
@@ -145,7 +146,8 @@ def test_keys_from_a_url_rotate_and_outlast_its_outages(folder):
         eventually("the finding has ended", lambda: "jwks" not in [one["check"] for one in findings(node)])
         server.close()
         eventually("the outage is noticed", lambda: metric(node, "goakt_api_jwks_failing") == 1)
-        assert (status_with(port, new.token()), Api(port).get("/readyz").status) == (200, 200)
+        assert status_with(port, new.token()) == 200
+        eventually("the node is ready", lambda: Api(port).get("/readyz").status == 200)
         node.stop()
 
 

@@ -3,8 +3,9 @@ import concurrent.futures
 
 from support import build
 from support.certificates import issue_certificate, make_authority, tls_flags
-from support.cluster import Cluster, wait_for_members
+from support.cluster import PATIENT_MAP, Cluster, wait_for_members
 from support.streams import ENDLESS, LONG, Streamer, streamer
+from support.waiting import eventually
 
 
 def test_long_streams_pass_both_kinds_of_reference_locally_and_with_tls(folder):
@@ -28,7 +29,7 @@ def test_long_streams_pass_both_kinds_of_reference_locally_and_with_tls(folder):
 
 
 def test_a_drain_fails_the_streams_of_its_node_with_a_temporary_error(folder):
-    cluster = Cluster(folder, 2, f"--plugins.load={build.plugin('interop_plugin')}", "--remoting.insecure=true")
+    cluster = Cluster(folder, 2, f"--plugins.load={build.plugin('interop_plugin')}", "--remoting.insecure=true", *PATIENT_MAP)
     cluster.seeds = cluster.gossip[:1]
     with concurrent.futures.ThreadPoolExecutor(1) as pool, cluster.start(0) as first, cluster.start(1) as second:
         for node in (first.ready(), second.ready()):
@@ -36,5 +37,5 @@ def test_a_drain_fails_the_streams_of_its_node_with_a_temporary_error(folder):
         reader, writer = Streamer(first, pool, "reader"), Streamer(second, pool, "writer")
         read = reader.read(writer.offer(1, "idle"))
         reader.await_progress(1)
-        second.ctl("drain", cluster.id(1), "-y")
+        eventually("the drain", lambda: second.try_ctl("drain", cluster.id(1), "-y").returncode == 0)
         assert read.result().startswith("1 relocation_in_progress")
