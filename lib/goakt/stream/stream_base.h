@@ -147,6 +147,7 @@ GOAKT_API Error error_of(std::exception_ptr exception);
 // The part of Stream that does not depend on the type of the elements.
 class GOAKT_API StreamBase {
  public:
+  // Makes a stream that has ended without elements.
   StreamBase() noexcept;
   StreamBase(StreamBase&& other) noexcept;
   StreamBase& operator=(StreamBase&& other) noexcept;
