@@ -560,6 +560,14 @@ TEST_CASE("a stream is no reply to a tell, a rejection or a coroutine of the act
   CHECK(entry.reply == &message_type<Number>());
 }
 
+TEST_CASE("a repeated key does not return the spent reference of a streamed reply") {
+  TestKit kit;
+  kit.register_grain<Tally>();
+  const GrainOf<Tally> tally("t");
+  CHECK(is_streamed_reply(kit.ask<Message>(tally, with_key("k", number(1)))));
+  CHECK(kit.ask_error(tally, with_key("k", number(1))).message().ends_with("was a stream"));
+}
+
 TEST_CASE("the streamed reply of a durable grain does not start before its commit") {
   with_seeds(1, {.nodes = 1}, with_tally, [](TestCluster& cluster) {
     TestKit& kit = cluster.node(0);

@@ -155,10 +155,15 @@ bool uses_up_key(const Error& rejection) {
 
 std::string encode_reply(std::uint64_t digest, const Result<Message>& result,
                          std::size_t max_size) {
+  const auto encode_lost = [digest](std::string_view reason) {
+    const Error lost = lost_result(reason);
+    return encode_fields(digest, {}, {}, &lost);
+  };
+  if (result && result->type_name() == kStreamRefType) return encode_lost("was a stream");
   Result<std::string> stored = encode_result(digest, result);
-  if (stored && stored->size() <= max_size) return std::move(*stored);
-  const Error lost = lost_result(stored ? "was too large to be stored" : "is no protobuf message");
-  return encode_fields(digest, {}, {}, &lost);
+  if (!stored) return encode_lost("is no protobuf message");
+  return stored->size() <= max_size ? *std::move(stored)
+                                    : encode_lost("was too large to be stored");
 }
 
 Result<Message> decode_reply(std::uint64_t digest, std::string_view stored) {

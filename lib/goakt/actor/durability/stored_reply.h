@@ -24,8 +24,11 @@ std::string stored_key_of(const Message& request);
 // Returns false for a rejection that a repetition of the request may not get again.
 bool uses_up_key(const Error& rejection);
 
-// Returns the stored form. A result that cannot be encoded in `max_size` bytes is replaced by an
-// error that says so.
+// The type of a reply that refers to a stream, which can be read only once.
+inline constexpr std::string_view kStreamRefType = "goaktd.v1.StreamRef";
+
+// Returns the stored form. A stream, or a result that cannot be encoded in `max_size` bytes, is
+// replaced by an error that says so.
 std::string encode_reply(std::uint64_t digest, const Result<Message>& result, std::size_t max_size);
 
 // Returns the stored result. Further errors: idempotency_mismatch if the digest differs, and

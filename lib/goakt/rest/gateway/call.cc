@@ -16,8 +16,6 @@ namespace goakt::rest {
 
 namespace {
 
-constexpr std::string_view kStreamRefType = "goaktd.v1.StreamRef";
-
 // Returns how long the receiver would recognize the call's key.
 Duration key_retention(const MessageCall& call, const Kind* kind, const RemoteAccess& runtime) {
   if (call.key.text.empty() || call.to.grain() == nullptr || (kind != nullptr && !kind->durable))
@@ -65,7 +63,7 @@ OrProblem<void> MessageCall::prepare(const Kind* kind, ActorSystem& system) {
   auto parsed = body.parse_for(kind);
   if (!parsed) return problem(parsed.error());
   // If an actor returned it, the port would read a stream at an address that the caller has chosen.
-  if (parsed->type_name() == kStreamRefType)
+  if (parsed->type_name() == goakt::internal::kStreamRefType)
     return problem(Problem::forbidden, "a reference to a stream cannot be sent over HTTP");
   MessageAttributes attributes = parsed->attributes();
   if (!key.text.empty()) attributes.idempotency_key = key.text;
