@@ -243,6 +243,8 @@ void StreamEnd::break_off(Error error) {
 }
 
 void StreamEnd::on_last_word(Status outcome) {
+  if (outcome && phase_ == Phase::open && has_lost_messages())
+    outcome = unexpected(broken("a connection was lost"));
   if (phase_ == Phase::open && is_peer_goaktd_) send(last_word(outcome));
   report(std::move(outcome));
   enter(Phase::closed);
