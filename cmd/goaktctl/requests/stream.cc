@@ -79,14 +79,13 @@ int follow(Session& session, goakt::admin::Call call, AtEnd at_end, const Receiv
   std::string last_id;
   bool is_done = false;    // `receive` has ended the stream
   bool has_ended = false;  // the node has ended the stream
-  auto last_received = Clock::now();
+  Clock::time_point broken_at;
   call.headers.push_back({"Accept", "application/x-ndjson"});
   call.target = session.with_node(call.target);
   for (int failures = 0;; ++failures) {
     goakt::admin::Call attempt = call;
     if (!last_id.empty()) attempt.headers.push_back({"Last-Event-ID", last_id});
     const auto receive_object = [&](const Json& object) {
-      last_received = Clock::now();
       failures = 0;
       const std::string type = object.text("type");
       // The events of durable actors are identified by their cursors.
@@ -109,10 +108,10 @@ int follow(Session& session, goakt::admin::Call call, AtEnd at_end, const Receiv
     const auto result = session.client().stream(attempt, split_objects(receive_object));
     if (is_done || (!resumes && (result || has_ended))) return Exit::ok;
     const bool is_temporary = result || result.error().exit == Exit::unreachable;
-    if (!is_temporary || !resumes || Clock::now() - last_received > timeout) {
-      if (!result) return session.report(result.error());
-      last_received = Clock::now();
-    }
+    // A healthy stream may be silent for longer than the timeout, so that counts from the break.
+    if (failures == 0 || result) broken_at = Clock::now();
+    if (!result && (!is_temporary || !resumes || Clock::now() - broken_at > timeout))
+      return session.report(result.error());
     std::this_thread::sleep_for(
         std::chrono::milliseconds(std::min(2'000, 100 << std::min(failures, 5))));
   }
