@@ -1,5 +1,6 @@
 #include "goakt/actor/internal/ask.h"
 
+#include "goakt/actor/context.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/delivery_steps.h"
@@ -8,10 +9,13 @@
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/reply_slot.h"
+#include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/tracing.h"
 #include "goakt/base/assert.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/thread_role.h"
+#include "goakt/message/context.h"
+#include "goakt/message/exposure.h"
 
 #include <optional>
 #include <string>
@@ -265,6 +269,26 @@ bool closes_ask_cycle(const Cell& self, const Cell* target, std::string& names) 
     at = awaited_by(*at);
   }
   return true;
+}
+
+[[gnu::noinline]] bool drop_if_forbidden(Cell& cell, Envelope* envelope) {
+  // No handler gets such a message here. It stays unchecked, because a newer member may take it.
+  if (!cell.behaviour->takes_anything && cell.behaviour->find(envelope->type) == nullptr)
+    return false;
+  Message message(envelope);
+  MessageAttributes attributes = message.attributes();
+  const Context actor(pid_of(cell));
+  Status allowed =
+      check_caller(cell.kind->exposure, attributes.caller,
+                   cell.has(kGrain) ? actor.grain().name() : std::string(actor.actor_name()));
+  if (allowed) allowed = check_exposed(cell.kind->exposure, message.type_name());
+  if (!allowed) {
+    fail_ask(*envelope, std::move(allowed).error());
+    return true;
+  }
+  attributes.is_unchecked = false;  // The handler may forward the message to a private one.
+  static_cast<void>(std::move(message).with_attributes(std::move(attributes)).release());
+  return false;
 }
 
 }  // namespace goakt::internal

@@ -12,7 +12,8 @@
 #include <string>
 #include <string_view>
 
-// The asks of threads that block until the reply, and the detection of ask cycles.
+// The asks of threads that block until the reply, the detection of ask cycles, and the check of
+// asks that come from the API for applications.
 //
 // Invariant: an actor that waits for a reply, and holds back its messages meanwhile, names the
 // actor that it waits for in CellExtension::awaits.
@@ -54,5 +55,9 @@ void publish_awaited(CellExtension& x, const Awaited& awaited, std::uint64_t ori
 // Returns true if `self` would wait for itself by waiting for `target`, directly or through other
 // actors that wait. `names` then describes the cycle: "a -> b -> a". Thread-safe.
 bool closes_ask_cycle(const Cell& self, const Cell* target, std::string& names);
+
+// Applies `exposes` and `authorize` to an unchecked ask, in the turn of its receiver. Returns true
+// if that has failed and destroyed it.
+bool drop_if_forbidden(Cell& cell, Envelope* envelope);
 
 }  // namespace goakt::internal

@@ -1,6 +1,7 @@
 #include "goakt/actor/internal/runner.h"
 
 #include "goakt/actor/internal/admission.h"
+#include "goakt/actor/internal/ask.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
@@ -18,7 +19,6 @@
 #include "goakt/actor/messages.h"
 #include "goakt/base/handler_error.h"
 #include "goakt/message/context.h"
-#include "goakt/message/exposure.h"
 
 #include <algorithm>
 
@@ -257,27 +257,6 @@ bool is_traced(const Cell& cell, const Envelope& message) {
   return message.context != nullptr && cell.system->options.tracer != nullptr;
 }
 
-// Applies `exposes` and `authorize` to an unchecked ask. Returns true if that has failed it.
-[[gnu::noinline]] bool drop_if_forbidden(Cell& cell, Envelope* envelope) {
-  // No handler gets such a message here. It stays unchecked, because a newer member may take it.
-  if (!cell.behaviour->takes_anything && cell.behaviour->find(envelope->type) == nullptr)
-    return false;
-  Message message(envelope);
-  MessageAttributes attributes = message.attributes();
-  const Context actor(pid_of(cell));
-  Status allowed =
-      check_caller(cell.kind->exposure, attributes.caller,
-                   cell.has(kGrain) ? actor.grain().name() : std::string(actor.actor_name()));
-  if (allowed) allowed = check_exposed(cell.kind->exposure, message.type_name());
-  if (!allowed) {
-    fail_ask(*envelope, std::move(allowed).error());
-    return true;
-  }
-  attributes.is_unchecked = false;  // The handler may forward the message to a private one.
-  static_cast<void>(std::move(message).with_attributes(std::move(attributes)).release());
-  return false;
-}
-
 // Returns true if the message was an expired or forbidden ask, and has been destroyed.
 [[gnu::always_inline]] inline bool drop_unwanted_ask(Cell& cell, Envelope* message) {
   if (GOAKT_LIKELY(!is_ask_in_mailbox(*message))) return false;
@@ -504,25 +483,27 @@ TurnEnd Runner::run(Cell& cell, const std::uint32_t allowance) {
   const auto stamp = [&](std::uint32_t now) {
     cell.last_activity_ms.store(now, std::memory_order_relaxed);
   };
+  // What must be done before another thread can get the actor.
+  const auto settle = [&] {
+    if constexpr (!kPlain) {
+      free_owed_places(admission.get());
+      if (timed != nullptr && budget != allowance)
+        ended = record_processing_time(cell, began, allowance - budget);
+    }
+  };
   TurnEnd end = TurnEnd::idle;
   if (GOAKT_UNLIKELY(system.pause.has_begun())) system.pause.hold(cell);
   for (;;) {
     if (GOAKT_UNLIKELY(cell.control.load(std::memory_order_acquire) != nullptr)) {
       if (budget != allowance) stamp(system.now_ms());  // the passivator may read it
       const bool is_alive = run_control(cell);
-      if (GOAKT_UNLIKELY(this_thread.ends_turn)) {
-        this_thread.ends_turn = false;
-        if (is_alive) {
-          if constexpr (!kPlain) {
-            free_owed_places(admission.get());
-            if (timed != nullptr && budget != allowance)
-              ended = record_processing_time(cell, began, allowance - budget);
-          }
-          end = TurnEnd::yielded;
-          break;
-        }
-      }
+      const bool ends_turn = std::exchange(this_thread.ends_turn, false);
       if (!is_alive) break;
+      if (GOAKT_UNLIKELY(ends_turn)) {
+        settle();
+        end = TurnEnd::yielded;
+        break;
+      }
       if (system.pause.is_immediate()) system.pause.hold(cell);
     }
     if (GOAKT_LIKELY(cell.masked == 0)) {
@@ -531,11 +512,8 @@ TurnEnd Runner::run(Cell& cell, const std::uint32_t allowance) {
         if (!kPlain && this_thread.gone) break;
         if (GOAKT_UNLIKELY(--budget == 0 || (!kPlain && gives_way_))) {
           stamp(now_ms(system));
-          if constexpr (!kPlain) {
-            gives_way_ = false;
-            free_owed_places(admission.get());
-            if (timed != nullptr) ended = record_processing_time(cell, began, allowance - budget);
-          }
+          if constexpr (!kPlain) gives_way_ = false;
+          settle();
           end = TurnEnd::yielded;
           break;
         }
@@ -548,11 +526,7 @@ TurnEnd Runner::run(Cell& cell, const std::uint32_t allowance) {
       while (take_arrivals(cell, extension_or_null(cell))) {
       }
     }
-    if constexpr (!kPlain) {
-      free_owed_places(admission.get());
-      if (timed != nullptr && budget != allowance)
-        ended = record_processing_time(cell, began, allowance - budget);
-    }
+    settle();
     if (budget != allowance) stamp(now_ms(system));
     const bool shares_queue = !kPlain && cell.masked == 0 && cell.has(kSharedQueue);
     if (cell.inbox.try_idle()) {
