@@ -1,6 +1,6 @@
 #include "goakt/actor/internal/ask.h"
 
-#include "goakt/actor/context.h"
+#include "goakt/actor/actor.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/delivery_steps.h"
