@@ -22,6 +22,7 @@ Activation::Step Activation::add_step(Transaction changes) {
   if (changes.state) {
     has_state_ = !changes.state->type.empty();
     unsent_.state = std::move(changes.state);
+    unsent_.indexed = std::move(changes.indexed);
   }
   effect_bytes_ += size_of(std::nullopt, changes.effects);
   for (Effect& effect : changes.effects) {
@@ -85,7 +86,13 @@ Save Activation::begin_save() {
     if (effect.op == Effect::Op::done || effect.op == Effect::Op::fail ||
         effect.op == Effect::Op::give_up)
       in_flight_->settled.push_back(effect.number);
-  return {id_, token_, ++version_, std::move(changes.state), std::move(changes.effects), created_};
+  return {.id = id_,
+          .token = token_,
+          .version = ++version_,
+          .state = std::move(changes.state),
+          .effects = std::move(changes.effects),
+          .created = created_,
+          .indexed = std::move(changes.indexed)};
 }
 
 Verify Activation::begin_verify(bool fetches) {

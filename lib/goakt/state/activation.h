@@ -20,6 +20,7 @@ namespace goakt::state {
 struct Transaction {
   std::optional<Value> state = {};  // no value: the state is unchanged
   std::vector<Effect> effects = {};
+  Indexed indexed = {};  // of `state`
 
   bool empty() const { return !state && effects.empty(); }
 

@@ -4,6 +4,7 @@
 #include "goakt/base/result.h"
 #include "goakt/base/uuid.h"
 #include "goakt/state/event_cursor.h"
+#include "goakt/state/index.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -135,9 +136,10 @@ struct Save {
   std::optional<Value> state = {};   // no value: the state is unchanged
   std::vector<Effect> effects = {};  // in the order in which they are applied
   std::int64_t created = 0;          // of its load
+  Indexed indexed = {};              // of `state`, if it has a value; only changes are written
 
-  // Of the state and the effects, in bytes.
-  std::size_t size() const { return size_of(state, effects); }
+  // Of the state, its index entries and the effects, in bytes.
+  std::size_t size() const { return size_of(state, effects) + indexed.size(); }
 };
 
 // The result of a Save.
@@ -326,6 +328,16 @@ class Connection {
   // that concurrent requests hold. Also gives new events their positions, and removes some expired
   // events, keys and tombstones.
   virtual Result<std::vector<WakeUp>> poll(const Poll& poll) = 0;
+
+  // -- Requests for indexes; see index.h. They neither fence an actor nor change its version.
+
+  // Reads only.
+  virtual Result<IndexPage> query(const IndexQuery& query) = 0;
+  // Reads only the rows that it returns.
+  virtual Result<std::vector<StaleRow>> list_stale(const StaleQuery& query) = 0;
+  // Skips the rows that have changed, and those that another transaction has locked. Returns the
+  // number of the others.
+  virtual Result<std::int64_t> reindex(std::span<const Reindex> rows) = 0;
 
   // -- Requests of operators
 

@@ -1,0 +1,142 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+// What a database keeps so that it can find actors by the fields of their states.
+//
+// A field is the name of an index. It stands for the whole definition, so an index whose values are
+// encoded in another way needs another field. The database does not interpret values, and compares
+// them bytewise.
+//
+// The row of an actor has a stamp: the fields for which its entries are current. Each save of a
+// state replaces both, so a version of the application that lacks an index marks the rows that it
+// writes. A row is stale for a field that its stamp lacks, and a query is answered only if no row
+// of the kind is stale for a field that it uses.
+namespace goakt::state {
+
+// Callers keep to these limits, with which every key fits into a B-tree of PostgreSQL.
+inline constexpr std::size_t kMaxIndexValueSize = 512;  // in bytes
+inline constexpr std::size_t kMaxStampSize = 1024;      // in bytes
+
+// One value of an indexed field. A repeated field has several entries, and an absent one has none.
+struct IndexEntry {
+  std::string field;  // printable ASCII without spaces
+  std::string value;  // any bytes; may be empty
+
+  friend auto operator<=>(const IndexEntry&, const IndexEntry&) = default;
+};
+
+// All index entries of one state. It is empty for a class without indexes, and for an erased state.
+struct Indexed {
+  std::string stamp = {};                // see stamp_of()
+  std::vector<IndexEntry> entries = {};  // distinct and ascending
+
+  // Of the entries, in bytes.
+  std::size_t size() const;
+  // Returns a hash of the entries, which is empty if there are none. A database keeps it in the
+  // actor's row, so that a save that changes no entry does not even read them.
+  std::string digest() const;
+};
+
+// Returns the fields in ascending order, separated by spaces.
+std::string stamp_of(std::vector<std::string> fields);
+
+// Returns the first of the fields that the stamp lacks, or an empty text.
+std::string_view first_missing(std::string_view stamp, std::span<const std::string> fields);
+
+// A place in the order of a query.
+struct IndexPosition {
+  std::string value = {};  // of IndexRange::field; empty without one
+  std::string id = {};     // of an actor
+
+  friend auto operator<=>(const IndexPosition&, const IndexPosition&) = default;
+};
+
+// Selects the actors that have a value of a field with `from` <= value < `to`, and orders them by
+// that value and then by id. The least value that is greater than `v` is `v + '\0'`.
+struct IndexRange {
+  std::string field = {};  // empty: no range, and the order is that of ascending ids
+  std::string from = {};   // the default is below all values
+  std::string to = std::string(kMaxIndexValueSize + 1, '\xff');  // and this one is above them
+  bool is_descending = false;                                    // in values and in ids
+  // An actor can have several values. It is returned once, at the first of those in the range.
+  bool is_repeated = false;
+};
+
+// Selects actors that have a state. It sees one moment of the database, and all earlier commits.
+struct IndexQuery {
+  // What a query returns.
+  enum class Output : std::uint8_t {
+    ids,     // a page
+    states,  // a page, which ends after the row with which the states reach kMaxFetchedBytes
+    count,   // the number of all that match, whatever `after` and `limit` are
+  };
+
+  std::string kind;                    // as the ids have it before their slash
+  std::vector<IndexEntry> equal = {};  // an actor must have all of these
+  IndexRange range = {};               // and a value in this, if it has a field
+  IndexPosition after = {};            // of the last row of the previous page; no id: the first
+  std::size_t limit = 100;             // of rows; at least 1
+  Output output = Output::ids;         // what it returns
+  // How long the database works on it. Afterwards, the error is request_timeout.
+  Duration timeout = std::chrono::seconds(2);
+
+  // Returns the fields that it uses.
+  std::vector<std::string> fields() const;
+  // The rows that it returns are between these two positions, and at neither of them.
+  IndexPosition lower_bound() const;
+  IndexPosition upper_bound() const;  // see lower_bound()
+};
+
+// An actor that a query has found.
+struct IndexRow {
+  IndexPosition position;    // its id, and the value by which it is ordered
+  std::int64_t version = 0;  // This and the following are set only for Output::states.
+  std::string type = {};     // see Value
+  std::string state = {};    // see Value::bytes
+};
+
+// The result of an IndexQuery.
+struct IndexPage {
+  // A field for which a row is stale. If there is one, the other members mean nothing.
+  std::string incomplete_field = {};
+  std::vector<IndexRow> rows = {};  // in the order of the query
+  bool has_more = false;            // rows follow the last one
+  std::int64_t count = 0;           // for Output::count
+};
+
+// Selects the rows that are stale for any of the fields, in the order of their ids. They end after
+// the one with which the states reach kMaxFetchedBytes, so only an empty result shows the end.
+struct StaleQuery {
+  std::string kind;                 // see IndexQuery::kind
+  std::vector<std::string> fields;  // usually all that the kind has
+  std::string after = {};           // an id
+  std::size_t limit = 100;          // of rows
+};
+
+// The row of an actor whose entries have to be written.
+struct StaleRow {
+  std::string id;            // KIND/NAME
+  std::int64_t created = 0;  // see Loaded::created
+  std::int64_t version = 0;  // of the last save
+  std::string type = {};     // see Value
+  std::string state = {};    // see Value::bytes
+};
+
+// Replaces the stamp and the entries of a StaleRow, unless it has been saved since.
+struct Reindex {
+  std::string id;            // of the row
+  std::int64_t created = 0;  // of the row
+  std::int64_t version = 0;  // of the row
+  Indexed indexed = {};      // of its state
+};
+
+}  // namespace goakt::state
