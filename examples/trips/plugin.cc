@@ -1,0 +1,15 @@
+#include "sales.h"
+#include "trip.h"
+
+#include <chrono>
+
+GOAKT_PLUGIN("trips", plugin) {
+  using namespace std::chrono_literals;
+  const auto settings = plugin.settings<trip::Settings>(
+      "trips", {{"service", &trip::Settings::service, {.doc = "URL of the booking service"}}});
+  plugin.activity<trip::Reserve>({.timeout = 5s, .attempts = 8}, settings);
+  // A compensation does not give up.
+  plugin.activity<trip::Cancel>({.timeout = 5s, .attempts = 0}, settings);
+  plugin.grain<trip::Trip>();
+  plugin.grain<trip::Sales>();
+}
