@@ -111,6 +111,13 @@ def test_an_old_node_accepts_new_messages_fields_and_kinds(folder):
         for grain, message_type in (("shop.cart", "SetLabel"), ("shop.wishlist", "SetLabel"), ("shop.wishlist", "Get")):
             assert old.refusal(f"{grain}/closed", message_type) == (403, "forbidden")
 
+        # The old node cannot apply it to events. The feed neither reveals nor skips those of the new kind.
+        new.ask("shop.wishlist/api", "Add", amount=1)
+        for path in ("/v1/grains/shop.wishlist/api/events?limit=9", "/v1/state/events"):
+            eventually("the refusal", lambda path=path: (response := old.api.get(path)).status == 503 and (
+                "lacks the kind" in response.json()["detail"]))
+        eventually("the other kind", lambda: old.api.get("/v1/state/events?kind=shop.cart").json().get("items"))
+
         # A durable message of a new type moves its receiver.
         assert new.call("shop.cart/api-type", "ShareLabel", cart="stays")[0] == 204
         eventually("the durable message", lambda: old.ask("shop.cart/stays", "Get")["label"] == "z")

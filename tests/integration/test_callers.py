@@ -57,8 +57,10 @@ def check_refusals(setting):
         assert api.ask(grain, message).problem() == FORBIDDEN, (grain, message)
         assert api.post(f"/v1/grains/{grain}/messages", {"type": message}).problem() == FORBIDDEN
         assert api.post(f"/v1/grains/{grain}/ask/{message}", b"", {"Content-Type": "application/x-protobuf"}).problem() == FORBIDDEN
-    for path in ("/v1/state/events", "/v1/state/events?actor=desk/a", "/v1/grains/desk/b/events", "/v1/grains/ledger/a/events"):
+    for path in ("/v1/state/events", "/v1/state/events?actor=desk/a", "/v1/grains/desk/b/events", "/v1/grains/ledger/a/events",
+                 "/v1/grains/fountain/a/events?limit=1", "/v1/grains/nothing/a/events"):
         assert alice.get(path).problem() == FORBIDDEN, path
+    assert shop.get("/v1/grains/nothing/a/events?limit=1").problem() == (404, "kind-not-found")
     assert settled(lambda: alice.post("/v1/actors/nobody/ask", {"type": "api.Add"})).problem() == FORBIDDEN
     active = setting.nodes[0].try_ctl("grain", "list", "-o", "name")
     assert (active.returncode, active.stdout) == (0, "")
@@ -119,6 +121,9 @@ def check_named_actors(setting):
         assert status(setting.service(node), "api.Bump") == 403
         assert status(setting.user(node, "alice", "a"), "api.Sample") == 200
         assert status(setting.user(node, "bob", "b"), "api.Sample") == 403
+    # The kind in the cache admits no end user, so the call is not sent to whoever has the name now.
+    setting.nodes[0].ctl("kill", "a", "--yes")
+    assert status(setting.user(1, "alice", "a"), "api.Sample") == 403
 
 
 def test_callers_reach_what_a_kind_allows_them_through_any_node(setting):

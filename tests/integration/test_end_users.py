@@ -2,6 +2,7 @@
 import contextlib
 import hashlib
 import hmac
+import itertools
 import json
 import random
 import ssl
@@ -19,7 +20,7 @@ from support.findings import check_says, findings
 from support.node import Node, run_goaktd
 from support.ports import free_ports
 from support.tokens import AUDIENCE, Issuer, Key, KeyServer, issuer_flags
-from support.waiting import eventually
+from support.waiting import DEADLINE, eventually
 
 PLUGIN = f"--plugin={build.plugin('api_plugin')}"
 ROOM = "room/lobby"
@@ -36,6 +37,14 @@ def serving(folder, *flags):
 
 def status_with(port, token):
     return Api(port, token).get("/v1/openapi.json").status
+
+
+def lines_of(stream):
+    """Has a deadline of its own, because heartbeats keep the socket from timing out."""
+    end = time.monotonic() + DEADLINE
+    for line in stream:
+        assert time.monotonic() < end, "the stream goes on"
+        yield line
 
 
 def new_token(folder, name, role="caller"):
@@ -74,6 +83,7 @@ def test_tokens_of_each_algorithm_are_accepted_and_bad_ones_activate_nothing(fol
         "for another audience": key.token(aud=["other", AUDIENCE + "2"], **MEMBER),
         "for no audience": key.token(aud=None, **MEMBER),
         "without a subject": key.token(None, **MEMBER),
+        "with the subject of a service": key.token("token:shop", **MEMBER),
         "with a long subject": key.token("a" * 256, **MEMBER),
         "of another key with a known id": stranger.token(**MEMBER),
         "of an unknown key": Key("unknown").token(**MEMBER),
@@ -105,6 +115,8 @@ def test_tokens_of_each_algorithm_are_accepted_and_bad_ones_activate_nothing(fol
         assert Api(port).ask(ROOM, "api.Bump").problem() == (401, "unauthenticated"), "loopback is not trusted beside end users"
         assert Api(port, key.token(rooms=["attic"])).ask(ROOM, "api.Bump").problem() == (403, "forbidden")
         assert "lobby" not in node.ctl("grain", "list")
+        unparsable = forged({"alg": "HS256", "kid": "secret"}, encoded(b"{"), secret.private.encode())
+        assert "not a valid JSON object" in Api(port, unparsable).ask(ROOM, "api.Bump").json()["detail"]
 
         good = [rsa.token(algorithm=f"{family}{bits}", **MEMBER) for family in ("RS", "PS") for bits in (256, 384, 512)]
         good += [secret.token(algorithm=f"HS{bits}", **MEMBER) for bits in (256, 384, 512)]
@@ -113,6 +125,10 @@ def test_tokens_of_each_algorithm_are_accepted_and_bad_ones_activate_nothing(fol
         for number, token in enumerate(good):
             assert Api(port, token).ask(ROOM, "api.Add").json()["message"] == {"value": 0}, number
         assert "lobby" in node.ctl("grain", "list")
+        # A known token does not queue behind forged ones.
+        checks = metric(node, "goakt_api_token_checks_total")
+        assert [status_with(port, token) for token in (good[0], bad["with other claims"], good[1])] == [200, 401, 200]
+        assert metric(node, "goakt_api_token_checks_total") == checks + 1
         node.stop()
 
 
@@ -187,7 +203,7 @@ def test_streams_end_with_their_credentials(folder):
             return follow(issuer.token(exp=int(time.time()) + 3, **MEMBER))
 
         def rest_of(stream):
-            text = stream.read().decode()
+            text = b"".join(lines_of(stream)).decode()
             assert '"reason":"unauthenticated"' in text
             return text
 
@@ -203,7 +219,7 @@ def test_streams_end_with_their_credentials(folder):
         node.ctl("reload")
         assert Api(port, user).ask(ROOM, "api.Bump").status == 204
         for stream in lasting:
-            assert any(b"api.Bump" in line for line in stream)
+            assert any(b"api.Bump" in line for line in lines_of(stream))
         for stream in ending:
             assert "api.Bump" not in rest_of(stream)
 
@@ -239,7 +255,7 @@ def test_each_caller_has_its_own_rate(folder):
 
 def test_one_user_cannot_take_the_streams_of_all(folder):
     issuer = Issuer(folder)
-    with serving(folder, *issuer.flags, "--api.jwt.max-open=2") as (_, port):
+    with serving(folder, *issuer.flags, "--api.jwt.max-open=2") as (node, port), contextlib.ExitStack() as unread:
         alice, bob = (Api(port, issuer.token(name, **MEMBER)) for name in ("alice", "bob"))
         connections = [alice.send("GET", f"/v1/grains/{ROOM}/events") for _ in range(2)]
         streams = [connection.getresponse() for connection in connections]
@@ -248,7 +264,25 @@ def test_one_user_cannot_take_the_streams_of_all(folder):
         assert bob.ask(ROOM, "api.Add").status == 200
         streams[0].close()
         connections[0].close()
-        eventually("the place is free", lambda: alice.ask(ROOM, "api.Add").status == 200)
+
+        # A stream that has ended counts until its client has read it.
+        def open_sources():
+            return bob.post("/v1/grains/fountain/f/ask/api.GetSources", {}).json()["open"]
+
+        def end_unread():
+            """Returns false if the node has sent all, because it was too slow to fill the kernel's buffers in time."""
+            eventually("a place", lambda: alice.ask(ROOM, "api.Add").status == 200)
+            connection = alice.send("POST", f"/v1/grains/fountain/f/ask/api.List?maxAge={next(ages)}s", {"count": 2**31 - 1, "padding": 4096})
+            unread.enter_context(contextlib.closing(connection))
+            response = unread.enter_context(connection.getresponse())
+            assert response.status == 200 and response.readline()
+            eventually("the stream has ended", lambda: open_sources() == 0)
+            return metric(node, "goakt_api_followers") == 2 and alice.ask(ROOM, "api.Add").status == 429
+
+        ages = itertools.count(1)
+        eventually("the stream keeps its place", end_unread)
+        unread.close()
+        eventually("the place is free again", lambda: alice.ask(ROOM, "api.Add").status == 200)
 
 
 def test_pages_of_allowed_origins_can_call_with_a_token(folder):
@@ -272,6 +306,10 @@ def test_pages_of_allowed_origins_can_call_with_a_token(folder):
         assert outcome(user.ask(ROOM, "api.Add", {"Origin": evil})) == (200, None)
         assert outcome(user.request("GET", f"/v1/grains/{ROOM}/events?maxAge=1ms", None, {"Origin": shop})) == (200, shop)
         assert outcome(Api(port, "a.b.c").ask(ROOM, "api.Add", {"Origin": shop})) == (401, shop)
+        too_large = {"Content-Length": str(2 << 20)}
+        assert outcome(user.post(f"/v1/grains/{ROOM}/ask", b"", {**too_large, "Origin": shop})) == (413, shop)
+        assert outcome(user.post(f"/v1/grains/{ROOM}/ask", b"", {**too_large, "Origin": evil})) == (413, None)
+        assert outcome(user.ask(ROOM, "api.Add", {"Padding": "x" * 9000, "Origin": shop})) == (431, "*")
         # A page does not get the rights of the browser's address.
         assert (Api(port).ask("tally/a", "api.Add").status, Api(port).ask("tally/a", "api.Add", {"Origin": shop}).status) == (200, 403)
 

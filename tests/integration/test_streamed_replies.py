@@ -2,6 +2,7 @@
 import base64
 import contextlib
 import json
+import select
 import subprocess
 import time
 
@@ -26,13 +27,14 @@ def serving(folder, *flags):
 def events_of(response):
     """Yields the type and the data of each server-sent event."""
     assert (response.status, response.headers["Content-Type"]) == (200, "text/event-stream"), response.read()
-    kind = None
+    kind, end = None, time.monotonic() + DEADLINE
     for line in response:
+        assert time.monotonic() < end, "only heartbeats arrive"
         if line.startswith(b"event: "):
             kind = line[7:].strip().decode()
         elif line.startswith(b"data: ") and line.endswith(b"\n"):
             yield kind, json.loads(line[6:])
-            kind = None
+            kind, end = None, time.monotonic() + DEADLINE
 
 
 @contextlib.contextmanager
@@ -61,6 +63,7 @@ def test_an_application_gets_the_elements_and_then_the_status(folder):
 
         element, (kind, end) = whole(api, {"count": 1, "then": "fail"})
         assert (element, kind, end["reason"], end["problem"]["errorType"]) == ((None, one), "end", "failed", "api.Refused")
+        assert api.post(f"{FOUNTAIN}/ask/api.List?maxAge=x", {"count": 1}).problem() == (400, "invalid-argument")
         assert api.post(f"{FOUNTAIN}/messages", {"type": "api.List", "message": {"count": 1}}).status == 204
 
         response = api.get("/v1/openapi.json").json()["paths"]["/v1/grains/fountain/{name}/ask/api.List"]["post"]["responses"]["200"]
@@ -118,6 +121,7 @@ def test_goaktctl_prints_the_elements_as_they_arrive(folder):
         with subprocess.Popen([build.goaktctl(), *ask(count=1, then="wait")], env=node.environment, text=True,
                               stdout=subprocess.PIPE, stderr=subprocess.PIPE) as waiting:
             try:
+                assert select.select([waiting.stdout], [], [], DEADLINE)[0], "the first element"
                 assert waiting.stdout.readline() == '{"number":1}\n' and sources(api)["open"] == 1
             finally:
                 node.kill()

@@ -22,7 +22,7 @@ add_custom_command(OUTPUT ${examples} DEPENDS ${page} ${compile_docs}
                    COMMAND Python3::Interpreter ${compile_docs} ${page} -o ${examples})
 
 unit_tests(test_unit FOLDERS base config datacenter dmap observe wire schema node testkit
-           SOURCES ${examples} LINK node testkit/cluster protobuf::libprotobuf)
+           SOURCES ${examples} LINK node router testkit/cluster protobuf::libprotobuf)
 goakt_doctest(NAME unit.testkit.examples PROGRAM test_unit FILES ${page})
 if(GOAKT_JEMALLOC AND NOT GOAKT_SANITIZE)
   goakt_doctest(NAME unit.base.jemalloc PROGRAM test_unit FILES base/memory_test.cc)

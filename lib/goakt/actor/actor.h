@@ -96,7 +96,7 @@ class GOAKT_API Actor {
 
   // Returns true if a caller of that API may call the actor of this name, and read its events. A
   // class may declare its own. It runs before an activation, on any node and thread, and must not
-  // block. An exception counts as false.
+  // block. An exception counts as false. Without it, end users read no events.
   static bool authorize(const Caller& /*caller*/, std::string_view /*name*/) { return true; }
 
   // Called before the first message and at each restart. After an error it is called again, up to

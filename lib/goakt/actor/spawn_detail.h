@@ -149,8 +149,11 @@ const Exposure* exposure_of_class() {
   static_assert(!HasExposes<A> || HasPublicAuthorize<A>,
                 "`authorize` must be public, and have the form "
                 "static bool authorize(const goakt::Caller&, std::string_view name)");
-  if constexpr (HasExposes<A> && HasPublicAuthorize<A>) {
-    static const Exposure exposure{exposed_types<A>(A::exposes), &A::authorize};
+  if constexpr (!std::same_as<typename GuardedAs<A>::Class, A>) {
+    return exposure_of_class<typename GuardedAs<A>::Class>();
+  } else if constexpr (HasExposes<A> && HasPublicAuthorize<A>) {
+    static const Exposure exposure{exposed_types<A>(A::exposes),
+                                   InheritsAuthorize<A> ? nullptr : &A::authorize};
     return &exposure;
   } else if constexpr (HasPublicAuthorize<A> && !InheritsAuthorize<A>) {
     static const Exposure exposure{std::nullopt, &A::authorize};

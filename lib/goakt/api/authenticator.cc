@@ -22,6 +22,10 @@ rest::RateLimit rate_limit_of(const config::Settings& settings, std::string_view
   return {rate, rate, SystemClock::instance()};
 }
 
+bool has_form_of_jwt(std::string_view token) {
+  return std::ranges::count(token, '.') == 2;
+}
+
 // A browser's EventSource cannot set headers (RFC 6750, section 2.3). No later step sees the token
 // in the query, so none can log it or pass it on.
 rest::OrProblem<void> move_token_from_query(rest::Request& request) {
@@ -94,6 +98,22 @@ std::optional<rest::Response> Authenticator::apply_cors(const httpd::Request& he
   return rest::preflight_response(head, request);
 }
 
+std::string Authenticator::allowed_origin(const httpd::InvalidRequest& invalid) const {
+  const std::vector<std::string> patterns = origins_.get();
+  if (!invalid.origin.empty())
+    return rest::allows_origin(patterns, invalid.origin) ? invalid.origin : "";
+  // Origin may be in the part of the head that was not read. The response tells only the limit.
+  const bool is_cut = invalid.status == 414 || invalid.status == 431;
+  return is_cut && !patterns.empty() ? "*" : "";
+}
+
+bool Authenticator::has_new_token(const rest::Request& request) const {
+  const std::string_view token = request.headers.contains("authorization")
+                                     ? rest::bearer_token(request.header("authorization"))
+                                     : request.query_value("access_token");
+  return has_form_of_jwt(token) && !issuer_->knows(token);
+}
+
 rest::OrProblem<rest::Grant> Authenticator::admit(const httpd::Request& head,
                                                   rest::Request& request) {
   if (auto moved = move_token_from_query(request); !moved) return problem(std::move(moved).error());
@@ -127,8 +147,7 @@ rest::OrProblem<rest::Credential> Authenticator::identify(const httpd::Request& 
   const std::string_view authorization = request.header("authorization");
   auto credential = access_->credential_of(request);
   const std::string_view token = rest::bearer_token(authorization);
-  if (!credential && issuer_ && std::ranges::count(token, '.') == 2)
-    return issuer_->authenticate(token);
+  if (!credential && issuer_ && has_form_of_jwt(token)) return issuer_->authenticate(token);
   // Credentials decide if there are any, so that a limited token is limited on loopback, too.
   if (!credential && authorization.empty() && request.listener == rest::ListenerKind::loopback)
     if (const auto warrant = loopback_.get())
@@ -158,6 +177,10 @@ void Authenticator::note_fetch(const Status& outcome) const {
 void Authenticator::write_metrics(observe::Exposition& out) const {
   out.gauge("goakt_api_jwks_keys", "Keys with which this node verifies the tokens of end users.",
             issuer_ ? static_cast<double>(issuer_->keys()) : 0);
+  out.counter(
+      "goakt_api_token_checks_total",
+      "Checks of tokens of end users: one for a valid token, and one for each use of others.",
+      issuer_ ? static_cast<double>(issuer_->checks()) : 0);
   out.gauge("goakt_api_jwks_failing", "1 if the last attempt to fetch these keys has failed.",
             health_.jwks_error().empty() ? 0 : 1);
 }

@@ -43,6 +43,15 @@ class Authenticator {
   std::optional<rest::Response> apply_cors(const httpd::Request& head,
                                            rest::Request& request) const;
 
+  // Returns the origin of the pages that may read the refusal of an invalid request, if any.
+  std::string allowed_origin(const httpd::InvalidRequest& invalid) const;
+
+  bool has_end_users() const { return issuer_ != nullptr; }
+
+  // Returns true if admit() may have to check a signature. Anybody can make it do so, with a token
+  // that is forged. Requires has_end_users().
+  bool has_new_token(const rest::Request& request) const;
+
   // Sets the request's `identity` and `validity`, removes a token from its query, and counts
   // it against the caller's limits.
   rest::OrProblem<rest::Grant> admit(const httpd::Request& head, rest::Request& request);

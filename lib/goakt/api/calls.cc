@@ -10,6 +10,7 @@
 #include "goakt/rest/gateway/call.h"
 #include "goakt/rest/gateway/converter.h"
 #include "goakt/rest/gateway/streamed_reply.h"
+#include "goakt/rest/object_writer.h"
 #include "goakt/rest/query.h"
 #include "goakt/schema/message_json.h"
 
@@ -202,6 +203,7 @@ void Calls::start(Exchange&& exchange) {
   if (!timeout) return call->finish(problem(timeout.error()));
   auto key = rest::CallKey::of(request);
   if (!key) return call->finish(problem(std::move(key).error()));
+  if (const auto age = rest::max_age_of(request); !age) return call->finish(problem(age.error()));
   call->to = *std::move(to);
   call->key = *std::move(key);
   call->deadline = runtime_.clock().now() +
@@ -216,7 +218,9 @@ void Calls::read_body(std::unique_ptr<Call> call) {
   call->body = *std::move(body);
   call->body.context = call->exchange.span.context();
   auto kind = rest::local_kind_of(call->to, node_);
-  if (!kind) {
+  // A cached kind must not admit an end user: the name may have passed to an actor of GoAkt (Go),
+  // which does not check the call again.
+  if (!kind && !call->exchange.request.identity.is_user()) {
     kind = remote_kinds_->find(*call->to.name(), call->body.type);
     if (kind && !call->check(*kind)) kind.reset();  // The name may belong to another actor by now.
   }
@@ -231,26 +235,37 @@ void Calls::send_after_lookup(std::unique_ptr<Call> call) {
   const TimePoint deadline = call->deadline;
   const net::Loop loop = call->exchange.responder().loop();
   const auto waiting = std::make_shared<std::unique_ptr<Call>>(std::move(call));
-  const auto resume = std::make_shared<std::function<void(Result<const Kind*>)>>(
-      [this, waiting, loop](Result<const Kind*> kind) {
-        loop.post([this, waiting, kind = std::move(kind)] {
-          if (*waiting) send_with_kind(std::move(*waiting), kind);
+  const auto resume = std::make_shared<std::function<void(Result<rest::FoundActor>)>>(
+      [this, waiting, loop](Result<rest::FoundActor> found) {
+        loop.post([this, waiting, found = std::move(found)] {
+          if (*waiting) send_to_found(std::move(*waiting), found);
         });
       });
   // The timer cannot be cancelled, so it must not keep the connection.
   runtime_.at(deadline, [weak = std::weak_ptr(resume)] {
     if (const auto pending = weak.lock()) (*pending)(fail(ErrorCode::request_timeout));
   });
-  remote_kinds_->read(name, [resume](Result<const Kind*> kind) { (*resume)(std::move(kind)); });
+  remote_kinds_->read(name,
+                      [resume](Result<rest::FoundActor> found) { (*resume)(std::move(found)); });
 }
 
-void Calls::send_with_kind(std::unique_ptr<Call> call, const Result<const Kind*>& kind) {
-  if (!kind)
+void Calls::send_to_found(std::unique_ptr<Call> call, const Result<rest::FoundActor>& found) {
+  if (!found)
     return call->finish(
-        problem(Problem::cluster_unavailable, "looking up the actor: " + kind.error().message()));
-  continue_parsing(std::move(call), [this, kind = *kind](std::unique_ptr<Call> ready) {
-    send(std::move(ready), kind);
-  });
+        problem(Problem::cluster_unavailable, "looking up the actor: " + found.error().message()));
+  // The call of an end user goes only to the actor whose kind admits it.
+  if (found->handle && call->exchange.request.identity.is_user()) {
+    if (!found->kind)
+      return call->finish(
+          problem(Problem::cluster_unavailable, "the node of the actor has not named its kind"));
+    call->to = Ref(found->handle);
+  }
+  send_with_kind(std::move(call), found->kind.value_or(nullptr));
+}
+
+void Calls::send_with_kind(std::unique_ptr<Call> call, const Kind* kind) {
+  continue_parsing(std::move(call),
+                   [this, kind](std::unique_ptr<Call> ready) { send(std::move(ready), kind); });
 }
 
 void Calls::send(std::unique_ptr<Call> call, const Kind* kind) {

@@ -39,7 +39,8 @@ class Calls {
   void continue_parsing(std::unique_ptr<Call> call, Step step);
   void read_body(std::unique_ptr<Call> call);
   void send_after_lookup(std::unique_ptr<Call> call);
-  void send_with_kind(std::unique_ptr<Call> call, const Result<const Kind*>& kind);
+  void send_to_found(std::unique_ptr<Call> call, const Result<rest::FoundActor>& found);
+  void send_with_kind(std::unique_ptr<Call> call, const Kind* kind);
   void send(std::unique_ptr<Call> call, const Kind* kind);
   void send_after_conversion(std::unique_ptr<Call> call, const Kind* kind);
 

@@ -9,6 +9,7 @@
 #include "goakt/rest/router.h"
 
 #include <algorithm>
+#include <string>
 #include <string_view>
 
 namespace goakt::api {
@@ -23,20 +24,30 @@ const Kind* kind_of_grain(const GrainId& grain, const manage::LocalNode& node) {
   return kind != nullptr && kind->grain ? kind : nullptr;
 }
 
+rest::OrProblem<void> check_call(const GrainId& grain, const Caller& caller,
+                                 const manage::LocalNode& node) {
+  const Kind* const kind = kind_of_grain(grain, node);
+  const Status allowed = goakt::internal::check_caller(exposure_of(kind), caller, grain.name());
+  // The member that converts the body of a call also checks its caller.
+  if (allowed || (kind == nullptr && rest::has_newer_member(node))) return {};
+  return problem(rest::problem_of_ask(allowed.error()));
+}
+
+rest::OrProblem<void> check_read(const GrainId& grain, const Caller& caller,
+                                 const manage::LocalNode& node) {
+  const Kind* const kind = kind_of_grain(grain, node);
+  const Status allowed = goakt::internal::check_reader(exposure_of(kind), caller, grain.name());
+  if (allowed || (kind == nullptr && rest::has_newer_member(node)))
+    return check_has_kind(node, grain.to_string());
+  return problem(rest::problem_of_ask(allowed.error()));
+}
+
 rest::OrProblem<void> check_grain(const GrainId& grain, const rest::Request& request,
                                   const manage::LocalNode& node) {
   // A kind with an encoded slash would be unknown here, and name another grain later.
   if (const Status valid = grain.validate(); !valid) return problem(valid.error());
-  const Kind* const kind = kind_of_grain(grain, node);
-  const Status allowed =
-      goakt::internal::check_caller(exposure_of(kind), request.identity, grain.name());
-  if (allowed) return {};
-  if (kind != nullptr || !rest::has_newer_member(node))
-    return problem(rest::problem_of_ask(allowed.error()));
-  // The member that converts the body of a call also checks its caller.
-  if (!request.is_safe()) return {};
-  return problem(Problem::cluster_unavailable,
-                 "only a member with a newer version of the application can have this kind");
+  return request.is_safe() ? check_read(grain, request.identity, node)
+                           : check_call(grain, request.identity, node);
 }
 
 // The kind of a named actor takes a lookup, which an end user must not cause in vain.
@@ -66,12 +77,24 @@ rest::OrProblem<void> check_access(const rest::Request& request, const manage::L
   return check_grain(GrainId(request.query_value("actor")), request, node);
 }
 
+rest::OrProblem<void> check_has_kind(const manage::LocalNode& node, std::string_view grain_id) {
+  const GrainId grain(grain_id);
+  if (kind_of_grain(grain, node) != nullptr) return {};
+  const Problem code =
+      rest::has_newer_member(node) ? Problem::cluster_unavailable : Problem::kind_not_found;
+  return problem(
+      rest::ProblemDetails(code, "this node lacks the kind \"" + std::string(grain.kind()) +
+                                     "\", so it cannot tell who may read its events")
+          .with_hint("use a node that has the kind; to read the feed without it, list the other "
+                     "kinds in the parameter kind"));
+}
+
 rest::EventFilter event_filter_of(const rest::Request& request, const manage::LocalNode& node) {
   if (request.params.contains("kind") || request.has_query("actor")) return {};
   return [&node, caller = request.identity](std::string_view id) {
     const GrainId grain(id);
     const auto* const exposure = exposure_of(kind_of_grain(grain, node));
-    return goakt::internal::check_caller(exposure, caller, grain.name()).has_value();
+    return goakt::internal::check_reader(exposure, caller, grain.name()).has_value();
   };
 }
 

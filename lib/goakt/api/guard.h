@@ -4,6 +4,8 @@
 #include "goakt/rest/message.h"
 #include "goakt/rest/problem_details.h"
 
+#include <string_view>
+
 namespace goakt::manage {
 class LocalNode;
 }
@@ -15,8 +17,12 @@ namespace goakt::api {
 // head: the type of a message, and the kind of a named actor.
 //
 // Requires: the request has its route and is authenticated. Problems: forbidden, invalid_argument;
-// cluster_unavailable if only a newer member can decide.
+// cluster_unavailable if only a newer member can decide; those of check_has_kind().
 rest::OrProblem<void> check_access(const rest::Request& request, const manage::LocalNode& node);
+
+// A node serves only the events of kinds that it has, because it cannot know what `authorize` of
+// another kind would say. Problems: cluster_unavailable during an update, otherwise kind_not_found.
+rest::OrProblem<void> check_has_kind(const manage::LocalNode& node, std::string_view grain_id);
 
 // Returns what removes the events that `authorize` keeps from the caller from a response. It is
 // empty if check_access() has decided already, and refers to the node.

@@ -42,7 +42,8 @@ constexpr std::string_view kDocument = R"json({
       "200": {"description": "A page of events, or a stream.", "content": {
         "application/json": {"schema": {"$ref": "#/components/schemas/EventPage"}}, "application/x-ndjson": {}, "text/event-stream": {}}},
       "400": {"$ref": "#/components/responses/400"}, "401": {"$ref": "#/components/responses/401"},
-      "403": {"$ref": "#/components/responses/403"}, "410": {"$ref": "#/components/responses/410"},
+      "403": {"$ref": "#/components/responses/403"}, "404": {"$ref": "#/components/responses/404"},
+      "410": {"$ref": "#/components/responses/410"},
       "429": {"$ref": "#/components/responses/429"}, "501": {"$ref": "#/components/responses/501"},
       "503": {"$ref": "#/components/responses/503"}}}}},
 "components": {

@@ -57,7 +57,8 @@ Service::Service(const config::Settings& settings, node::Node& node)
       counters_(std::make_shared<Counters>(max_streams(settings))),
       calls_(node.local(), node.types(),
              static_cast<std::size_t>(settings.number("api.max-calls"))),
-      feed_(node.local(), node.types(), counters_->streams) {
+      feed_(node.local(), node.types(), counters_->streams,
+            std::bind_front(&check_has_kind, std::cref(node.local()))) {
   add_routes();
 }
 
@@ -83,6 +84,10 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
   options.tls = service->tls_;
   Service* const self = service.get();
   options.admit = std::bind_front(&Service::admit, self);
+  Authenticator* const authenticator = self->authenticator_.get();
+  options.allowed_origin = std::bind_front(&Authenticator::allowed_origin, authenticator);
+  if (authenticator->has_end_users())
+    options.is_costly = std::bind_front(&Authenticator::has_new_token, authenticator);
   GOAKT_TRY(service->server_, rest::HttpServer::start(*std::move(socket), std::move(options),
                                                       std::bind_front(&Service::handle, self)));
   node.reloader().set_hook(

@@ -84,6 +84,7 @@
   X(http_stream_backlog, refused) \
   X(api_calls, refused) \
   X(user_requests, refused) \
+  X(verified_tokens, evicted) \
   X(api_large_bodies, refused) \
   X(feed_requests, refused) \
   X(api_streams, refused) \

@@ -3,8 +3,10 @@
 #include "goakt/base/clock.h"
 
 #include <cstddef>
+#include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace goakt::httpd {
 
@@ -34,6 +36,7 @@ struct Request {
 struct InvalidRequest {
   int status;  // 400, 413, 414 or 431
   std::string reason;
+  std::string origin = {};  // the header Origin, if the server has read that far
 };
 
 // The server adds the headers Date, Connection, and Content-Length or Transfer-Encoding, and omits
@@ -42,6 +45,10 @@ struct Response {
   int status = 200;
   std::string body = {};
   std::string fields = {};  // written by add_header()
+  // Of the quotas against which the response counts. The connection keeps them until all but its
+  // last 64 KiB have been sent. Without any, a client that reads slowly may be replaced like an
+  // idle one, so none can hold connections that no quota counts.
+  std::vector<std::shared_ptr<void>> shares = {};
 
   // Replaces control characters in the value by spaces, so it may come from a client.
   void add_header(std::string_view name, std::string_view value);

@@ -46,7 +46,10 @@ struct Server::Impl {
   Impl(net::ServerSocket listening, ServerOptions options, Admit admit)
       : socket(std::move(listening)),
         shared{std::move(options), std::move(admit)},
-        loops(shared.options.reactor) {}
+        loops(shared.options.reactor) {
+    if (shared.options.is_costly)
+      shared.costly_heads.emplace(net::ReactorOptions{.name = "goakt-admission"});
+  }
 
   void stop() {
     if (listener) {
@@ -55,6 +58,8 @@ struct Server::Impl {
       finished.wait();
     }
     loops.stop();
+    // Afterwards, because it then skips the heads that still wait.
+    if (shared.costly_heads) shared.costly_heads->stop();
   }
 
   // These two run on the listener's loop.

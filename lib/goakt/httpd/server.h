@@ -23,7 +23,8 @@ namespace goakt::httpd {
 struct Limits {
   // At this limit, a new connection replaces the one that has waited longest for a
   // request or for the rest of one, so clients that never finish their requests cannot keep others
-  // out. The new one is closed if all others have a request that is being answered.
+  // out. The new one is closed if all others have a request that is being answered; see also
+  // Response::shares.
   std::size_t connections = 1024;
   std::size_t head = 8 << 10;   // bytes
   std::size_t body = 16 << 20;  // bytes
@@ -43,6 +44,10 @@ struct ServerOptions {
   // Makes the response to a request that cannot be read, on the connection's loop. Without it, the
   // body is the reason.
   std::function<Response(const InvalidRequest&)> reject = {};
+  // Returns true if the admission of a request takes long. Such heads take turns on a separate
+  // thread, one for each connection, so they delay only each other. It runs on the connection's
+  // loop.
+  std::function<bool(const Request& head)> is_costly = {};
 };
 
 // Serves HTTP/1.1 (RFC 9110 and 9112) on one socket, with a loop for each connection. Neither
@@ -59,8 +64,8 @@ class Server {
   // a refused request is not asked for with status 100, and is not stored: unless it has arrived
   // with the head, the connection is closed after the response.
   //
-  // This function and the handlers run on the connection's loop, and must not block.
-  // Several loops may call it at the same time.
+  // This function and the handlers run on the connection's loop, except for costly heads, and must
+  // not block. Several loops may call it at the same time.
   using Admit = std::function<Admission(const Request& head)>;
 
   // Error: internal, if the process has no descriptors left.

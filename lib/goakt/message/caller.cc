@@ -60,7 +60,9 @@ bool find_value(std::string_view encoded, std::string_view name, Visit visit) {
 // Stops beyond the limit, because a long name is repeated for each of its values.
 void append_claims(std::string& encoded, const std::string& name, const Json& value) {
   if (encoded.size() > kMaxEncodedCaller || value.is_null()) return;
-  for (const Json& item : value.items()) append_claims(encoded, name, item);
+  // A list in a list is no item of the claim: [["deny", "lobby"]] must not admit to the lobby.
+  for (const Json& item : value.items())
+    if (!item.is_array()) append_claims(encoded, name, item);
   for (const Json::Member& member : value.members())
     append_claims(encoded, name + "." + member.key, member.value);
   if (value.is_array() || value.is_object()) return;
@@ -84,6 +86,10 @@ Caller Caller::service(std::string_view name) {
   return Caller(id_field(kServicePrefix, {}, name));
 }
 
+bool Caller::is_service_name(std::string_view name) {
+  return name.starts_with("token:") || name.starts_with("cert:");
+}
+
 Caller Caller::user(std::string_view subject, const std::vector<Claim>& claims,
                     std::string_view issuer) {
   std::string encoded = id_field(kUserPrefix, issuer, subject);
@@ -98,7 +104,12 @@ Result<Caller> Caller::of_claims(const Json& payload) {
   if (!is_id_part(payload.find("iss")) || !is_id_part(payload.find("sub")))
     return fail(ErrorCode::invalid_argument,
                 "the claims iss and sub must have 1 to 255 bytes, and no control characters");
-  std::string encoded = id_field(kUserPrefix, payload.text("iss"), payload.text("sub"));
+  const std::string subject = payload.text("sub");
+  // Some issuers let users choose it, and `authorize` may compare nothing else.
+  if (is_service_name(subject))
+    return fail(ErrorCode::invalid_argument,
+                "the claim sub must not begin with token: or cert:, as the names of services do");
+  std::string encoded = id_field(kUserPrefix, payload.text("iss"), subject);
   for (const Json::Member& member : payload.members())
     append_claims(encoded, member.key, member.value);
   if (encoded.size() > kMaxEncodedCaller)

@@ -29,11 +29,14 @@ class GOAKT_API Caller {
 
   // The holder of a token or a certificate, by the name that the audit log shows: "token:shop".
   static Caller service(std::string_view name);
+  // Returns true if the name begins with "token:" or "cert:".
+  static bool is_service_name(std::string_view name);
   // An end user, for tests: Caller::user("alice", {{"rooms", "lobby"}, {"rooms", "attic"}}).
   static Caller user(std::string_view subject, const std::vector<Claim>& claims = {},
                      std::string_view issuer = {});
   // The end user of a verified token. Error: invalid_argument unless `sub` and `iss` are strings of
-  // at most 255 bytes without control characters, or if the claims exceed 32 KiB.
+  // at most 255 bytes without control characters, if `sub` is the name of a service, or if the
+  // claims exceed 32 KiB.
   static Result<Caller> of_claims(const Json& payload);
 
   // Returns false for nobody.

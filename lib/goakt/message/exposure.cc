@@ -18,22 +18,34 @@ bool is_authorized(Exposure::Authorize authorize, const Caller& caller, std::str
   }
 }
 
+// One text for all reasons, so that an end user does not learn which kinds and actors exist.
+Status no_access_to(std::string_view name) {
+  return unexpected(
+      Error(ErrorCode::permission_denied, "the caller has no access to " + std::string(name))
+          .with_hint("the function authorize of the kind decides; end users reach only kinds "
+                     "that declare exposes, and their events only if they also declare authorize"));
+}
+
 }  // namespace
 
 bool is_open_to(const Exposure* exposure, const Caller& caller) {
-  return !caller.is_user() || (exposure != nullptr && exposure->messages);
+  if (!caller.is_user()) return true;
+  return exposure != nullptr && exposure->messages &&
+         (!exposure->messages->empty() || exposure->authorize != nullptr);
 }
 
-// One text for all reasons, so that an end user does not learn which kinds and actors exist.
 Status check_caller(const Exposure* exposure, const Caller& caller, std::string_view name) {
   const Exposure::Authorize authorize = exposure != nullptr ? exposure->authorize : nullptr;
   if (is_open_to(exposure, caller) &&
       (authorize == nullptr || is_authorized(authorize, caller, name)))
     return {};
-  return unexpected(
-      Error(ErrorCode::permission_denied, "the caller has no access to " + std::string(name))
-          .with_hint("the function authorize of the kind decides; end users reach only kinds "
-                     "that declare exposes"));
+  return no_access_to(name);
+}
+
+Status check_reader(const Exposure* exposure, const Caller& caller, std::string_view name) {
+  if (caller.is_user() && exposure != nullptr && exposure->authorize == nullptr)
+    return no_access_to(name);
+  return check_caller(exposure, caller, name);
 }
 
 Status check_exposed(const Exposure* exposure, std::string_view type) {

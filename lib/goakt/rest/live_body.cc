@@ -111,7 +111,6 @@ class LiveBody::State : public std::enable_shared_from_this<State> {
   }
 
   void close(std::string last) GOAKT_REQUIRES(mutex_) {
-    // First, because the client's next request may need its place among the streams.
     writer_.reset();
     stream_.write(std::move(last));
     stream_.end();
@@ -135,6 +134,7 @@ class LiveBody::State : public std::enable_shared_from_this<State> {
 Response LiveBody::respond(ObjectWriter writer, std::function<void(LiveBody)> begin) {
   Response response;
   response.content_type = writer.content_type();
+  response.place = writer.take_place();
   response.subscribe = [writer = std::move(writer),
                         begin = std::move(begin)](httpd::Stream stream) mutable {
     const auto state = std::make_shared<State>(std::move(writer), std::move(stream));

@@ -47,7 +47,7 @@ struct Request {
   Caller identity;          // as actors see it; set by the API for applications
   WallTime certificate_expiry = WallTime::max();
   Validity validity;            // of the credentials; no stream may last longer
-  std::shared_ptr<void> place;  // among the open requests of its caller; a stream keeps it
+  std::shared_ptr<void> place;  // among the open requests of its caller; passes to the response
   std::string allowed_origin;   // of the web page that may read the response, if any
   std::string request_id;
   Role role = Role::none;
@@ -110,6 +110,7 @@ struct Response {
   std::shared_ptr<BodyStream> stream;  // if set, replaces `body`
   // Also replaces `body`. It gets the stream after the head. Only LiveBody sets it.
   std::function<void(httpd::Stream)> subscribe = {};
+  std::shared_ptr<void> place = {};  // of that stream among those of the port
 
   bool is_stream() const { return stream != nullptr || subscribe != nullptr; }
 

@@ -21,18 +21,23 @@ bool wants_to_follow(const Request& request) {
   return query_flag(request, "follow") || wants_events(request);
 }
 
+OrProblem<std::optional<Duration>> max_age_of(const Request& request) {
+  const std::string text(request.query_value("maxAge"));
+  if (text.empty()) return std::optional<Duration>();
+  std::chrono::milliseconds age{};
+  if (!parse_duration(text, age) || age.count() <= 0)
+    return problem(Problem::invalid_argument, "maxAge must be a duration such as 10m");
+  return std::optional<Duration>(age);
+}
+
 OrProblem<ObjectWriter> ObjectWriter::open(const Request& request, Quota& streams,
                                            bool always_events) {
   ObjectWriter writer;
   if (always_events || wants_events(request)) writer.format_ = Format::events;
   writer.validity_ = request.validity;
-  writer.callers_place_ = request.place;
-  if (const std::string text(request.query_value("maxAge")); !text.empty()) {
-    std::chrono::milliseconds age{};
-    if (!parse_duration(text, age) || age.count() <= 0)
-      return problem(Problem::invalid_argument, "maxAge must be a duration such as 10m");
-    writer.end_ = Clock::now() + age;
-  }
+  const auto age = max_age_of(request);
+  if (!age) return problem(age.error());
+  if (*age) writer.end_ = Clock::now() + **age;
   writer.share_ = streams.take();
   if (!writer.share_)
     return problem(Problem::too_many_streams,

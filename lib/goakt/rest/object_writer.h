@@ -11,11 +11,15 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 namespace goakt::rest {
 
 // Returns true if the request has `follow` or accepts server-sent events.
 bool wants_to_follow(const Request& request);
+// Returns the parameter `maxAge`, if the request has it. A call checks it before it sends its
+// message, whose reply may be a stream. Problem: invalid_argument.
+OrProblem<std::optional<Duration>> max_age_of(const Request& request);
 
 // Writes a response body of JSON objects that are sent when they occur: one per line (NDJSON), or
 // as server-sent events if the client accepts those. A heartbeat is written after 15 seconds
@@ -37,6 +41,9 @@ class ObjectWriter {
   // invalid_argument for `maxAge`, too_many_streams.
   static OrProblem<ObjectWriter> open(const Request& request, Quota& streams,
                                       bool always_events = false);
+
+  // Returns its place among the streams, for whatever holds the connection longer.
+  Quota::Share take_place() { return std::move(share_); }
 
   Format format() const { return format_; }
 
@@ -79,7 +86,6 @@ class ObjectWriter {
   std::optional<Clock::time_point> end_;
   Validity validity_;
   Quota::Share share_;
-  Quota::Share callers_place_;
 };
 
 }  // namespace goakt::rest

@@ -48,8 +48,11 @@ void read_query(std::string_view text, StringMap& query) {
   }
 }
 
-httpd::Response to_httpd(Response& response, const Request& request) {
+httpd::Response to_httpd(Response& response, Request& request) {
   httpd::Response out{.status = response.status};
+  // They are moved, because the client's next request may need them at once.
+  if (request.place) out.shares.push_back(std::move(request.place));
+  if (response.place) out.shares.push_back(std::move(response.place));
   for (const auto& [name, value] : response.headers) out.add_header(name, value);
   out.add_header("X-Request-Id", request.request_id);
   // A proxy does not know that a query has a token (RFC 6750, section 2.3). Streams have no-store.
@@ -61,21 +64,16 @@ httpd::Response to_httpd(Response& response, const Request& request) {
   return out;
 }
 
-httpd::Response rejection(const httpd::InvalidRequest& invalid, const httpd::Limits& limits,
-                          const std::string& body_hint) {
-  ProblemDetails details(Problem::invalid_argument, "invalid HTTP request: " + invalid.reason);
-  if (invalid.status == 413)
-    details = ProblemDetails(Problem::body_too_large,
-                             "the body is larger than " + std::to_string(limits.body) + " bytes")
-                  .with_hint(body_hint);
-  else if (invalid.status != 400)
-    details = ProblemDetails(Problem::invalid_argument, "the head of the request is larger than " +
-                                                            std::to_string(limits.head) + " bytes");
-  Request request;
-  request.request_id = make_ulid();
-  Response response = details.to_response(request);
-  response.status = invalid.status;
-  return to_httpd(response, request);
+ProblemDetails problem_of_invalid(const httpd::InvalidRequest& invalid,
+                                  const HttpServer::Options& options) {
+  if (invalid.status == 400)
+    return {Problem::invalid_argument, "invalid HTTP request: " + invalid.reason};
+  if (invalid.status != 413)
+    return {Problem::invalid_argument, "the head of the request is larger than " +
+                                           std::to_string(options.limits.head) + " bytes"};
+  return ProblemDetails(Problem::body_too_large,
+                        "the body is larger than " + std::to_string(options.limits.body) + " bytes")
+      .with_hint(options.body_hint);
 }
 
 // Blocks until the client can take more, or has gone.
@@ -88,7 +86,7 @@ void write_and_wait(httpd::Stream& stream, std::string text) {
 
 }  // namespace
 
-void send_response(Response response, const Request& request, httpd::Responder& responder) {
+void send_response(Response response, Request& request, httpd::Responder& responder) {
   if (response.subscribe) return response.subscribe(responder.stream(to_httpd(response, request)));
   responder.send(to_httpd(response, request));
 }
@@ -103,14 +101,15 @@ Result<std::unique_ptr<HttpServer>> HttpServer::start(net::ServerSocket socket, 
                                                       Handle handle) {
   httpd::ServerOptions served{
       .reactor = options.reactor, .limits = options.limits, .tls = options.tls};
-  served.reject = [limits = options.limits,
-                   hint = options.body_hint](const httpd::InvalidRequest& invalid) {
-    return rejection(invalid, limits, hint);
-  };
   const ListenerKind kind = socket.is_unix()                   ? ListenerKind::socket
                             : is_loopback(socket.local().ip()) ? ListenerKind::loopback
                                                                : ListenerKind::network;
   std::unique_ptr<HttpServer> self(new HttpServer(kind, std::move(options), std::move(handle)));
+  served.reject = std::bind_front(&HttpServer::reject, self.get());
+  if (self->options_.is_costly)
+    served.is_costly = [self = self.get()](const httpd::Request& head) {
+      return self->options_.is_costly(self->request_of(head));
+    };
   const auto admit = [self = self.get()](const httpd::Request& head) { return self->admit(head); };
   GOAKT_TRY(self->server_, httpd::Server::start(std::move(socket), std::move(served), admit));
   return self;
@@ -143,6 +142,15 @@ httpd::Server::Admission HttpServer::admit(const httpd::Request& head) {
     pool_.submit([this, admitted = std::move(request), responder = std::move(responder),
                   share = std::move(share)]() mutable { serve(admitted, responder); });
   });
+}
+
+httpd::Response HttpServer::reject(const httpd::InvalidRequest& invalid) const {
+  Request request;
+  request.request_id = make_ulid();
+  if (options_.allowed_origin) request.allowed_origin = options_.allowed_origin(invalid);
+  Response response = problem_of_invalid(invalid, options_).to_response(request);
+  response.status = invalid.status;
+  return to_httpd(response, request);
 }
 
 void HttpServer::serve(Request& request, httpd::Responder& responder) const {

@@ -30,6 +30,10 @@ class HttpServer {
     // Gets each request before its body, and returns the response if it refuses the request. Its
     // changes to the request reach the handler. It runs on an event loop and must not block.
     std::function<std::optional<Response>(const httpd::Request& head, Request&)> admit = {};
+    std::function<bool(const Request&)> is_costly = {};  // see httpd::ServerOptions
+    // Returns the origin of the web pages that may read the response to a request that cannot be
+    // read, or an empty text.
+    std::function<std::string(const httpd::InvalidRequest&)> allowed_origin = {};
   };
 
   using Handle = std::function<Response(Request&)>;
@@ -56,6 +60,7 @@ class HttpServer {
 
   httpd::Server::Admission admit(const httpd::Request& head);
   void serve(Request& request, httpd::Responder& responder) const;
+  httpd::Response reject(const httpd::InvalidRequest& invalid) const;
   Request request_of(const httpd::Request& received) const;
   Response answer(Request& request) const;
   void send_body(BodyStream& body, const Validity& validity, httpd::Stream& stream) const;
@@ -70,7 +75,8 @@ class HttpServer {
   std::unique_ptr<httpd::Server> server_;
 };
 
-// Sends the response of an asynchronous route, which has no BodyStream. Never blocks.
-void send_response(Response response, const Request& request, httpd::Responder& responder);
+// Sends the response of an asynchronous route, which has no BodyStream, and takes the request's
+// `place`. Never blocks.
+void send_response(Response response, Request& request, httpd::Responder& responder);
 
 }  // namespace goakt::rest

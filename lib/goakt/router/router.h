@@ -154,7 +154,8 @@ class GOAKT_API RouterBase : public Actor {
 //
 // It routes every message except GetRoutees, AdjustRouterPoolSize and those of the runtime. A
 // routee that stops leaves the pool, and the router stops after its last routee. The router fails
-// if a routee escalates a failure, or if one of its initial routees cannot start.
+// if a routee escalates a failure, or if one of its initial routees cannot start. It has the
+// `exposes` and `authorize` of Worker.
 template <class Worker>
 class Router final : public RouterBase {
  public:
@@ -167,5 +168,15 @@ class Router final : public RouterBase {
                      return Result<Pid>(ctx.spawn<Worker>(name, routee, kept...));
                    }) {}
 };
+
+namespace internal {
+
+// Otherwise a caller would reach the private handlers of the routees through their router.
+template <class Worker>
+struct GuardedAs<Router<Worker>> {
+  using Class = Worker;
+};
+
+}  // namespace internal
 
 }  // namespace goakt

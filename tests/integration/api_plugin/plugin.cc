@@ -106,6 +106,7 @@ class Fountain final : public goakt::Actor {
  public:
   static constexpr std::string_view kind = "fountain";
   static constexpr auto handles = goakt::handlers(&Fountain::list, &Fountain::sources);
+  static constexpr auto exposes = goakt::messages<List, GetSources>();
 };
 
 class Ledger final : public goakt::Durable<Count> {

@@ -9,8 +9,10 @@
 #include <atomic>
 #include <condition_variable>
 #include <deque>
+#include <functional>
 #include <future>
 #include <list>
+#include <memory>
 #include <mutex>
 #include <stdexcept>
 #include <thread>
@@ -54,9 +56,11 @@ class Served {
   }
 
   std::atomic<int> calls = 0;
+  std::function<void()> on_admission = [] {};  // of the requests with a query
 
  private:
   Server::Admission admit(const Request& head) {
+    if (!head.query().empty()) on_admission();
     if (head.path() == "/refused") return tl::unexpected<Response>({.status = 401, .body = "no"});
     return Server::Handler(
         [this](Request&& request, Responder responder) { handle(request, std::move(responder)); });
@@ -294,6 +298,53 @@ TEST_CASE("the next request of a client is not handled until it has read a long 
   CHECK(served.calls == 2);
   CHECK(client.read(kSize).size() == kSize);
   CHECK(read_body(client) == "/next");
+}
+
+TEST_CASE("a response that is not read keeps its shares, and without any can lose its connection") {
+  constexpr std::size_t kSize = 12 << 20;
+  Served served({.limits = {.connections = 2}});
+  const auto place = std::make_shared<int>();
+  const RawSocket counted = served.connect(ask("/later"));
+  Responder responder = served.take();
+  const net::Loop loop = responder.loop();
+  Stream stream = responder.stream({.shares = {place}});
+  stream.write(std::string(kSize, 'x'));
+  stream.end();
+  wait_for_loop(loop);
+  CHECK(place.use_count() == 2);
+
+  const RawSocket uncounted = served.connect(ask("/later"));
+  served.take().send({.body = std::string(kSize, 'x')});
+  read_head(uncounted);
+  REQUIRE(read_body(served.connect(ask("/other"))) == "/other");
+  CHECK(uncounted.read(kSize).size() < kSize);
+
+  CHECK(counted.read(kSize).size() == kSize);
+  counted.write(ask("/next"));
+  CHECK(read_through(counted, "/next").ends_with("/next"));
+  CHECK(place.use_count() == 1);
+}
+
+TEST_CASE("costly heads delay only each other") {
+  std::promise<void> begun, released;
+  std::once_flag once;
+  Served served({.is_costly = [](const Request& head) { return !head.query().empty(); }});
+  served.on_admission = [&] {
+    std::call_once(once, [&] {
+      begun.set_value();
+      released.get_future().wait();
+    });
+  };
+  const RawSocket client =
+      served.connect(ask("/refused?1") + ask("/refused?2") +
+                     "POST /a?3 HTTP/1.1\r\nHost: x\r\nContent-Length: 4\r\n\r\nbo");
+  begun.get_future().wait();
+  client.write("dy" + ask("/next"));
+  CHECK(read_body(served.connect(ask("/other"))) == "/other");
+  CHECK(served.calls == 1);
+  released.set_value();
+  for (const std::string expected : {"no", "no", "/a?3body", "/next"})
+    CHECK(read_body(client) == expected);
 }
 
 TEST_CASE("at the limit of connections, none is replaced while its request is handled") {

@@ -1,4 +1,5 @@
 #include "goakt/base/formats/json.h"
+#include "goakt/router/router.h"
 #include "goakt/testkit/cluster/test_cluster.h"
 
 #include <doctest/doctest.h>
@@ -81,6 +82,17 @@ class Room final : public goakt::Durable<Count> {
   }
 };
 
+// Has no `authorize`.
+class Clerk final : public goakt::Actor {
+  Who who(const Who&, ReceiveContext& ctx) { return describe(ctx.caller()); }
+
+  Who wipe(const Wipe&) const { return {}; }
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Clerk::who, &Clerk::wipe);
+  static constexpr auto exposes = goakt::messages<Who>();
+};
+
 void application(goakt::Plugin& plugin) {
   plugin.grain<Room>();
   plugin.grain<Porter>();
@@ -98,7 +110,7 @@ bool is_forbidden(TestKit& kit, goakt::RefView to, const Caller& caller, M messa
 
 TEST_CASE("a caller has the claims of its token, also after it was encoded") {
   const auto payload = goakt::Json::parse(R"({"iss": "https://a", "sub": "bob", "level": 3,
-      "rooms": ["a:1", "", "b"], "realm": {"roles": ["admin"]}, "https://a.b/c": true, "none": null})");
+      "rooms": ["a:1", "", "b", ["a"]], "realm": {"roles": ["admin"]}, "https://a.b/c": true, "none": null})");
   REQUIRE(payload);
   const auto made = Caller::of_claims(*payload);
   REQUIRE(made);
@@ -125,9 +137,9 @@ TEST_CASE("a caller has the claims of its token, also after it was encoded") {
 TEST_CASE("a token whose identity is ambiguous, or whose claims are too large, has no caller") {
   const std::string many =
       R"({"iss": "a", "sub": "b", ")" + std::string(9'000, 'n') + R"(": [1, 2, 3, 4]})";
-  for (const std::string& text :
-       std::vector<std::string>{R"({"iss": "a"})", R"({"iss": "a", "sub": 1})",
-                                R"({"iss": "a", "sub": "b\tc"})", many}) {
+  for (const std::string& text : std::vector<std::string>{
+           R"({"iss": "a"})", R"({"iss": "a", "sub": 1})", R"({"iss": "a", "sub": "b\tc"})",
+           R"({"iss": "a", "sub": "token:shop"})", many}) {
     const auto payload = goakt::Json::parse(text);
     REQUIRE(payload);
     CHECK(!Caller::of_claims(*payload));
@@ -161,6 +173,22 @@ TEST_CASE("an actor with a name checks the calls that reach it") {
   CHECK(is_forbidden(kit, porter, kAlice, Who()));
   CHECK(kit.ask(porter, Wipe()).value().empty());
   CHECK(kit.ask(porter, sent_by(Caller(), Who())).value() == ":");
+}
+
+TEST_CASE("a router exposes what its routees do") {
+  TestKit kit;
+  const auto pool = kit.spawn<goakt::Router<Clerk>>("pool", {}, goakt::RouterOptions{.size = 2});
+  CHECK(is_forbidden(kit, pool, kShop, Wipe()));
+  CHECK(kit.ask<Who>(pool, sent_by(kAlice, Who())).value() == "alice:the lobby");
+}
+
+TEST_CASE("only authorize opens the events of a kind to end users") {
+  using goakt::internal::check_reader;
+  using goakt::internal::exposure_of_class;
+  CHECK(check_reader(exposure_of_class<Room>(), kAlice, "the lobby").has_value());
+  CHECK(!check_reader(exposure_of_class<Room>(), kAlice, "attic").has_value());
+  CHECK(!check_reader(exposure_of_class<Clerk>(), kAlice, "the lobby").has_value());
+  CHECK(check_reader(exposure_of_class<Clerk>(), kShop, "the lobby").has_value());
 }
 
 TEST_CASE("a node that lacks the kind leaves the check to the node of the grain") {

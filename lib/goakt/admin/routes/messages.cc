@@ -17,6 +17,7 @@
 #include "goakt/rest/gateway/converter.h"
 #include "goakt/rest/gateway/receiver_kinds.h"
 #include "goakt/rest/gateway/streamed_reply.h"
+#include "goakt/rest/object_writer.h"
 
 #include <algorithm>
 #include <chrono>
@@ -241,6 +242,7 @@ Prepared plan_call(bool asks, const Request& request, const manage::LocalNode& n
   if (!body) return problem(std::move(body).error());
   auto key = CallKey::of(request);
   if (!key) return problem(std::move(key).error());
+  if (const auto age = rest::max_age_of(request); !age) return problem(age.error());
   constexpr Duration kUsual = remoting_adapter::kCallTimeout;
   const Duration for_peer = time_for_peer(request, std::min(timeout.value_or(kUsual), kUsual));
   const auto to = receiver_of(request, for_peer, node);

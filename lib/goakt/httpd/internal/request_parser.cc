@@ -130,7 +130,8 @@ void RequestParser::parse() {
       if (error == beast_http::error::body_limit) status = 413;
       if (error == beast_http::error::header_limit)
         status = current_->request.method.empty() ? 414 : 431;
-      current_->problem = InvalidRequest{status, error.message()};
+      current_->problem =
+          InvalidRequest{status, error.message(), std::string(current_->request.header("origin"))};
     }
   }
   unparsed_.erase(0, unparsed_.size() - rest.size());

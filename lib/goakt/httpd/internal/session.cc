@@ -22,6 +22,14 @@ void call_once(net::Function<void()>& callback) {
   if (auto taken = std::exchange(callback, {})) taken();
 }
 
+Server::Admission admission_of(const Request& head, const Server::Admit& admit) {
+  try {
+    return admit(head);
+  } catch (const std::exception&) {
+    return tl::unexpected<Response>({.status = 500});
+  }
+}
+
 }  // namespace
 
 Session::Session(Shared& shared, net::Connection connection)
@@ -50,6 +58,7 @@ void Session::drop() {
   connection_.abort();
   timer_.reset();
   shared_.table.remove(entry);
+  shares_.clear();
   cancel_stream();
   call_once(on_ready_);
 }
@@ -121,22 +130,36 @@ void Session::admit(Request& head) {
   head.peer = peer_;
   head.certificate = connection_.peer_subject();
   head.certificate_expiry = connection_.peer_expiry();
-  Response refusal{.status = 500};
-  try {
-    Server::Admission admission = shared_.admit(head);
-    if (admission) {
-      handler_ = *std::move(admission);
-      return;
-    }
-    refusal = std::move(admission).error();
-  } catch (const std::exception&) {  // NOLINT(bugprone-empty-catch): the status is 500
+  if (shared_.costly_heads && shared_.options.is_costly(head)) return admit_elsewhere(head);
+  apply(admission_of(head, shared_.admit));
+}
+
+// The session reads nothing meanwhile, so the parser still has this head afterwards.
+void Session::admit_elsewhere(const Request& head) {
+  is_canceled_.store(false, std::memory_order_relaxed);
+  enter(State::admitting);
+  shared_.costly_heads->post([self = shared_from_this(), head] {
+    if (self->is_canceled()) return;
+    self->post([admission = admission_of(head, self->shared_.admit)](Session& session) mutable {
+      session.enter(State::unfinished);
+      if (session.state_ == State::closed) return;
+      session.apply(std::move(admission));
+      if (session.handler_) session.advance();
+    });
+  });
+}
+
+void Session::apply(Server::Admission admission) {
+  if (admission) {
+    handler_ = *std::move(admission);
+    return;
   }
-  begin_response(&head);
+  begin_response(parser_.head());
   if (parser_.is_complete())
     (void)parser_.take();
   else
     keep_alive_ = false;
-  respond(std::move(refusal));
+  respond(std::move(admission).error());
 }
 
 void Session::dispatch() {
@@ -168,6 +191,7 @@ void Session::begin_response(const Request* request) {
 
 void Session::respond(Response response) {
   if (state_ != State::handling) return;
+  shares_ = std::move(response.shares);
   const bool has_content = response.status != 204;
   send_head(response, has_content ? Framing::length : Framing::none);
   if (sends_body_ && has_content) send(std::move(response.body));
@@ -176,6 +200,7 @@ void Session::respond(Response response) {
 
 void Session::begin_stream(Response head) {
   if (state_ != State::handling) return cancel_stream();
+  shares_ = std::move(head.shares);
   enter(State::streaming);
   keep_alive_ = keep_alive_ && has_chunks_;
   head.add_header("Cache-Control", "no-store");
@@ -256,6 +281,7 @@ void Session::finish_response() {
     enter(State::draining);
     return connection_.pause();
   }
+  shares_.clear();
   if (!keep_alive_ || shared_.is_stopping) return close();
   enter(State::idle);
   if (is_advancing_) return;

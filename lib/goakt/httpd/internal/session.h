@@ -15,6 +15,7 @@
 #include <optional>
 #include <string>
 #include <utility>
+#include <vector>
 
 namespace goakt::httpd::internal {
 
@@ -24,6 +25,7 @@ struct Shared {
   const Server::Admit admit;
   SessionTable table{options.limits};
   std::atomic<bool> is_stopping = false;
+  std::optional<net::LoopThread> costly_heads = {};  // if the options have is_costly
 };
 
 // HTTP on one connection. Call on the connection's loop, unless a method is marked as thread-safe.
@@ -35,6 +37,7 @@ class Session final : public net::ConnectionHandler, public std::enable_shared_f
   enum class State : std::uint8_t {
     idle,        // the first byte of a request
     unfinished,  // the rest of a request
+    admitting,   // the decision on a costly head
     handling,    // the Responder
     streaming,   // the Stream
     draining,    // the client, which must read a long response
@@ -65,8 +68,11 @@ class Session final : public net::ConnectionHandler, public std::enable_shared_f
 
   bool is_receiving() const { return state_ == State::idle || state_ == State::unfinished; }
 
-  // Returns true if the session has no request to answer.
-  bool is_waiting() const { return is_receiving() || state_ == State::closing; }
+  // Returns true if a new connection may replace this one.
+  bool is_waiting() const {
+    if (state_ == State::draining) return shares_.empty();
+    return is_receiving() || state_ == State::admitting || state_ == State::closing;
+  }
 
   bool has_unsent() const { return connection_.unsent() != 0; }
 
@@ -92,6 +98,8 @@ class Session final : public net::ConnectionHandler, public std::enable_shared_f
   void check_time_limit();
   void advance();
   void admit(Request& head);
+  void admit_elsewhere(const Request& head);
+  void apply(Server::Admission admission);
   void dispatch();
   void begin_response(const Request* request);
   void send_head(const Response& response, Framing framing);
@@ -112,7 +120,8 @@ class Session final : public net::ConnectionHandler, public std::enable_shared_f
   bool is_new_ = true;  // no request has been handled yet
 
   // About the current request.
-  Server::Handler handler_;  // from its admission until it is complete
+  Server::Handler handler_;                    // from its admission until it is complete
+  std::vector<std::shared_ptr<void>> shares_;  // of its response
   bool keep_alive_ = true;
   bool sends_body_ = true;
   bool has_chunks_ = true;  // HTTP/1.0 has none: a stream ends with its connection

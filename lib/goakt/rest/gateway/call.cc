@@ -28,8 +28,7 @@ Duration key_retention(const MessageCall& call, const Kind* kind, const RemoteAc
 // The admin API knows only a name, which is all that a forwarded request keeps. A credential is
 // the same caller on both ports, so a key holds on both.
 Caller caller_of(const Request& request) {
-  const bool has_credential =
-      request.caller.starts_with("token:") || request.caller.starts_with("cert:");
+  const bool has_credential = Caller::is_service_name(request.caller);
   return request.identity || !has_credential ? request.identity : Caller::service(request.caller);
 }
 

@@ -83,7 +83,13 @@ class Feed::Reader {
     if (const Status health = database_health(feed_.node_); !health)
       return done(problem(health.error()));
     ++feed_.reads_;
-    events_.read(query, std::move(done));
+    events_.read(query, [this, done = std::move(done)](const OrProblem<PrintedPage>& page) mutable {
+      if (page && feed_.check_)
+        for (const PrintedEvent& event : page->events)
+          if (const auto served = feed_.check_(event.actor); !served)
+            return done(problem(served.error()));
+      done(page);
+    });
   }
 
   void read_for_followers(state::EventQuery query, EventReader::Done done) {
@@ -154,8 +160,9 @@ class Feed::Reader {
   std::optional<Followers> followers_;
 };
 
-Feed::Feed(const manage::LocalNode& node, const schema::CurrentTypes& types, Quota& streams)
-    : node_(node), types_(types), streams_(streams) {}
+Feed::Feed(const manage::LocalNode& node, const schema::CurrentTypes& types, Quota& streams,
+           EventCheck check)
+    : node_(node), types_(types), streams_(streams), check_(std::move(check)) {}
 
 Feed::~Feed() = default;
 

@@ -21,6 +21,8 @@ namespace goakt::rest {
 
 // Returns true if a client may see the events of the grain KIND/NAME. An empty filter admits all.
 using EventFilter = std::function<bool(std::string_view id)>;
+// Tells whether a port may serve the events of that grain to any of its clients.
+using EventCheck = std::function<OrProblem<void>(std::string_view id)>;
 
 // Serves the feed and the events of single grains, as pages and as streams. One thread with one
 // connection to the database reads for all clients, and those who want the same events share a
@@ -30,8 +32,10 @@ class Feed {
  public:
   static constexpr std::size_t kMaxWaiting = 512;  // requests for pages that wait for the thread
 
-  // Each follower has one of the `streams`.
-  Feed(const manage::LocalNode& node, const schema::CurrentTypes& types, Quota& streams);
+  // Each follower has one of the `streams`. A page with an event that fails the `check` fails with
+  // that problem, because its readers would otherwise miss the event without knowing it.
+  Feed(const manage::LocalNode& node, const schema::CurrentTypes& types, Quota& streams,
+       EventCheck check = {});
   ~Feed();
 
   // Calls `done` once, on any thread, with the events that event_query_of() selects and the filter
@@ -48,6 +52,7 @@ class Feed {
   const manage::LocalNode& node_;
   const schema::CurrentTypes& types_;
   Quota& streams_;
+  const EventCheck check_;
   Quota waiting_{Limit::feed_requests, kMaxWaiting};
   std::atomic<std::uint64_t> reads_ = 0;
   // The first request starts the thread.

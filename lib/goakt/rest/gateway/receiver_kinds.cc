@@ -58,18 +58,20 @@ std::optional<const Kind*> KindCache::find(const std::string& name, std::string_
   return found->second;
 }
 
-void KindCache::read(const std::string& name, std::function<void(Result<const Kind*>)> done) {
-  const auto finish = [self = shared_from_this(), name, done](Result<const Kind*> kind) {
-    self->remember(name, kind ? std::optional(*kind) : std::nullopt);
-    done(kind.value_or(nullptr));
+void KindCache::read(const std::string& name, std::function<void(Result<FoundActor>)> done) {
+  const auto finish = [self = shared_from_this(), name, done](const FoundActor& found) {
+    self->remember(name, found.kind);
+    done(found);
   };
   RemoteAccess(node_.system())
       .ports()
       .directory->resolve(name, [&node = node_, finish, done](Result<Pid> actor) {
-        if (actor) return ask_for_kind(*actor, node, kKindTimeout, finish);
-        if (manage::runs_nowhere(actor.error()))
-          return finish(unexpected(std::move(actor).error()));
-        done(unexpected(std::move(actor).error()));
+        if (!actor && manage::runs_nowhere(actor.error())) return finish(FoundActor());
+        if (!actor) return done(unexpected(std::move(actor).error()));
+        ask_for_kind(*actor, node, kKindTimeout,
+                     [finish, handle = *actor](Result<const Kind*> kind) {
+                       finish(FoundActor{handle, kind ? std::optional(*kind) : std::nullopt});
+                     });
       });
 }
 

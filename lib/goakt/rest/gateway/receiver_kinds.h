@@ -36,6 +36,12 @@ inline constexpr std::chrono::seconds kKindTimeout{5};
 const Kind* await_kind_of(const Ref& to, const manage::LocalNode& node,
                           Duration timeout = kKindTimeout);
 
+// The result of a lookup. Both members are empty if the actor runs nowhere.
+struct FoundActor {
+  Pid handle = {};
+  std::optional<const Kind*> kind = {};  // empty if its node has not responded
+};
+
 // The kinds of named actors on other members, for callers that cannot wait. Thread-safe.
 class KindCache : public std::enable_shared_from_this<KindCache> {
  public:
@@ -48,9 +54,9 @@ class KindCache : public std::enable_shared_from_this<KindCache> {
   // message, although the name may belong to another actor by now.
   std::optional<const Kind*> find(const std::string& name, std::string_view type);
 
-  // Finds the actor and asks its node. Calls `done` on any thread; the kind is null if the actor
-  // runs nowhere. Requires a cluster with an actor registry. Errors: those of the lookup.
-  void read(const std::string& name, std::function<void(Result<const Kind*>)> done);
+  // Finds the actor and asks its node. Calls `done` on any thread. Requires a cluster with an actor
+  // registry. Errors: those of the lookup.
+  void read(const std::string& name, std::function<void(Result<FoundActor>)> done);
 
  private:
   void remember(const std::string& name, std::optional<const Kind*> kind);

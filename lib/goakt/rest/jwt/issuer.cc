@@ -88,6 +88,8 @@ Status Issuer::replace_keys(Result<std::string> fetched) {
 }
 
 OrProblem<Credential> Issuer::authenticate(std::string_view token) {
+  if (auto known = accepted_.find(token)) return *std::move(known);
+  ++checks_;
   const auto keys = keys_.get();
   auto verified = keys->verify(token);
   if (!verified && verified.error().is_key_unknown && fetcher_) {
@@ -99,14 +101,17 @@ OrProblem<Credential> Issuer::authenticate(std::string_view token) {
   const Json claims = Json::parse(verified->payload).value_or(Json());
   auto user = user_of(claims);
   if (!user) return problem(Problem::unauthenticated, user.error().message());
-  return Credential{Grant{Role::caller}, *std::move(user),
-                    Validity{verified->warrant, expiry_at(claims.number("exp").value_or(0))}};
+  Credential credential{Grant{Role::caller}, *std::move(user),
+                        Validity{verified->warrant, expiry_at(claims.number("exp").value_or(0))}};
+  accepted_.add(token, credential);
+  return credential;
 }
 
 Result<Caller> Issuer::user_of(const Json& claims) const {
   const auto refuse = [](const std::string& why) {
     return fail(ErrorCode::permission_denied, "the token " + why);
   };
+  if (!claims.is_object()) return refuse("has claims that are not a valid JSON object");
   if (string_claim(claims, "iss") != name_) return refuse("is from another issuer");
   const auto is_audience = [this](const Json& one) {
     return one.is_string() && one.text() == audience_;

@@ -6,9 +6,12 @@
 #include "goakt/rest/auth/credential.h"
 #include "goakt/rest/jwt/key_fetcher.h"
 #include "goakt/rest/jwt/key_set.h"
+#include "goakt/rest/jwt/token_cache.h"
 #include "goakt/rest/problem_details.h"
 
+#include <atomic>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -42,6 +45,12 @@ class Issuer {
   // Never blocks. Problems: unauthenticated, and starting while there is no key.
   OrProblem<Credential> authenticate(std::string_view token);
 
+  // Returns true if authenticate() would accept the token without checking its signature again.
+  bool knows(std::string_view token) { return accepted_.find(token).has_value(); }
+
+  // Returns how many tokens have been checked, whatever the outcome.
+  std::uint64_t checks() const { return checks_; }
+
   std::size_t keys() const { return keys_.get()->size(); }
 
  private:
@@ -54,6 +63,8 @@ class Issuer {
   const std::string audience_;
   const std::string source_;
   Guarded<std::shared_ptr<const KeySet>> keys_{std::make_shared<const KeySet>()};
+  TokenCache accepted_;
+  std::atomic<std::uint64_t> checks_ = 0;
   std::optional<KeyFetcher> fetcher_;  // last, because its thread uses the other members
 };
 
