@@ -1,10 +1,12 @@
 """The chat of examples/chat in Chromium, behind nginx: scripts/test console. The screenshots are in BUILD/screenshots."""
 import contextlib
+import http.server
 import json
 import re
 import shutil
 import subprocess
 import sys
+import threading
 
 from support import build
 from support.admin import get, post
@@ -68,8 +70,33 @@ class User(Browser):
         self.driver.save_screenshot(str(build.folder / f"screenshots/chat-{title}.png"))
 
 
+class BadGateway(http.server.ThreadingHTTPServer):
+    """Takes the place of a proxy, and responds as one whose nodes are down."""
+
+    def __init__(self, port):
+        self.paths = paths = []
+
+        class Handler(http.server.BaseHTTPRequestHandler):
+            def do_GET(self):
+                self.send_error(502)
+                paths.append(self.path)
+
+        super().__init__(("127.0.0.1", port), Handler)
+        threading.Thread(target=self.serve_forever, args=[0.05], daemon=True).start()
+
+    def __exit__(self, *_):
+        self.shutdown()
+        self.server_close()
+
+
 def sign(folder, user, *rooms):
     return subprocess.check_output([sys.executable, EXAMPLE / "sign.py", folder / "jwks.json", user, *rooms], text=True).strip()
+
+
+def drains(node):
+    with contextlib.suppress(subprocess.TimeoutExpired):
+        return node.try_ctl("drain", "self", "-y").returncode == 0
+    return False
 
 
 def converse(users, when):
@@ -128,7 +155,7 @@ def test_two_users_see_each_line_once_while_nodes_fail_and_leave(folder):
         grace.photograph("after-the-crash")
 
         converse(users, "before the drain")
-        eventually("the drain", lambda: nodes[of_ada].try_ctl("drain", "self", "-y").returncode == 0, CRASH_DETECTION)
+        eventually("the drain", lambda: drains(nodes[of_ada]), CRASH_DETECTION)
         converse(users, "after the drain")
         nodes[of_ada].stop()
         converse(users, "after the stop")
@@ -149,6 +176,19 @@ def test_two_users_see_each_line_once_while_nodes_fail_and_leave(folder):
         ada.enter()
         ada.eventually("the history", lambda: ada.lines() == before[-50:])
         ada.photograph("narrow")
+
+        # A page that has not had any line yet misses none either, although its EventSource gives up.
+        for user in users:
+            user.enter("engines")
+            user.shows("Live", STATUS)
+        proxy_of_ada.stop()
+        with BadGateway(proxy_of_ada.port) as gateway:
+            eventually("the page gets status 502", lambda: any("/events" in path for path in gateway.paths))
+            grace.say(*(f"Line {number}" for number in range(1, 52)))
+            grace.shows("Line 51", deadline=CRASH_DETECTION)
+        proxy_of_ada.start()
+        ada.eventually("all lines", lambda: ada.lines() == grace.lines())
+
         ada.enter("compilers")
         ada.shows("does not admit you", STATUS)
         assert [user.errors() for user in users] == [[], []]
