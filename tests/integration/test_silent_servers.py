@@ -3,17 +3,22 @@
 The timeouts that a test must not wait for are set far above its deadline where that is possible.
 """
 import contextlib
+import itertools
 import re
+import select
 import socket
+import subprocess
 import time
 
 import pytest
 
+from support import build
 from support.cluster import Cluster, members, start_node
 from support.discovery import finds, one_node
 from support.mounts import replacing
 from support.nats import Nats
 from support.node import Node
+from support.waiting import DEADLINE, eventually
 
 
 @pytest.fixture
@@ -25,6 +30,41 @@ def silent():
             stack.enter_context(socket.create_connection(listener.getsockname()))
             return f"127.0.0.1:{listener.getsockname()[1]}"
         yield make
+
+
+def test_a_followed_stream_is_resumed_after_it_was_silent_for_longer_than_the_timeout():
+    def next_request(listener, follower):
+        """Returns the connection and the head, or None if goaktctl has ended instead."""
+        eventually("a request or the end", lambda: follower.poll() is not None or select.select([listener], [], [], 0)[0])
+        if not select.select([listener], [], [], 0)[0]:
+            return None
+        connection = listener.accept()[0]
+        connection.settimeout(DEADLINE)
+        with connection.makefile("rb") as lines:
+            return connection, b"".join(itertools.takewhile(bytes.strip, lines))
+
+    def break_a_silent_stream():
+        """Returns false if the machine was too busy for the stream to begin within the timeout."""
+        with socket.create_server(("127.0.0.1", 0)) as listener, subprocess.Popen(
+                [build.goaktctl(), "--endpoint", f"http://127.0.0.1:{listener.getsockname()[1]}", "--timeout", "1s",
+                 "state", "events", "--follow", "-o", "ndjson"], stdout=subprocess.PIPE) as follower:
+            try:
+                if not (first := next_request(listener, follower)):
+                    return False
+                with first[0] as connection, contextlib.suppress(ConnectionError):
+                    connection.sendall(b'HTTP/1.1 200 OK\r\nContent-Type: application/x-ndjson\r\nTransfer-Encoding: chunked\r\n\r\n'
+                                       b'f\r\n{"cursor":"7"}\n\r\n')
+                    if not select.select([follower.stdout], [], [], DEADLINE)[0] or not follower.stdout.readline():
+                        return False
+                    time.sleep(1.2)  # the silence
+                second = next_request(listener, follower)
+                assert second, "goaktctl has given up"
+                second[0].close()
+                return True
+            finally:
+                follower.kill()
+
+    eventually("a stream has begun", break_a_silent_stream)
 
 
 def test_a_silent_seed_does_not_delay_the_start(folder, silent):

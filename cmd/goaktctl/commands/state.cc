@@ -293,7 +293,8 @@ Command state_events_command() {
                  "begin after this cursor; exit with 3 if the next events have expired"},
                 {"--last", &o->last, "without --after, begin this many events before the end"},
                 {"-f,--follow", &o->follow, "print new events until interrupted"},
-                {"--limit", &o->paging.limit, "maximum number of events, without --follow"},
+                {"--limit", &o->paging.limit,
+                 "maximum number of events, without --follow; 0 for all"},
                 {"--all", &o->paging.all, "show all rows; tables stop at 10 000 rows otherwise"}},
       .run = [o](Session& session) -> int {
         if (o->follow && o->paging.limit != 0)
