@@ -15,6 +15,7 @@
 #include "goakt/actor/held_message.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/pid.h"
+#include "goakt/actor/projection.h"
 #include "goakt/actor/receive_context.h"
 #include "goakt/actor/ref.h"
 #include "goakt/actor/span.h"

@@ -131,6 +131,8 @@ MessageType describe() {
                                        return static_cast<const T*>(value);
                                      }};
     type.codec = &codec;
+  } else if constexpr (requires { T::goakt_type_name(); }) {
+    type.name = T::goakt_type_name();
   } else {
     type.name = pretty_name<T>();
   }

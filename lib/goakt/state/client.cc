@@ -39,6 +39,9 @@ Client::Client(Options options, Host host, Waker::Host of_waker)
     : options_(std::move(options)),
       host_(std::move(host)),
       waker_(std::move(of_waker), std::bind_front(&Client::send_poll, this)),
+      projections_({host_.clock, std::bind_front(&Waker::wake, &waker_),
+                    std::bind_front(&Client::send_background<ProjectionMonitor::Statuses>, this,
+                                    std::ref(projection_reading_))}),
       batcher_(options_.timeout, options_.connections),
       free_connections_(options_.connections) {}
 
@@ -217,7 +220,8 @@ Status Client::health_of(const BackgroundRequest& background) const {
 Status Client::background_health() const {
   MutexLock lock(mutex_);
   GOAKT_CHECK(health_of(poll_));
-  return health_of(backlog_reading_);
+  GOAKT_CHECK(health_of(backlog_reading_));
+  return health_of(projection_reading_);
 }
 
 void Client::start_polling() {
@@ -233,7 +237,13 @@ void Client::send_poll(Poll poll, Callback<std::vector<WakeUp>> done) {
       std::move(done));
 }
 
+void Client::add_projection(const std::string& id) {
+  projections_.add(id);
+  if (is_polling_) waker_.wake(id);
+}
+
 void Client::read_backlog() {
+  projections_.check();
   send_background<Backlog>(backlog_reading_, &Connection::backlog, [this](Result<Backlog> backlog) {
     host_.timers(backlog ? kBacklogInterval : kBackgroundRetryDelay, [this] { read_backlog(); });
     if (!backlog) return;

@@ -11,6 +11,7 @@
 #include "goakt/state/feed.h"
 #include "goakt/state/options.h"
 #include "goakt/state/pool.h"
+#include "goakt/state/projections.h"
 #include "goakt/state/waker.h"
 
 #include <atomic>
@@ -67,6 +68,11 @@ class GOAKT_API Client {
   const Waker& waker() const { return waker_; }
 
   EventWatchers& watchers() { return watchers_; }
+
+  // Keeps the projection with that id active, from the start of polling.
+  void add_projection(const std::string& id);
+
+  const ProjectionMonitor& projections() const { return projections_; }
 
   // `done` is called on any thread, but not after close(). When a save has succeeded, the receivers
   // of its messages are woken.
@@ -134,6 +140,7 @@ class GOAKT_API Client {
   const Host host_;
   Waker waker_;
   EventWatchers watchers_;
+  ProjectionMonitor projections_;
   std::atomic<bool> is_polling_{false};
   std::atomic<std::ptrdiff_t> pending_bytes_{0};
   // Since when requests have been sent without a success. Only written with the mutex.
@@ -152,6 +159,7 @@ class GOAKT_API Client {
       "the poll fails, so reminders, retries of durable messages and the feed stall"};
   BackgroundRequest backlog_reading_{
       "the backlog cannot be read, so failed messages and lost data are not reported"};
+  BackgroundRequest projection_reading_{"the positions of projections cannot be read"};
   TimePoint last_loss_ GOAKT_GUARDED_BY(mutex_) = TimePoint::min();
   TimePoint last_failure_ GOAKT_GUARDED_BY(mutex_) = TimePoint::min();
   std::string last_error_ GOAKT_GUARDED_BY(mutex_);  // of that failure

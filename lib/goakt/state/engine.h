@@ -262,6 +262,7 @@ struct MessageRow {
 // Selects messages, in the order of id and number.
 struct MessageQuery {
   std::string id = {};             // empty: of all actors
+  std::string reminder = {};       // if it is set, only the reminder of that name of the actor `id`
   bool only_failed = false;        // those with a failed attempt
   bool only_reminders = false;     // those with a name
   bool only_dead_letters = false;  // see MessageRow::is_dead_letter

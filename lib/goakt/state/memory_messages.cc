@@ -186,6 +186,7 @@ std::vector<MessageRow> MemoryMessages::list(const MessageQuery& query) const {
        it != rows_.end() && rows.size() < query.limit; ++it) {
     const MessageRow& row = it->second;
     if ((query.id.empty() || row.id == query.id) &&
+        (query.reminder.empty() || row.message.reminder == query.reminder) &&
         (!query.only_failed || row.message.attempts > 0) &&
         (!query.only_reminders || !row.message.reminder.empty()) &&
         (!query.only_dead_letters || row.is_dead_letter))

@@ -67,8 +67,12 @@ bool is_for_newer_member(const Cell& grain, const Message& message) {
   if (grain.behaviour->find(&message.type()) == nullptr &&
       !kind_handles(grain_kind_of(grain), message.type_name()))
     return true;
-  return has_new_fields(
-      *static_cast<const google::protobuf::Message*>(codec->as_protobuf(message.value())));
+  return has_unknown_fields(message);
+}
+
+bool has_unknown_fields(const Message& message) {
+  const void* const value = message.type().codec->as_protobuf(message.value());
+  return has_new_fields(*static_cast<const google::protobuf::Message*>(value));
 }
 
 Status check_newer_member_is_ready(const Cell& grain, std::string_view type) {

@@ -18,6 +18,8 @@ bool has_newer_member(const Cell& grain, std::string_view type);
 // Returns true if a newer member handles the message, and this node does not or would ignore some
 // of its fields.
 bool is_for_newer_member(const Cell& grain, const Message& message);
+// Returns true if a protobuf message has fields or enumerators that this node does not know.
+bool has_unknown_fields(const Message& message);
 
 // Error: overloaded, if the newer members that handle the type cannot take the grain now. It must
 // then stay, because it would be refused there or handed back.

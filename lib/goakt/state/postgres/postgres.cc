@@ -324,11 +324,11 @@ class ServerConnection final : public Connection {
       SELECT n, name, body, schedule, attempts, id, due, error, dead FROM {schema}.messages
       WHERE {schema}.guard($1) AND ($2 = '' OR id = $2) AND (id, n) > ($3, $4)
         AND (attempts > 0 AND NOT dead OR dead OR NOT $5) AND (name IS NOT NULL OR NOT $6)
-        AND (dead OR NOT $7)
+        AND (dead OR NOT $7) AND ($9 = '' OR id = $2 COLLATE "POSIX" AND name = $9)
       ORDER BY id, n LIMIT $8)",
                       text(query.id), text(query.after_id), bigint(query.after_number),
                       boolean(query.only_failed), boolean(query.only_reminders),
-                      boolean(query.only_dead_letters), row_limit(query.limit)));
+                      boolean(query.only_dead_letters), row_limit(query.limit), text(query.reminder)));
     std::vector<MessageRow> messages;
     for (int i = 0; i < rows.rows(); ++i)
       messages.push_back({rows.text(i, 5), message_of(rows, i), rows.time(i, 6), rows.text(i, 7),

@@ -1,0 +1,128 @@
+#pragma once
+
+#include "goakt/actor/durable.h"
+#include "goakt/actor/grain.h"
+#include "goakt/actor/handlers.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/grain_id.h"
+#include "goakt/message/envelope.h"
+#include "goakt/message/type.h"
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+// A projection is a durable grain that follows the feed of events. docs/actors/projections.md has
+// the guarantees.
+namespace goakt {
+
+// The name of the only grain that the kind of a projection has.
+inline constexpr std::string_view kProjectionName = "main";
+
+namespace internal {
+
+// Returns the name of Event<M> for the protobuf name of M. Members compare these names.
+inline std::string name_of_event_type(std::string_view protobuf_name) {
+  return "Event<" + std::string(protobuf_name) + ">";
+}
+
+}  // namespace internal
+
+// What the feed knows about an event, besides its contents.
+struct EventInfo {
+  GrainId source;             // the grain that has recorded it
+  std::int64_t position = 0;  // in the feed, from 1
+  std::int64_t number = 0;    // in the history of the source, from 1
+  WallTime time{};            // of its commit, by the clock of the database
+};
+
+// The message with which a projection receives an event of the protobuf type M. It is no protobuf
+// message itself, so neither a client nor another node can send one.
+template <class M>
+struct Event : EventInfo {
+  static_assert(internal::ProtobufMessage<M>, "an event is a protobuf message");
+
+  M value;  // what the source has recorded
+
+  // Returns the value.
+  const M& operator*() const { return value; }
+
+  // Accesses a member of the value.
+  const M* operator->() const { return &value; }
+
+  // Returns the name under which logs, traces and metrics show this type.
+  static std::string goakt_type_name() {
+    return internal::name_of_event_type(M::descriptor()->full_name());
+  }
+};
+
+namespace internal {
+
+// A type of events for which a projection has a handler.
+struct FollowedType {
+  const MessageType* type;
+  // Returns the Event for a message of that type.
+  Message (*make_event)(EventInfo info, Message value);
+};
+
+template <class M>
+void add_followed(std::vector<FollowedType>&, const M*) {}
+
+template <class M>
+void add_followed(std::vector<FollowedType>& types, const Event<M>*) {
+  const auto make_event = [](EventInfo info, Message value) {
+    return Message::of(Event<M>{std::move(info), std::move(*value.as<M>())});
+  };
+  types.push_back({&message_type<M>(), make_event});
+}
+
+template <class... F>
+std::vector<FollowedType> followed_in(const HandlerList<F...>&) {
+  std::vector<FollowedType> types;
+  (add_followed(types, static_cast<const typename HandlerTraits<F>::Message*>(nullptr)), ...);
+  return types;
+}
+
+}  // namespace internal
+
+// Base class of projections. A projection receives the events of the feed for which its `handles`
+// has a handler of Event<M>, in the order of the feed:
+//
+//   class Revenue final : public goakt::Projection<shop::Total> {
+//     void paid(const goakt::Event<shop::Paid>& e) { change().set_sum(state().sum() + e->sum()); }
+//
+//    public:
+//     static constexpr std::string_view kind = "revenue";
+//     static constexpr auto handles = goakt::handlers(&Revenue::paid);
+//   };
+//
+// It is registered like any grain, and then starts by itself, on one node, with the oldest stored
+// event. Its position in the feed is stored with the changes of each event, so each event takes
+// effect once. If a handler fails or rejects its event, the projection stops there and retries.
+// erase() keeps the position. upgrade_message() is offered the events that have no handler or cannot
+// be parsed. In all other respects, a projection is a Durable, and can handle other messages.
+template <class State>
+class Projection : public Durable<State> {
+ public:
+  // For the runtime: returns the types of events that the class A handles.
+  template <class A>
+  static const std::vector<internal::FollowedType>& followed_types() {
+    static_assert(internal::HasHandles<A>, "a projection lists its handlers in `handles`");
+    static_assert(A::time_to_live == Duration::zero(), "a projection has no time_to_live");
+    static const auto* const types = new std::vector(internal::followed_in(A::handles));
+    return *types;
+  }
+};
+
+// Returns the address of the projection of class A.
+template <class A>
+GrainOf<A> projection_of() {
+  static_assert(std::is_base_of_v<Projection<typename A::DurableState>, A>,
+                "the class must derive from goakt::Projection");
+  return GrainOf<A>(kProjectionName);
+}
+
+}  // namespace goakt
