@@ -249,6 +249,10 @@ paths:
       responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/StoredMessageList"}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/state/messages/{id}: {parameters: [{$ref: "#/components/parameters/messageId"}], delete: {tags: [state], operationId: dropStoredMessage, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Deletes a waiting message and fences its receiver, responses: {"200": {$ref: "#/components/responses/Plan"}, "204": {description: dropped}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/state/messages/{id}/retry: {parameters: [{$ref: "#/components/parameters/messageId"}], post: {tags: [state], operationId: retryStoredMessage, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Makes a waiting message or a dead letter due and wakes its receiver, responses: {"200": {$ref: "#/components/responses/Plan"}, "204": {description: the message is due}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/projections: {get: {tags: [state], operationId: listProjections, x-role: viewer, summary: "The projections whose kinds this node has, wherever they run", responses: {"200": {description: projections by name, content: {application/json: {schema: {$ref: "#/components/schemas/ProjectionList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/projections/{name}: {parameters: [{$ref: "#/components/parameters/projection"}], get: {tags: [state], operationId: getProjection, x-role: viewer, summary: "The position, the lag and the failure of a projection", responses: {"200": {description: projection, content: {application/json: {schema: {$ref: "#/components/schemas/Projection"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/projections/{name}/reset: {parameters: [{$ref: "#/components/parameters/projection"}], post: {tags: [state], operationId: resetProjection, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Erases the state, the reminders and the position, so that the feed is replayed; 409 if events have expired", requestBody: {required: false, content: {application/json: {schema: {$ref: "#/components/schemas/ProjectionReset"}}}}, responses: {"200": {description: the projection afterwards, content: {application/json: {schema: {$ref: "#/components/schemas/Projection"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/projections/{name}/skip: {parameters: [{$ref: "#/components/parameters/projection"}], post: {tags: [state], operationId: skipInProjection, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Passes the event or the gap at which a projection has stopped; 409 unless it has stopped at that position", requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/ProjectionSkip"}}}}, responses: {"200": {description: the projection afterwards, content: {application/json: {schema: {$ref: "#/components/schemas/Projection"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/state/events:
     get:
       tags: [state]
@@ -431,6 +435,7 @@ components:
     grainName: {name: name, in: path, required: true, schema: {type: string}, description: "any UTF-8 text without control characters, percent-encoded"}
     ref: {name: ref, in: path, required: true, schema: {type: string}}
     id: {name: id, in: path, required: true, schema: {type: string}}
+    projection: {name: name, in: path, required: true, schema: {type: string}, description: the kind of the projection}
     stateId: {name: id, in: path, required: true, schema: {type: string}, description: KIND%2FNAME of a durable actor}
     messageId: {name: id, in: path, required: true, schema: {type: string}, description: KIND%2FNAME%2FNUMBER of a durable message}
     statePage: {name: page, in: query, schema: {type: string}, description: "the value of `next` in the previous page; it does not expire, and is valid on all nodes"}
@@ -674,6 +679,27 @@ components:
         reason: {type: string, description: why it was drained}
         warning: {enum: [peer-may-reset], description: "its leader runs GoAkt (Go), which does not keep a drain"}
     DatacenterList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Datacenter"}}}}
+    Projection:
+      type: object
+      required: [kind, name, status, position, lag, lagSeconds]
+      properties:
+        kind: {const: Projection}
+        name: {type: string, description: its kind; its grain is NAME/main}
+        status: {enum: [starting, running, stopped], description: "starting: it has not stored a position yet; stopped: it keeps retrying one event"}
+        position: {type: integer, minimum: 0, description: of the last event of the feed that it has handled or passed over}
+        lag: {type: integer, minimum: 0, description: "the events behind that position, of all types"}
+        lagSeconds: {type: number, minimum: 0, description: the age of the first of them}
+        failure:
+          type: object
+          required: [position, error, attempts]
+          properties:
+            position: {type: integer, minimum: 1}
+            eventType: {type: string, description: absent if the feed does not continue at that position}
+            error: {type: string}
+            attempts: {type: integer, minimum: 1}
+    ProjectionList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/Projection"}}}}
+    ProjectionReset: {type: object, properties: {force: {type: boolean, description: also if events have expired}}}
+    ProjectionSkip: {type: object, required: [position], properties: {position: {type: integer, minimum: 1, description: that of the failure}}}
     QuarantinedActor:
       type: object
       required: [kind, name, state, actorKind, crashedAt, crashedOn, cause]
@@ -1101,7 +1127,7 @@ components:
         due: {$ref: "#/components/schemas/Time", description: absent if the message is a dead letter}
         attempts: {type: integer, minimum: 0, description: attempts that have failed}
         maxAttempts: {type: integer, minimum: 1, description: absent if there is no limit}
-        reminder: {type: string, description: the name of a reminder; .expiry is the end of the state's time to live}
+        reminder: {type: string, description: the name of a reminder; .expiry is the end of the state's time to live, and .position belongs to a projection}
         schedule: {type: string, description: of a recurring reminder, examples: [every 90s, "0 0 8 * * * UTC"]}
         error: {type: string, description: of the last attempt}
         from: {type: string}

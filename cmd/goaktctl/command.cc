@@ -12,7 +12,7 @@ std::vector<Command> all_commands() {
         operation_commands, bench_commands,      wait_commands,       cluster_commands,
         placement_commands, topic_commands,      context_commands,    api_commands,
         schema_commands,    debug_commands,      completion_commands, help_commands,
-        discovery_commands, datacenter_commands, quarantine_commands, state_commands}) {
+        discovery_commands, datacenter_commands, quarantine_commands, state_commands, projection_commands}) {
     for (Command& command : list()) all.push_back(std::move(command));
   }
   return all;
@@ -45,6 +45,7 @@ std::string_view about_noun(std::string_view noun) {
       {"node", "Manage nodes"},
       {"op", "Manage long-running operations"},
       {"placement", "Manage the placement of actors on nodes"},
+      {"projection", "Inspect and repair the projections that follow the feed of events"},
       {"quarantine", "Manage actors that have crashed their processes"},
       {"reminder", "Manage the reminders of durable actors"},
       {"schedule", "Manage scheduled messages"},

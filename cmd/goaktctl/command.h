@@ -73,6 +73,7 @@ std::vector<Command> node_commands();
 std::vector<Command> operation_commands();
 std::vector<Command> placement_commands();
 std::vector<Command> quarantine_commands();
+std::vector<Command> projection_commands();
 std::vector<Command> schedule_commands();
 std::vector<Command> schema_commands();
 std::vector<Command> state_commands();

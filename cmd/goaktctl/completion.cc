@@ -55,6 +55,7 @@ constexpr Source kSources[] = {
     {"@schedule", "/v1/schedules?limit=50", "target"},
     {"@topic", "/v1/topics", "subscribers"},
     {"@deadletter", "/v1/deadletters?limit=50", "type"},
+    {"@projection", "/v1/projections", "status"},
     {"@state", "/v1/state/actors?limit=50", "type"},
     {"@message", "/v1/state/messages?limit=50&fields=id,messageType", "messageType"},
 };

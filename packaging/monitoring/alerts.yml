@@ -278,6 +278,15 @@ groups:
           description: Run goaktctl state messages --dead.
           runbook_url: docs/operations/troubleshooting.md#messages-dead
 
+      - alert: GoaktProjectionStopped
+        expr: max by (job) (goakt_projections_stopped) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} projections of {{ $labels.job }} have stopped."
+          description: Run goaktctl projection list.
+          runbook_url: docs/operations/troubleshooting.md#projection-stopped
+
       - alert: GoaktDurableMessagesDelayed
         expr: max by (job) (goakt_state_message_delay_seconds) > 60
         for: 2m

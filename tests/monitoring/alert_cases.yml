@@ -198,6 +198,20 @@ tests:
         eval_time: 7m
         exp_samples: []
 
+  - name: A projection stops at an event
+    interval: 1m
+    input_series:
+      - *up
+      - {series: 'goakt_projections_stopped{job="goakt", instance="a"}', values: 0 1x9 0}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 7m
+        exp_samples:
+          - {value: 1, labels: '{alertname="GoaktProjectionStopped", severity="warning", job="goakt"}'}
+
   - name: The database fails, and durable messages fail or wait
     interval: 1m
     input_series:

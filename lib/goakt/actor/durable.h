@@ -58,6 +58,7 @@ class AttemptLimit {
 namespace internal {
 
 class Durability;
+struct FollowedType;
 
 // What the runtime knows about a durable class.
 struct DurableKind {
@@ -66,6 +67,7 @@ struct DurableKind {
   const MessageType* state;
   Duration key_retention;
   Duration time_to_live;
+  const std::vector<FollowedType>* followed_types = nullptr;  // only of a projection
 };
 
 // The part of Durable that does not depend on the type of the state.
@@ -97,6 +99,20 @@ class GOAKT_API DurableActor : public Actor {
   Durability* durability_ = nullptr;
 };
 
+// True for the classes that derive from Projection (projection.h).
+template <class A>
+concept IsProjection = requires {
+  A::template followed_types<A>();
+};
+
+template <class A>
+const std::vector<FollowedType>* followed_types_of() {
+  if constexpr (IsProjection<A>)
+    return &A::template followed_types<A>();
+  else
+    return nullptr;
+}
+
 template <class A>
 std::optional<DurableKind> durable_kind_of() {
   if constexpr (std::is_base_of_v<DurableActor, A>) {
@@ -104,7 +120,7 @@ std::optional<DurableKind> durable_kind_of() {
         requires { std::string_view(A::kind); },
         "a durable actor declares a public member `static constexpr std::string_view kind`");
     return DurableKind{A::kind, A::reads, &message_type<typename A::DurableState>(),
-                       A::key_retention, A::time_to_live};
+                       A::key_retention, A::time_to_live, followed_types_of<A>()};
   } else {
     return std::nullopt;
   }

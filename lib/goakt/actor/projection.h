@@ -11,7 +11,6 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <type_traits>
 #include <utility>
 #include <vector>
 
@@ -120,8 +119,7 @@ class Projection : public Durable<State> {
 // Returns the address of the projection of class A.
 template <class A>
 GrainOf<A> projection_of() {
-  static_assert(std::is_base_of_v<Projection<typename A::DurableState>, A>,
-                "the class must derive from goakt::Projection");
+  static_assert(internal::IsProjection<A>, "the class must derive from goakt::Projection");
   return GrainOf<A>(kProjectionName);
 }
 

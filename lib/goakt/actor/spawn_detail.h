@@ -220,6 +220,10 @@ template <class A, class... Args>
 GrainRecipe grain_recipe_of(std::string_view kind, GrainOptions options, const Args&... args) {
   static_assert(CanMakeAgain<A, std::decay_t<const Args&>...>,
                 "each activation constructs the grain from copies of these arguments");
+  if constexpr (IsProjection<A>) {
+    options.deactivate_after = {};
+    options.eager = true;
+  }
   return {std::string(kind), std::move(options),
           [... kept = KeptArgument<std::decay_t<const Args&>>(args)] {
             ActorRecipe recipe = recipe_of_class<A>();

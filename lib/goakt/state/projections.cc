@@ -1,6 +1,7 @@
 #include "goakt/state/projections.h"
 
 #include <algorithm>
+#include <chrono>
 #include <limits>
 
 namespace goakt::state {
@@ -30,6 +31,12 @@ std::int64_t place_before(const EventRows& found) {
 
 }  // namespace
 
+std::string ProjectionStatus::describe_failure() const {
+  const std::string& type = failure()->event_type;
+  return "the projection " + std::string(kind()) + " has stopped at position " +
+         std::to_string(next()) + (type.empty() ? "" : " (" + type + ")") + ": " + failure()->error;
+}
+
 Result<ProjectionStatus> read_projection(Connection& database, const std::string& id,
                                          WallTime now) {
   ProjectionStatus status{id};
@@ -37,10 +44,11 @@ Result<ProjectionStatus> read_projection(Connection& database, const std::string
   GOAKT_TRY(const EventRows oldest, event_behind(database, 0));
   GOAKT_TRY(const EventRows next, event_behind(database, status.next() - 1));
   GOAKT_TRY(const EventRows end, event_behind(database, std::numeric_limits<std::int64_t>::max()));
+  status.end = end.before.position;
   status.expired = place_before(oldest);
   status.resumption = place_before(next);
   const std::int64_t passed = status.position ? status.next() - 1 : status.expired;
-  status.lag = std::max<std::int64_t>(end.before.position - passed, 0);
+  status.lag = std::max<std::int64_t>(status.end - passed, 0);
   if (!next.rows.empty()) status.lag_time = std::max<Duration>(now - next.rows.front().at, {});
   return status;
 }
@@ -52,6 +60,15 @@ Repair skip_failure(const ProjectionStatus& stopped) {
   };
   const ProjectionPosition behind{EventCursor{stopped.end_of_skip()}};
   return {stopped.id, is_still_there, {}, {ProjectionPosition::removal(), behind.reminder()}};
+}
+
+std::string ProjectionMonitor::Observed::problem() const {
+  // A failover takes less time.
+  constexpr auto kToleratedStandstill = std::chrono::minutes(1);
+  if (status.failure() != nullptr) return status.describe_failure();
+  if (standstill <= kToleratedStandstill) return {};
+  return "the projection " + std::string(status.kind()) + " has been at position " +
+         std::to_string(status.next()) + " for more than a minute";
 }
 
 void ProjectionMonitor::add(std::string id) {

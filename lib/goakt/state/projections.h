@@ -22,12 +22,13 @@
 namespace goakt::state {
 
 // What the database says about a projection.
-struct ProjectionStatus {
+struct GOAKT_API ProjectionStatus {
   std::string id;                                   // of its grain
   std::optional<ProjectionPosition> position = {};  // no value: it has not stored one yet
   std::int64_t lag = 0;                             // the events of the feed that it has not passed
   Duration lag_time{};                              // the age of the first of them
   std::int64_t expired = 0;                         // the events that the feed no longer has
+  std::int64_t end = 0;  // the position of its last event
   // The position nearest to its own behind which the feed continues without a gap.
   std::int64_t resumption = 0;
 
@@ -39,7 +40,9 @@ struct ProjectionStatus {
     return position && position->failure ? &*position->failure : nullptr;
   }
 
-  // Returns the position of the last event that a skip passes. Requires a failure.
+  // These require a failure. The second returns the position of the last event that a skip passes.
+  std::string describe_failure() const;
+
   std::int64_t end_of_skip() const { return failure()->event_type.empty() ? resumption : next(); }
 };
 
@@ -65,10 +68,13 @@ class GOAKT_API ProjectionMonitor {
   };
 
   // A projection at its last reading.
-  struct Observed {
+  struct GOAKT_API Observed {
     ProjectionStatus status;
     TimePoint moved_at;     // when it was last seen to have advanced, or to have no lag
     Duration standstill{};  // from then until that reading
+
+    // Returns a sentence if it has stopped or does not advance, and otherwise an empty text.
+    std::string problem() const;
   };
 
   explicit ProjectionMonitor(Host host) : host_(std::move(host)) {}

@@ -2,7 +2,6 @@
 
 #include "goakt/state/expiry.h"
 
-#include <algorithm>
 #include <string_view>
 #include <utility>
 
@@ -16,15 +15,10 @@ constexpr int kRepairAttempts = 8;
 
 // Returns true if the actor has a reminder of that name, or any reminder if the name is empty.
 Result<bool> has_reminder(Connection& database, const std::string& id, const std::string& name) {
-  MessageQuery query{.id = id, .only_reminders = true, .after_id = id};
-  const Effect forget{Effect::Op::forget, name};
-  for (;;) {
-    GOAKT_TRY(const auto rows, database.list_messages(query));
-    if (std::ranges::any_of(rows, [&](const auto& row) { return forgets(forget, row.message); }))
-      return true;
-    if (rows.size() < query.limit) return false;
-    query.after_number = rows.back().message.number;
-  }
+  const MessageQuery query{
+      .id = id, .reminder = name, .only_reminders = true, .after_id = id, .limit = 1};
+  GOAKT_TRY(const auto rows, database.list_messages(query));
+  return !rows.empty();
 }
 
 Result<std::optional<MessageRow>> find_message(Connection& database, const std::string& id,

@@ -1,10 +1,13 @@
 #include "goakt/actor/durability/state_access.h"
+#include "goakt/actor/projection.h"
 #include "goakt/state/client.h"
 #include "goakt/state/feed.h"
+#include "goakt/state/projections.h"
 #include "goakt/state/repair.h"
 #include "goakt/testkit/internal/text.h"
 #include "goakt/testkit/testkit.h"
 
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <utility>
@@ -53,6 +56,33 @@ std::vector<Message> TestKit::recorded_events(const GrainId* grain, const Messag
   auto events = read_messages(*connect_to_database(*system_), grain, type);
   if (!events) fail("cannot read the events: " + events.error().message(), at);
   return std::move(*events);
+}
+
+void TestKit::catch_up(std::string_view kind, Duration within, TestLine at) {
+  const std::string id = std::string(kind).append("/").append(kProjectionName);
+  const auto database = connect_to_database(*system_);
+  const auto read = [&] {
+    auto status = state::read_projection(*database, id, clock_->wall());
+    if (!status) fail("cannot read the position of " + id + ": " + status.error().message(), at);
+    return *std::move(status);
+  };
+  run(at);
+  // A poll that takes no wake-ups gives the events their positions.
+  if (const auto polled = database->poll({}); !polled)
+    fail("cannot read the events: " + polled.error().message(), at);
+  const state::ProjectionStatus first = read();
+  const auto attempts_of = [](const state::ProjectionStatus& status) {
+    return status.failure() ? std::pair(status.next(), status.failure()->attempts)
+                            : std::pair(std::int64_t{0}, 0);
+  };
+  const auto has_caught_up = [&] {
+    const state::ProjectionStatus status = read();
+    // An earlier failure may have been repaired since.
+    if (status.failure() && attempts_of(status) != attempts_of(first))
+      fail(status.describe_failure(), at);
+    return status.position && !status.failure() && status.next() > first.end;
+  };
+  run_until(has_caught_up, within, at);
 }
 
 void TestKit::replace_state(std::string_view kind, const GrainId& grain, const Message& value,

@@ -212,6 +212,14 @@ class GOAKT_API TestKit {
     replace_state(A::kind, grain, Message::of(state), at);
   }
 
+  // Runs the system until the projection of class A has passed all events that are committed by
+  // now, and has committed its changes. Throws TestFailure if it stops at an event.
+  template <class A>
+  void catch_up(Duration within = kTestTimeout, TestLine at = TestLine::current()) {
+    static_assert(internal::IsProjection<A>, "the class must derive from goakt::Projection");
+    catch_up(A::kind, within, at);
+  }
+
   // -- Time
 
   // Runs the actors until there is nothing to do without the time advancing.
@@ -279,6 +287,7 @@ class GOAKT_API TestKit {
   std::vector<M> events_of(const GrainId* grain, TestLine at) const;
   void replace_state(std::string_view kind, const GrainId& grain, const Message& value,
                      TestLine at);
+  void catch_up(std::string_view kind, Duration within, TestLine at);
   TimePoint deadline_of(Duration within) const;
   void collect_dead_letters();
 

@@ -16,6 +16,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <iterator>
 #include <optional>
 #include <string>
@@ -26,6 +27,15 @@
 // How a durable actor handles the durable messages and reminders that it fetches from the database.
 
 namespace goakt::internal {
+
+namespace {
+
+// An event passes for a due message whose number is its negative position in the feed.
+bool is_event(const state::DueMessage& due) {
+  return due.number < 0;
+}
+
+}  // namespace
 
 // -- Wake-ups
 
@@ -95,7 +105,12 @@ bool Durability::has_used_due_slice() const {
 }
 
 Envelope* Durability::begin_due_message() {
+  if (!activation_->has_message()) return begin_event();
   state::DueMessage due = activation_->take_message();
+  if (follower_ && due.reminder == state::ProjectionPosition::kReminder) {
+    end_step(follower_->retry(due));
+    return nullptr;
+  }
   if (due.reminder == state::Expiry::kReminder || expiry_.has_passed(cell_.system->clock)) {
     reload();  // The message stays in its row.
     return nullptr;
@@ -126,6 +141,10 @@ Envelope* Durability::begin_due_message() {
 void Durability::settle(const state::DueMessage& due, const Error* refusal,
                         state::Transaction& changes) {
   using Op = state::Effect::Op;
+  if (is_event(due)) {
+    if (follower_) follower_->settle(refusal, changes);
+    return;
+  }
   const TimePoint now = cell_.system->clock.now();
   if (refusal == nullptr) {
     reminders_.settle(due, Op::done, now);
@@ -142,6 +161,25 @@ void Durability::settle(const state::DueMessage& due, const Error* refusal,
         *refusal,
         {{"actor", GrainId(id_).text()}, {"message", id_ + "/" + std::to_string(due.number)}});
   std::ranges::move(effects, std::back_inserter(changes.effects));
+}
+
+// -- Projections
+
+Status Durability::follow_feed(const state::Loaded& row) {
+  if (kind_.followed_types == nullptr) return {};
+  const auto upgrade = std::bind_front(&Durability::upgrade_stored, this);
+  GOAKT_TRY(follower_, FeedFollower::start({cell_, *client_, *kind_.followed_types, upgrade}, row));
+  return {};
+}
+
+Envelope* Durability::begin_event() {
+  state::Transaction changes;
+  if (Message event = follower_->next_event(changes)) {
+    handling_ = Handling{.due_message = state::DueMessage{-follower_->position_of_event()}};
+    return event.release();
+  }
+  if (!changes.empty()) end_step(std::move(changes));
+  return nullptr;
 }
 
 // -- Reminders

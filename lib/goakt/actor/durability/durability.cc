@@ -133,6 +133,7 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
     on_unreadable_state(reason);
     co_return unexpected(state_error(ErrorCode::state_unreadable, reason));
   }
+  GOAKT_CO_CHECK(follow_feed(*row));
   object().durability_ = this;
   return_stash(cell_);
   activation_.emplace(id_, *row, kind_.reads == Reads::verified);
@@ -199,6 +200,7 @@ void Durability::end_activation(const Error& cause) {
     return code == cause.code() ? cause.clone() : Error(code);
   });
   activation_.reset();
+  follower_.reset();
   alternation_ = {};
   looked_up_.reset();
   count_pending(0);
@@ -226,7 +228,10 @@ void Durability::abort(const Error& cause) {
 void Durability::advance() {
   gate_.release(activation_->confirmed());
   if (auto request = activation_->next_request()) {
-    if (auto* const save = std::get_if<state::Save>(&*request)) expiry_.renew(*save);
+    if (auto* const save = std::get_if<state::Save>(&*request)) {
+      expiry_.renew(*save);
+      if (follower_) follower_->renew(*save);
+    }
     const auto done = [pid = pid_of(cell_), id = ++calls_](Result<state::Response> response) {
       post(pid, [id, response = std::move(response)](Cell& cell) mutable {
         Durability* const self = durability_of(cell);

@@ -9,6 +9,7 @@
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/output.h"
+#include "goakt/actor/projections/feed_follower.h"
 #include "goakt/actor/receive_context.h"
 #include "goakt/actor/task.h"
 #include "goakt/state/activation.h"
@@ -62,7 +63,8 @@ class Durability final : public Transactions, public Gate {
   bool owes_messages() const { return owes_messages_; }
 
   bool has_due_message() const override {
-    return activation_ && activation_->has_message() && !is_held_off_;
+    return activation_ && !is_held_off_ &&
+           (activation_->has_message() || (follower_ && follower_->has_work()));
   }
 
   bool is_due_message_next(bool may_have_mail) override;
@@ -138,6 +140,8 @@ class Durability final : public Transactions, public Gate {
   Result<Message> upgrade_stored(const state::Value& stored);
   void on_request_done(const state::Request& request, bool has_fetched_any);
   void pass_on_wake_ups();
+  Status follow_feed(const state::Loaded& row);
+  Envelope* begin_event();
   void rest_after_slice();
   void settle(const state::DueMessage& due, const Error* refusal, state::Transaction& changes);
   void reload();
@@ -181,6 +185,7 @@ class Durability final : public Transactions, public Gate {
   state::KnownKeys keys_;
   Reminders reminders_;
   state::Expiry expiry_;
+  std::shared_ptr<FeedFollower> follower_;  // of the activation of a projection
   bool has_expired_inactive_ = false;  // The load of the activation has let the state expire.
   std::optional<LookedUp> looked_up_;
   bool awaits_database_ = false;             // check_database() will be called

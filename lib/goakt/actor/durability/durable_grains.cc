@@ -5,6 +5,7 @@
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/projection.h"
 #include "goakt/actor/remote/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/grain_id.h"
@@ -93,7 +94,11 @@ Status DurableGrains::admit(std::string_view name, const DurableKind& kind,
   // A rollback needs one message at a time, in the order of the mailbox.
   if (options.stashing || (options.reentrancy && options.reentrancy->mode != ReentrancyMode::off))
     return invalid("is durable, and cannot have a stash or reentrancy");
+  if (kind.followed_types != nullptr && kind.followed_types->empty())
+    return invalid("is a projection, and needs a handler of a goakt::Event");
   client_->waker().add_kind(std::string(GrainId(name, "0").kind()));
+  if (kind.followed_types != nullptr)
+    client_->add_projection(std::string(kind.name).append("/").append(kProjectionName));
   // Polling delivers stored reminders to grains that are not active. It starts after a delay, so
   // that the program can register its other kinds first. A cluster member starts it after its join.
   if (!system_.ports.grains)

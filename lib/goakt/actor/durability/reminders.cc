@@ -3,6 +3,7 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/base/limits.h"
 #include "goakt/state/expiry.h"
+#include "goakt/state/projection_position.h"
 #include "goakt/state/recurrence.h"
 
 #include <algorithm>
@@ -20,7 +21,9 @@ Reminders::Reminders(const state::Loaded& row, TimePoint now) {
 }
 
 void Reminders::add(const std::string& name, Entry entry) {
-  if (!is_complete_ || name == state::Expiry::kReminder) return;
+  if (!is_complete_ || name == state::Expiry::kReminder ||
+      name == state::ProjectionPosition::kReminder)
+    return;
   entries_.insert_or_assign(name, std::move(entry));
   is_complete_ = !at_limit(Limit::listed_reminders, entries_.size() > state::kMaxLoadedReminders);
   if (!is_complete_) entries_.clear();

@@ -1,8 +1,8 @@
 #include "goakt/actor/projections/feed_follower.h"
 
-#include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/grains/newer_member.h"
 #include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/base/grain_id.h"
 
@@ -15,15 +15,10 @@ using state::ProjectionPosition;
 
 // -- Start
 
-Status FeedFollower::check_name(const Cell& cell) {
-  const GrainId id = grain_id_of(cell);
-  if (id.name() == kProjectionName) return {};
-  return fail(ErrorCode::invalid_argument, "the kind " + std::string(id.kind()) +
-                                               " is a projection, whose only grain is " +
-                                               GrainId(id.kind(), kProjectionName).to_string());
-}
-
 Result<std::shared_ptr<FeedFollower>> FeedFollower::start(Host host, const state::Loaded& row) {
+  if (const GrainId id = grain_id_of(host.cell); id.name() != kProjectionName)
+    return fail(ErrorCode::invalid_argument, "the kind is a projection, whose only grain is " +
+                                                 GrainId(id.kind(), kProjectionName).to_string());
   ProjectionPosition position;
   const auto stored =
       std::ranges::find_if(row.reminders, [](const state::StoredReminder& reminder) {
@@ -174,10 +169,11 @@ void FeedFollower::stop(std::string event_type, const Error& error, state::Trans
   page_.reset();
 }
 
-void FeedFollower::retry(const state::DueMessage& reminder, state::Transaction& changes) {
-  changes.effects.push_back({state::Effect::Op::done, {}, reminder.number});
+state::Transaction FeedFollower::retry(const state::DueMessage& reminder) {
+  state::Transaction changes{.effects = {{state::Effect::Op::done, {}, reminder.number}}};
   store_position(changes);
   if (std::exchange(is_stopped_, false)) read();
+  return changes;
 }
 
 // -- The stored position

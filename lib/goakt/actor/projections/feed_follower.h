@@ -45,11 +45,9 @@ class FeedFollower : public std::enable_shared_from_this<FeedFollower> {
     std::function<Result<Message>(const state::Value&)> upgrade;  // Durable::upgrade_message
   };
 
-  // Continues at the position that the row has. It ends with its last owner. Error:
-  // state_unreadable.
+  // Continues at the position that the row has. Errors: state_unreadable; invalid_argument if the
+  // grain does not have the name of a projection.
   static Result<std::shared_ptr<FeedFollower>> start(Host host, const state::Loaded& row);
-  // Error: invalid_argument, for the grains of a projection's kind that must not exist.
-  static Status check_name(const Cell& cell);
 
   FeedFollower(Host host, state::ProjectionPosition position);
 
@@ -63,8 +61,8 @@ class FeedFollower : public std::enable_shared_from_this<FeedFollower> {
 
   // The handler has accepted the event, or `refusal` says why not.
   void settle(const Error* refusal, state::Transaction& changes);
-  // The reminder with the position is due.
-  void retry(const state::DueMessage& reminder, state::Transaction& changes);
+  // The reminder with the position is due. Returns the changes of a step without a handler.
+  state::Transaction retry(const state::DueMessage& reminder);
   // Adds the position to a save that removes it, as Durable::erase does too.
   void renew(state::Save& save);
 

@@ -228,6 +228,14 @@ void inspect_durable_state(Inspection& in) {
            "a durable message or a reminder has been due for more than a minute");
 }
 
+void inspect_projections(Inspection& in) {
+  const state::Client* const database = state_client(in.node.system());
+  if (database == nullptr) return;
+  for (const state::ProjectionMonitor::Observed& projection : database->projections().observed())
+    if (const std::string problem = projection.problem(); !problem.empty())
+      in.add(FindingKind::projection_stopped, std::string(projection.status.kind()), problem);
+}
+
 void inspect_stored_types(Inspection& in) {
   const std::string reason = recent_unreadable_state(in.node.system(), std::chrono::minutes(1));
   if (!reason.empty())
@@ -375,7 +383,7 @@ Findings run_checks(const manage::LocalNode& node, const manage::Health& health,
   Inspection inspection(node, health, remoting);
   for (const auto check :
        {inspect_readiness, inspect_token_keys, inspect_members, inspect_ports, inspect_resolver,
-        inspect_store, inspect_durable_state, inspect_stored_types, inspect_capacity,
+        inspect_store, inspect_durable_state, inspect_projections, inspect_stored_types, inspect_capacity,
         inspect_quarantine, inspect_congestion, inspect_discovery, inspect_datacenters})
     check(inspection);
   if (const manage::Registry* const registry = node.registry())

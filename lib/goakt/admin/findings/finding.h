@@ -52,6 +52,8 @@ namespace goakt::admin {
     "goaktctl state messages --dead lists them; goaktctl state retry or drop each one")            \
   X(kind_missing, "kind-missing", "start a node with that kind, or drop the messages")             \
   X(messages_delayed, "messages-delayed", "goaktctl state messages shows the receivers")           \
+  X(projection_stopped, "projection-stopped",                                                      \
+    "remove the cause, and it continues by itself; or goaktctl projection skip NAME POSITION")     \
   X(congested, "congested", "make that actor faster, or its senders slower")                       \
   X(limit, "limit", "look up that limit in docs/operations/limits.md")                             \
   X(cordoned, "cordoned", "goaktctl uncordon ID, or add a node")                                   \

@@ -400,6 +400,23 @@ void store_of_names(Exposition& out, const manage::Registry& registry) {
               static_cast<double>(registry.stopped_duplicates.load()));
 }
 
+void projections(Exposition& out, const std::vector<state::ProjectionMonitor::Observed>& all) {
+  out.gauge("goakt_projections_stopped",
+            "Projections that have stopped at an event, or have not advanced for a minute.",
+            static_cast<double>(std::ranges::count_if(
+                all, [](const auto& projection) { return !projection.problem().empty(); })));
+  if (all.empty()) return;
+  out.family("goakt_projection_lag_events", Type::gauge,
+             "Events of the feed that a projection has not passed.");
+  for (const auto& projection : all)
+    out.sample({{"projection", projection.status.kind()}},
+               static_cast<double>(projection.status.lag));
+  out.family("goakt_projection_lag_seconds", Type::gauge, "Age of the first of those events.");
+  for (const auto& projection : all)
+    out.sample({{"projection", projection.status.kind()}},
+               std::chrono::duration<double>(projection.status.lag_time).count());
+}
+
 void durable_state(Exposition& out, const manage::LocalNode& node) {
   const state::Client* const database = state_client(node.system());
   if (database == nullptr) return;
@@ -444,6 +461,7 @@ void durable_state(Exposition& out, const manage::LocalNode& node) {
   out.gauge("goakt_state_missing_kinds",
             "Kinds that no member has, and for which durable messages wait.",
             static_cast<double>(woken.missing_kinds.size()));
+  projections(out, database->projections().observed());
 }
 
 // This node's part of the distributed map.

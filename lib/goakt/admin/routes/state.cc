@@ -30,19 +30,6 @@ namespace {
 
 // -- Repairs
 
-// Makes the repair and returns the version that it has saved. `unmet` is the problem if its
-// condition is false.
-tl::expected<std::int64_t, ProblemDetails> run_repair(const StateStore& store,
-                                                      const state::Repair& repair,
-                                                      const ProblemDetails& unmet) {
-  const auto version = state::apply_repair(*store.database, repair);
-  // A repair that has failed may have fenced the actor, too.
-  wake_durable(store.node.system(), repair.id);
-  if (!version) return problem(version.error());
-  if (!*version) return problem(unmet);
-  return **version;
-}
-
 // Returns the plan if the condition of the repair is true.
 Prepared plan_if(const StateStore& store, const state::Repair& repair, const ProblemDetails& unmet,
                  PlannedChange plan) {

@@ -52,6 +52,17 @@ std::string stored_id(const manage::LocalNode& node, std::string_view id) {
   return std::string(kind->durable->name).append(id.substr(slash));
 }
 
+tl::expected<std::int64_t, ProblemDetails> run_repair(const StateStore& store,
+                                                      const state::Repair& repair,
+                                                      const ProblemDetails& unmet) {
+  const auto version = state::apply_repair(*store.database, repair);
+  // A repair that has failed may have fenced the actor, too.
+  wake_durable(store.node.system(), repair.id);
+  if (!version) return problem(version.error());
+  if (!*version) return problem(unmet);
+  return **version;
+}
+
 tl::unexpected<ProblemDetails> read_problem(const Error& error) {
   return state::is_rejection(error) ? problem(error)
                                     : problem(Problem::state_unavailable, error.message());

@@ -4,8 +4,10 @@
 #include "goakt/rest/router.h"
 #include "goakt/schema/message_types.h"
 #include "goakt/state/engine.h"
+#include "goakt/state/repair.h"
 
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -49,6 +51,12 @@ auto with_store(const manage::LocalNode& node, const schema::CurrentTypes& types
     return store ? function(request, *store) : problem(store.error());
   };
 }
+
+// Makes the repair and returns the version that it has saved. `unmet` is the problem if its
+// condition is false.
+tl::expected<std::int64_t, ProblemDetails> run_repair(const StateStore& store,
+                                                      const state::Repair& repair,
+                                                      const ProblemDetails& unmet);
 
 // The problem of a request to the database that only reads, and therefore has no unknown outcome.
 tl::unexpected<ProblemDetails> read_problem(const Error& error);

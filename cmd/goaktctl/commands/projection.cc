@@ -1,0 +1,43 @@
+#include "command.h"
+#include "exit_codes.h"
+#include "requests/simple_command.h"
+
+#include <vector>
+
+namespace goaktctl {
+
+std::vector<Command> projection_commands() {
+  const RequestPart name{"NAME", "projection", As::path, "the kind of the projection",
+                         "@projection"};
+  return make_commands({
+      {.noun = "projection",
+       .verb = "list",
+       .summary = "List the projections with their positions, lags and errors",
+       .method = "GET",
+       .path = "/v1/projections",
+       .example = "goaktctl projection list",
+       .prints = "Projection"},
+      {.noun = "projection",
+       .verb = "reset",
+       .summary = "Erase the state of a projection, and replay the feed from its oldest event",
+       .method = "POST",
+       .path = "/v1/projections/{projection}/reset",
+       .example = "goaktctl projection reset revenue -y",
+       .parts = {name, {"--force", "force", As::on, "also if events have expired"}},
+       .confirms = true,
+       .prints = "Projection",
+       .exits = {Exit::not_found, Exit::conflict}},
+      {.noun = "projection",
+       .verb = "skip",
+       .summary = "Make a projection continue behind the event at which it has stopped",
+       .method = "POST",
+       .path = "/v1/projections/{projection}/skip",
+       .example = "goaktctl projection skip revenue 1042 -y",
+       .parts = {name, {"POSITION", "position", As::number, "as in the column STOPPED AT"}},
+       .confirms = true,
+       .prints = "Projection",
+       .exits = {Exit::not_found, Exit::conflict}},
+  });
+}
+
+}  // namespace goaktctl
