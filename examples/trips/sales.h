@@ -10,7 +10,7 @@ namespace trip {
 
 // A projection, which counts each event of all trips exactly once.
 class Sales final : public goakt::Projection<Totals> {
-  void ended(const goakt::Event<Ended>& event) {
+  void ended(const goakt::Recorded<Ended>& event) {
     if (event->status() == CANCELLED) return change().set_cancelled(state().cancelled() + 1);
     change().set_booked(state().booked() + 1);
     change().set_revenue(state().revenue() + event->price());

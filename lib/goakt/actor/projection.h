@@ -23,9 +23,9 @@ inline constexpr std::string_view kProjectionName = "main";
 
 namespace internal {
 
-// Returns the name of Event<M> for the protobuf name of M. Members compare these names.
+// Returns the name of Recorded<M> for the protobuf name of M. Members compare these names.
 inline std::string name_of_event_type(std::string_view protobuf_name) {
-  return "Event<" + std::string(protobuf_name) + ">";
+  return "Recorded<" + std::string(protobuf_name) + ">";
 }
 
 }  // namespace internal
@@ -41,7 +41,7 @@ struct EventInfo {
 // The message with which a projection receives an event of the protobuf type M. It is no protobuf
 // message itself, so neither a client nor another node can send one.
 template <class M>
-struct Event : EventInfo {
+struct Recorded : EventInfo {
   static_assert(internal::ProtobufMessage<M>, "an event is a protobuf message");
 
   M value;  // what the source has recorded
@@ -63,7 +63,7 @@ namespace internal {
 // A type of events for which a projection has a handler.
 struct FollowedType {
   const MessageType* type;
-  // Returns the Event for a message of that type.
+  // Returns the Recorded for a message of that type.
   Message (*make_event)(EventInfo info, Message value);
 };
 
@@ -71,9 +71,9 @@ template <class M>
 void add_followed(std::vector<FollowedType>&, const M*) {}
 
 template <class M>
-void add_followed(std::vector<FollowedType>& types, const Event<M>*) {
+void add_followed(std::vector<FollowedType>& types, const Recorded<M>*) {
   const auto make_event = [](EventInfo info, Message value) {
-    return Message::of(Event<M>{std::move(info), std::move(*value.as<M>())});
+    return Message::of(Recorded<M>{std::move(info), std::move(*value.as<M>())});
   };
   types.push_back({&message_type<M>(), make_event});
 }
@@ -88,10 +88,10 @@ std::vector<FollowedType> followed_in(const HandlerList<F...>&) {
 }  // namespace internal
 
 // Base class of projections. A projection receives the events of the feed for which its `handles`
-// has a handler of Event<M>, in the order of the feed:
+// has a handler of Recorded<M>, in the order of the feed:
 //
 //   class Revenue final : public goakt::Projection<shop::Total> {
-//     void paid(const goakt::Event<shop::Paid>& e) { change().set_sum(state().sum() + e->sum()); }
+//     void paid(const goakt::Recorded<shop::Paid>& e) { change().set_sum(state().sum() + e->sum()); }
 //
 //    public:
 //     static constexpr std::string_view kind = "revenue";

@@ -95,7 +95,7 @@ Status DurableGrains::admit(std::string_view name, const DurableKind& kind,
   if (options.stashing || (options.reentrancy && options.reentrancy->mode != ReentrancyMode::off))
     return invalid("is durable, and cannot have a stash or reentrancy");
   if (kind.followed_types != nullptr && kind.followed_types->empty())
-    return invalid("is a projection, and needs a handler of a goakt::Event");
+    return invalid("is a projection, and needs a handler of a goakt::Recorded");
   client_->waker().add_kind(std::string(GrainId(name, "0").kind()));
   if (kind.followed_types != nullptr)
     client_->add_projection(std::string(kind.name).append("/").append(kProjectionName));
