@@ -1,0 +1,68 @@
+#pragma once
+
+#include "goakt/actor/await_checks.h"
+#include "goakt/actor/task.h"
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+#include "goakt/outbound/http_message.h"
+
+#include <string>
+#include <utility>
+
+namespace google::protobuf {
+class Message;
+}
+
+namespace goakt {
+
+class ActivityContext;
+
+// The HTTP client of an activity whose `run` returns a Task: `ctx.http()`. A request holds no
+// thread, passes on the trace, and is aborted when its attempt times out or is cancelled. Redirects
+// are not followed. The functions copy their arguments before they return.
+//
+// Errors name the method and the server, but not the path, the headers or a body. A request that
+// cannot be valid is a final error (invalid_argument), and so is any request in a test kit. The
+// others are retried: unreachable (the name, the connection or the certificate), connection_lost,
+// invalid_response (garbage, or too large) and overloaded (too many requests of this node).
+class GOAKT_API HttpClient {
+ public:
+  // ActivityContext::http() calls this.
+  explicit HttpClient(ActivityContext& ctx) : ctx_(&ctx) {}
+
+  // Returns the response, whatever its status. The request must be a variable.
+  Task<Result<HttpResponse>> send(internal::Named<HttpRequest> request) const;
+
+  // Reads the JSON response into a protobuf message. Fields and enumerators that `Reply` lacks are
+  // ignored. Further errors: those of HttpResponse::check_status().
+  template <class Reply>
+  Task<Result<Reply>> get(const std::string& url, const HttpHeaders& headers = {}) const {
+    return receive<Reply>(*ctx_, json_request("GET", url, nullptr, headers));
+  }
+
+  // As get(), but posts `body` in protobuf's JSON mapping.
+  template <class Reply>
+  Task<Result<Reply>> post(const std::string& url, const google::protobuf::Message& body,
+                           const HttpHeaders& headers = {}) const {
+    return receive<Reply>(*ctx_, json_request("POST", url, &body, headers));
+  }
+
+ private:
+  static Result<HttpRequest> json_request(const char* method, const std::string& url,
+                                          const google::protobuf::Message* body,
+                                          const HttpHeaders& headers);
+  static Task<Status> exchange_json(ActivityContext& ctx, const HttpRequest& request,
+                                    google::protobuf::Message& reply);
+
+  template <class Reply>
+  static Task<Result<Reply>> receive(ActivityContext& ctx, Result<HttpRequest> request) {
+    if (!request) co_return unexpected(std::move(request).error());
+    Reply reply;
+    GOAKT_CO_CHECK(co_await exchange_json(ctx, *request, reply));
+    co_return reply;
+  }
+
+  ActivityContext* ctx_;
+};
+
+}  // namespace goakt

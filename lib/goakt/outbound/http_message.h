@@ -1,0 +1,38 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace goakt {
+
+// Names and values, in order. A name may occur several times.
+using HttpHeaders = std::vector<std::pair<std::string, std::string>>;
+
+// A request for HttpClient::send.
+struct HttpRequest {
+  std::string method = "GET";  // any but CONNECT
+  std::string url = {};        // http or https, percent-encoded
+  HttpHeaders headers = {};    // the client sets Content-Length, and refuses Transfer-Encoding
+  std::string body = {};       // any bytes
+};
+
+// The complete response to a request.
+struct GOAKT_API HttpResponse {
+  int status = 0;            // such as 200
+  HttpHeaders headers = {};  // as the server has written them
+  std::string body = {};     // at most http-client.max-body bytes
+
+  // Returns the first header with that name, ignoring case, or an empty text.
+  std::string_view header(std::string_view name) const;
+
+  // Succeeds for a status from 200 to 299. Any other is an error with a type name such as
+  // "http.402". It is final, unless the status is 408, 429, or 500 and above.
+  [[nodiscard]] Status check_status() const;
+};
+
+}  // namespace goakt

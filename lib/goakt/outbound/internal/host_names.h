@@ -1,0 +1,46 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/result.h"
+
+#include <cstddef>
+#include <functional>
+#include <map>
+#include <set>
+#include <string>
+
+namespace goakt::outbound {
+
+// The addresses of the host names that were recently used. A name is looked up once, however many
+// requests wait for it. Not thread-safe.
+class HostNames {
+ public:
+  // A lookup blocks its thread, and cannot be interrupted.
+  static constexpr std::size_t kMaxLookups = 4;
+
+  // Gets a name and its addresses, such as "10.0.0.4,[::1]", on the thread of the lookup, which may
+  // outlive this object. It must bring them to finish_lookup().
+  using OnResult = std::function<void(const std::string& name, Result<std::string> addresses)>;
+
+  explicit HostNames(OnResult on_result);
+
+  // Returns the addresses if they are known. Otherwise it returns null, and begins a lookup unless
+  // too many are running. Call it again when one has finished.
+  const std::string* find(const std::string& name);
+
+  void finish_lookup(const std::string& name, const Result<std::string>& addresses);
+
+ private:
+  struct Known {
+    std::string addresses;
+    TimePoint expiry;
+  };
+
+  void begin_lookup(const std::string& name);
+
+  const OnResult on_result_;
+  std::map<std::string, Known> known_;
+  std::set<std::string> lookups_;
+};
+
+}  // namespace goakt::outbound
