@@ -32,4 +32,4 @@ def test_a_bystander_gets_no_error_beside_all_hostile_workloads_and_its_actors_f
     assert outcome.tally["blocked threads"] == len(NODES) * BLOCKING_THREADS
     assert all(outcome.tally.get(what) for what in ("tells", "calls given up", "runs fired", "api 400", "admin 400", "reminders due",
                                                     "messages queued", "large transactions", "calls to the locked row", "new names",
-                                                    "followers that stall", "followers that reconnect")), outcome.tally
+                                                    "followers that stall", "followers that reconnect", "slow requests")), outcome.tally

@@ -14,7 +14,9 @@ import sys
 import time
 import typing
 
+from support.activities import CALLER, order_of
 from support.backlogs import multiply_reminder
+from support.service import Service
 from support.shared_cluster import API_PORT, NODES, VICTIM
 from support.waiting import DEADLINE
 
@@ -241,6 +243,21 @@ async def reconnecting_followers(cluster, load, tally):
     yield
 
 
+async def slow_service(cluster, load, tally):
+    """Grains on all nodes start 200 activities per second, whose service takes five seconds, so 1,000 are in flight."""
+    async def call(count):
+        order = order_of(f"{service.url}/slow/5", count=math.ceil(20 * load))
+        await cluster.ask(cluster.healthy[count % len(cluster.healthy)], f"grains/{CALLER}/{count}", "google.protobuf.Struct", order)
+        tally["slow requests"] = len(service.requests)
+    with Service(cluster.hosts[0].address, cluster.hosts[0].socket) as service:
+        cluster.repeat(10, call)
+        async with asyncio.timeout(DEADLINE):
+            while tally["slow requests"] < 1000 * load / 2:
+                await asyncio.sleep(0.05)
+        yield
+        yield
+
+
 class Workload(typing.NamedTuple):
     run: typing.Callable
     # The method of SharedCluster that begins the second round.
@@ -265,5 +282,6 @@ WORKLOADS = {
     "bodies": Workload(hostile_bodies),
     "stalled-followers": Workload(stalled_followers),
     "reconnects": Workload(reconnecting_followers),
+    "slow-service": Workload(slow_service),
     "crash": Workload(crashing_request, fault="expect_crash"),
 }

@@ -79,6 +79,9 @@
   X(map_subscriptions, refused) \
   X(map_key_requests, refused) \
   X(map_calls, refused) \
+  X(outgoing_requests, refused) \
+  X(host_lookups, delayed) \
+  X(host_names, evicted) \
   X(http_connections, refused) \
   X(http_incomplete_requests, refused) \
   X(http_stream_backlog, refused) \

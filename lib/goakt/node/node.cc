@@ -190,6 +190,7 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
                                                static_cast<std::uint16_t>(system_options.port)),
                                 options.log.named("tracing")));
   system_options.tracer = exporter;
+  system_options.extensions.push_back(make_http_client(settings));
   GOAKT_TRY(auto system, RemoteAccess::create_system(settings.text("system.name"),
                                                      std::move(system_options), std::move(ports)));
   set_system_threads(*system, static_cast<std::size_t>(settings.number("system.system-threads")));

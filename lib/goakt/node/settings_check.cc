@@ -44,9 +44,10 @@ std::vector<config::Diagnostic> check_settings(const config::Settings& settings)
   if (const std::string& url = settings.text("tracing.endpoint"); !url.empty())
     if (const auto collector = observe::Collector::parse(url); !collector)
       findings.push_back(settings.diagnostic("tracing.endpoint", collector.error().message()));
-  if (const std::string& file = settings.text("tracing.ca");
-      !file.empty() && ::access(file.c_str(), R_OK) != 0)
-    findings.push_back(settings.diagnostic("tracing.ca", "cannot read " + file));
+  for (const char* const key : {"tracing.ca", "http-client.ca"})
+    if (const std::string& file = settings.text(key);
+        !file.empty() && ::access(file.c_str(), R_OK) != 0)
+      findings.push_back(settings.diagnostic(key, "cannot read " + file));
   if (!config::is_remoting_enabled(settings)) return findings;
   if (!settings.text("tls.cert").empty()) {
     for (const net::TlsProblem& problem : net::TlsContext::server_problems(tls_options(settings))) {

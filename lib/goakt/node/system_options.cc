@@ -1,6 +1,7 @@
 #include "goakt/node/system_options.h"
 
 #include "goakt/actor/inspection/inspect.h"
+#include "goakt/outbound/transfers.h"
 
 #include <memory>
 #include <string>
@@ -94,6 +95,12 @@ Result<std::shared_ptr<observe::TraceExporter>> make_trace_exporter(
   auto exporter = std::make_shared<observe::TraceExporter>(std::move(options));
   exporter->set_sample_ratio(settings.real("tracing.sample-ratio"));
   return exporter;
+}
+
+std::shared_ptr<Extension> make_http_client(const config::Settings& settings) {
+  return std::make_shared<outbound::Transfers>(outbound::TransferOptions{
+      .ca_file = settings.text("http-client.ca"),
+      .max_body = static_cast<std::size_t>(settings.number("http-client.max-body"))});
 }
 
 }  // namespace goakt::node

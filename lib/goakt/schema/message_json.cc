@@ -157,6 +157,11 @@ std::optional<std::string> try_print(const MessageTypes& types, const Message& m
                       &parts);
 }
 
+const MessageTypes& compiled_in_types() {
+  static const MessageTypes types;
+  return types;
+}
+
 }  // namespace
 
 Status check_handled(std::string_view type, const Kind* receiver) {
@@ -173,7 +178,7 @@ Status check_handled(std::string_view type, const Kind* receiver) {
 Result<Message> message_from_json(const MessageTypes& types, std::string_view type,
                                   std::string_view json, const Kind* receiver) {
   GOAKT_TRY(const auto* const known, type_to_parse(types, type, receiver));
-  GOAKT_TRY(const std::string bytes, json_to_wire(types, *known, json));
+  GOAKT_TRY(const std::string bytes, json_to_wire(types, *known, json, JsonSource::caller));
   return Message::parse(type, bytes);
 }
 
@@ -215,6 +220,25 @@ Printed print_message(const MessageTypes& types, const Message& message, Default
   if (auto json = try_print(types, message, defaults, parts)) return {*std::move(json), parts};
   const bool has_bytes = message.is<UnknownMessage>() || message.type().codec != nullptr;
   return {raw_json(message), {.has_names = has_bytes}};
+}
+
+Result<std::string> print_json_request(const google::protobuf::Message& request) {
+  auto json = wire_to_json(compiled_in_types(), *request.GetDescriptor(),
+                           request.SerializePartialAsString(), Defaults::omitted);
+  if (json) return *std::move(json);
+  return fail(ErrorCode::invalid_argument,
+              "the " + request.GetTypeName() + " of the request has no JSON form");
+}
+
+Status parse_json_response(std::string_view json, google::protobuf::Message& reply) {
+  const auto invalid = [](const std::string& what) {
+    return fail(ErrorCode::invalid_response, "the response is " + what);
+  };
+  const auto bytes =
+      json_to_wire(compiled_in_types(), *reply.GetDescriptor(), json, JsonSource::service);
+  if (!bytes) return invalid(bytes.error().message());
+  if (!reply.ParseFromString(*bytes)) return invalid("not a valid " + reply.GetTypeName());
+  return {};
 }
 
 std::string raw_json(const Message& message) {

@@ -13,8 +13,8 @@ namespace goakt {
 struct Kind;
 }
 
-// Conversion of messages from and to protobuf's JSON mapping, for both HTTP ports. Time and memory
-// are linear in the input.
+// Conversion of messages from and to protobuf's JSON mapping, for both HTTP ports and the HTTP
+// client. Time and memory are linear in the input.
 namespace goakt::schema {
 
 // Creates a message of the type from JSON. A type without a C++ class in this process, known from a
@@ -66,5 +66,11 @@ struct Printed {
                                               Defaults defaults);
 // Returns {"@type": name, "@raw": base64}, which loses nothing.
 [[nodiscard]] GOAKT_API std::string raw_json(const Message& message);
+
+// Returns the body of a request to another service. Error: invalid_argument.
+[[nodiscard]] Result<std::string> print_json_request(const google::protobuf::Message& request);
+// Reads the body of its response, and ignores unknown fields and enumerators. Error:
+// invalid_response, which quotes no value.
+[[nodiscard]] Status parse_json_response(std::string_view json, google::protobuf::Message& reply);
 
 }  // namespace goakt::schema

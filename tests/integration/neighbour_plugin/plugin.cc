@@ -1,6 +1,7 @@
 // The grains of tests/support/bystander.py, and the actors of tests/support/neighbours.py and of
-// test_limits.py. The plugin uses only the public API, so that it can also be built against an
-// earlier release.
+// test_limits.py. The plugin uses only the public API.
+
+#include "caller.h"
 
 #include <goakt/goakt.h>
 
@@ -301,4 +302,5 @@ GOAKT_PLUGIN("neighbour", plugin) {
   plugin.actor<Namer>("neighbour.namer");
   plugin.actor<Hog>("neighbour.hog");
   plugin.actor<Staller>("neighbour.staller");
+  caller::add_to(plugin);
 }

@@ -4,6 +4,7 @@
 #include <google/protobuf/duration.pb.h>
 #include <google/protobuf/struct.pb.h>
 #include <google/protobuf/timestamp.pb.h>
+#include <google/protobuf/type.pb.h>
 #include <google/protobuf/wrappers.pb.h>
 
 namespace message_json_test {
@@ -43,6 +44,19 @@ TEST_CASE("printing reports the fields, types and enumerators that the node does
   CHECK((enumerator.has_names && !enumerator.has_fields));
   CHECK(unknown_in("shop.Missing", "").has_names);
   CHECK_FALSE(print_message(types(), Message::make<Plain>(), Defaults::omitted).unknown.any());
+}
+
+TEST_CASE("the response of a service may have unknown parts, and its errors quote no value") {
+  google::protobuf::Field reply;
+  REQUIRE(parse_json_response(R"({"name":"a","kind":"NEW","more":{"x":[1]},"number":7})", reply));
+  CHECK(*print_json_request(reply) == R"({"number":7,"name":"a"})");
+  const auto error_of = [&](std::string_view json) {
+    const Status parsed = parse_json_response(json, reply);
+    return parsed ? "" : parsed.error().message();
+  };
+  const std::string invalid = "the response is not a valid google.protobuf.Field: ";
+  CHECK(error_of(R"({"number":"secret"})") == invalid + "number: expected a value of int32");
+  CHECK(error_of(R"({"name":"secret)") == invalid + "it is not JSON");
 }
 
 TEST_CASE("JSON becomes a message of its registered type and back") {

@@ -24,9 +24,11 @@ Result<std::string> look_up_addresses(const std::string& name) {
   addrinfo hints{};
   hints.ai_socktype = SOCK_STREAM;
   addrinfo* first = nullptr;
-  if (const int code = ::getaddrinfo(name.c_str(), nullptr, &hints, &first); code != 0)
+  if (const int code = ::getaddrinfo(name.c_str(), nullptr, &hints, &first); code != 0) {
+    if (name == "localhost") return "127.0.0.1";  // RFC 6761, even if the hosts file lacks it
     return fail(ErrorCode::unreachable,
                 std::string("the host name was not resolved: ") + ::gai_strerror(code));
+  }
   const std::unique_ptr<addrinfo, void (*)(addrinfo*)> owner(first, &::freeaddrinfo);
   std::string list;
   for (const addrinfo* each = first; each != nullptr; each = each->ai_next) {

@@ -131,12 +131,12 @@ Transfer& Transfer::of(CURL* handle) {
 template <class T>
 void Transfer::set(CURLoption option, T value) {
   const CURLcode code = curl_easy_setopt(handle(), option, value);
-  GOAKT_ASSERT(code == CURLE_OK, "libcurl has refused an option");
+  GOAKT_ASSERT(code == CURLE_OK);
 }
 
 void Transfer::append(List& list, const std::string& line) {
   list.reset(curl_slist_append(list.release(), line.c_str()));
-  GOAKT_ASSERT(list != nullptr, "libcurl has no memory");
+  GOAKT_ASSERT(list != nullptr);
 }
 
 void Transfer::set_policy(const TransferOptions& options) {

@@ -4,6 +4,7 @@
 #include "goakt/schema/message_json.h"
 #include "goakt/schema/message_types.h"
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -21,11 +22,15 @@ namespace goakt::schema {
 // map and the content of an Any each count as one.
 inline constexpr int kMaxMessageDepth = 100;
 
+// Where JSON comes from. A caller must know the type, and gets its mistakes quoted. A service may
+// send more fields and enumerators than the type has, and secrets, which no error may quote.
+enum class JsonSource : std::uint8_t { caller, service };
+
 // Returns the serialized message that `json` describes. Error: invalid_message with the path of the
 // first mistake.
 [[nodiscard]] Result<std::string> json_to_wire(const MessageTypes& types,
                                                const google::protobuf::Descriptor& type,
-                                               std::string_view json);
+                                               std::string_view json, JsonSource source);
 
 // Returns the JSON form of a serialized message. Returns nothing if the bytes are invalid or the
 // message has no such form, for example because of an Any of an unknown type. Otherwise it sets

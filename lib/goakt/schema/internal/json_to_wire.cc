@@ -200,7 +200,7 @@ bool is_absent(const FieldDescriptor& field, const Json& json) {
 // Writes one message. Its functions return false at the first mistake, and error() describes it.
 class WireWriter {
  public:
-  explicit WireWriter(const MessageTypes& types) : types_(types) {}
+  WireWriter(const MessageTypes& types, JsonSource source) : types_(types), source_(source) {}
 
   bool message(const Descriptor& type, const Json& json) {
     switch (json_form_of(type)) {
@@ -240,6 +240,7 @@ class WireWriter {
     for (const auto& [key, json] : object.members()) {
       if (is_in_any && key == "@type") continue;
       const FieldDescriptor* const found = index.find(key);
+      if (found == nullptr && source_ == JsonSource::service) continue;
       if (found == nullptr) return refuse(type.full_name() + " has no such field") || in(key);
       if (is_absent(*found, json)) continue;
       const auto* const oneof = found->containing_oneof();
@@ -305,6 +306,7 @@ class WireWriter {
     const auto bits = wire_bits(field, json);
     if (!bits) {
       const auto* const named = field.enum_type();
+      if (named != nullptr && json.is_string() && source_ == JsonSource::service) return true;
       return expected("a value of " + (named != nullptr ? named->full_name() : field.type_name()),
                       json);
     }
@@ -419,6 +421,7 @@ class WireWriter {
   }
 
   bool expected(const std::string& what, const Json& found) {
+    if (source_ == JsonSource::service) return refuse("expected " + what);
     return refuse("expected " + what + ", found " + excerpt(found.dump()));
   }
 
@@ -433,6 +436,7 @@ class WireWriter {
   }
 
   const MessageTypes& types_;
+  const JsonSource source_;
   std::map<const Descriptor*, FieldIndex> indexes_;
   std::string out_;
   int depth_ = 0;
@@ -443,14 +447,15 @@ class WireWriter {
 }  // namespace
 
 Result<std::string> json_to_wire(const MessageTypes& types, const Descriptor& type,
-                                 std::string_view json) {
+                                 std::string_view json, JsonSource source) {
   const auto invalid = [&type](const std::string& why) {
     return fail(ErrorCode::invalid_message, "not a valid " + type.full_name() + ": " + why);
   };
   constexpr std::size_t kMaxSyntaxError = 250;
   const auto document = Json::parse(json);
+  if (!document && source == JsonSource::service) return invalid("it is not JSON");
   if (!document) return invalid(excerpt(document.error().message(), kMaxSyntaxError));
-  WireWriter writer(types);
+  WireWriter writer(types, source);
   if (!writer.message(type, *document)) return invalid(writer.error());
   return writer.take_bytes();
 }

@@ -1,0 +1,81 @@
+#!/usr/bin/env bash
+# Books three trips at the fake service, and kills the node in the middle. Exits with 0 if each has ended as it should.
+#
+#   examples/trips/demo.sh BUILD_DIR
+set -euo pipefail
+
+here=$(cd "$(dirname "$0")" && pwd)
+build=$(cd "$1" && pwd)
+work=$(mktemp -d "${TMPDIR:-/tmp}/goakt-trips.XXXXXX")
+api=127.0.0.1:${GOAKT_DEMO_PORT:-4280}
+export GOAKTCTL_ENDPOINTS=unix://$work/admin.sock
+
+finish() {
+  local code=$?
+  { kill -KILL $(jobs -p); wait; } 2>/dev/null || true
+  [ $code -eq 0 ] || tail -n 5 "$work/node.log" >&2
+  rm -rf "$work"
+}
+trap finish EXIT
+
+call() { curl -q --silent --show-error --fail-with-body --noproxy '*' "$@"; }
+grains() { call "http://$api/v1/grains/$1" "${@:2}"; }
+
+# until_prints TEXT COMMAND...
+until_prints() {
+  local deadline=$((SECONDS + 60)) output
+  until output=$("${@:2}" 2>&1) && [[ $output == *"$1"* ]]; do
+    [ $SECONDS -lt $deadline ] || { echo "${*:2} does not print $1: $output" >&2; exit 1; }
+    sleep 0.1
+  done
+}
+
+start_node() {
+  "$build/bin/goaktd" --data.dir="$work" --admin.listen= --admin.socket="$work/admin.sock" --api.listen="$api" \
+    --plugin="$build/plugins/trips.so" --trips.service="$service" --log.level=warn >>"$work/node.log" 2>&1 &
+  node=$!
+  until_prints '' call "http://$api/readyz"
+}
+
+# book NAME CUSTOMER HOTEL CARD
+book() {
+  echo "  $1: hotel $3, card $4"
+  grains "trip/$1/ask/trip.Book" -o /dev/null --retry 5 \
+    -d "{\"customer\": \"$2\", \"flight\": \"LH230\", \"hotel\": \"$3\", \"card\": \"$4\", \"price\": 480, \"departure\": \"2027-03-01T09:00:00Z\"}"
+}
+
+ctl() {
+  printf '\n$ goaktctl %s\n' "$*"
+  "$build/bin/goaktctl" "$@"
+}
+
+python3 "$here/service.py" >"$work/url" &
+until_prints http cat "$work/url"
+service=$(cat "$work/url")
+start_node
+
+echo "Three trips begin while the service is down:"
+call "$service/control" -d '{"down": true}' -o /dev/null
+book rome ada ritz visa
+book oslo ada full visa
+book lima alan ritz declined
+until_prints lima call "$service/record"
+
+echo "The node is killed and restarted, and the service returns."
+{ kill -KILL $node; wait $node; } 2>/dev/null || true
+call "$service/control" -d '{}' -o /dev/null
+start_node
+until_prints '"booked":1,"cancelled":2' grains sales/main/ask/trip.GetTotals -d '{}'
+
+ctl state list --kind trip --where status=CANCELLED
+ctl state list --kind trip --where customer=ada --where status=BOOKED
+printf '\nThe projection: %s\n' "$(grains sales/main/ask/trip.GetTotals -d '{}')"
+
+call "$service/record" | python3 -c '
+import json, sys
+record = json.load(sys.stdin)
+steps, keys = ({tuple(call[:length]) for call in record["calls"]} for length in (3, 4))
+print("The service has seen", len(record["calls"]), "requests for", len(steps), "steps, with", len(keys), "keys.")
+assert len(steps) == len(keys)
+assert record["reserved"] == [["rome", step] for step in ("flight", "hotel", "payment")], record["reserved"]'
+echo "demo ok: one trip is booked, and nothing is left of the other two"

@@ -1,0 +1,125 @@
+"""An HTTP service for activities to call. The path of a request chooses how it misbehaves."""
+import asyncio
+import contextlib
+import dataclasses
+import resource
+import socket
+import threading
+
+
+@dataclasses.dataclass
+class Request:
+    method: str
+    path: str
+    headers: dict
+    body: bytes
+    connection: int
+    # The client has closed the connection while the request was held.
+    is_abandoned: bool = False
+
+    @property
+    def key(self):
+        return self.headers.get("idempotency-key")
+
+
+def response(status, body, header="Content-Type: application/json"):
+    return f"HTTP/1.1 {status} X\r\n{header}\r\nContent-Length: {len(body)}\r\n\r\n".encode() + body
+
+
+OK = response(200, b'"ok"')
+# The connection is closed after these.
+BROKEN = {"garbage": bytes(range(255, 0, -1)), "truncated": OK[:-2], "closed": b""}
+# A beginning, and what follows it for ever.
+ENDLESS = {"endless-body": (b"HTTP/1.1 200 X\r\n\r\n", b" " * 10_000),
+           "endless-headers": (b"HTTP/1.1 200 X\r\n", b"A: b\r\n" * 1000),
+           "endless-line": (b"HTTP/1.1 200 X\r\nA: ", b"b" * 10_000),
+           "endless-interim": (b"", b"HTTP/1.1 102 X\r\n\r\n" * 100)}
+
+
+class Service:
+    """Serves on a thread of its own. Besides the paths above, it has these, which may be followed by further segments:
+
+    /ok, /echo, /not-json, /status/CODE, /flaky (503 for the first two requests with a key), /slow/SECONDS, /held (until release())
+    """
+
+    def __init__(self, address="127.0.0.1", make_socket=socket.socket, tls=None):
+        resource.setrlimit(resource.RLIMIT_NOFILE, (resource.getrlimit(resource.RLIMIT_NOFILE)[1],) * 2)
+        self.listener = make_socket()
+        self.listener.bind((address, 0))
+        self.listener.listen(4096)
+        self.port = self.listener.getsockname()[1]
+        self.url = f"{'https' if tls else 'http'}://{address}:{self.port}"
+        self.requests, self.connections = [], 0
+        self.loop = asyncio.new_event_loop()
+        self.released, self.ended = asyncio.Event(), asyncio.Event()
+        self.thread = threading.Thread(target=self.run, args=(tls,), daemon=True)
+        self.thread.start()
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, *_):
+        self.loop.call_soon_threadsafe(self.ended.set)
+        self.thread.join()
+
+    def release(self):
+        """Answers the requests to /held, also later ones."""
+        self.loop.call_soon_threadsafe(self.released.set)
+
+    def seen(self, path):
+        return [each for each in self.requests[:] if each.path == path]
+
+    def run(self, tls):
+        async def serve():
+            server = await asyncio.start_server(self.converse, sock=self.listener, ssl=tls, backlog=4096)
+            await self.ended.wait()
+            server.close()
+        with asyncio.Runner(loop_factory=lambda: self.loop) as runner:
+            runner.run(serve())
+
+    async def converse(self, reader, writer):
+        self.connections += 1
+        connection = self.connections
+        with contextlib.suppress(OSError, asyncio.IncompleteReadError, asyncio.CancelledError), contextlib.closing(writer):
+            while True:
+                first, *lines = (await reader.readuntil(b"\r\n\r\n")).decode().strip().split("\r\n")
+                headers = {name.lower(): value.strip() for name, _, value in (line.partition(":") for line in lines)}
+                request = Request(*first.split()[:2], headers, await reader.readexactly(int(headers.get("content-length", 0))), connection)
+                self.requests.append(request)
+                if not await self.answer(request, reader, writer):
+                    return
+
+    async def answer(self, request, reader, writer):
+        """Returns whether the connection stays open."""
+        what, argument = (request.path.partition("?")[0].split("/") + [""])[1:3]
+        if what in BROKEN:
+            writer.write(BROKEN[what])
+            return False
+        if what in ENDLESS:
+            writer.write(ENDLESS[what][0])
+            while True:
+                writer.write(ENDLESS[what][1])
+                await writer.drain()
+                await asyncio.sleep(0)
+        if what == "held" and not await self.hold(request, reader):
+            return False
+        if what == "slow":
+            await asyncio.sleep(float(argument))
+        if what == "status":
+            writer.write(response(argument, b'"secret"', "Location: /ok/redirected"))
+        elif what == "flaky" and sum(each.key == request.key for each in self.requests) <= 2:
+            writer.write(response(503, b""))
+        elif what == "echo":
+            writer.write(response(418, request.body, f"X-Method:  {request.method} "))
+        else:
+            writer.write(response(200, b"<html>secret") if what == "not-json" else OK)
+        return True
+
+    async def hold(self, request, reader):
+        closed, released = waits = asyncio.create_task(reader.read(1)), asyncio.create_task(self.released.wait())
+        await asyncio.wait(waits, return_when=asyncio.FIRST_COMPLETED)
+        request.is_abandoned = closed.done()
+        closed.cancel()
+        released.cancel()
+        await asyncio.gather(*waits, return_exceptions=True)
+        return not request.is_abandoned
