@@ -67,8 +67,8 @@ call "$service/control" -d '{}' -o /dev/null
 start_node
 until_prints '"booked":1,"cancelled":2' grains sales/main/ask/trip.GetTotals -d '{}'
 
-ctl state list --kind trip --where status=CANCELLED
-ctl state list --kind trip --where customer=ada --where status=BOOKED
+ctl state list trip --where status=CANCELLED
+ctl state list trip --where customer=ada --where status=BOOKED
 printf '\nThe projection: %s\n' "$(grains sales/main/ask/trip.GetTotals -d '{}')"
 
 call "$service/record" | python3 -c '
