@@ -10,7 +10,7 @@ from support import build
 from support.activities import CALLER, ask, outcome, outcomes, start, thread_count
 from support.admin import metric
 from support.certificates import make_certificate, make_loopback_certificate
-from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, three_nodes
+from support.cluster import CRASH_DETECTION, PATIENT_MAP, Cluster, rows, three_nodes
 from support.node import Node
 from support.ports import free_ports
 from support.service import Service
@@ -139,6 +139,18 @@ def test_only_a_trusted_certificate_for_the_right_host_gets_a_request(folder):
                 assert result == "ok"
             else:
                 assert "is not trusted (see http-client.ca)" in result["error"] and service.requests == []
+
+
+def test_an_activity_waits_for_a_node_that_has_its_kind(folder, service):
+    flags = PLUGIN, f"--state.sqlite.path={folder}/state.db"
+    with Node(folder / "old", *flags, environment={"NEIGHBOUR_LACKS_OTHER": "1"}).ready() as node:
+        start(node, "early", f"{service.url}/ok", kind="other")
+        [failed] = eventually("the activity is reported", lambda: rows(node, "state", "messages", "--failed")[0])
+        assert 'no kind of activity "other"' in failed["error"]
+        assert outcomes(node, "early") == {}
+        node.stop()
+    with Node(folder / "new", *flags).ready() as node:
+        assert outcome(node, "early") == "ok"
 
 
 def test_another_node_repeats_an_attempt_after_a_crash_and_a_drain(folder, service):

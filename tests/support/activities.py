@@ -12,18 +12,19 @@ def order_of(url, kind="patient", count=1, **more):
     return {"url": url, "kind": kind, "count": count, **more}
 
 
-def ask(node, name, message_type, message, headers=None):
+def ask(node, name, message_type, message, headers=None, metadata=None):
     """Returns the reply. Repeats the request while the grain is unavailable, so the message must have no effect or a key."""
     def attempt():
         status, document = request(node, "POST", f"/v1/grains/{CALLER}/{name}/ask", headers=headers,
-                                   body={"type": f"google.protobuf.{message_type}", "message": message, "timeoutMs": 30_000})
+                                   body={"type": f"google.protobuf.{message_type}", "message": message, "timeoutMs": 30_000,
+                                         "meta": metadata or {}})
         assert status in (200, 502, 503, 504), document
         return status == 200 and document
     return eventually(f"{name} replies", attempt).get("message")
 
 
-def start(node, name, url, headers=None, **order):
-    ask(node, name, "Struct", order_of(url, **order), {"Idempotency-Key": "start", **(headers or {})})
+def start(node, name, url, metadata=None, **order):
+    ask(node, name, "Struct", order_of(url, **order), {"Idempotency-Key": "start"}, metadata)
 
 
 def outcomes(node, name):
