@@ -197,6 +197,15 @@ groups:
           description: Run goaktctl cluster check for a grain and its stored type.
           runbook_url: docs/operations/troubleshooting.md#state-unreadable
 
+      - alert: GoaktActivitiesFailing
+        expr: count by (job) (goakt_findings{check="activities-failing"} > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "All attempts of an activity of {{ $labels.job }} fail."
+          description: Run goaktctl cluster check for its kind and its last error.
+          runbook_url: docs/operations/troubleshooting.md#activities-failing
+
       - alert: GoaktApplicationNotReady
         expr: goakt_findings{check="application"} > 0
         for: 2m

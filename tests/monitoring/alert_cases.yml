@@ -110,6 +110,7 @@ tests:
       - {series: 'goakt_findings{job="goakt", instance="a", check="congested"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="rule-conflict"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="state-unreadable"}', values: 0 1x11 0}
+      - {series: 'goakt_findings{job="goakt", instance="a", check="activities-failing"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="waiting"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="partitions"}', values: 0 1x11 0}
       - {series: 'goakt_findings{job="goakt", instance="a", check="singleton"}', values: 0 1x11 0}
@@ -141,6 +142,7 @@ tests:
           - {value: 1, labels: '{alertname="GoaktActorCongested", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktPlacementRuleConflict", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktStateUnreadable", severity="warning", job="goakt"}'}
+          - {value: 1, labels: '{alertname="GoaktActivitiesFailing", severity="warning", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktActorsWaiting", severity="critical", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktPartitionsLost", severity="critical", job="goakt"}'}
           - {value: 1, labels: '{alertname="GoaktSingletonSuspended", severity="critical", job="goakt"}'}

@@ -1,11 +1,13 @@
 # The core and its features are one target. docs/layers.txt orders their folders.
+find_package(OpenSSL REQUIRED GLOBAL)
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cc)
 goakt_component(NAME actor SOURCES ${sources} DEPENDS message problem state
-                EXTERNAL protobuf::libprotobuf)
+                EXTERNAL OpenSSL::Crypto protobuf::libprotobuf)
 # In a unity build the core is one translation unit, so that the path of a message can be inlined.
 file(GLOB core CONFIGURE_DEPENDS *.cc internal/*.cc internal/*/*.cc)
 set_target_properties(goakt_actor PROPERTIES UNITY_BUILD_MODE GROUP)
 set_source_files_properties(${sources} PROPERTIES UNITY_GROUP features)
 set_source_files_properties(${core} PROPERTIES UNITY_GROUP core)
-# An object file of its own, which the planted faults of tests/simulation/state can replace.
-set_source_files_properties(durability/durability.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+# Object files of their own, which the planted faults of tests/simulation/state can replace.
+set_source_files_properties(activities/grain_activities.cc durability/durability.cc
+                            PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)

@@ -34,6 +34,7 @@ struct ReminderInfo {
   bool is_dead_letter = false;  // It has used up its attempts, and waits for an operator.
 };
 
+class ActivityFailed;  // goakt/activities.h
 class DeliveryFailed;  // goakt/state/delivery_failed.h
 
 template <class State>
@@ -57,6 +58,8 @@ class AttemptLimit {
 
 namespace internal {
 
+template <class A>
+struct ActivityTraits;
 class Durability;
 struct FollowedType;
 
@@ -95,6 +98,9 @@ class GOAKT_API DurableActor : public Actor {
   void remove_reminder(std::string_view name);
   std::vector<ReminderInfo> list_reminders() const;
   void add_event(const Message& event);
+  void add_activity(std::string_view name, std::string_view kind, const Message& request);
+  void remove_activity(std::string_view name);
+  std::string_view ended_activity() const;
 
   Durability* durability_ = nullptr;
 };
@@ -139,7 +145,7 @@ std::optional<DurableKind> durable_kind_of() {
 // message or fails after a change, its changes and what it has sent are discarded. Other members of
 // the class are neither stored nor rolled back.
 //
-// All protected functions but state(), reminders(), max_attempts() and the upgrades are changes.
+// The protected functions that are not const or static, except the upgrades, are changes.
 // They throw an Error outside a handler, and so does a co_await after a change. A durable actor has
 // neither reentrancy nor a stash. docs/actors/durable-state.md has the guarantees.
 template <class State>
@@ -230,13 +236,40 @@ class Durable : public internal::DurableActor {
   // Removes a reminder, if it exists. It has no effect afterwards, even if it was due.
   void cancel_reminder(std::string_view name) { remove_reminder(name); }
 
+  // Starts the activity of class A (<goakt/activities.h>) when this transaction has committed. The
+  // actor gets either its result or an ActivityFailed, once, as a durable message. Replaces the
+  // activity of that name. The first argument is `this`, so that the compiler checks that the class
+  // handles both.
+  template <class A, class Self>
+  void start(Self* /*self*/, std::string_view name,
+             const typename internal::ActivityTraits<A>::Request& request) {
+    static_assert(std::is_base_of_v<Durable, Self>, "the first argument of start() is `this`");
+    if constexpr (internal::HasHandles<Self>) {
+      using Reply = typename internal::ActivityTraits<A>::Reply;
+      if constexpr (!std::is_void_v<Reply>)
+        static_assert(internal::ListedReply<Self, Reply>::listed,
+                      "an actor that starts an activity lists a handler for its result");
+      static_assert(internal::ListedReply<Self, ActivityFailed>::listed,
+                    "an actor that starts an activity lists a handler for goakt::ActivityFailed");
+    }
+    add_activity(name, A::kind, Message::of(request));
+  }
+
+  // Removes an activity, if it exists. The actor gets neither its result nor its failure. A running
+  // attempt is asked to stop, but may have had its effect.
+  void cancel_activity(std::string_view name) { remove_activity(name); }
+
+  // Returns the name of the activity whose result or failure is being handled, until the handler
+  // ends. For other messages, it is empty.
+  std::string_view activity_name() const { return ended_activity(); }
+
   // Appends an event to this grain's history, and to the feed that all durable actors share.
   template <internal::ProtobufMessage M>
   void record(const M& event) {
     add_event(Message::of(event));
   }
 
-  // Empties the state and cancels all reminders.
+  // Empties the state and cancels all reminders and activities.
   void erase() {
     mark_erased();
     state_.Clear();

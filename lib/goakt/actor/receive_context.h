@@ -164,6 +164,11 @@ class GOAKT_API ReceiveContext {
   // Identifies a request of another actor (ctx.request or a coroutine's ask). Else empty.
   std::string correlation_id() const;
 
+  // Returns 32 hexadecimal digits that are the same in each run of this actor's handler for one
+  // durable message or reminder, or for messages with one idempotency key. Derive the keys of the
+  // handler's own asks from it. For any other message, each call returns a new id.
+  std::string request_id() const;
+
   // Metadata that travels with the message, or null. Messages sent from this handler carry it on.
   const MessageContext* context() const { return envelope_->context; }
 

@@ -40,6 +40,7 @@ class System;
 template <class T>
 class Stream;
 class StreamHandle;
+struct ActivityOptions;
 
 // An actor system: a tree of actors with its threads and timers (GoAkt's ActorSystem). A process
 // may have several; handles of one must not be used with another. Thread-safe, except where a
@@ -124,6 +125,12 @@ class GOAKT_API ActorSystem {
     return internal::register_grain_recipe(
         *this, internal::grain_recipe_of<A>(kind, std::move(options), args...));
   }
+
+  // Makes the class A a kind of activity (<goakt/activities.h>), under its member `kind`. Each
+  // attempt constructs an A from copies of `args`. Error: invalid_argument if the kind is
+  // registered already, or its name or an option is not valid.
+  template <class A, class... Args>
+  Status register_activity(const ActivityOptions& options, const Args&... args);
 
   // Returns the running or suspended user actor of that name: NAME at the top level, PARENT/NAME
   // below another actor. A child is also found by NAME alone if no other actor has that name.

@@ -33,6 +33,7 @@
   X(transaction_size, delayed) \
   X(lone_attempts, delayed) \
   X(wake_ups, delayed) \
+  X(waiting_activities, delayed) \
   X(event_notifications, delayed) \
   X(listed_reminders, evicted) \
   X(tells_for_node, refused) \

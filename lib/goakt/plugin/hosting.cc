@@ -27,6 +27,8 @@ void register_types(ActorSystem& system, const Kinds& kinds) {
 }
 
 Status register_grains(ActorSystem& system, const Kinds& kinds) {
+  for (const internal::ActivityRecipe& recipe : kinds.activities())
+    GOAKT_CHECK(internal::register_activity_recipe(system, recipe));
   for (const Kind* kind : kinds.all())
     if (kind->grain) GOAKT_CHECK(internal::register_grain_recipe(system, *kind->grain));
   return {};

@@ -90,6 +90,15 @@ std::vector<std::string> Kinds::names() const {
   return names;
 }
 
+Status Kinds::add_activity(internal::ActivityRecipe recipe) {
+  GOAKT_CHECK(internal::check_activity_recipe(recipe));
+  if (std::ranges::count(activities_, recipe.kind, &internal::ActivityRecipe::kind) != 0)
+    return fail(ErrorCode::invalid_argument,
+                "the kind of activity \"" + recipe.kind + "\" is registered already");
+  activities_.push_back(std::move(recipe));
+  return {};
+}
+
 Status Kinds::add_message(const wire::PayloadType& type) {
   // Copies of this object share the old serializers.
   auto all = std::make_shared<wire::Serializers>();

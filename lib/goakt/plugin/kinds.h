@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/activities/activity_recipe.h"
 #include "goakt/actor/extension.h"
 #include "goakt/actor/spawn_detail.h"
 #include "goakt/actor/system.h"
@@ -106,6 +107,13 @@ class GOAKT_API Kinds {
   // Returns the names of all registered kinds in ascending order.
   std::vector<std::string> names() const;
 
+  // Registers a kind of activity. Error: invalid_argument if the name is already registered, or if
+  // it or an option is not valid.
+  [[nodiscard]] Status add_activity(internal::ActivityRecipe recipe);
+
+  // Returns the kinds of activity in the order of their registration.
+  const std::vector<internal::ActivityRecipe>& activities() const { return activities_; }
+
   // Registers a type that is not a protobuf message. Error: invalid_argument if its name is empty,
   // or if the name or the type is already registered.
   [[nodiscard]] Status add_message(const wire::PayloadType& type);
@@ -143,6 +151,7 @@ class GOAKT_API Kinds {
   std::map<std::string, Kind, std::less<>> by_name_;
   std::map<std::string, DependencyType, std::less<>> dependencies_;
   std::shared_ptr<const wire::Serializers> serializers_;
+  std::vector<internal::ActivityRecipe> activities_;
   config::KeyTable keys_;
   std::vector<SettingsSection> sections_;
   std::vector<goakt::metrics::Metric> metrics_;

@@ -82,6 +82,13 @@ class GOAKT_API Plugin {
     check(kinds_.add(std::move(entry)));
   }
 
+  // Registers the class A as a kind of activity (<goakt/activities.h>), under its member `kind`.
+  // Each attempt constructs an A from copies of `args`, such as the result of settings().
+  template <class A, class... Args>
+  void activity(const ActivityOptions& options = {}, const Args&... args) {
+    check(kinds_.add_activity(internal::activity_recipe_of<A>(options, args...)));
+  }
+
   // Registers a type of dependency, so that operators and other nodes can pass it when they spawn
   // an actor.
   template <class D>

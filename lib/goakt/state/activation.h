@@ -54,6 +54,12 @@ class Activation {
 
   std::size_t unconfirmed() const { return last_step_ - confirmed_; }
 
+  // Returns Loaded::created and the version that has all steps, unless some are not confirmed.
+  std::optional<std::pair<std::int64_t, std::int64_t>> saved_version() const {
+    if (unconfirmed() != 0) return std::nullopt;
+    return std::pair(created_, version_);
+  }
+
   // Returns true if the next save must not grow any further, so that steps have to wait for it.
   bool is_full() const { return TransactionSize{effect_bytes_, unsent_.effects.size()}.is_full(); }
 

@@ -12,18 +12,6 @@ namespace goakt::state {
 
 namespace {
 
-// The receiver of DeliveryFailed could not parse a string that is not UTF-8.
-std::string short_utf8(std::string_view text) {
-  constexpr std::size_t kMaxText = 1'024;
-  std::string valid;
-  while (!text.empty() && valid.size() < kMaxText) {
-    const std::size_t length = utf8_length(text);
-    valid += length == 0 ? std::string_view("?") : text.substr(0, length);
-    text.remove_prefix(length == 0 ? 1 : length);
-  }
-  return valid;
-}
-
 // The notice has no limit itself, so it cannot cause another one.
 Effect notice_to_sender(std::string_view id, const DueMessage& message, MessageBody body,
                         const Error& error) {
@@ -40,6 +28,17 @@ Effect notice_to_sender(std::string_view id, const DueMessage& message, MessageB
 }
 
 }  // namespace
+
+std::string short_utf8(std::string_view text) {
+  constexpr std::size_t kMaxText = 1'024;
+  std::string valid;
+  while (!text.empty() && valid.size() < kMaxText) {
+    const std::size_t length = utf8_length(text);
+    valid += length == 0 ? std::string_view("?") : text.substr(0, length);
+    text.remove_prefix(length == 0 ? 1 : length);
+  }
+  return valid;
+}
 
 std::vector<Effect> effects_of_failure(std::string_view id, const DueMessage& message,
                                        const Error& error) {

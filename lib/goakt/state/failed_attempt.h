@@ -3,10 +3,14 @@
 #include "goakt/base/error.h"
 #include "goakt/state/engine.h"
 
+#include <string>
 #include <string_view>
 #include <vector>
 
 namespace goakt::state {
+
+// Returns the beginning of the text of an error as valid UTF-8, which protobuf and databases need.
+std::string short_utf8(std::string_view text);
 
 // Returns the effects of a failed attempt of the actor `id` to handle a message. The first one is
 // `fail`, or `give_up` if the message has no attempts left. When that happens for the first time, a

@@ -188,6 +188,11 @@ void TestKit::crash(const GrainId& grain, TestLine at) {
     fail(quoted_ref(grain) + " is not an active durable grain", at);
 }
 
+void TestKit::add_stub(internal::ActivityRecipe recipe, TestLine at) {
+  if (const Status added = internal::register_activity_stub(*system_, std::move(recipe)); !added)
+    fail("cannot add a stub: " + added.error().message(), at);
+}
+
 bool TestKit::is_active(const GrainId& grain) const {
   return static_cast<bool>(GrainAccess(*system_).find(grain));
 }

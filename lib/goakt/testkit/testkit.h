@@ -7,6 +7,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/message/context.h"
+#include "goakt/testkit/activity_stub.h"
 #include "goakt/testkit/failure.h"
 #include "goakt/testkit/probe.h"
 
@@ -188,6 +189,15 @@ class GOAKT_API TestKit {
   // committed, and its open asks fail. Does not run the system.
   void crash(const GrainId& grain, TestLine at = TestLine::current());
 
+  // -- Activities
+
+  // Lets later attempts of the activity A call `run` instead of A::run. Registers the kind if
+  // necessary. Another call replaces the stub.
+  template <class A>
+  void stub(ActivityStub<A> run, const StubOptions& how = {}, TestLine at = TestLine::current()) {
+    add_stub(internal::stub_recipe_of<A>(std::move(run), how), at);
+  }
+
   // -- The database. The nodes of a TestCluster share it.
 
   // Returns the events of type M that a durable grain has recorded and committed, oldest first. By
@@ -261,6 +271,7 @@ class GOAKT_API TestKit {
   [[noreturn]] void fail(const std::string& text, TestLine at = TestLine::current()) const;
 
  private:
+  friend class TestCluster;
   friend class TestProbe;
   friend class testkit::Process;
   template <class R>
@@ -290,6 +301,7 @@ class GOAKT_API TestKit {
   void catch_up(std::string_view kind, Duration within, TestLine at);
   TimePoint deadline_of(Duration within) const;
   void collect_dead_letters();
+  void add_stub(internal::ActivityRecipe recipe, TestLine at);
 
   const std::shared_ptr<internal::TestRun> run_;
   const std::uint64_t seed_;

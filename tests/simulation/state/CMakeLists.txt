@@ -92,4 +92,14 @@ goakt_planted_fault(unapplied-attempt-uses-key ${durability}
 goakt_planted_fault(rolled-back-message-costs-back-off ${durability}
   "handling.due_message || is_from_another(cell_, *message.get())" "false")
 
+set(activities actor/activities/grain_activities.cc)
+goakt_planted_fault(attempt-before-commit ${activities}
+  "host_.after_commit(start)" "start()")
+goakt_planted_fault(cancelled-activity-reports ${activities}
+  "cancel(effect.key)" "void()")
+goakt_planted_fault(attempt-outlasts-other-writer ${activities}
+  "saved_ != loaded" "false")
+goakt_planted_fault(new-id-for-each-attempt ${activities}
+  "stored.set_waits(0)" "stored.set_id(Uuid::random().to_string())")
+
 goakt_fault_tests(state LINK faulty_state goakt_gossip goakt_cluster_members)

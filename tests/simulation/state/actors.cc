@@ -1,5 +1,7 @@
 #include "tests/simulation/state/actors.h"
 
+#include "goakt/actor/activities/activity.h"
+#include "goakt/actor/activities/activity_row.h"
 #include "goakt/actor/durability/durability.h"
 #include "goakt/actor/durable.h"
 #include "goakt/actor/system.h"
@@ -28,6 +30,7 @@ namespace {
 
 using goakt::Pid;
 using goakt::ReceiveContext;
+using goakt::internal::activity_of_reminder;
 using Number = google::protobuf::UInt64Value;      // a letter or an event
 using SlowNumber = google::protobuf::UInt32Value;  // a letter whose handler waits first
 
@@ -78,16 +81,34 @@ class Observer final : public goakt::Actor {
   Scene& scene_;
 };
 
+// Calls a service that is slow, fails or refuses. Its request and its result are its letter.
+struct Errand {
+  static constexpr std::string_view kind = "errand";
+  static constexpr Duration kTimeout = 2s;
+
+  goakt::Task<Result<Number>> run(const Number& letter, goakt::ActivityContext& ctx) {
+    scene->ledger.on_attempt(letter.value(), ctx.id());
+    const Duration takes = scene->world.up_to(scene->trouble(0.6) ? kTimeout + 500ms : 10ms);
+    const Status slept = co_await ctx.sleep(takes);
+    if (!slept || scene->trouble(0.2)) co_return goakt::fail(ErrorCode::connection_lost);
+    if (scene->chance(0.1))
+      co_return goakt::unexpected(goakt::final_error(goakt::Error(ErrorCode::invalid_message)));
+    co_return letter;
+  }
+
+  Scene* scene;
+};
+
 class Subject : public goakt::Durable<google::protobuf::StringValue> {
   void handle(const Number& number, ReceiveContext& ctx) {
     const Id letter = letter_of(number.value(), ctx.context());
-    ledger_.on_handler(letter);
+    ledger_.on_handler(letter, ctx.request_id());
     act(plan(letter, false), ctx);
   }
 
   goakt::Task<> handle_slowly(const SlowNumber& number, ReceiveContext& ctx) {
     const Id letter = letter_of(number.value(), ctx.context());
-    ledger_.on_handler(letter);
+    ledger_.on_handler(letter, ctx.request_id());
     const goakt::Task<> waiting = wait(letter, ctx);
     co_await waiting;
     const Run run = plan(letter, true);
@@ -107,9 +128,17 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
     act(plan(failed.notice, false), ctx);
   }
 
+  void handle_failure(const goakt::ActivityFailed& failed, ReceiveContext& ctx) {
+    Number letter;
+    failed.request().UnpackTo(&letter);
+    ledger_.require(failed.id() == ledger_.letter(letter.value()).activity_id, "activities",
+                    "a failure precedes the first attempt of letter", letter.value());
+    handle(letter, ctx);
+  }
+
  public:
-  static constexpr auto handles =
-      goakt::handlers(&Subject::handle, &Subject::handle_slowly, &Subject::handle_notice);
+  static constexpr auto handles = goakt::handlers(
+      &Subject::handle, &Subject::handle_slowly, &Subject::handle_notice, &Subject::handle_failure);
 
   Subject(Scene* scene, Pid observer)
       : scene_(*scene), ledger_(scene->ledger), observer_(observer) {
@@ -183,7 +212,7 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
       run.erases = scene_.chance(0.06);
       run.writes = scene_.chance(run.erases ? 0.2 : 0.85);
       run.records = !run.writes || run.erases || scene_.chance(0.4);
-      if (scene_.chance(0.15)) run.cancels = reminder_name();
+      if (scene_.chance(0.15)) run.cancels = scene_.chance(0.3) ? activity_row() : reminder_name();
       if (ledger_.letter(letter).recurs && !scene_.trouble(0.9))
         run.cancels = ledger_.letter(letter).reminder;
       if (!is_durable || scene_.trouble(0.4)) plan_letters(run);
@@ -204,6 +233,11 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
                                      ? db::Activation::kMaxFetched + 20
                                      : scene_.one_of<std::size_t>({0, 0, 0, 1, 3});
     for (std::size_t i = 0; i < messages; ++i) run.sends.push_back(plan_message(to));
+    if (scene_.trouble(0.15)) {
+      Letter activity{Letter::Kind::reminder, actor_, actor_, activity_row()};
+      activity.is_activity = true;
+      run.sends.push_back(ledger_.add(std::move(activity)));
+    }
     if (!scene_.chance(0.3)) return;
     const Duration delay = std::chrono::milliseconds(scene_.one_of({0, 0, 100, 2'000}));
     Letter reminder{Letter::Kind::reminder, actor_, actor_, reminder_name(), delay};
@@ -223,6 +257,8 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
   }
 
   std::string reminder_name() { return scene_.one_of({"first", "second"}); }
+
+  std::string activity_row() { return goakt::internal::reminder_of_activity(reminder_name()); }
 
   Id act(const Run& run, ReceiveContext& ctx) {
     const Id id = ledger_.add(run);
@@ -246,9 +282,14 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
     if (run.refusal == ErrorCode::state_too_large)
       change().mutable_value()->append(Scene::kMaxSize, ' ');
     if (run.records) record(wrap<Number>(id));
-    if (!run.cancels.empty()) cancel_reminder(run.cancels);
+    if (const auto activity = activity_of_reminder(run.cancels); !activity.empty())
+      cancel_activity(activity);
+    else if (!run.cancels.empty())
+      cancel_reminder(run.cancels);
     for (const Id letter : run.sends) {
-      if (ledger_.letter(letter).script.takes.count() > 0 || scene_.chance(kSlowLetters))
+      if (ledger_.letter(letter).is_activity)
+        start_errand(letter);
+      else if (ledger_.letter(letter).script.takes.count() > 0 || scene_.chance(kSlowLetters))
         store(ledger_.letter(letter), wrap<SlowNumber>(letter));
       else
         store(ledger_.letter(letter), wrap<Number>(letter));
@@ -257,6 +298,10 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
 
   template <class M>
   void store(const Letter& letter, const M& message);
+
+  void start_errand(Id letter) {
+    start<Errand>(this, activity_of_reminder(ledger_.letter(letter).reminder), wrap<Number>(letter));
+  }
 
   void show(Id run, ReceiveContext& ctx) {
     const std::size_t how = scene_.below(8);
@@ -311,6 +356,15 @@ void Subject::store(const Letter& letter, const M& message) {
 
 Pid spawn_observer(goakt::ActorSystem& system, Scene& scene) {
   return *system.spawn<Observer>(kObserver, {}, &scene);
+}
+
+Status register_errand(goakt::ActorSystem& system, Scene& scene) {
+  goakt::ActivityOptions options{.timeout = Errand::kTimeout,
+                                 .attempts = scene.one_of({0, 1, 3}),
+                                 .concurrency = scene.one_of<std::size_t>({1, 8}),
+                                 .backoff = {100ms, 1s}};
+  if (scene.chance(0.3)) options.breaker = goakt::CircuitBreaker::Options{.min_requests = 3, .open_timeout = 1s};
+  return system.register_activity<Errand>(options, &scene);
 }
 
 Status register_durable(goakt::ActorSystem& system, Scene& scene, ActorIndex actor, Pid observer,

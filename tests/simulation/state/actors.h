@@ -15,6 +15,8 @@ goakt::Pid spawn_observer(goakt::ActorSystem& system, Scene& scene);
 // The first actors each have another kind.
 inline constexpr ActorIndex kKinds = 3;
 
+// Registers the kind of the activities that all of them start.
+Status register_errand(goakt::ActorSystem& system, Scene& scene);
 // Registers the kind of that actor. The seed decides what each handler does.
 Status register_durable(goakt::ActorSystem& system, Scene& scene, ActorIndex actor,
                         goakt::Pid observer, const goakt::GrainOptions& options);

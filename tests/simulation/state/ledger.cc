@@ -1,5 +1,6 @@
 #include "tests/simulation/state/ledger.h"
 
+#include "goakt/actor/activities/activity.h"
 #include "goakt/state/delivery_failed.h"
 #include "goakt/state/expiry.h"
 #include "goakt/state/message_body.h"
@@ -182,8 +183,24 @@ Id Ledger::add_life(ActorIndex actor, Id saw) {
   return lives_.size();
 }
 
-void Ledger::on_handler(Id id) {
+void Ledger::on_attempt(Id id, const std::string& activity_id) {
+  Letter& activity = letters_[id - 1];
+  log("an attempt of letter " + std::to_string(id) + " begins");
+  require(activity.is_stored, "activities", "an attempt precedes the commit of letter", id);
+  const std::string earlier = std::exchange(activity.activity_id, activity_id);
+  require(earlier.empty() || earlier == activity_id, "activities", "another id has letter", id);
+  if (!earlier.empty()) count(Race::repeated_attempt);
+}
+
+void Ledger::on_handler(Id id, const std::string& request_id) {
   const Letter& handled = letter(id);
+  const bool is_new_id = used_request_ids_.insert(request_id).second;
+  if (!handled.recurs) {
+    const auto [first, is_first] =
+        request_ids_.emplace(handled.key != 0 ? handled.key : id, request_id);
+    require(is_first == is_new_id && first->second == request_id, "request ids",
+            "the wrong id has letter", id);
+  }
   if (handled.is_durable()) return;
   require(handled.run == 0, "errors", "a second handler runs for letter", id);
   require(!handled.has_expired, "errors", "a handler runs after the expiry of ask", id);
@@ -317,6 +334,7 @@ void Ledger::commit(Id id) {
     Letter& added = letters_[sent - 1];
     if (added.kind == Letter::Kind::reminder) cancel_reminders(actor, added.reminder);
     added.due = world_.now() + added.delay;
+    added.is_stored = true;
     waiting_.push_back(sent);
   }
 }
@@ -374,7 +392,7 @@ std::set<Id> Ledger::read_messages() {
     require(stored.insert(id).second, "messages", "two rows have letter", id);
     require(index_of(row.id) == letter(id).to, "messages", "wrong receiver of letter", id);
     if (letter(id).recurs) check_recurrence(id, row);
-    check_attempts(id, row);
+    if (!letter(id).is_activity) check_attempts(id, row);
   }
   for (ActorIndex actor = 0; actor < kMaxActors; ++actor)
     require(expiries[actor] == actors_[actor].expiry, "expiry", "a state has the wrong expiry");
@@ -383,6 +401,10 @@ std::set<Id> Ledger::read_messages() {
 
 Id Ledger::letter_in(const db::MessageRow& row) const {
   const db::Value message = db::decode_message_body(row.message.body)->message;
+  if (goakt::StoredActivity activity; message.type == activity.GetTypeName())
+    return activity.ParseFromString(message.bytes) ? number_in({{}, activity.request().value()}) : 0;
+  if (goakt::ActivityFailed failed; message.type == failed.GetTypeName())
+    return failed.ParseFromString(message.bytes) ? number_in({{}, failed.request().value()}) : 0;
   goakt::DeliveryFailed notice;
   if (message.type != notice.GetTypeName()) return number_in(message);
   notice.ParseFromString(message.bytes);

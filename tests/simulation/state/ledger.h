@@ -79,10 +79,13 @@ struct Letter {
   bool recurs = false;   // a reminder whose delay is its interval
   int max_attempts = 0;  // of a durable message
   Id notice = 0;         // the letter that its sender gets after the last one
+  bool is_activity = false;  // a reminder that stands for an activity, and then for its outcome
 
   // For the Ledger.
   Id run = 0;  // the last one
   TimePoint due{};
+  bool is_stored = false;
+  std::string activity_id = {};
   bool is_applied = false;
   bool is_never_applied = false;  // its asker was told so
   bool has_output = false;        // of its handler before a wait, which has arrived
@@ -144,6 +147,9 @@ Id run_in(const db::Value& state);
 //   recurrence     Each run of a recurring reminder takes effect once, and stores the next one.
 //   That
 //                  is a multiple of the interval later, and at most one interval ahead.
+//   activities     An attempt begins only after the commit of its activity, whose id is the same
+//                  each time. The rules of reminders apply to the outcome.
+//   request ids    The runs of one durable letter or key have one id, and no others have it.
 //   attempts       A message is a dead letter exactly if it has used up its attempts. Its sender
 //                  gets one notice, which the same save stores.
 //   expiry         A state ends with its reminders at the first load after its time to live, and
@@ -187,7 +193,8 @@ class Ledger {
   Id on_start(ActorIndex actor, Id saw, std::size_t position);
   // The same for an operator, who can also read what actors cannot.
   Id add_life(ActorIndex actor, Id saw);
-  void on_handler(Id letter);
+  void on_handler(Id letter, const std::string& request_id);
+  void on_attempt(Id letter, const std::string& activity_id);
   Id add(Run run);
 
   const Letter& letter(Id id) const { return letters_[id - 1]; }
@@ -279,6 +286,8 @@ class Ledger {
   std::vector<Actor> actors_{kMaxActors};
   std::map<Id, Id> process_of_;  // by letter
   std::map<Id, Key> keys_;
+  std::map<Id, std::string> request_ids_;  // by durable letter or key
+  std::set<std::string> used_request_ids_;
   std::set<Id> notices_;     // that are stored, or have been
   std::vector<Id> waiting_;  // durable letters, in the order of their commits
   std::int64_t last_event_ = 0;

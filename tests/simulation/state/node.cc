@@ -154,6 +154,8 @@ void Node::start(TimePoint now) {
 }
 
 void Node::register_kinds() {
+  scene_.ledger.require(register_errand(*system_, scene_).has_value(), "lifecycle",
+                        "a kind of activity is refused");
   for (ActorIndex actor = 0; actor < kKinds; ++actor) {
     const goakt::GrainOptions options = random_options(scene_);
     scene_.ledger.require(register_durable(*system_, scene_, actor, observer_, options).has_value(),

@@ -26,9 +26,10 @@ enum class Race : std::uint8_t {
   missed_runs,
   dead_letter_fails_again,
   expiry,
+  repeated_attempt,
 };
 
-inline constexpr std::array<std::string_view, 16> kRaceNames{
+inline constexpr std::array<std::string_view, 17> kRaceNames{
     "a request of an earlier activation is refused",
     "a load overtakes a save",
     "a node is frozen during a load",
@@ -45,6 +46,7 @@ inline constexpr std::array<std::string_view, 16> kRaceNames{
     "a recurring reminder skips missed runs",
     "a dead letter fails again",
     "a state expires",
+    "an activity is attempted again",
 };
 
 inline std::array<std::uint64_t, kRaceNames.size()> race_counts{};

@@ -1,3 +1,4 @@
+#include "goakt/actor/activities/activity_kinds.h"
 #include "goakt/actor/cluster/cluster_names.h"
 #include "goakt/actor/cluster/departure.h"
 #include "goakt/actor/cluster/directory.h"
@@ -76,6 +77,7 @@ internal::Hooks features_of(internal::System& system) {
   hooks.topics = std::make_unique<internal::Topics>(system);
   hooks.streams = std::make_unique<internal::StreamTable>();
   hooks.durability = std::make_unique<internal::DurableGrains>(system);
+  hooks.activities = std::make_unique<internal::ActivityKinds>(system);
   hooks.quarantine = std::make_unique<internal::Screening>(system);
   return hooks;
 }

@@ -1,3 +1,4 @@
+#include "goakt/actor/activities/activity_row.h"
 #include "goakt/actor/durability/durability.h"
 #include "goakt/actor/durability/durable_grains.h"
 #include "goakt/actor/grain.h"
@@ -29,6 +30,10 @@
 namespace goakt::internal {
 
 namespace {
+
+bool is_activity(const state::DueMessage& due, const state::MessageBody& body) {
+  return !activity_of_reminder(due.reminder).empty() && body.message.type == kStoredActivityType;
+}
 
 // An event passes for a due message whose number is its negative position in the feed.
 bool is_event(const state::DueMessage& due) {
@@ -115,8 +120,11 @@ Envelope* Durability::begin_due_message() {
     reload();  // The message stays in its row.
     return nullptr;
   }
-  Result<Message> message = state::decode_message_body(due.body).and_then(
-      [this](state::MessageBody body) { return read_stored(std::move(body)); });
+  Result<Message> message =
+      state::decode_message_body(due.body).and_then([&](state::MessageBody body) {
+        if (!is_activity(due, body)) return read_stored(std::move(body));
+        return use_activities().on_due(due, std::move(body)).map([] { return Message(); });
+      });
   if (message && !*message) return nullptr;
   if (!message) {
     state::Transaction changes;
@@ -180,6 +188,29 @@ Envelope* Durability::begin_event() {
   }
   if (!changes.empty()) end_step(std::move(changes));
   return nullptr;
+}
+
+// -- Activities
+
+GrainActivities& Durability::use_activities() {
+  GrainActivities::Host& host = *this;
+  if (!activities_) activities_ = std::make_shared<GrainActivities>(cell_, host);
+  return *activities_;
+}
+
+bool Durability::has_room() const {
+  return !activation_->is_full() && activation_->unconfirmed() < kMaxWaiting / 2;
+}
+
+void Durability::after_commit(Action action) {
+  gate_.hold(std::move(action));
+}
+
+void Durability::fetch_after_commit() {
+  after_commit([this] {
+    owes_messages_ = true;
+    activation_->wake();
+  });
 }
 
 // -- Reminders

@@ -111,6 +111,7 @@ Duration Durability::delay_of_load() {
 }
 
 Task<Status> Durability::load(ReceiveContext& ctx) {
+  if (activation_ && activities_) activities_->on_activation_end(activation_->saved_version());
   if (activation_) end_activation(Error(ErrorCode::state_unavailable));
   gate_.drop_staged();
   if (const Duration delay = delay_of_load(); delay.count() > 0) {
@@ -141,6 +142,7 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
   reminders_ = Reminders(*row, cell_.system->clock.now());
   has_expired_inactive_ = expiry.state && extension_of(cell_).start->is_activation;
   if (!expiry.empty()) end_step(std::move(expiry));
+  if (activities_) activities_->resume({row->created, row->version});
   advance();
   co_return Status();
 }
@@ -166,6 +168,8 @@ bool Durability::drain() {
     Handling last{.write = Write::changed};
     if (auto changes = commit(last)) end_step(std::move(*changes));
   }
+  if (activation_ && activities_)
+    activities_->suspend(extension_of(cell_).stop_mode == StopMode::restart);
   if (!activation_ || activation_->unconfirmed() == 0) return true;
   watch_drain();
   return false;
@@ -216,6 +220,7 @@ void Durability::abort(const Error& cause) {
   const TimePoint now = system.clock.now();
   if (now - std::exchange(last_abort_, now) > kAbortWindow) recent_aborts_ = 0;
   ++recent_aborts_;
+  if (activities_) activities_->on_activation_end(std::nullopt);
   end_activation(cause);
   if (std::exchange(drain_deadline_, std::nullopt)) return finish_stop(cell_);
   if (extension_of(cell_).start) return start_again(cell_);
@@ -272,6 +277,7 @@ void Durability::on_response(Result<state::Response> response) {
   activation_->on_success(std::move(response->messages));
   on_request_done(call->request, has_fetched_any);
   advance();
+  if (activities_) activities_->proceed();
   if (has_expired_inactive_) deactivate_if_unused();
   if (activation_->unconfirmed() == 0 && std::exchange(drain_deadline_, std::nullopt))
     finish_stop(cell_);
@@ -281,7 +287,7 @@ void Durability::on_response(Result<state::Response> response) {
 
 bool Durability::is_busy() const {
   return has_due_message() || (activation_ && activation_->unconfirmed() != 0) ||
-         !extension_of(cell_).stash.empty();
+         !extension_of(cell_).stash.empty() || (activities_ && activities_->is_busy());
 }
 
 Envelope* Durability::begin_message(Envelope* envelope) {
@@ -516,6 +522,11 @@ void Durability::end_step(state::Transaction changes) {
     gate_.seal(0);
     return gate_.discard([](std::uint64_t) { return Error(ErrorCode::state_conflict); });
   }
+  if (activities_) activities_->on_effects(changes.effects);
+  add_step(std::move(changes));
+}
+
+void Durability::add_step(state::Transaction changes) {
   if (changes.state) expiry_.on_write(*changes.state, cell_.system->clock);
   reminders_.apply(changes.effects, cell_.system->clock);
   gate_.seal(activation_->add_step(std::move(changes)));

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/activities/grain_activities.h"
 #include "goakt/actor/durability/alternation.h"
 #include "goakt/actor/durability/output_gate.h"
 #include "goakt/actor/durability/reminders.h"
@@ -30,7 +31,7 @@ namespace goakt::internal {
 // Connects a durable actor to the store: runs the requests of its state::Activation, turns each
 // message into a transaction, and opens its OutputGate. It lasts as long as the grain's cell,
 // and has a new activation after each restart. For the thread that runs the actor's turn.
-class Durability final : public Transactions, public Gate {
+class Durability final : public Transactions, public Gate, private GrainActivities::Host {
  public:
   Durability(Cell& cell, const DurableKind& kind, std::shared_ptr<state::Client> client);
   Durability(const Durability&) = delete;
@@ -80,6 +81,11 @@ class Durability final : public Transactions, public Gate {
   void before_wait() override;
   bool end_message(ReceiveContext& ctx) override;
 
+  // Returns null unless a handler is running, and its message is a durable one.
+  const state::DueMessage* due_message() const {
+    return handling_ && handling_->due_message ? &*handling_->due_message : nullptr;
+  }
+
   // KIND/NAME, with the kind as the class spells it and the name without escapes.
   const std::string& id() const { return id_; }
 
@@ -94,6 +100,8 @@ class Durability final : public Transactions, public Gate {
   static Durability& of_handler(DurableActor& actor);
   void write_state(bool is_erased);
   void add_effect(state::Effect effect);
+  // Must precede the first effect that starts an activity. Other grains pay nothing for them.
+  GrainActivities& use_activities();
   // Returns what is stored of a message that the running handler sends.
   state::MessageBody body_of(const Message& message, int max_attempts) const;
 
@@ -158,6 +166,10 @@ class Durability final : public Transactions, public Gate {
   Status audit(Handling& handling, const MessageType& message);
   void note_effect_on_release(std::uint64_t origin);
   void end_step(state::Transaction changes);
+  void add_step(state::Transaction changes) override;
+  bool has_room() const override;
+  void after_commit(Action action) override;
+  void fetch_after_commit() override;
   void advance();
   void count_pending(std::size_t bytes);
   void on_response(Result<state::Response> response);
@@ -185,6 +197,7 @@ class Durability final : public Transactions, public Gate {
   state::KnownKeys keys_;
   Reminders reminders_;
   state::Expiry expiry_;
+  std::shared_ptr<GrainActivities> activities_;  // null until the first one
   std::shared_ptr<FeedFollower> follower_;  // of the activation of a projection
   bool has_expired_inactive_ = false;  // The load of the activation has let the state expire.
   std::optional<LookedUp> looked_up_;

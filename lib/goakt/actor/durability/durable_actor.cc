@@ -1,3 +1,5 @@
+#include "goakt/actor/activities/activity_row.h"
+#include "goakt/actor/activities/grain_activities.h"
 #include "goakt/actor/durability/durability.h"
 #include "goakt/actor/durable.h"
 #include "goakt/base/grain_id.h"
@@ -19,10 +21,10 @@ namespace {
 
 using Op = state::Effect::Op;
 
-void check_reminder_name(std::string_view name) {
+void check_row_name(std::string_view name, std::string_view of) {
   if (!names::check_user_actor(name))
     throw Error(ErrorCode::invalid_argument,
-                "\"" + std::string(name) + "\" is not a valid name of a reminder");
+                "\"" + std::string(name) + "\" is not a valid name of " + std::string(of));
 }
 
 // Otherwise all runs of a recurring reminder would extend one trace.
@@ -104,8 +106,29 @@ std::vector<ReminderInfo> DurableActor::list_reminders() const {
 
 void DurableActor::remove_reminder(std::string_view name) {
   Durability& durability = Durability::of_handler(*this);
-  check_reminder_name(name);
+  check_row_name(name, "a reminder");
   durability.add_effect({Op::forget, std::string(name)});
+}
+
+void DurableActor::add_activity(std::string_view name, std::string_view kind,
+                                const Message& request) {
+  Durability& durability = Durability::of_handler(*this);
+  state::MessageBody body = durability.body_of(request, 0);
+  body.message = new_activity(kind, std::move(body.message));
+  remove_activity(name);
+  durability.use_activities();
+  durability.add_effect({Op::remind, reminder_of_activity(name), 0, encode(body)});
+}
+
+void DurableActor::remove_activity(std::string_view name) {
+  Durability& durability = Durability::of_handler(*this);
+  check_row_name(name, "an activity");
+  durability.add_effect({Op::forget, reminder_of_activity(name)});
+}
+
+std::string_view DurableActor::ended_activity() const {
+  const state::DueMessage* const due = durability_ ? durability_->due_message() : nullptr;
+  return due != nullptr ? activity_of_reminder(due->reminder) : std::string_view();
 }
 
 void DurableActor::add_event(const Message& event) {

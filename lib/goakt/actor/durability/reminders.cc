@@ -1,5 +1,6 @@
 #include "goakt/actor/durability/reminders.h"
 
+#include "goakt/actor/activities/activity_row.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/limits.h"
 #include "goakt/state/expiry.h"
@@ -21,7 +22,7 @@ Reminders::Reminders(const state::Loaded& row, TimePoint now) {
 }
 
 void Reminders::add(const std::string& name, Entry entry) {
-  if (!is_complete_ || name == state::Expiry::kReminder ||
+  if (!is_complete_ || name == state::Expiry::kReminder || name.starts_with(kActivityPrefix) ||
       name == state::ProjectionPosition::kReminder)
     return;
   entries_.insert_or_assign(name, std::move(entry));

@@ -1,5 +1,6 @@
 #include "goakt/actor/inspection/running_actor.h"
 
+#include "goakt/actor/activities/attempt.h"
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/dispatch/worker_pool.h"
@@ -45,7 +46,8 @@ RunningActor running_actor() noexcept {
   }
   actor.name = cell->name();
   actor.kind = cell->kind->name;
-  if (cell->has(internal::kSystemActor)) return actor;
+  actor.root = internal::blamed_for_attempt(*cell);
+  if (cell->has(internal::kSystemActor) || !actor.root.empty()) return actor;
   if (!cell->parent->has(internal::kSystemActor)) actor.parent = cell->parent->name();
   while (!cell->parent->has(internal::kSystemActor)) cell = cell->parent;
   if (cell->has(internal::kGrain))

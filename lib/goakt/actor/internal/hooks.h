@@ -292,14 +292,15 @@ struct Hooks {
   std::unique_ptr<Feature> topics;
   std::unique_ptr<Feature> streams;
   std::unique_ptr<DurabilityHooks> durability;
+  std::unique_ptr<Feature> activities;
   std::unique_ptr<QuarantineHooks> quarantine;
 
   // Calls a function of Feature for each of them, in this order.
   template <class... Args>
   void notify(void (Feature::*event)(Args...), Args... args) const {
     for (Feature* const feature :
-         std::array<Feature*, 8>{remote.get(), names.get(), moves.get(), grains.get(),
-                                 schedules.get(), topics.get(), streams.get(), durability.get()})
+         std::array<Feature*, 9>{remote.get(), names.get(), moves.get(), grains.get(),
+                                 schedules.get(), topics.get(), streams.get(), durability.get(), activities.get()})
       if (feature != nullptr) (feature->*event)(args...);
   }
 };

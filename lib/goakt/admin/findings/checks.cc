@@ -1,5 +1,6 @@
 #include "goakt/admin/findings/checks.h"
 
+#include "goakt/actor/activities/activity_metrics.h"
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/quarantine/quarantine.h"
@@ -243,6 +244,14 @@ void inspect_stored_types(Inspection& in) {
            in.node.id() + " cannot read the state of a grain: " + reason);
 }
 
+void inspect_activities(Inspection& in) {
+  for (const ActivityMetric& kind : activity_metrics(in.node.system()))
+    if (!kind.lasting_error.empty())
+      in.add(FindingKind::activities_failing, in.node.id() + "/" + kind.kind,
+             in.node.id() + ": all attempts of the activity " + kind.kind +
+                 " have failed for more than a minute: " + kind.lasting_error);
+}
+
 std::string describe_slow(const SlowHandler& handler) {
   const std::string what =
       handler.message.empty() ? "its start or stop" : "its handler of " + handler.message;
@@ -383,7 +392,7 @@ Findings run_checks(const manage::LocalNode& node, const manage::Health& health,
   Inspection inspection(node, health, remoting);
   for (const auto check :
        {inspect_readiness, inspect_token_keys, inspect_members, inspect_ports, inspect_resolver,
-        inspect_store, inspect_durable_state, inspect_projections, inspect_stored_types, inspect_capacity,
+        inspect_store, inspect_durable_state, inspect_projections, inspect_stored_types, inspect_activities, inspect_capacity,
         inspect_quarantine, inspect_congestion, inspect_discovery, inspect_datacenters})
     check(inspection);
   if (const manage::Registry* const registry = node.registry())

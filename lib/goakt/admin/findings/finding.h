@@ -36,6 +36,8 @@ namespace goakt::admin {
     "repair the actors that the logs name, then run goaktctl state acknowledge-loss")              \
   X(state_unreadable, "state-unreadable",                                                          \
     "run a version of the application that reads or upgrades that type, or repair the state")      \
+  X(activities_failing, "activities-failing",                                                      \
+    "check the service that the activity calls; goaktctl state messages shows its attempts")       \
   X(application, "application", "fix the cause that the readiness check reports")                  \
   X(jwks, "jwks", "check the server at api.jwt.jwks; tokens of known keys are still accepted")     \
   X(stalled, "stalled", "release what the slow handlers wait for, or restart that member")         \

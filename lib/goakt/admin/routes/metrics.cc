@@ -1,3 +1,4 @@
+#include "goakt/actor/activities/activity_metrics.h"
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/inspect.h"
@@ -464,6 +465,25 @@ void durable_state(Exposition& out, const manage::LocalNode& node) {
   projections(out, database->projections().observed());
 }
 
+void activities(Exposition& out, const ActorSystem& system) {
+  const std::vector<ActivityMetric> kinds = activity_metrics(system);
+  if (kinds.empty()) return;
+  per_kind(out, kinds, "goakt_activities_running", Type::gauge,
+           "Attempts of activities that occupy a slot of their kind.", &ActivityMetric::running);
+  per_kind(out, kinds, "goakt_activities_waiting", Type::gauge,
+           "Activities in line for a slot, or for their circuit breaker.", &ActivityMetric::waiting);
+  out.family("goakt_activity_attempts_total", Type::counter,
+             "Attempts of activities that have ended; refused ones with a final error.");
+  for (const ActivityMetric& kind : kinds)
+    for (std::size_t end = 0; end < kind.ended.size(); ++end)
+      out.sample({{"kind", kind.kind}, {"outcome", kAttemptEndNames[end]}},
+                 static_cast<double>(kind.ended[end]));
+  out.family("goakt_activity_attempt_seconds", Type::histogram, "Duration of those attempts.");
+  for (const ActivityMetric& kind : kinds)
+    out.sample({{"kind", kind.kind}},
+               coarse(kind.duration_ns, 1e-9, {0.005, 0.025, 0.1, 0.5, 2.5, 10, 60}));
+}
+
 // This node's part of the distributed map.
 void distributed_map(Exposition& out, const std::string& id, const dmap::MapService& map,
                      const cluster::RelocationService& relocator) {
@@ -621,6 +641,7 @@ std::string metrics_text(const MetricSources& sources, const AdminMetrics& admin
   }
   quarantine(out, node);
   durable_state(out, node);
+  activities(out, node.system());
   administration(out, sources, admin_metrics);
   limits_reached(out);
   certificates(out, sources, admin_metrics);

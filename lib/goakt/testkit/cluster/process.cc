@@ -153,7 +153,10 @@ Status Process::create_system() {
   };
   kit_.reset(new TestKit(site_.run, std::move(options), make));
   site_.world.add(kit_->system());
-  return plugin::register_grains(kit_->system(), kinds_);
+  GOAKT_CHECK(plugin::register_grains(kit_->system(), kinds_));
+  for (const internal::ActivityRecipe& stub : site_.stubs)
+    GOAKT_CHECK(internal::register_activity_stub(kit_->system(), stub));
+  return {};
 }
 
 void Process::open_remoting() {

@@ -106,6 +106,12 @@ TestKit& TestCluster::node(std::size_t number, TestLine at) {
   return process.kit();
 }
 
+void TestCluster::add_stub(internal::ActivityRecipe recipe, TestLine at) {
+  for (Process* const process : impl_->nodes)
+    if (process->is_up()) process->kit().add_stub(recipe, at);
+  impl_->site.stubs.push_back(std::move(recipe));
+}
+
 std::string TestCluster::address(std::size_t number) const {
   return testkit::address_of(number);
 }

@@ -90,6 +90,12 @@ class GOAKT_API TestCluster {
   // The same for an active grain.
   std::optional<std::size_t> node_of(const GrainId& grain) const;
 
+  // As TestKit::stub, for all nodes, including those that start later.
+  template <class A>
+  void stub(ActivityStub<A> run, const StubOptions& how = {}, TestLine at = TestLine::current()) {
+    add_stub(internal::stub_recipe_of<A>(std::move(run), how), at);
+  }
+
   // -- Updates
 
   // Stops a node as SIGTERM does, with its stop hooks. It first hands its grains over to the other
@@ -138,6 +144,8 @@ class GOAKT_API TestCluster {
 
  private:
   class Impl;
+
+  void add_stub(internal::ActivityRecipe recipe, TestLine at);
 
   const std::unique_ptr<Impl> impl_;
 };

@@ -1,0 +1,43 @@
+#pragma once
+
+#include "goakt/actor/activities/activity_kind.h"
+#include "goakt/actor/activities/activity_recipe.h"
+#include "goakt/actor/internal/hooks.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::internal {
+
+class System;
+
+// The kinds of activity of one actor system. None is ever removed. Thread-safe.
+class ActivityKinds final : public Feature {
+ public:
+  static ActivityKinds& of(const System& system);
+
+  explicit ActivityKinds(System& system) : system_(system) {}
+
+  // Error: invalid_argument.
+  Status add(ActivityRecipe recipe);
+  // Returns null if there is none.
+  ActivityKind* find(std::string_view name) const;
+  std::vector<ActivityKind*> all() const;
+
+  void on_actors_stopped(TimePoint deadline) override;
+
+  void on_destroy() override { on_actors_stopped(TimePoint::max()); }
+
+ private:
+  System& system_;
+  mutable Mutex mutex_;
+  std::map<std::string, std::unique_ptr<ActivityKind>, std::less<>> kinds_ GOAKT_GUARDED_BY(mutex_);
+};
+
+}  // namespace goakt::internal

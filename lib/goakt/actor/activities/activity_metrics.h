@@ -1,0 +1,41 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/histogram.h"
+
+#include <array>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt {
+
+class ActorSystem;
+
+enum class AttemptEnd : std::uint8_t {
+  succeeded,
+  failed,
+  refused,  // with a final error
+  timed_out,
+  canceled,
+};
+
+inline constexpr std::array<std::string_view, 5> kAttemptEndNames = {
+    "succeeded", "failed", "refused", "timed_out", "canceled"};
+
+// What one node has observed of one kind of activity.
+struct ActivityMetric {
+  std::string kind;
+  std::uint64_t running = 0;  // slots in use
+  std::uint64_t waiting = 0;  // in line for one
+  std::array<std::uint64_t, kAttemptEndNames.size()> ended = {};
+  Histogram duration_ns = {};
+  // The last error, if attempts have done nothing but fail or time out for a minute. Else empty.
+  std::string lasting_error = {};
+};
+
+// Returns them in the order of the kinds. Thread-safe.
+GOAKT_API std::vector<ActivityMetric> activity_metrics(const ActorSystem& system);
+
+}  // namespace goakt

@@ -1,0 +1,309 @@
+#include "goakt/actor/activities/grain_activities.h"
+
+#include "goakt/actor/activities/activity.h"
+#include "goakt/actor/activities/activity_kinds.h"
+#include "goakt/actor/activities/activity_row.h"
+#include "goakt/actor/activities/attempt.h"
+#include "goakt/actor/grains/newer_member.h"
+#include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/base/assert.h"
+#include "goakt/base/backoff.h"
+#include "goakt/base/random.h"
+#include "goakt/base/uuid.h"
+#include "goakt/state/failed_attempt.h"
+
+#include <chrono>
+
+namespace goakt::internal {
+
+namespace {
+
+using state::Effect;
+
+constexpr std::string_view kTypeUrlPrefix = "type.googleapis.com/";
+// The time for the commits before and after an attempt.
+constexpr auto kCommitAllowance = std::chrono::seconds(2);
+// The row of a waiting activity is written ever more rarely, so that a long backlog costs little.
+constexpr RetryBackoff kWaitBackoff{std::chrono::seconds(5), std::chrono::minutes(10)};
+// An activity that ends its process without a signal must not do so for ever.
+constexpr int kMaxInterruptions = 10;
+
+}  // namespace
+
+state::Value new_activity(std::string_view kind, state::Value request) {
+  StoredActivity stored;
+  stored.set_kind(std::string(kind));
+  stored.set_id(Uuid::random().to_string());
+  stored.mutable_request()->set_type_url(std::string(kTypeUrlPrefix) + request.type);
+  stored.mutable_request()->set_value(std::move(request.bytes));
+  return {std::string(kStoredActivityType), stored.SerializeAsString()};
+}
+
+// It has a ticket while it waits, and an attempt while it runs.
+struct GrainActivities::Entry {
+  ~Entry() {
+    if (attempt) attempt->cancel();
+  }
+
+  Effect row_with(state::Value message, Duration delay) const {
+    return {Effect::Op::remind, reminder,
+            std::chrono::ceil<std::chrono::milliseconds>(delay).count(),
+            encode(state::MessageBody{std::move(message), sender, context})};
+  }
+
+  Effect row(Duration delay) const {
+    return row_with({std::string(kStoredActivityType), stored.SerializeAsString()}, delay);
+  }
+
+  // Returns the row for the time that this node needs to take the next step.
+  Effect leased_row() {
+    if (attempt) return row(kind->options().timeout + kCommitAllowance);
+    const auto waits = static_cast<unsigned>(stored.waits());
+    stored.set_waits(stored.waits() + 1);
+    return row(kWaitBackoff.after(waits, Rng::local()));
+  }
+
+  state::Value notice_of(const Error& error) const {
+    ActivityFailed notice;
+    notice.set_name(std::string(activity_of_reminder(reminder)));
+    notice.set_kind(stored.kind());
+    notice.set_id(stored.id());
+    *notice.mutable_request() = stored.request();
+    notice.set_error(stored.error());
+    notice.set_error_type(state::short_utf8(error.type_name()));
+    notice.set_attempts(stored.attempts());
+    return {notice.GetTypeName(), notice.SerializeAsString()};
+  }
+
+  std::string reminder;
+  std::uint64_t serial = 0;  // distinguishes it from other entries of that name
+  std::string sender;
+  MessageContext::Values context;
+  StoredActivity stored;
+  ActivityKind* kind = nullptr;
+  std::unique_ptr<ActivityKind::Ticket> ticket;
+  std::shared_ptr<Attempt> attempt;
+};
+
+GrainActivities::GrainActivities(Cell& cell, Host& host) : cell_(cell), host_(host) {}
+
+GrainActivities::~GrainActivities() = default;
+
+// -- Rows
+
+// The error says why this node cannot run the activity.
+Result<std::unique_ptr<GrainActivities::Entry>> GrainActivities::read(const std::string& reminder,
+                                                                      state::MessageBody body) {
+  auto entry = std::make_unique<Entry>();
+  entry->reminder = reminder;
+  entry->serial = ++serials_;
+  entry->sender = std::move(body.sender);
+  entry->context = std::move(body.context);
+  const StoredActivity& stored = entry->stored;
+  if (!entry->stored.ParseFromString(body.message.bytes))
+    return fail(ErrorCode::state_unreadable, "the stored activity is corrupt");
+  entry->kind = ActivityKinds::of(*cell_.system).find(stored.kind());
+  if (entry->kind == nullptr)
+    return fail(ErrorCode::type_not_registered, "the node of the grain has no kind of activity \"" +
+                                                    stored.kind() +
+                                                    "\"; register it with plugin.activity<A>()");
+  const std::string& expected = entry->kind->recipe()->request->name;
+  if (const std::string& url = stored.request().type_url(); !url.ends_with("/" + expected))
+    return fail(ErrorCode::invalid_message, "the kind of activity \"" + stored.kind() +
+                                                "\" takes " + expected + ", not " + url);
+  return entry;
+}
+
+void GrainActivities::replace_row(const std::string& reminder, std::optional<Effect> row,
+                                  const state::DueMessage* fetched) {
+  state::Transaction changes;
+  if (fetched != nullptr) changes.effects.push_back({Effect::Op::done, {}, fetched->number});
+  changes.effects.push_back({Effect::Op::forget, reminder});
+  if (row) changes.effects.push_back(*std::move(row));
+  host_.add_step(std::move(changes));
+}
+
+void GrainActivities::on_effects(std::vector<Effect>& effects) {
+  for (Effect& effect : effects) {
+    if (effect.op == Effect::Op::forget) cancel(effect.key);
+    if (effect.op != Effect::Op::remind || activity_of_reminder(effect.key).empty()) continue;
+    Result<state::MessageBody> body = state::decode_message_body(effect.body);
+    GOAKT_ASSERT(body.has_value());
+    // If this node cannot run it, the row stays due, and on_due() reports that.
+    if (auto entry = read(effect.key, *std::move(body))) effect = admit(*std::move(entry));
+  }
+}
+
+// An empty name stands for all, as in Effect::Op::forget.
+void GrainActivities::cancel(const std::string& reminder) {
+  if (reminder.empty())
+    entries_.clear();
+  else
+    entries_.erase(reminder);
+}
+
+Status GrainActivities::on_due(const state::DueMessage& due, state::MessageBody body) {
+  if (const auto known = entries_.find(due.reminder); known != entries_.end()) {
+    replace_row(due.reminder, known->second->leased_row(), &due);
+    return {};
+  }
+  Result<std::unique_ptr<Entry>> entry = read(due.reminder, std::move(body));
+  if (leaves_for_newer_member(entry)) return {};
+  if (!entry) return unexpected(std::move(entry).error());
+
+  StoredActivity& stored = (*entry)->stored;
+  if (stored.running()) stored.set_interruptions(stored.interruptions() + 1);
+  stored.set_running(false);
+  // A dead letter that an operator retries has a failed attempt, and gets one more.
+  if (stored.interruptions() >= kMaxInterruptions && due.attempts == 0)
+    give_up(due);
+  else
+    replace_row(due.reminder, admit(*std::move(entry)), &due);
+  return {};
+}
+
+// A newer version of the application may have the kind, or know more fields of the request.
+bool GrainActivities::leaves_for_newer_member(const Result<std::unique_ptr<Entry>>& entry) {
+  if (!has_newer_member(cell_, {})) return false;
+  if (entry) {
+    const Result<Message> request = Message::parse((*entry)->kind->recipe()->request->name,
+                                                   (*entry)->stored.request().value());
+    if (request && !has_unknown_fields(*request)) return false;
+  }
+  if (!check_newer_member_is_ready(cell_, {})) return false;
+  leave_for_newer_member(cell_, {});
+  return true;
+}
+
+void GrainActivities::give_up(const state::DueMessage& due) {
+  const std::string reason = std::to_string(kMaxInterruptions) +
+                             " attempts in a row were interrupted, for example by a crash";
+  cell_.system->options.logger.warn(
+      "an activity is a dead letter",
+      {{"actor", grain_id_of(cell_).text()}, {"reminder", due.reminder}, {"reason", reason}});
+  state::Transaction changes;
+  changes.effects.push_back({Effect::Op::give_up, reason, due.number});
+  host_.add_step(std::move(changes));
+}
+
+// -- Attempts
+
+// Returns a function for any thread, which passes its argument to proceed().
+template <class What>
+auto GrainActivities::reporter_for(const Entry& entry) {
+  return [grain = pid_of(cell_), weak = weak_from_this(), reminder = entry.reminder,
+          serial = entry.serial](What what) {
+    post(grain, [weak, news = News{reminder, serial, std::move(what)}](Cell&) mutable {
+      if (const auto self = weak.lock()) {
+        self->news_.push_back(std::move(news));
+        self->proceed();
+      }
+    });
+  };
+}
+
+Effect GrainActivities::admit(std::unique_ptr<Entry> added) {
+  Entry& entry = *added;
+  SlotPtr slot = entry.kind->take_slot();
+  if (!slot)
+    entry.ticket = entry.kind->wait_for_slot(entry.stored.request().value().size(),
+                                             reporter_for<SlotPtr>(entry));
+  // If the line is full, the activity waits in the database alone.
+  if (slot || entry.ticket) entries_.insert_or_assign(entry.reminder, std::move(added));
+  return slot ? begin_attempt(entry, std::move(slot)) : entry.leased_row();
+}
+
+Effect GrainActivities::begin_attempt(Entry& entry, SlotPtr slot) {
+  StoredActivity& stored = entry.stored;
+  stored.set_attempts(stored.attempts() + 1);
+  stored.set_running(true);
+  stored.set_waits(0);
+  AttemptInfo info{stored.id(), std::string(activity_of_reminder(entry.reminder)),
+                   grain_id_of(cell_), stored.attempts()};
+  if (!entry.context.empty()) info.context = make_context(entry.context);
+  entry.ticket.reset();
+  entry.attempt = std::make_shared<Attempt>(*cell_.system, std::move(slot), std::move(info),
+                                            stored.request().value(), reporter_for<Outcome>(entry));
+  const auto start = [attempt = entry.attempt] { attempt->start(); };
+  host_.after_commit(start);
+  return entry.leased_row();
+}
+
+// Returns nothing if the actor is to get no message.
+std::optional<Effect> GrainActivities::end_attempt(Entry& entry, Outcome outcome) {
+  if (outcome && outcome->type.empty()) return std::nullopt;
+  if (!outcome) {
+    const Error& error = outcome.error();
+    const ActivityOptions& options = entry.kind->options();
+    StoredActivity& stored = entry.stored;
+    const int failures = stored.failures() + 1;
+    stored.set_failures(failures);
+    stored.set_error(state::short_utf8(error.message()));
+    stored.set_running(false);
+    stored.set_interruptions(0);
+    if (!is_final_error(error) && (options.attempts == 0 || failures < options.attempts))
+      return entry.row(options.backoff.after(static_cast<unsigned>(failures - 1), Rng::local()));
+    outcome = entry.notice_of(error);
+  }
+  host_.fetch_after_commit();
+  return entry.row_with(*std::move(outcome), Duration::zero());
+}
+
+void GrainActivities::proceed() {
+  while (!news_.empty() && !is_suspended_ && host_.has_room()) {
+    News news = std::move(news_.front());
+    news_.pop_front();
+    const auto found = entries_.find(news.reminder);
+    if (found == entries_.end() || found->second->serial != news.serial) continue;
+    if (SlotPtr* const slot = std::get_if<SlotPtr>(&news.what)) {
+      replace_row(news.reminder, begin_attempt(*found->second, std::move(*slot)));
+    } else {
+      const std::unique_ptr<Entry> entry = std::move(entries_.extract(found).mapped());
+      replace_row(news.reminder, end_attempt(*entry, std::get<Outcome>(std::move(news.what))));
+    }
+  }
+}
+
+// -- Restarts and stops of the grain
+
+void GrainActivities::suspend(bool restarts) {
+  is_suspended_ = true;
+  if (!restarts) hand_back();
+}
+
+// The attempts that this interrupts count neither as failures nor as interruptions.
+void GrainActivities::hand_back() {
+  std::deque<News> arrived = std::exchange(news_, {});
+  Entries entries = std::exchange(entries_, {});
+  for (News& news : arrived) {
+    const auto found = entries.find(news.reminder);
+    Outcome* const outcome = std::get_if<Outcome>(&news.what);
+    if (outcome == nullptr || found == entries.end() || found->second->serial != news.serial)
+      continue;
+    replace_row(news.reminder, end_attempt(*found->second, std::move(*outcome)));
+    entries.erase(found);
+  }
+  for (auto& [reminder, entry] : entries) {
+    if (entry->attempt) entry->attempt->cancel();
+    entry->stored.set_running(false);
+    host_.fetch_after_commit();
+    replace_row(reminder, entry->row(Duration::zero()));
+  }
+}
+
+void GrainActivities::on_activation_end(std::optional<Version> saved) {
+  is_suspended_ = true;
+  saved_ = saved;
+  if (!saved) entries_.clear();
+}
+
+// Attempts outlast a restart, which every exception of a handler may cause.
+void GrainActivities::resume(Version loaded) {
+  if (saved_ != loaded) entries_.clear();
+  is_suspended_ = false;
+  proceed();
+}
+
+}  // namespace goakt::internal
