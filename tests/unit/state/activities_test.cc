@@ -145,7 +145,7 @@ struct Shop : Fixture {
   }
 
   // The stub uses the members below, so the kit must end first.
-  ~Shop() { kit.finish(); }
+  ~Shop() { static_cast<void>(kit.system().stop()); }
 
   struct Call {
     std::string id;

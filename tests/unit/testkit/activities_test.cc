@@ -99,13 +99,13 @@ TEST_CASE("a node that stops hands its attempts over without waiting for their t
 }
 
 TEST_CASE("a grain whose node lacks the kind of its activity moves to a newer member") {
-  TestCluster cluster(1, {.nodes = 2, .settings = {{"cluster.app-version", "1.0.0"}}},
+  TestCluster cluster(1, {.nodes = 2, .settings = {{"cluster.app-version", "1"}}},
                       without_activity);
   cluster.stop(1);
   cluster.node(0).ask(kTrip, booking());
   cluster.advance(2s);
   CHECK(cluster.node(0).ask(kTrip, Book()).value() == 0);
-  cluster.replace(1, {"2.0.0", with_activity});
+  cluster.replace(1, {"2", with_activity});
   cluster.advance(1min);
   CHECK(cluster.node(0).ask(kTrip, Book()).value() == 1);
   CHECK(cluster.node_of(kTrip) == 1);
