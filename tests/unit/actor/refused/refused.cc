@@ -96,6 +96,11 @@ class Generic final : public Actor {
   void receive(ReceiveContext&) override {}
 };
 
+struct Buzz {
+  static constexpr std::string_view kind = "buzz";
+  Status run(const google::protobuf::Int32Value&, ActivityContext&) { return {}; }
+};
+
 class Alarm final : public Durable<google::protobuf::BoolValue> {
   void ring(const google::protobuf::Int32Value& m) {
 #if CASE != 30
@@ -106,6 +111,10 @@ class Alarm final : public Durable<google::protobuf::BoolValue> {
 #if CASE != 50
 #elif CASE == 50  // expect only: an actor that limits attempts lists a handler for
     send<Alarm>("other", m, max_attempts(this, 3));
+#endif
+#if CASE != 51
+#elif CASE == 51  // expect only: an actor that starts an activity lists a handler for
+    start<Buzz>(this, "buzz", m);
 #endif
   }
 
