@@ -60,7 +60,8 @@ def measure(case, options):
             print(f"{case}: the logs are in {folder}", file=sys.stderr)
         stack.enter_context(killing_descendants())
         try:
-            cluster = SharedCluster(stack, folder, case.store, [*workload.flags, *(f"--{setting}" for setting in options.set)], case.engine)
+            flags = [*workload.flags, *workload.plugin_flags(), *(f"--{setting}" for setting in options.set)]
+            cluster = SharedCluster(stack, folder, case.store, flags, case.engine)
         except pytest.skip.Exception as missing:
             raise RuntimeError(missing.msg) from None
         return asyncio.run(observe(cluster, [workload.run], plan))

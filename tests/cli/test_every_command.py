@@ -29,6 +29,7 @@ NOT_SHOWN = {
     "deadletter replay": {3},      # an unknown id is a failed item: 9 or 10
     "node ping": {13},             # nodes that run GoAkt (Go)
     "node weight": {4},
+    "projection reset": {4},       # needs expired events: integration/test_projections.py
     "quarantine list": {"table"},
     "quarantine release": {10, "json", "table"},  # needs a crash: integration/test_crashing_actors.py
     "cluster check": {11},

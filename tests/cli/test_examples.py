@@ -46,6 +46,8 @@ NEEDS = {
     r"4711/17|interest": "goaktctl grain ask durable.counter/4711 --type durable.Remind "
         "--json '{\"name\":\"interest\",\"delayMs\":3600000}' -q",
     r"grain (get|deactivate) ": "goaktctl grain activate grains.counter/4711 -q",
+    r"projection skip": "goaktctl grain ask source/a --type google.protobuf.Int32Value --json=-1 -q; "
+        "until goaktctl projection list | grep stopped; do sleep 0.05; done",
     r"op-3f2a": "goaktctl bench tell --for 5s --detach -q",
 }
 # Names in examples that differ on this node.
@@ -57,6 +59,8 @@ NAMES = {
     r"/var/lib/goaktd/": "$PWD/",
     r"account/4711/17": "durable.counter/4711/1",
     r"account/4711": "durable.counter/4711",
+    r"revenue 1042": "sum 1",
+    r"revenue": "sum",
     r"\bcart\b": "grains.counter",
     r'"balance": 100': '"value": 100',
 }
@@ -104,7 +108,7 @@ def examples():
 
 @pytest.mark.parametrize("command, example, as_json", examples())
 def test_example(folder, command, example, as_json):
-    is_durable = command.path.startswith(("state ", "reminder "))
+    is_durable = command.path.startswith(("state ", "reminder ", "projection "))
     line, wanted = example, 13 if 13 in command.exits and command.path not in HERE and not is_durable else 0
     if example in ENDS:
         wanted, long, short = ENDS[example]
@@ -115,7 +119,8 @@ def test_example(folder, command, example, as_json):
         line += " -o json"
 
     shell = Shell(folder, GOAKTCTL_YES="1")
-    plugin = build.plugin("durable_plugin" if is_durable else "grain_plugin" if command.path.startswith("grain ") else "bank")
+    plugin = build.plugin("projection_plugin" if command.path.startswith("projection ") else "durable_plugin" if is_durable else
+                          "grain_plugin" if command.path.startswith("grain ") else "bank")
     with shell.node("--admin.rate=0", "--demo.kinds=true", f"--plugins.load={plugin}"):
         for need, preparation in NEEDS.items():
             if re.search(need, example):

@@ -22,7 +22,8 @@ def small(name):
 @pytest.mark.skipif(os.geteuid() != 0, reason="PostgreSQL and the clients use network namespaces; run as root")
 def test_a_bystander_gets_no_error_beside_all_hostile_workloads_and_its_actors_fail_over(folder):
     with contextlib.ExitStack() as stack:
-        cluster = SharedCluster(stack, folder, "etcd", (SHORT_LEASE, "--state.timeout=20s", "--cluster.grain-rebalance-rate=0"))
+        plugins = [flag for workload in WORKLOADS.values() for flag in workload.plugin_flags()]
+        cluster = SharedCluster(stack, folder, "etcd", (SHORT_LEASE, "--state.timeout=20s", "--cluster.grain-rebalance-rate=0", *plugins))
         plan = Plan(duration=1.5, limit=DEADLINE, load=0.02, rate=30, timeout=DEADLINE / 2)
         # test_crashing_actors.py has the request that ends a node.
         workloads = [small(name) for name, workload in WORKLOADS.items() if workload.fault == plan.fault]
@@ -32,4 +33,4 @@ def test_a_bystander_gets_no_error_beside_all_hostile_workloads_and_its_actors_f
     assert outcome.tally["blocked threads"] == len(NODES) * BLOCKING_THREADS
     assert all(outcome.tally.get(what) for what in ("tells", "calls given up", "runs fired", "api 400", "admin 400", "reminders due",
                                                     "messages queued", "large transactions", "calls to the locked row", "new names",
-                                                    "followers that stall", "followers that reconnect", "slow requests")), outcome.tally
+                                                    "followers that stall", "followers that reconnect", "slow requests", "replays")), outcome.tally

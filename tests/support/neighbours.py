@@ -14,7 +14,9 @@ import sys
 import time
 import typing
 
+from support import build
 from support.activities import CALLER, order_of
+from support.admin import request
 from support.backlogs import multiply_reminder
 from support.service import Service
 from support.shared_cluster import API_PORT, NODES, VICTIM
@@ -258,6 +260,27 @@ async def slow_service(cluster, load, tally):
         yield
 
 
+async def projection_replay(cluster, load, tally):
+    """A projection replays a feed of 200,000 events, and is reset whenever it has caught up."""
+    events = math.ceil(10_000 * load)
+    for number in range(20):
+        status, problem = await cluster.ask(0, f"grains/source/{number}", "google.protobuf.UInt32Value", events)
+        assert status == 204, problem
+
+    async def keep_replaying():
+        while True:
+            status, seen = await asyncio.to_thread(request, cluster.nodes[0], "GET", "/v1/projections/sum")
+            if status == 200 and seen["position"] >= 20 * events:
+                status, _ = await asyncio.to_thread(request, cluster.nodes[0], "POST", "/v1/projections/sum/reset", {"force": False})
+                tally["replays"] += status == 200
+            await asyncio.sleep(0.1 if load >= 1 else 1)
+    replaying = cluster.in_background(keep_replaying())
+    async with asyncio.timeout(DEADLINE):
+        while not tally["replays"] and not replaying.done():
+            await asyncio.sleep(0.05)
+    yield
+
+
 class Workload(typing.NamedTuple):
     run: typing.Callable
     # The method of SharedCluster that begins the second round.
@@ -265,6 +288,11 @@ class Workload(typing.NamedTuple):
     engines: tuple = ("sqlite", "postgres")
     # Further flags of the nodes.
     flags: tuple = ()
+    # Further plugins of the nodes.
+    plugins: tuple = ()
+
+    def plugin_flags(self):
+        return [f"--plugin={build.plugin(name)}" for name in self.plugins]
 
 
 WORKLOADS = {
@@ -283,5 +311,6 @@ WORKLOADS = {
     "stalled-followers": Workload(stalled_followers),
     "reconnects": Workload(reconnecting_followers),
     "slow-service": Workload(slow_service),
+    "projection-replay": Workload(projection_replay, plugins=("projection_plugin",)),
     "crash": Workload(crashing_request, fault="expect_crash"),
 }

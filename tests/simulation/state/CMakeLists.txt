@@ -102,4 +102,14 @@ goakt_planted_fault(attempt-outlasts-other-writer ${activities}
 goakt_planted_fault(new-id-for-each-attempt ${activities}
   "stored.set_waits(0)" "stored.set_id(Uuid::random().to_string())")
 
+set(follower actor/projections/feed_follower.cc)
+goakt_planted_fault(failed-event-skipped ${follower}
+  "refusal != nullptr" "false")
+goakt_planted_fault(position-not-loaded ${follower}
+  "stored != row.reminders.end()" "false")
+goakt_planted_fault(position-stored-once ${follower}
+  "is_removed_ = false" "is_removed_ = true")
+goakt_planted_fault(stopped-projection-not-retried ${follower}
+  "std::exchange(is_stopped_, false)" "false")
+
 goakt_fault_tests(state LINK faulty_state goakt_gossip goakt_cluster_members)

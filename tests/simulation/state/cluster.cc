@@ -41,6 +41,10 @@ Cluster::Cluster(std::uint64_t seed) : scene(seed) {
 
 void Cluster::run() {
   World& world = scene.world;
+  if (scene.projection) {
+    scene.projection->host = any_machine();
+    repeat(4s, &Cluster::disturb_projection);
+  }
   for (const MachineId machine : machines_) world.start(machine);
   repeat(scene.one_of<Duration>({200ms, 600ms}), &Cluster::send_letters);
   repeat(scene.one_of<Duration>({1s, 4s, 20s}), &Cluster::disturb);
@@ -152,6 +156,20 @@ void Cluster::disturb() {
   }
 }
 
+void Cluster::disturb_projection() {
+  ProjectionAudit& projection = *scene.projection;
+  const std::size_t choice = scene.below(10);
+  if (choice < 1) {
+    projection.reset();
+  } else if (choice < 4) {
+    projection.skip();
+  } else if (choice < 6) {
+    projection.host = any_machine();
+  } else {
+    post(any_machine(), 0s, [choice](Node& owner) { owner.end_projection(choice < 8); });
+  }
+}
+
 // Does what blocks: starts and stops of nodes. Also offers each node the actors that it lacks.
 void Cluster::manage() {
   World& world = scene.world;
@@ -198,6 +216,7 @@ void Cluster::settle() {
     for (ActorIndex actor = 0; actor < scene.actors; ++actor) is_settled &= has_no_rival(actor);
     return is_settled && is_idle();
   });
+  if (scene.projection) settle_projection();
   const auto all_reply = [&] {
     for (ActorIndex actor = 0; actor < scene.actors; ++actor)
       wait_until("an actor does not reply", [&, asked = std::optional<MachineId>()]() mutable {
@@ -213,6 +232,15 @@ void Cluster::settle() {
   ledger.expect_punctuality();
   all_reply();
   drill();
+}
+
+void Cluster::settle_projection() {
+  wait_until("the projection does not catch up", [&] {
+    for (const MachineId machine : machines_)
+      if (machine != scene.projection->host)
+        post(machine, 0s, [](Node& rival) { rival.end_projection(false); });
+    return scene.projection->has_caught_up();
+  });
 }
 
 // If that is not so, begins to stop all owners but the first.

@@ -16,7 +16,9 @@ namespace sim::state {
 // deactivated; the database fails, for all nodes, for one node or for one row; wake-ups are lost;
 // operators replace states and retry dead letters.
 //
-// ledger.h lists most invariants. The others:
+// Some runs also have a projection, which is moved, crashed, reset and made to skip.
+//
+// ledger.h and projection.h list most invariants. The others:
 //
 //   lifecycle   An activation does not wait for the end of an outage. Each system stops, and has
 //               neither open asks nor pending bytes then.
@@ -47,11 +49,13 @@ class Cluster {
   void repeat(Duration longest_interval, void (Cluster::*action)());
   void send_letters();
   void disturb();
+  void disturb_projection();
 
   void retry_dead_letters() { scene.ledger.retry_dead_letters(); }
 
   void manage();
   void settle();
+  void settle_projection();
   bool has_no_rival(ActorIndex actor);
   bool is_idle();
   void wait_until(const char* failure, const std::function<bool()>& is_done);

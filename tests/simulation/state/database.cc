@@ -106,13 +106,15 @@ class Database::Attempt final : public db::Connection {
     return not_for_nodes();
   }
 
-  Result<std::vector<db::MessageRow>> list_messages(const db::MessageQuery&) override {
-    return not_for_nodes();
+  Result<std::vector<db::MessageRow>> list_messages(const db::MessageQuery& query) override {
+    return respond([&] { return *db_.connection_->list_messages(query); });
   }
 
   Result<bool> retry_message(std::string_view, std::int64_t) override { return not_for_nodes(); }
 
-  Result<db::EventRows> list_events(const db::EventRange&) override { return not_for_nodes(); }
+  Result<db::EventRows> list_events(const db::EventRange& range) override {
+    return respond([&] { return *db_.connection_->list_events(range); });
+  }
 
   Result<std::int64_t> delete_events(std::string_view) override { return not_for_nodes(); }
 
@@ -239,6 +241,7 @@ void Database::lock_row(ActorIndex actor, Duration how_long, bool fails_batches)
 }
 
 const Database::Lock* Database::lock_of(std::string_view id) const {
+  if (id == kProjectionId) return nullptr;
   const Lock& lock = locks_[index_of(id)];
   return scene_.world.now() < lock.until ? &lock : nullptr;
 }
@@ -313,6 +316,7 @@ std::vector<db::Saved> Database::save(std::span<const db::Save* const> saves, Ti
   auto saved = *connection_->save(saves);
   require_no_loss();
   scene_.ledger.on_saves(saves, saved, sent);
+  if (std::ranges::count(saves, kProjectionId, &db::Save::id) != 0) scene_.projection->check();
   return saved;
 }
 

@@ -241,6 +241,7 @@ void Ledger::on_loads(std::span<const std::string_view> ids, const std::vector<d
           "loads are out of order");
   for (std::size_t i = 0; i < ids.size(); ++i) {
     log("load of " + std::string(ids[i]));
+    if (ids[i] == kProjectionId) continue;
     Actor& actor = actor_of(ids[i]);
     if (!actor.token && actor.loaded != TimePoint()) count(Race::row_created_again);
     require(actor.tokens.insert(rows[i].token.to_string()).second, "fencing",
@@ -288,6 +289,7 @@ void Ledger::on_saves(std::span<const db::Save* const> saves, const std::vector<
   const std::vector<db::EventRow> events = read_events();
   for (std::size_t i = 0; i < saves.size(); ++i) {
     const std::string& id = saves[i]->id;
+    if (id == kProjectionId) continue;
     check_fence(*saves[i], saved[i].has_value(), sent);
     const auto row = *connection_->get_actor(id);
     if (saved[i]) actor_of(id).expired = 0;
@@ -382,6 +384,7 @@ std::set<Id> Ledger::read_messages() {
   std::array<std::optional<TimePoint>, kMaxActors> expiries;
   const auto rows = *connection_->list_messages({.limit = kAllRows});
   for (const db::MessageRow& row : rows) {
+    if (row.id == kProjectionId) continue;
     if (actor_of(row.id).expired != 0 && !row.message.reminder.empty()) continue;
     if (row.message.reminder == db::Expiry::kReminder) {
       require(!std::exchange(expiries[index_of(row.id)], time_in_world(row.due)), "expiry",
@@ -453,6 +456,7 @@ void Ledger::retry_dead_letters() {
 
 void Ledger::on_verify(const db::Verify& verify, bool is_verified) {
   log("verify of " + verify.id + (is_verified ? "" : " is refused"));
+  if (verify.id == kProjectionId) return;
   require(is_verified == (actor_of(verify.id).token == verify.token), "fencing",
           "a verify has the wrong result");
 }

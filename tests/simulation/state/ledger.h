@@ -52,6 +52,9 @@ inline std::string id_of(ActorIndex actor) {
   return (has_cached_reads(actor) ? "cached/" : "verified/") + name_of(actor);
 }
 
+// The ledger ignores this grain. ProjectionAudit checks it.
+inline constexpr std::string_view kProjectionId = "folder/main";
+
 // The inverse of name_of() and id_of().
 inline ActorIndex index_of(std::string_view id) {
   return static_cast<ActorIndex>(id.back() - '0');

@@ -73,6 +73,12 @@ class Node::Directory final : public goakt::GrainDirectory {
 
   void locate(const goakt::GrainId& id, const goakt::ActivationCause&,
               std::function<void(Result<Owner>)> done) override {
+    if (id.escaped() == kProjectionId) {
+      if (node_.scene_.projection->host != node_.machine_)
+        return done(goakt::fail(ErrorCode::dead));
+      const goakt::GrainAccess grains(*node_.system_);
+      return done(grains.activate(id).map([](const goakt::Pid&) { return Owner(); }));
+    }
     const ActorIndex actor = index_of(id.escaped());
     if (node_.may_activate_(actor))
       done(node_.activate(actor).map([] { return Owner(); }));
@@ -161,6 +167,9 @@ void Node::register_kinds() {
     scene_.ledger.require(register_durable(*system_, scene_, actor, observer_, options).has_value(),
                           "lifecycle", "a kind is refused");
   }
+  if (scene_.projection)
+    scene_.ledger.require(register_projection(*system_, scene_).has_value(), "lifecycle",
+                          "the projection is refused");
 }
 
 void Node::on_event(const goakt::Event& event) {
@@ -202,6 +211,15 @@ void Node::deactivate(ActorIndex actor) {
   if (!pid(actor)) return;
   log("deactivates " + name_of(actor));
   goakt::GrainAccess(*system_).deactivate(grain_id(actor), scene_.one_of<Duration>({20ms, 3s}));
+}
+
+void Node::end_projection(bool crashes) {
+  const goakt::GrainAccess grains(*system_);
+  const goakt::GrainId id(kProjectionId);
+  if (crashes)
+    goakt::discard_activation(grains.find(id));
+  else
+    grains.deactivate(id, 3s);
 }
 
 // -- Calls that block

@@ -48,6 +48,8 @@ class Node final : public Machine {
 
   // As a drain does.
   void deactivate(ActorIndex actor);
+  // Likewise. With `crashes`, it restarts instead, and loses what it has not committed.
+  void end_projection(bool crashes);
   void ask(ActorIndex actor);
   // The handler of this ask sends these durable letters, and no others.
   void order(ActorIndex actor, std::vector<Id> sends);

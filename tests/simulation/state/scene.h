@@ -4,6 +4,7 @@
 #include "goakt/state/memory.h"
 #include "tests/simulation/machine_clock.h"
 #include "tests/simulation/state/ledger.h"
+#include "tests/simulation/state/projection.h"
 #include "tests/simulation/world.h"
 
 #include <chrono>
@@ -11,6 +12,7 @@
 #include <cstdint>
 #include <initializer_list>
 #include <memory>
+#include <optional>
 
 namespace sim::state {
 
@@ -20,7 +22,9 @@ struct Scene {
   // Of the changes of one message.
   static constexpr std::size_t kMaxSize = 32 << 10;
 
-  explicit Scene(std::uint64_t seed) : world(seed) {}
+  explicit Scene(std::uint64_t seed) : world(seed) {
+    if (seed % 3 == 0) projection.emplace(ledger, *engine);
+  }
 
   bool chance(double probability) { return world.random().chance(probability); }
 
@@ -39,6 +43,7 @@ struct Scene {
   const std::shared_ptr<db::Engine> engine =
       db::open_memory(std::make_shared<MachineClock>(world, world.add({})));
   Ledger ledger{world, *engine};
+  std::optional<ProjectionAudit> projection;  // if the run has one
   bool is_calm = false;
 
   const ActorIndex actors = 1 + below(kMaxActors);

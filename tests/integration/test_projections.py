@@ -1,0 +1,114 @@
+"""Tests projections with real processes."""
+import contextlib
+import json
+
+import pytest
+
+from support.admin import metric, request
+from support.cluster import PATIENT_MAP, Cluster, members, three_nodes, wait_for_members, wait_for_partitions
+from support.findings import check_says
+from support.node import Node
+from support.postgres import Postgres
+from support.projections import NAME, NEWER, plugin_flag, record, record_ones, status, total, wait_for_position
+from support.waiting import eventually
+
+
+@pytest.fixture(params=["sqlite", "postgres"])
+def database_flags(request, folder):  # pylint: disable=redefined-outer-name
+    if request.param == "sqlite":
+        yield [f"--state.sqlite.path={folder}/state.db"]
+    else:
+        with Postgres(folder) as server:
+            yield ["--state.engine=postgres", f"--state.postgres.url={server.url}"]
+
+
+def cluster_of(folder, size, *flags):
+    cluster = Cluster(folder, size, plugin_flag(), "--remoting.insecure=true", "--state.timeout=60s",
+                      "--cluster.grain-rebalance-rate=0", *flags)
+    cluster.seeds = cluster.gossip[:1]
+    return cluster
+
+
+def host_among(nodes):
+    def runs_it(node):
+        return any(NAME in grain["id"] and grain["state"] == "active" for grain in request(node, "GET", "/v1/grains?node=self")[1]["items"])
+    return eventually("the projection is active", lambda: next(filter(runs_it, nodes), None))
+
+
+def wait_for_failure(node, position):
+    return eventually(f"the projection stops at {position}", lambda: (
+        failure := status(node).get("failure", {})).get("position") == position and failure)
+
+
+def test_a_projection_starts_by_itself_and_counts_each_event_once_across_a_drain_and_a_kill(folder, database_flags):
+    with three_nodes(cluster_of(folder, 3, *database_flags)) as started:
+        nodes, events = list(started), 0
+        for fault in (lambda node: node.ctl("drain", "self", "-y"), lambda node: node.kill()):
+            host = host_among(nodes)
+            nodes.remove(host)
+            # The fault meets the projection while it has a backlog, or at least while it is about to get one.
+            record_ones(nodes[0], 3000, source=f"before-{events}")
+            fault(host)
+            record_ones(nodes[0], 1000, source=f"after-{events}")
+            events += 4000
+            wait_for_position(nodes[0], events)
+            assert total(nodes[0]) == events
+
+
+def test_a_projection_stops_at_an_event_until_an_operator_skips_it_and_a_reset_replays_the_feed(folder, database_flags):
+    with cluster_of(folder, 1, *database_flags).start(0) as node:
+        node.ready()
+        for value in (5, "passed over", -1, 7):
+            record(node, value)
+        failure = wait_for_failure(node, 3)
+        assert failure["eventType"] == "google.protobuf.Int32Value" and "a negative number" in failure["error"]
+        eventually("a retry", lambda: status(node)["failure"]["attempts"] > 1)
+        check_says(node, {"projection-stopped": f"{NAME} has stopped at position 3 (google.protobuf.Int32Value)"})
+        assert metric(node, "goakt_projections_stopped") == 1
+        eventually("the lag", lambda: metric(node, f'goakt_projection_lag_events{{projection="{NAME}"}}') == 2)
+        assert node.lines("a projection has stopped, and will retry")
+        assert total(node) == 5
+
+        # No caller can pass a message off as an event.
+        for message_type in ("google.protobuf.Int32Value", "Recorded<google.protobuf.Int32Value>"):
+            assert request(node, "POST", f"/v1/grains/{NAME}/main/ask", {"type": message_type, "message": 100})[0] in (400, 404, 424)
+
+        node.ctl("projection", "skip", NAME, "4", "-y", code=4)
+        node.ctl("projection", "skip", NAME, "3", "-y")
+        wait_for_position(node, 4)
+        assert total(node) == 12
+        node.ctl("projection", "skip", NAME, "3", "-y", code=4)
+
+        node.ctl("projection", "reset", NAME, "-y")
+        wait_for_failure(node, 3)
+        assert total(node) == 5
+
+
+def test_expired_events_stop_a_projection_and_a_reset_must_be_forced(folder):
+    with Node(folder, plugin_flag(), f"--state.sqlite.path={folder}/state.db", "--state.event-retention=2s") as node:
+        node.ready()
+        eventually("the projection runs", lambda: status(node)["status"] == "running")
+        record(node, -1)
+        eventually("its event expires", lambda: "have expired" in status(node).get("failure", {}).get("error", ""))
+        node.ctl("projection", "reset", NAME, "-y", code=4)
+        assert "skip the lost events 1 to 1" in node.ctl("projection", "skip", NAME, "1", "--dry-run")
+        assert json.loads(node.try_ctl("projection", "skip", NAME, "1", "-y").stdout)["position"] == 1
+        node.ctl("projection", "reset", NAME, "--force", "-y")
+        eventually("the projection runs again", lambda: status(node)["status"] == "running")
+
+
+def test_an_old_node_leaves_the_events_that_only_a_newer_version_handles_to_it(folder):
+    cluster = cluster_of(folder, 2, f"--state.sqlite.path={folder}/state.db", *PATIENT_MAP)
+    with contextlib.ExitStack() as stack:
+        old = stack.enter_context(cluster.start(0, "--cluster.app-version=1.0")).ready()
+        record(old, 5)
+        wait_for_position(old, 1)
+        new = stack.enter_context(cluster.start(1, "--cluster.app-version=2.0", environment=NEWER)).ready()
+        wait_for_members(old, [cluster.id(0), cluster.id(1)])
+        eventually("the versions", lambda: all("appVersion" in one for one in members(old).values()))
+        wait_for_partitions(old, new)
+        assert host_among([old, new]) is old
+        record(old, "abc")
+        wait_for_position(old, 2)
+        assert total(old) == 8
+        assert host_among([old, new]) is new

@@ -1,0 +1,97 @@
+#include "tests/simulation/state/projection.h"
+
+#include "goakt/actor/projection.h"
+#include "goakt/actor/receive_context.h"
+#include "goakt/actor/system.h"
+#include "goakt/state/projections.h"
+#include "goakt/state/repair.h"
+#include "tests/simulation/state/scene.h"
+
+#include <google/protobuf/wrappers.pb.h>
+
+#include <chrono>
+#include <cstddef>
+#include <stdexcept>
+#include <string>
+#include <string_view>
+
+namespace sim::state {
+
+namespace {
+
+using google::protobuf::UInt64Value;
+
+// The result depends on the order, and shows a repetition.
+std::uint64_t fold(std::uint64_t before, std::int64_t position, std::uint64_t value) {
+  return (before * 31 + static_cast<std::uint64_t>(position)) * 31 + value;
+}
+
+std::uint64_t value_in(const db::Value& stored) {
+  UInt64Value number;
+  return number.ParseFromString(stored.bytes) ? number.value() : 0;
+}
+
+db::ProjectionStatus status_in(db::Connection& database) {
+  return *db::read_projection(database, std::string(kProjectionId), {});
+}
+
+class Folder final : public goakt::Projection<UInt64Value> {
+  goakt::Task<> add(const goakt::Recorded<UInt64Value>& event, goakt::ReceiveContext& ctx) {
+    if (scene_.trouble(0.1)) {
+      const Duration delay = scene_.world.up_to(std::chrono::milliseconds(50));
+      const Status slept = co_await ctx.sleep(delay);
+      static_cast<void>(slept);
+    }
+    change().set_value(fold(state().value(), event.position, event->value()));
+    if (!scene_.trouble(scene_.failed_handlers)) co_return;
+    if (scene_.chance(0.5)) throw std::runtime_error("planned");
+    ctx.reject(goakt::Error(ErrorCode::invalid_message));
+  }
+
+  Scene& scene_;
+
+ public:
+  static constexpr std::string_view kind = kProjectionId.substr(0, kProjectionId.find('/'));
+  static constexpr auto handles = goakt::handlers(&Folder::add);
+
+  explicit Folder(Scene* scene) : scene_(*scene) {}
+};
+
+}  // namespace
+
+Status register_projection(goakt::ActorSystem& system, Scene& scene) {
+  return system.register_grain<Folder>({}, &scene);
+}
+
+void ProjectionAudit::check() {
+  const auto passed = static_cast<std::size_t>(status_in(*connection_).next() - 1);
+  const db::EventRows events = *connection_->list_events({.limit = passed});
+  std::uint64_t expected = 0;
+  for (const db::EventRow& event : events.rows)
+    if (!skipped_.contains(event.position))
+      expected = fold(expected, event.position, value_in(event.event));
+  const auto row = *connection_->get_actor(kProjectionId);
+  ledger_.require((row ? value_in(row->state) : 0) == expected, "projection",
+                  "the state does not have the events up to position", passed);
+}
+
+bool ProjectionAudit::has_caught_up() {
+  return status_in(*connection_).lag == 0;
+}
+
+void ProjectionAudit::skip() {
+  const db::ProjectionStatus status = status_in(*connection_);
+  if (status.failure() == nullptr) return;
+  ledger_.log("an operator skips event " + std::to_string(status.next()));
+  if (*db::apply_repair(*connection_, db::skip_failure(status))) skipped_.insert(status.next());
+  check();
+}
+
+void ProjectionAudit::reset() {
+  ledger_.log("an operator resets the projection");
+  if (*db::apply_repair(*connection_, db::delete_state(std::string(kProjectionId))))
+    skipped_.clear();
+  check();
+}
+
+}  // namespace sim::state
