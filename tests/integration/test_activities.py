@@ -60,7 +60,7 @@ def test_requests_have_their_body_key_and_trace_and_share_a_connection(node, ser
 
 
 def test_each_failure_is_retried_or_final_and_has_a_clear_error_without_secrets(node, service):
-    base = service.url.replace("://", "://user:secret@")
+    base = service.url.replace("://", "://user:hunter2@")
     [unused] = free_ports(1)
     retried = {**{f"{base}/status/{code}": f"the response has status {code}" for code in (408, 429, 500, 503)},
                f"{base}/garbage": "not valid HTTP", f"{base}/not-json": "it is not JSON", f"{base}/truncated": "bytes remaining",
@@ -72,20 +72,20 @@ def test_each_failure_is_retried_or_final_and_has_a_clear_error_without_secrets(
              f"{base}/ok HTTP/1.1\r\n": "must be percent-encoded"}
     cases = [(url, {}, text, attempts) for group, attempts in ((retried, ATTEMPTS), (final, 1)) for url, text in group.items()]
     cases += [(f"{base}/ok", order, text, 1) for order, text in (
-        ({"value": "secret\r\nX-Admin: 1"}, "the header Authorization has a control character"),
-        ({"header": "A: secret\r\nB"}, "the name of a header is not valid"),
+        ({"value": "hunter2\r\nX-Admin: 1"}, "the header Authorization has a control character"),
+        ({"header": "A: hunter2\r\nB"}, "the name of a header is not valid"),
         ({"header": "transfer-encoding"}, "must be left to the client"),
-        ({"method": "GET /secret HTTP/1.1\r\n", "body": ""}, "the method of the request is not valid"))]
+        ({"method": "GET /hunter2 HTTP/1.1\r\n", "body": ""}, "the method of the request is not valid"))]
 
     for number, (url, order, _, _) in enumerate(cases):
-        start(node, number, f"{url}?token=secret", **{"header": "Authorization", "value": "Bearer secret", **order})
+        start(node, number, f"{url}?token=hunter2", **{"header": "Authorization", "value": "Bearer hunter2", **order})
     for number, (url, order, text, attempts) in enumerate(cases):
         failure = outcome(node, number)
-        assert text in failure["error"] and "secret" not in failure["error"] and failure["attempts"] == attempts, (url, order, failure)
+        assert text in failure["error"] and "hunter2" not in failure["error"] and failure["attempts"] == attempts, (url, order, failure)
         assert "/status/" not in url or failure["type"] == f"http.{url[-3:]}"
     assert not any(each.path.startswith("/ok") for each in service.requests), "a redirect or an invalid request was sent"
     node.stop()
-    assert "secret" not in node.log().replace("secrets", "")
+    assert "hunter2" not in node.log()
 
 
 def test_a_timeout_and_a_cancellation_abort_the_request(node, service):

@@ -106,13 +106,13 @@ class Service:
         if what == "slow":
             await asyncio.sleep(float(argument))
         if what == "status":
-            writer.write(response(argument, b'"secret"', "Location: /ok/redirected"))
+            writer.write(response(argument, b'"hunter2"', "Location: /ok/redirected"))
         elif what == "flaky" and sum(each.key == request.key for each in self.requests) <= 2:
             writer.write(response(503, b""))
         elif what == "echo":
             writer.write(response(418, request.body, f"X-Method:  {request.method} "))
         else:
-            writer.write(response(200, b"<html>secret") if what == "not-json" else OK)
+            writer.write(response(200, b"<html>hunter2") if what == "not-json" else OK)
         return True
 
     async def hold(self, request, reader):
