@@ -2,6 +2,7 @@
 
 #include "goakt/actor/actor.h"
 #include "goakt/actor/handlers.h"
+#include "goakt/actor/queries/query.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/formats/cron.h"
@@ -11,6 +12,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -70,6 +72,7 @@ struct DurableKind {
   const MessageType* state;
   Duration key_retention;
   Duration time_to_live;
+  std::span<const std::string_view> indexes;
   const std::vector<FollowedType>* followed_types = nullptr;  // only of a projection
 };
 
@@ -77,6 +80,7 @@ struct DurableKind {
 class GOAKT_API DurableActor : public Actor {
  private:
   friend class Durability;
+  friend struct StateUpgrade;
   template <class>
   friend class goakt::Durable;
 
@@ -126,7 +130,7 @@ std::optional<DurableKind> durable_kind_of() {
         requires { std::string_view(A::kind); },
         "a durable actor declares a public member `static constexpr std::string_view kind`");
     return DurableKind{A::kind, A::reads, &message_type<typename A::DurableState>(),
-                       A::key_retention, A::time_to_live, followed_types_of<A>()};
+                       A::key_retention, A::time_to_live, A::indexes, followed_types_of<A>()};
   } else {
     return std::nullopt;
   }
@@ -163,6 +167,9 @@ class Durable : public internal::DurableActor {
   // If a class declares this member with a positive value, a state that has not been changed for so
   // long is erased, as by erase(). An active grain restarts then.
   static constexpr Duration time_to_live{};
+  // The fields of the state that queries can use. A class may declare this member again:
+  // `static constexpr auto indexes = goakt::indexes("status", "customer");`
+  static constexpr auto indexes = goakt::indexes();
 
  protected:
   // Returns the state. It is empty for a new actor.
@@ -276,7 +283,8 @@ class Durable : public internal::DurableActor {
   }
 
   // Converts a state that was stored as another protobuf type. The result is stored with the next
-  // change. After an error, the actor does not start.
+  // change. After an error, the actor does not start. Queries and the backfill of indexes call it
+  // on an object that never starts.
   virtual Result<State> upgrade(std::string_view /*type*/, std::string_view /*bytes*/) {
     return fail(ErrorCode::state_unreadable, "the class has no upgrade() for it");
   }

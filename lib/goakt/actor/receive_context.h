@@ -7,6 +7,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/pipe.h"
+#include "goakt/actor/queries/query.h"
 #include "goakt/actor/ref.h"
 #include "goakt/actor/request.h"
 #include "goakt/actor/span.h"
@@ -100,6 +101,43 @@ class [[nodiscard]] PendingOffload : public PendingReply {
   void await_suspend(std::coroutine_handle<> waiting) { suspend(waiting); }
 
   Result<R> await_resume() { return reply_as<R>(take()); }
+};
+
+// The result of a query. `kind` must outlive it.
+class GOAKT_API PendingPage : public PendingReply {
+ public:
+  PendingPage(ReceiveContext& ctx, std::string_view kind, const Query& query);
+
+  bool await_ready() const noexcept { return ready(); }
+
+  void await_suspend(std::coroutine_handle<> waiting) { suspend(waiting); }
+
+ protected:
+  Result<Page<Message>> take_page();
+
+ private:
+  const ActorSystem& system_;
+  std::string_view kind_;
+};
+
+template <class S>
+class [[nodiscard]] PendingPageOf : public PendingPage {
+ public:
+  using PendingPage::PendingPage;
+
+  Result<Page<S>> await_resume() { return page_as<S>(take_page()); }
+};
+
+// The number of grains that match a query.
+class GOAKT_API PendingCount : public PendingReply {
+ public:
+  PendingCount(ReceiveContext& ctx, std::string_view kind, const Query& query);
+
+  bool await_ready() const noexcept { return ready(); }
+
+  void await_suspend(std::coroutine_handle<> waiting) { suspend(waiting); }
+
+  Result<std::int64_t> await_resume() { return reply_as<std::int64_t>(take()); }
 };
 
 template <class R>
@@ -283,6 +321,21 @@ class GOAKT_API ReceiveContext {
   // and the other actor replies to an ask. If there is no such actor, an ask fails, and a tell
   // becomes a dead letter.
   void forward(RefView to);
+
+  // -- Queries (queries/query.h)
+
+  // For coroutine handlers: auto page = co_await ctx.query<Booking>(goakt::where("status", s)).
+  // Errors: those of ActorSystem::query, and request_canceled if this actor stops.
+  template <class A>
+  internal::PendingPageOf<typename A::DurableState> query(const Query& selection) {
+    return {*this, A::kind, selection};
+  }
+
+  // For coroutine handlers: as query(), but returns the number of all grains that match.
+  template <class A>
+  internal::PendingCount count(const Query& selection) {
+    return {*this, A::kind, selection};
+  }
 
   // -- Topics (topic.h)
 

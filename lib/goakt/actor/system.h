@@ -8,6 +8,7 @@
 #include "goakt/actor/handlers.h"
 #include "goakt/actor/metric.h"
 #include "goakt/actor/pid.h"
+#include "goakt/actor/queries/query.h"
 #include "goakt/actor/receive_context.h"
 #include "goakt/actor/ref.h"
 #include "goakt/actor/scheduler.h"
@@ -131,6 +132,21 @@ class GOAKT_API ActorSystem {
   // registered already, or its name or an option is not valid.
   template <class A, class... Args>
   Status register_activity(const ActivityOptions& options, const Args&... args);
+
+  // Returns a page of the durable grains of class A that match, without activating them. It sees
+  // every change that was acknowledged before. Blocks. Errors: grain_not_registered (on this node),
+  // invalid_argument, index_incomplete, state_unavailable, state_unreadable, request_timeout.
+  template <class A>
+  Result<goakt::Page<typename A::DurableState>> query(const Query& selection) const {
+    return internal::page_as<typename A::DurableState>(
+        internal::query_kind(*this, A::kind, selection));
+  }
+
+  // As query(), but returns the number of all grains that match the conditions.
+  template <class A>
+  Result<std::int64_t> count(const Query& selection) const {
+    return internal::count_kind(*this, A::kind, selection);
+  }
 
   // Returns the running or suspended user actor of that name: NAME at the top level, PARENT/NAME
   // below another actor. A child is also found by NAME alone if no other actor has that name.

@@ -168,7 +168,7 @@ void Operations::drain() {
   ended_.wait(lock, [this]() GOAKT_REQUIRES(mutex_) { return threads_ == 0; });
 }
 
-Result<OperationPtr> Operations::start(OperationRequest request, Work work) {
+OperationPtr Operations::make_operation(OperationRequest request) const {
   auto operation = std::make_shared<Operation>();
   operation->id_ = request.id.empty() ? "op-" + owner_tag_ + "-" + make_ulid() : request.id;
   operation->update([&](Operation::State& state) {
@@ -181,10 +181,26 @@ Result<OperationPtr> Operations::start(OperationRequest request, Work work) {
     status.created = now();
     if (request.deadline) status.deadline = status.created + *request.deadline;
   });
+  return operation;
+}
+
+OperationPtr Operations::begin(OperationRequest request) {
+  const OperationPtr operation = make_operation(std::move(request));
+  {
+    MutexLock lock(mutex_);
+    forget_old();
+    kept_.push_back(operation);
+  }
+  mark_running(*operation);
+  return operation;
+}
+
+Result<OperationPtr> Operations::start(OperationRequest request, Work work) {
+  OperationPtr operation = make_operation(std::move(request));
   {
     MutexLock lock(mutex_);
     if (stopping_) return fail(ErrorCode::system_shutting_down);
-    if (const auto same = std::ranges::find(kept_, request.id, &Operation::id); same != kept_.end())
+    if (const auto same = std::ranges::find(kept_, operation->id(), &Operation::id); same != kept_.end())
       return *same;
     if (at_limit(Limit::operations, queue_.size() >= kMaxQueued))
       return fail(ErrorCode::mailbox_full, "too many operations are queued");
@@ -228,13 +244,17 @@ void Operations::run() {
   if (--threads_ == 0) ended_.notify_all();
 }
 
-void Operations::execute(Operation& operation, const Work& work) {
-  if (operation.is_cancelled()) return finish(operation, {});
+void Operations::mark_running(Operation& operation) {
   operation.update([](Operation::State& state) {
     state.status.state = OperationState::running;
     state.status.started = now();
   });
   if (listener_) listener_(operation.status());
+}
+
+void Operations::execute(Operation& operation, const Work& work) {
+  if (operation.is_cancelled()) return finish(operation, {});
+  mark_running(operation);
   Status outcome;
   try {
     outcome = work(operation);

@@ -184,6 +184,10 @@ class GOAKT_API Operations {
   // Queues the operation and returns at once. Errors: mailbox_full if too many are queued,
   // system_shutting_down. If an operation with `request.id` exists, returns that one instead.
   [[nodiscard]] Result<OperationPtr> start(OperationRequest request, Work work);
+  // Begins an operation whose work runs elsewhere, and so takes no thread and waits for none. Its
+  // owner must call finish() before this object is destroyed.
+  OperationPtr begin(OperationRequest request);
+  void finish(Operation& operation, const Status& outcome);
   // Null if there is no such operation, or no longer.
   OperationPtr find(std::string_view id) const;
   // All operations that are kept, newest first.
@@ -215,9 +219,10 @@ class GOAKT_API Operations {
     Work work;
   };
 
+  OperationPtr make_operation(OperationRequest request) const;
+  void mark_running(Operation& operation);
   void run();
   void execute(Operation& operation, const Work& work);
-  void finish(Operation& operation, const Status& outcome);
   void forget_old() GOAKT_REQUIRES(mutex_);
 
   const std::string owner_tag_;

@@ -24,6 +24,7 @@
 #include "goakt/dmap/io/map_service.h"
 #include "goakt/maintenance/maintenance.h"
 #include "goakt/net/reactor.h"
+#include "goakt/node/backfill_operations.h"
 #include "goakt/node/cluster_services.h"
 #include "goakt/node/crash_keeper.h"
 #include "goakt/node/internal/clustering.h"
@@ -248,6 +249,8 @@ Node::Node(const config::Settings& settings, NodeOptions options, Foundation fou
   datacenters_ = set_up_datacenters(
       local_, settings, remoting_ ? remoting_->shared_client() : nullptr,
       std::move(foundation.control_plane), services_->placer(), options_.log.named("dc"));
+  set_backfill_host(*system_, std::make_shared<BackfillOperations>(
+                                  local_, operations_, settings.flag("cluster.enabled")));
   add_reload_hooks();
   keep_crash_log(settings);
 }

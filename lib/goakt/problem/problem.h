@@ -68,6 +68,7 @@ namespace goakt {
   X(state_unreadable, "state-unreadable", 424, 12)            \
   X(state_conflict, "state-conflict", 503, 6)                 \
   X(state_unavailable, "state-unavailable", 503, 6)           \
+  X(index_incomplete, "index-incomplete", 503, 6)             \
   X(state_outcome_unknown, "state-outcome-unknown", 504, 7)   \
   X(forward_loop, "forward-loop", 508, 1)
 

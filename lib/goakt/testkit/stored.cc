@@ -1,5 +1,6 @@
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/projection.h"
+#include "goakt/actor/indexing/query_access.h"
 #include "goakt/state/client.h"
 #include "goakt/state/feed.h"
 #include "goakt/state/projections.h"
@@ -8,6 +9,7 @@
 #include "goakt/testkit/testkit.h"
 
 #include <cstdint>
+#include <chrono>
 #include <memory>
 #include <string>
 #include <utility>
@@ -83,6 +85,16 @@ void TestKit::catch_up(std::string_view kind, Duration within, TestLine at) {
     return status.position && !status.failure() && status.next() > first.end;
   };
   run_until(has_caught_up, within, at);
+}
+
+void TestKit::await_indexes(std::string_view kind, const Query& selection, TestLine at) {
+  constexpr int kMaxSeconds = 60;
+  run(at);
+  for (int seconds = 0; seconds < kMaxSeconds; ++seconds) {
+    const auto page = query_grains(*system_, kind, selection);
+    if (page || !page.error().is(ErrorCode::index_incomplete)) return;
+    advance(std::chrono::seconds(1), at);
+  }
 }
 
 void TestKit::replace_state(std::string_view kind, const GrainId& grain, const Message& value,

@@ -213,6 +213,21 @@ class GOAKT_API TestKit {
     return events_of<M>(nullptr, at);
   }
 
+  // Runs a query as ActorSystem::query does, after the backfill if an index is incomplete. Runs
+  // the system. To test an error, use system().query().
+  template <class A>
+  Page<typename A::DurableState> query(const Query& selection, TestLine at = TestLine::current()) {
+    await_indexes(A::kind, selection, at);
+    return result_of_query(system_->query<A>(selection), at);
+  }
+
+  // As query(), but returns the number of all grains that match the conditions.
+  template <class A>
+  std::int64_t count(const Query& selection, TestLine at = TestLine::current()) {
+    await_indexes(A::kind, selection, at);
+    return result_of_query(system_->count<A>(selection), at);
+  }
+
   // Stores a protobuf message as the state of a durable grain, as if an earlier version had written
   // it. If it has another type than the state of A, the next activation calls upgrade(). First
   // deactivates the grain on this node; an activation on another node is fenced.
@@ -299,6 +314,14 @@ class GOAKT_API TestKit {
   void replace_state(std::string_view kind, const GrainId& grain, const Message& value,
                      TestLine at);
   void catch_up(std::string_view kind, Duration within, TestLine at);
+  void await_indexes(std::string_view kind, const Query& selection, TestLine at);
+
+  template <class T>
+  T result_of_query(Result<T> result, TestLine at) const {
+    if (!result) fail("the query has failed: " + result.error().message(), at);
+    return std::move(*result);
+  }
+
   TimePoint deadline_of(Duration within) const;
   void collect_dead_letters();
   void add_stub(internal::ActivityRecipe recipe, TestLine at);

@@ -5,6 +5,7 @@
 #include "goakt/actor/durability/durable_grains.h"
 #include "goakt/actor/extension.h"
 #include "goakt/actor/grains/grains.h"
+#include "goakt/actor/indexing/backfills.h"
 #include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/quarantine/screening.h"
@@ -78,6 +79,7 @@ internal::Hooks features_of(internal::System& system) {
   hooks.streams = std::make_unique<internal::StreamTable>();
   hooks.durability = std::make_unique<internal::DurableGrains>(system);
   hooks.activities = std::make_unique<internal::ActivityKinds>(system);
+  hooks.backfills = std::make_unique<internal::Backfills>(system);
   hooks.quarantine = std::make_unique<internal::Screening>(system);
   return hooks;
 }

@@ -1,6 +1,7 @@
 #include "goakt/actor/durability/durability.h"
 
 #include "goakt/actor/durability/stored_reply.h"
+#include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/lifecycle.h"
@@ -405,6 +406,10 @@ Result<state::Transaction> Durability::commit(Handling& handling) {
                     "the handler has made " + std::to_string(changes.effects.size()) +
                         " changes to messages, reminders and events, and the limit is " +
                         std::to_string(kLimit)));
+  if (changes.state && !changes.state->type.empty()) {
+    GOAKT_TRY(changes.indexed,
+              grain_kind_of(cell_).indexes->entries_of_change(object().state_value(), encoded_));
+  }
   if (changes.state) encoded_ = changes.state->bytes;
   return changes;
 }

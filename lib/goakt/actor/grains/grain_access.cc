@@ -36,7 +36,7 @@ Status GrainAccess::check_call(const GrainId& id, const Message& message) const 
 
 bool GrainAccess::is_durable(std::string_view kind) const {
   const GrainKind* const found = grains_.find_kind(kind);
-  return found != nullptr && found->is_durable;
+  return found != nullptr && found->durable;
 }
 
 std::optional<std::vector<std::string_view>> GrainAccess::handled_types(

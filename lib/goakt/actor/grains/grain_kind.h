@@ -2,12 +2,14 @@
 
 #include "goakt/actor/grains/lookup_backlog.h"
 #include "goakt/actor/pid.h"
+#include "goakt/actor/queries/index_set.h"
 #include "goakt/actor/spawn_options.h"
 #include "goakt/actor/system.h"
 
 #include <atomic>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <vector>
 
 namespace goakt::internal {
@@ -27,7 +29,9 @@ struct GrainKind {
   std::unique_ptr<GrainKind> next = {};
   const KindInfo* info = nullptr;        // what the core counts
   const Behaviour* behaviour = nullptr;  // that of each new activation
-  bool is_durable = false;
+  // Both are set for a durable class.
+  std::optional<DurableKind> durable = {};
+  std::optional<IndexSet> indexes = {};
 
   mutable std::atomic<std::uint64_t> active{0};
   mutable std::atomic<std::uint64_t> activations{0};

@@ -48,17 +48,22 @@ bool has_expired(const Message& message) {
   return is_expired_ask(*message.get());
 }
 
-Status check_grain_recipe(const System& system, const GrainRecipe& recipe) {
+// Returns the indexes of a durable kind.
+Result<std::optional<IndexSet>> check_grain_recipe(const System& system,
+                                                   const GrainRecipe& recipe) {
   const SpawnOptions& options = recipe.options.actor;
-  const auto invalid = [&](const char* why) {
+  const auto invalid = [&](const std::string& why) {
     return fail(ErrorCode::invalid_argument, "the kind of grain \"" + recipe.kind + "\" " + why);
   };
   if (!GrainId(recipe.kind, "0").validate())
     return invalid("must have letters, digits, '.', '-' and '_' only");
   GOAKT_CHECK(check_grain_options(recipe.options));
   const auto durable = recipe.make().durable;
-  if (!durable) return {};
-  return system.hooks.durability->admit(recipe.kind, *durable, options);
+  if (!durable) return std::nullopt;
+  Result<IndexSet> resolved = IndexSet::resolve(*durable->state, durable->indexes);
+  if (!resolved) return invalid(resolved.error().message());
+  GOAKT_CHECK(system.hooks.durability->admit(recipe.kind, *durable, options));
+  return std::move(*resolved);
 }
 
 }  // namespace
@@ -75,7 +80,7 @@ Status Grains::add_kind(GrainRecipe recipe) {
   if (find_kind(recipe.kind) != nullptr)
     return fail(ErrorCode::grain_kind_conflict,
                 "the kind of grain \"" + recipe.kind + "\" is registered already");
-  GOAKT_CHECK(check_grain_recipe(system_, recipe));
+  GOAKT_TRY(std::optional<IndexSet> index_set, check_grain_recipe(system_, recipe));
   SpawnOptions& options = recipe.options.actor;
   SpawnOptions of_cells = options;
   of_cells.long_lived = recipe.options.deactivate_after.count() == 0;
@@ -108,8 +113,10 @@ Status Grains::add_kind(GrainRecipe recipe) {
   info.grain_options = &owned_kinds_->recipe.options;
   owned_kinds_->info = &info;
   owned_kinds_->behaviour = example.behaviour;
-  owned_kinds_->is_durable = static_cast<bool>(example.durable);
+  owned_kinds_->durable = example.durable;
+  owned_kinds_->indexes = std::move(index_set);
   first_kind_.store(owned_kinds_.get(), std::memory_order_release);
+  system_.hooks.notify(&Feature::on_grain_kind, kinds());
   system_.evictor.watch_memory();
   return {};
 }

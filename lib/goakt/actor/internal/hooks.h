@@ -35,6 +35,7 @@ namespace goakt::internal {
 class Gate;
 struct Cell;
 struct DurableKind;
+struct GrainKind;
 
 // -- The life of the system
 
@@ -48,6 +49,9 @@ class Feature {
 
   // The guardians exist, and no user actor does.
   virtual void on_start() {}
+
+  // A kind of grain has been registered. It exists as long as the system.
+  virtual void on_grain_kind(const GrainKind* /*kind*/) {}
 
   // The system begins to stop. Its shutdown hooks follow.
   virtual void on_stopping() {}
@@ -293,14 +297,15 @@ struct Hooks {
   std::unique_ptr<Feature> streams;
   std::unique_ptr<DurabilityHooks> durability;
   std::unique_ptr<Feature> activities;
+  std::unique_ptr<Feature> backfills;
   std::unique_ptr<QuarantineHooks> quarantine;
 
   // Calls a function of Feature for each of them, in this order.
   template <class... Args>
   void notify(void (Feature::*event)(Args...), Args... args) const {
     for (Feature* const feature :
-         std::array<Feature*, 9>{remote.get(), names.get(), moves.get(), grains.get(),
-                                 schedules.get(), topics.get(), streams.get(), durability.get(), activities.get()})
+         std::array<Feature*, 10>{remote.get(), names.get(), moves.get(), grains.get(),
+                                 schedules.get(), topics.get(), streams.get(), durability.get(), activities.get(), backfills.get()})
       if (feature != nullptr) (feature->*event)(args...);
   }
 };

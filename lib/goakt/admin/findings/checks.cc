@@ -2,6 +2,7 @@
 
 #include "goakt/actor/activities/activity_metrics.h"
 #include "goakt/actor/durability/state_access.h"
+#include "goakt/actor/indexing/backfill_host.h"
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/quarantine/quarantine.h"
 #include "goakt/admin/resources/actor_json.h"
@@ -252,6 +253,16 @@ void inspect_activities(Inspection& in) {
                  " have failed for more than a minute: " + kind.lasting_error);
 }
 
+void inspect_indexes(Inspection& in) {
+  const ActorSystem& system = in.node.system();
+  for (const IndexStatus& index : index_status(system))
+    if (!index.is_complete)
+      in.add(FindingKind::index_incomplete, index.kind,
+             in.node.id() + " refuses queries of " + index.kind +
+                 " that need an incomplete index: " +
+                 (index.obstacle.empty() ? "they wait for the backfill" : index.obstacle));
+}
+
 std::string describe_slow(const SlowHandler& handler) {
   const std::string what =
       handler.message.empty() ? "its start or stop" : "its handler of " + handler.message;
@@ -392,7 +403,7 @@ Findings run_checks(const manage::LocalNode& node, const manage::Health& health,
   Inspection inspection(node, health, remoting);
   for (const auto check :
        {inspect_readiness, inspect_token_keys, inspect_members, inspect_ports, inspect_resolver,
-        inspect_store, inspect_durable_state, inspect_projections, inspect_stored_types, inspect_activities, inspect_capacity,
+        inspect_store, inspect_durable_state, inspect_projections, inspect_stored_types, inspect_activities, inspect_indexes, inspect_capacity,
         inspect_quarantine, inspect_congestion, inspect_discovery, inspect_datacenters})
     check(inspection);
   if (const manage::Registry* const registry = node.registry())

@@ -38,6 +38,8 @@ namespace goakt::admin {
     "run a version of the application that reads or upgrades that type, or repair the state")      \
   X(activities_failing, "activities-failing",                                                      \
     "check the service that the activity calls; goaktctl state messages shows its attempts")       \
+  X(index_incomplete, "index-incomplete",                                                          \
+    "wait for the operation index.backfill and the end of an update, or repair the named grain")   \
   X(application, "application", "fix the cause that the readiness check reports")                  \
   X(jwks, "jwks", "check the server at api.jwt.jwks; tokens of known keys are still accepted")     \
   X(stalled, "stalled", "release what the slow handlers wait for, or restart that member")         \

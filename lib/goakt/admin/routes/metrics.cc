@@ -1,6 +1,7 @@
 #include "goakt/actor/activities/activity_metrics.h"
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/indexing/backfill_host.h"
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/quarantine/quarantine.h"
 #include "goakt/actor/remote/remote.h"
@@ -484,6 +485,18 @@ void activities(Exposition& out, const ActorSystem& system) {
                coarse(kind.duration_ns, 1e-9, {0.005, 0.025, 0.1, 0.5, 2.5, 10, 60}));
 }
 
+void indexes_of_kinds(Exposition& out, const manage::LocalNode& node) {
+  const std::vector<IndexStatus> kinds = index_status(node.system());
+  if (kinds.empty()) return;
+  out.family("goakt_index_complete", Type::gauge,
+             "1 if all stored states of the kind are in the indexes that this node has.");
+  for (const IndexStatus& one : kinds) out.sample({{"kind", one.kind}}, one.is_complete ? 1 : 0);
+  out.family("goakt_index_backfilled_total", Type::counter,
+             "Stored states of the kind whose index entries a backfill of this node has written.");
+  for (const IndexStatus& one : kinds)
+    out.sample({{"kind", one.kind}}, static_cast<double>(one.backfilled));
+}
+
 // This node's part of the distributed map.
 void distributed_map(Exposition& out, const std::string& id, const dmap::MapService& map,
                      const cluster::RelocationService& relocator) {
@@ -642,6 +655,7 @@ std::string metrics_text(const MetricSources& sources, const AdminMetrics& admin
   quarantine(out, node);
   durable_state(out, node);
   activities(out, node.system());
+  indexes_of_kinds(out, node);
   administration(out, sources, admin_metrics);
   limits_reached(out);
   certificates(out, sources, admin_metrics);

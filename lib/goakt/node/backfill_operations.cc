@@ -1,0 +1,98 @@
+#include "goakt/node/backfill_operations.h"
+
+#include "goakt/cluster/members/io/member_states.h"
+#include "goakt/maintenance/maintenance.h"
+#include "goakt/maintenance/operations.h"
+#include "goakt/manage/local_node.h"
+#include "goakt/problem/problem.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <string>
+#include <tuple>
+#include <utility>
+
+namespace goakt::node {
+
+namespace {
+
+class ReportedBackfill final : public BackfillOperation {
+ public:
+  ReportedBackfill(maintenance::Operations& operations, const BackfillPlan& plan)
+      : operations_(operations),
+        operation_(operations.begin({"index.backfill", plan.kind, "goaktd", ""})),
+        indexes_(plan.indexes) {
+    operation_->set_phase(plan.is_cleanup ? "removing unused entries" : "indexing " + plan.indexes);
+  }
+
+  ~ReportedBackfill() override {
+    if (operation_->has_finished()) return;
+    operations_.cancel(*operation_);
+    operations_.finish(*operation_, {});
+  }
+
+  void set_estimate(std::int64_t grains) override {
+    estimate_ = static_cast<std::uint64_t>(grains);
+    show_total();
+  }
+
+  void on_written(std::int64_t grains) override {
+    handled_ += static_cast<std::uint64_t>(grains);
+    show_total();
+    operation_->item_done(static_cast<std::uint64_t>(grains));
+  }
+
+  void on_failed(const std::string& id, const Error& why) override {
+    ++handled_;
+    operation_->item_failed({id, "actor", problem_of(why.code()), why.message()});
+  }
+
+  bool is_cancelled() const override { return operation_->is_cancelled(); }
+
+  void finish(const Status& outcome) override {
+    if (outcome) operation_->set_total(handled_);
+    // The names of protobuf fields need no escapes.
+    operation_->set_result(R"({"indexes":")" + indexes_ + R"("})");
+    operations_.finish(*operation_, outcome);
+  }
+
+ private:
+  // Rows that older nodes save again are written more than once.
+  void show_total() {
+    if (estimate_ != 0) operation_->set_total(std::max(estimate_, handled_));
+  }
+
+  maintenance::Operations& operations_;
+  const maintenance::OperationPtr operation_;
+  const std::string indexes_;
+  std::uint64_t estimate_ = 0;
+  std::uint64_t handled_ = 0;
+};
+
+bool can_backfill(const cluster::MemberStatus& member, std::string_view kind) {
+  return member.has_grain_kind(kind) && !member.lacks_database;
+}
+
+bool is_newer_process(const cluster::MemberStatus& a, const cluster::MemberStatus& b) {
+  const auto order = cluster::compare_versions(a.app_version, b.app_version);
+  return order != 0 ? order > 0 : std::tie(a.birthdate, a.id) > std::tie(b.birthdate, b.id);
+}
+
+}  // namespace
+
+bool BackfillOperations::is_responsible(std::string_view kind) const {
+  if (joins_cluster_ && node_.cluster() == nullptr) return false;
+  const manage::Registry* const registry = node_.registry();
+  if (registry == nullptr) return true;
+  const cluster::MemberStates& members = *registry->maintenance.placement().states();
+  const cluster::MemberStatus own = members.own();
+  return !members.any_other([&](const cluster::MemberStatus& other) {
+    return can_backfill(other, kind) && (!can_backfill(own, kind) || is_newer_process(other, own));
+  });
+}
+
+std::unique_ptr<BackfillOperation> BackfillOperations::begin(const BackfillPlan& plan) {
+  return std::make_unique<ReportedBackfill>(operations_, plan);
+}
+
+}  // namespace goakt::node

@@ -1,0 +1,37 @@
+#pragma once
+
+#include "goakt/actor/indexing/backfill_host.h"
+
+#include <memory>
+#include <string_view>
+
+namespace goakt::maintenance {
+class Operations;
+}
+
+namespace goakt::manage {
+class LocalNode;
+}
+
+namespace goakt::node {
+
+// Makes the backfills of a node operations, and lets one member of a cluster run those of a kind:
+// the one with the newest version of the application and, among equals, the latest start. In a
+// rolling update, that is a member with the indexes that all are going to have.
+class BackfillOperations final : public BackfillHost {
+ public:
+  // `joins_cluster`: the node is responsible for nothing until it has joined.
+  BackfillOperations(const manage::LocalNode& node, maintenance::Operations& operations,
+                     bool joins_cluster)
+      : node_(node), operations_(operations), joins_cluster_(joins_cluster) {}
+
+  bool is_responsible(std::string_view kind) const override;
+  std::unique_ptr<BackfillOperation> begin(const BackfillPlan& plan) override;
+
+ private:
+  const manage::LocalNode& node_;
+  maintenance::Operations& operations_;
+  const bool joins_cluster_;
+};
+
+}  // namespace goakt::node
