@@ -287,6 +287,24 @@ groups:
           description: Run goaktctl state messages --dead.
           runbook_url: docs/operations/troubleshooting.md#messages-dead
 
+      - alert: GoaktBackfillStuck
+        expr: count by (job) (goakt_findings{check="index-incomplete"} > 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The backfill of an index of {{ $labels.job }} cannot end, so queries fail."
+          description: Run goaktctl cluster check, which names the kind and the reason.
+          runbook_url: docs/operations/troubleshooting.md#index-incomplete
+
+      - alert: GoaktIndexIncomplete
+        expr: min by (job, kind) (goakt_index_complete) == 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "An index of {{ $labels.kind }} in {{ $labels.job }} has been incomplete for 30 minutes."
+          description: Run goaktctl operation list --type index.backfill, and finish any update that is in progress.
+          runbook_url: docs/operations/troubleshooting.md#index-incomplete
+
       - alert: GoaktProjectionStopped
         expr: max by (job) (goakt_projections_stopped) > 0
         for: 5m

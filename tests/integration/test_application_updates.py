@@ -8,7 +8,7 @@ from support import build
 from support.admin import request
 from support.api import Api, grain_path
 from support.cluster import PATIENT_MAP, Cluster, members, wait_for_members, wait_for_partitions
-from support.findings import check_says
+from support.findings import check_says, check_says_healthy
 from support.ports import free_ports
 from support.waiting import eventually
 
@@ -57,7 +57,7 @@ class Member:
 
 
 @contextlib.contextmanager
-def old_and_new(folder):
+def old_and_new(folder, before_update=lambda old: None):
     cluster = Cluster(folder, 2, f"--state.sqlite.path={folder}/state.db", "--state.timeout=60s", *PATIENT_MAP,
                       "--cluster.grain-rebalance-rate=0")
     cluster.seeds = cluster.gossip[:1]
@@ -69,6 +69,7 @@ def old_and_new(folder):
 
     with start(0) as first:
         first.ready()
+        before_update(Member(first, ports[0]))
         with start(1) as second:
             for node in (second, first):
                 wait_for_members(node.ready(), [cluster.id(0), cluster.id(1)])
@@ -145,3 +146,52 @@ def test_an_old_node_serves_events_and_states_with_their_new_fields(folder):
         eventually("the grain is refused", lambda: (refusal := old.api.ask("shop.cart/a", "shop.Get")).status == 503 and (
             "shop.LabeledCart" in refusal.json()["detail"]))
         check_says(old.node, {"state-unreadable": "shop.cart/a is stored as shop.LabeledCart"})
+
+
+def test_an_update_adds_changes_and_removes_indexes(folder):
+    def put(member, name, grams):
+        member.ask(f"shop.parcel/{name}", "Parcel", status="sent", carrier="post", city="Oslo", grams=grams)
+
+    def names(member, conditions):
+        """Returns None while the index is incomplete."""
+        response = member.api.get(f"/v1/grains/shop.parcel?{conditions}")
+        if response.status != 200:
+            assert response.problem() == (503, "index-incomplete"), response.body
+            return None
+        return "".join(item["name"] for item in response.json()["items"])
+
+    def expect(member, conditions, expected):
+        assert eventually("the backfill", lambda: names(member, conditions)) == expected
+
+    def backfills(member):
+        return [one["state"] for one in member.get("/v1/operations?type=index.backfill")["items"]]
+
+    def before_update(old):
+        for grams, name in enumerate("abc"):
+            put(old, name, grams)
+        assert names(old, "carrier=post") == names(old, "grams.gte=0") == "abc"
+
+    with old_and_new(folder, before_update) as (old, new):
+        expect(new, "city=Oslo", "abc")
+        expect(new, "order=-grams", "cba")
+        eventually("the operation", lambda: "succeeded" in backfills(new))
+
+        # The grain is still active on the old node. The index that both versions have is never interrupted.
+        put(old, "a", 9)
+        assert names(old, "status=sent") == names(new, "status=sent") == "abc"
+        expect(new, "order=-grams", "acb")
+        assert names(old, "carrier=post") is None
+
+        stored = new.get("/v1/state/actors/shop.parcel%2Fb")
+        broken = {"ifVersion": stored["version"], "type": "shop.Get", "state": {}}
+        assert request(new.node, "PUT", "/v1/state/actors/shop.parcel%2Fb", broken)[0] == 200
+        check_says(new.node, {"index-incomplete": "shop.parcel/b cannot be indexed"})
+        assert names(new, "status=sent") is None
+        new.node.ctl("state", "delete", "shop.parcel/b", "--yes")
+        expect(new, "city=Oslo", "ac")
+        check_says_healthy(new.node)
+
+        # The old node takes the backfill over when the new one is gone.
+        new.node.stop()
+        expect(old, "carrier=post", "ac")
+        expect(old, "grams.gt=2", "a")

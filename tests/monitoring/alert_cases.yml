@@ -200,6 +200,24 @@ tests:
         eval_time: 7m
         exp_samples: []
 
+  - name: An index stays incomplete
+    interval: 1m
+    input_series:
+      - {series: 'goakt_findings{job="goakt", instance="a", check="index-incomplete"}', values: 0 1x9 0x30}
+      - {series: 'goakt_index_complete{job="goakt", instance="a", kind="trip"}', values: 1 0x39}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 4m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 7m
+        exp_samples:
+          - {value: 1, labels: '{alertname="GoaktBackfillStuck", severity="warning", job="goakt"}'}
+      - expr: *firing
+        eval_time: 32m
+        exp_samples:
+          - {value: 1, labels: '{alertname="GoaktIndexIncomplete", severity="warning", job="goakt", kind="trip"}'}
+
   - name: A projection stops at an event
     interval: 1m
     input_series:

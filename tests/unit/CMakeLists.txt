@@ -38,6 +38,7 @@ set_source_files_properties(actor/coroutine_codegen_test.cc PROPERTIES SKIP_UNIT
 
 unit_tests(test_unit_state CONCURRENT FOLDERS state SOURCES ../interop/server_process.cc
            LINK testkit stream state/sqlite state/postgres protobuf::libprotobuf SQLite::SQLite3 PostgreSQL::PostgreSQL)
+goakt_protobuf(test_unit_state state/queries.proto PROTO_PATH state)
 
 unit_tests(test_unit_router CONCURRENT FOLDERS router stream LINK router stream testkit protobuf::libprotobuf)
 

@@ -1,6 +1,7 @@
 // An application in two versions, for tests of rolling updates. Version 2 has a new type of state
 // (LabeledCart), new messages (SetLabel, GetLabel, ShareLabel), new fields of a request, a reply
 // and an event (Add.coupon, Total.coupon, Added.currency), and a new kind (shop.wishlist).
+// It also adds, changes and removes an index of shop.parcel.
 #include "goakt/goakt.h"
 
 #if SHOP_VERSION == 1
@@ -109,10 +110,21 @@ class Basket final : public goakt::Durable<CartState> {
 #endif
 };
 
+class Parcel final : public goakt::Durable<shop::Parcel> {
+  shop::Parcel replace(const shop::Parcel& parcel) { return change() = parcel; }
+
+ public:
+  static constexpr std::string_view kind = "shop.parcel";
+  static constexpr auto handles = goakt::handlers(&Parcel::replace);
+  static constexpr auto indexes =
+      goakt::indexes("status", "grams", SHOP_VERSION == 1 ? "carrier" : "city");
+};
+
 }  // namespace
 
 GOAKT_PLUGIN("shop", plugin) {
   plugin.grain<Basket<false>>({.deactivate_after = 1h});
+  plugin.grain<Parcel>({.deactivate_after = 1h});
 #if SHOP_VERSION == 2
   plugin.grain<Basket<true>>({.deactivate_after = 1h});
 #endif

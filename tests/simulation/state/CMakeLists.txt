@@ -57,6 +57,16 @@ goakt_planted_fault(removed-row-reported-as-lost ${memory}
 goakt_planted_fault(load-misses-keys-of-running-save ${memory}
   "it->second.expires <= now()" "it->second.expires > now() + std::chrono::milliseconds(3600000 - 50)")
 
+goakt_planted_fault(entries-of-first-step-saved ${activation}
+  "unsent_.indexed = std::move(changes.indexed)"
+  "unsent_.indexed.stamp.empty() ? unsent_.indexed = std::move(changes.indexed) : unsent_.indexed")
+goakt_planted_fault(backfill-overwrites-newer-entries ${memory}
+  "actor.version != row.version" "false")
+goakt_planted_fault(partial-result ${memory}
+  "first_missing(actor.indexed.stamp, fields)" "std::string_view()")
+goakt_planted_fault(stale-row-not-listed ${memory}
+  "!query.selects(actor.indexed.stamp)" "actor.indexed.stamp.empty()")
+
 set(messages state/memory_messages.cc)
 goakt_planted_fault(reminder-fetched-early ${messages}
   "it->due > now" "false")

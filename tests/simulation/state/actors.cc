@@ -324,6 +324,13 @@ struct VerifiedSubject final : Subject {
   static constexpr std::string_view kind = "verified";
 };
 
+// Another version of that kind.
+struct IndexedSubject final : Subject {
+  using Subject::Subject;
+  static constexpr std::string_view kind = "verified";
+  static constexpr auto indexes = goakt::indexes("value");
+};
+
 struct CachedSubject final : Subject {
   using Subject::Subject;
   static constexpr std::string_view kind = "cached";
@@ -334,6 +341,7 @@ struct ExpiringSubject final : Subject {
   using Subject::Subject;
   static constexpr std::string_view kind = "expiring";
   static constexpr Duration time_to_live = kTimeToLive;
+  static constexpr auto indexes = goakt::indexes("value");
 };
 
 template <class M>
@@ -373,6 +381,7 @@ Status register_durable(goakt::ActorSystem& system, Scene& scene, ActorIndex act
     return system.register_grain<CachedSubject>(options, &scene, observer);
   if (has_time_to_live(actor))
     return system.register_grain<ExpiringSubject>(options, &scene, observer);
+  if (scene.chance(0.6)) return system.register_grain<IndexedSubject>(options, &scene, observer);
   return system.register_grain<VerifiedSubject>(options, &scene, observer);
 }
 

@@ -49,6 +49,7 @@ void Cluster::run() {
   repeat(scene.one_of<Duration>({200ms, 600ms}), &Cluster::send_letters);
   repeat(scene.one_of<Duration>({1s, 4s, 20s}), &Cluster::disturb);
   repeat(6s, &Cluster::retry_dead_letters);
+  repeat(1s, &Cluster::send_query);
   for (const TimePoint end = world.now() + kTimeWithFaults;
        world.now() < end && !scene.ledger.violation(); world.run_for(world.up_to(400ms)))
     manage();
@@ -56,6 +57,7 @@ void Cluster::run() {
   scene.is_calm = true;
   scene.ledger.log("the faults end");
   settle();
+  await_indexes();
   for (const MachineId machine : machines_) {
     node(machine).stop();
     world.crash(machine);
@@ -119,6 +121,11 @@ void Cluster::send_letters() {
       else
         owner.tell(actor);
     });
+}
+
+void Cluster::send_query() {
+  const ActorIndex actor = scene.below(scene.actors);
+  post(any_machine(), 0s, [actor](Node& asker) { asker.query(actor); });
 }
 
 void Cluster::disturb() {
@@ -241,6 +248,19 @@ void Cluster::settle_projection() {
         post(machine, 0s, [](Node& rival) { rival.end_projection(false); });
     return scene.projection->has_caught_up();
   });
+}
+
+void Cluster::await_indexes() {
+  for (const MachineId machine : machines_) {
+    for (ActorIndex actor = 0; actor < scene.actors; ++actor) {
+      if (!node(machine).has_index(actor)) continue;
+      wait_until("an index stays incomplete", [&, before = scene.queries.results(actor)] {
+        if (scene.queries.results(actor) > before) return true;
+        post(machine, 0s, [actor](Node& asker) { asker.query(actor); });
+        return false;
+      });
+    }
+  }
 }
 
 // If that is not so, begins to stop all owners but the first.

@@ -24,6 +24,7 @@ namespace sim::state {
 //               neither open asks nor pending bytes then.
 //   progress    When the faults have ended and no actor has several owners, all asks end, all
 //               actors reply, and all durable messages and reminders take effect.
+//               In the end, all indexes become complete.
 //   isolation   Then follows a drill: a backlog, messages that throw, a deactivation with waiting
 //               messages, a locked row, or a node without its database. Other asks succeed while it
 //               lasts, and other durable messages and reminders are punctual.
@@ -50,12 +51,14 @@ class Cluster {
   void send_letters();
   void disturb();
   void disturb_projection();
+  void send_query();
 
   void retry_dead_letters() { scene.ledger.retry_dead_letters(); }
 
   void manage();
   void settle();
   void settle_projection();
+  void await_indexes();
   bool has_no_rival(ActorIndex actor);
   bool is_idle();
   void wait_until(const char* failure, const std::function<bool()>& is_done);

@@ -83,6 +83,23 @@ class Database::Attempt final : public db::Connection {
     return respond([&] { return *db_.connection_->poll(poll); });
   }
 
+  Result<db::IndexPage> query(const db::IndexQuery& query) override {
+    return respond([&] {
+      db_.scene_.queries.on_served();
+      return *db_.connection_->query(query);
+    });
+  }
+
+  Result<std::vector<db::StaleRow>> list_stale(const db::StaleQuery& query) override {
+    return respond([&] { return *db_.connection_->list_stale(query); });
+  }
+
+  Result<std::int64_t> reindex(std::span<const db::Reindex> rows) override {
+    const std::vector<db::Reindex> copy(rows.begin(), rows.end());
+    if (arrives_late()) db_.later(lateness(), [&database = db_, copy] { database.reindex(copy); });
+    return respond([&] { return db_.reindex(copy); });
+  }
+
   Result<db::Backlog> backlog() override { return db::Backlog(); }
 
   Result<goakt::Uuid> store_id() override {
@@ -318,6 +335,13 @@ std::vector<db::Saved> Database::save(std::span<const db::Save* const> saves, Ti
   scene_.ledger.on_saves(saves, saved, sent);
   if (std::ranges::count(saves, kProjectionId, &db::Save::id) != 0) scene_.projection->check();
   return saved;
+}
+
+std::int64_t Database::reindex(std::vector<db::Reindex> rows) {
+  std::erase_if(rows, [this](const db::Reindex& row) { return lock_of(row.id) != nullptr; });
+  const std::int64_t written = *connection_->reindex(rows);
+  if (written < std::ssize(rows)) count(Race::backfill_meets_save);
+  return written;
 }
 
 // This database never loses a commit, so each report is a false alarm.

@@ -6,6 +6,7 @@
 
 #include <array>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
@@ -62,6 +63,7 @@ class Database {
   std::vector<db::Saved> save_unlocked(std::span<const db::Save* const> saves, TimePoint sent);
   std::vector<db::Loaded> load(std::span<const std::string_view> ids);
   std::vector<db::Saved> save(std::span<const db::Save* const> saves, TimePoint sent);
+  std::int64_t reindex(std::vector<db::Reindex> rows);
   void require_no_loss();
   void save_later(Duration delay, std::vector<db::Save> saves);
   void later(Duration delay, std::function<void()> request);

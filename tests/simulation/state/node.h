@@ -55,6 +55,12 @@ class Node final : public Machine {
   void order(ActorIndex actor, std::vector<Id> sends);
   void tell(ActorIndex actor);
   void wake(ActorIndex actor);
+
+  // Queries the kind of that actor.
+  void query(ActorIndex actor) { scene_.queries.send(*system_, actor); }
+
+  bool has_index(ActorIndex actor) const { return Queries::has_index(*system_, actor); }
+
   // Takes a wake-up that another node has passed on. `done` gets its error, if it has one.
   void receive_wake_up(ActorIndex actor, std::function<void(std::optional<ErrorCode>)> done);
 

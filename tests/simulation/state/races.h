@@ -10,6 +10,8 @@
 namespace sim::state {
 
 enum class Race : std::uint8_t {
+  incomplete_index,
+  backfill_meets_save,
   two_activations,
   load_meets_save,
   freeze_during_load,
@@ -29,7 +31,9 @@ enum class Race : std::uint8_t {
   repeated_attempt,
 };
 
-inline constexpr std::array<std::string_view, 17> kRaceNames{
+inline constexpr std::array<std::string_view, 19> kRaceNames{
+    "a query meets an incomplete index",
+    "a save overtakes the backfill of its row",
     "a request of an earlier activation is refused",
     "a load overtakes a save",
     "a node is frozen during a load",

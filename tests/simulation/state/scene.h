@@ -5,6 +5,7 @@
 #include "tests/simulation/machine_clock.h"
 #include "tests/simulation/state/ledger.h"
 #include "tests/simulation/state/projection.h"
+#include "tests/simulation/state/queries.h"
 #include "tests/simulation/world.h"
 
 #include <chrono>
@@ -44,6 +45,7 @@ struct Scene {
       db::open_memory(std::make_shared<MachineClock>(world, world.add({})));
   Ledger ledger{world, *engine};
   std::optional<ProjectionAudit> projection;  // if the run has one
+  Queries queries{*this, *engine};
   bool is_calm = false;
 
   const ActorIndex actors = 1 + below(kMaxActors);

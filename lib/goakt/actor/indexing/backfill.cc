@@ -47,11 +47,6 @@ Backfill::Backfill(System& system, const GrainKind& kind, state::Client& client,
   });
 }
 
-std::optional<IndexStatus> Backfill::status() const {
-  if (kind_.indexes->empty()) return {};
-  return published_.get();
-}
-
 // Rows become stale whenever a node with other indexes, or an operator, saves a state.
 coro::Task<> Backfill::watch() {
   for (;;) {

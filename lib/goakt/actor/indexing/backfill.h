@@ -13,7 +13,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -52,8 +51,7 @@ class Backfill {
 
   void stop() { strand_->close(); }
 
-  // Returns nothing if the kind has no indexes.
-  std::optional<IndexStatus> status() const;
+  IndexStatus status() const { return published_.get(); }
 
  private:
   enum class Goal : std::uint8_t {

@@ -69,7 +69,7 @@ struct IndexStatus {
   std::uint64_t backfilled = 0;  // the rows that this node has written
 };
 
-// Returns the kinds that have indexes. Thread-safe.
+// Returns all durable kinds. Thread-safe.
 GOAKT_API std::vector<IndexStatus> index_status(const ActorSystem& system);
 
 }  // namespace goakt

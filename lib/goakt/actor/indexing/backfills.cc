@@ -15,8 +15,7 @@ void Backfills::set_host(std::shared_ptr<BackfillHost> host) {
 std::vector<IndexStatus> Backfills::status() const {
   std::vector<IndexStatus> all;
   MutexLock lock(mutex_);
-  for (const Backfill& backfill : kinds_)
-    if (auto status = backfill.status()) all.push_back(std::move(*status));
+  for (const Backfill& backfill : kinds_) all.push_back(backfill.status());
   return all;
 }
 

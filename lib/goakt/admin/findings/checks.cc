@@ -253,14 +253,14 @@ void inspect_activities(Inspection& in) {
                  " have failed for more than a minute: " + kind.lasting_error);
 }
 
+// An index that is being filled is no finding: a rolling update that waits for a healthy cluster
+// would wait for itself.
 void inspect_indexes(Inspection& in) {
-  const ActorSystem& system = in.node.system();
-  for (const IndexStatus& index : index_status(system))
-    if (!index.is_complete)
+  for (const IndexStatus& index : index_status(in.node.system()))
+    if (!index.is_complete && !index.obstacle.empty())
       in.add(FindingKind::index_incomplete, index.kind,
-             in.node.id() + " refuses queries of " + index.kind +
-                 " that need an incomplete index: " +
-                 (index.obstacle.empty() ? "they wait for the backfill" : index.obstacle));
+             "queries of " + index.kind + " fail, because an index stays incomplete: " +
+                 index.obstacle);
 }
 
 std::string describe_slow(const SlowHandler& handler) {

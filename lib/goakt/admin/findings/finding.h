@@ -39,7 +39,7 @@ namespace goakt::admin {
   X(activities_failing, "activities-failing",                                                      \
     "check the service that the activity calls; goaktctl state messages shows its attempts")       \
   X(index_incomplete, "index-incomplete",                                                          \
-    "wait for the operation index.backfill and the end of an update, or repair the named grain")   \
+    "repair the named grain, or remove the cause; the backfill then continues")                    \
   X(application, "application", "fix the cause that the readiness check reports")                  \
   X(jwks, "jwks", "check the server at api.jwt.jwks; tokens of known keys are still accepted")     \
   X(stalled, "stalled", "release what the slow handlers wait for, or restart that member")         \
