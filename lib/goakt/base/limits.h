@@ -32,6 +32,7 @@
   X(unconfirmed_steps, delayed) \
   X(transaction_size, delayed) \
   X(lone_attempts, delayed) \
+  X(waiting_queries, refused) \
   X(wake_ups, delayed) \
   X(waiting_activities, delayed) \
   X(event_notifications, delayed) \

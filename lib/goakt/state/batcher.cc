@@ -15,7 +15,8 @@ std::string_view id_of(const CallPtr& call) {
 
 TransactionSize size_of(const Request& request) {
   const auto* save = std::get_if<Save>(&request);
-  return save == nullptr ? TransactionSize() : TransactionSize{save->size(), save->effects.size()};
+  if (save == nullptr) return {};
+  return {save->size(), save->effects.size() + save->indexed.entries.size()};
 }
 
 template <class R>

@@ -50,6 +50,7 @@ Client::~Client() {
 }
 
 void Client::close() {
+  if (options_.index_pool) options_.index_pool->close();
   options_.pool->close();
 }
 
@@ -284,6 +285,24 @@ void Client::send_next_read() {
     if (has_next) send_next_read();
     done(std::move(page));
   });
+}
+
+void Client::query(IndexQuery query, Callback<IndexPage> done) {
+  if (Status available = health(); !available)
+    return done(unexpected(std::move(available).error()));
+  index_requests_.query(std::move(query), std::move(done));
+}
+
+void Client::list_stale(StaleQuery query, Callback<std::vector<StaleRow>> done) {
+  if (Status available = health(); !available)
+    return done(unexpected(std::move(available).error()));
+  index_requests_.list_stale(std::move(query), std::move(done));
+}
+
+void Client::reindex(std::vector<Reindex> rows, Callback<std::int64_t> done) {
+  if (Status available = health(); !available)
+    return done(unexpected(std::move(available).error()));
+  index_requests_.reindex(std::move(rows), std::move(done));
 }
 
 void Client::probe_if_silent() {

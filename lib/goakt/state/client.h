@@ -9,6 +9,7 @@
 #include "goakt/state/batcher.h"
 #include "goakt/state/event_watchers.h"
 #include "goakt/state/feed.h"
+#include "goakt/state/index_requests.h"
 #include "goakt/state/options.h"
 #include "goakt/state/pool.h"
 #include "goakt/state/projections.h"
@@ -81,6 +82,13 @@ class GOAKT_API Client {
   // turns on one connection at a time, so that any number of readers leaves the others to actors.
   // They fail with state_unavailable while the database is unavailable.
   void read_events(EventQuery query, Callback<EventPage> done);
+  // These call the functions of Connection and then `done`, on any thread, but not after close().
+  // Errors, besides those of a Connection:
+  //   state_unavailable   The database is unavailable, or too many requests are waiting.
+  //   request_timeout     The request has waited for Options::timeout.
+  void query(IndexQuery query, Callback<IndexPage> done);
+  void list_stale(StaleQuery query, Callback<std::vector<StaleRow>> done);
+  void reindex(std::vector<Reindex> rows, Callback<std::int64_t> done);
   // Has no effect if the client is polling already.
   void start_polling();
   // Waits for the requests that can be sent at once.
@@ -141,6 +149,7 @@ class GOAKT_API Client {
   Waker waker_;
   EventWatchers watchers_;
   ProjectionMonitor projections_;
+  IndexRequests index_requests_{options_, host_.clock};
   std::atomic<bool> is_polling_{false};
   std::atomic<std::ptrdiff_t> pending_bytes_{0};
   // Since when requests have been sent without a success. Only written with the mutex.

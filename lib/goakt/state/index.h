@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/export.h"
 
 #include <compare>
 #include <cstddef>
@@ -40,17 +41,27 @@ struct Indexed {
   std::vector<IndexEntry> entries = {};  // distinct and ascending
 
   // Of the entries, in bytes.
-  std::size_t size() const;
-  // Returns a hash of the entries, which is empty if there are none. A database keeps it in the
-  // actor's row, so that a save that changes no entry does not even read them.
-  std::string digest() const;
+  std::size_t size() const {
+    std::size_t bytes = 0;
+    for (const IndexEntry& entry : entries) bytes += entry.field.size() + entry.value.size();
+    return bytes;
+  }
+
+  // Returns a hash of the entries, or 0 if there are none. A database keeps it in the actor's row,
+  // so that a save that changes no entry does not even read them. Each process has its own secret
+  // key, so nobody can choose values that collide.
+  std::int64_t digest() const;
 };
 
 // Returns the fields in ascending order, separated by spaces.
-std::string stamp_of(std::vector<std::string> fields);
+GOAKT_API std::string stamp_of(std::vector<std::string> fields);
 
 // Returns the first of the fields that the stamp lacks, or an empty text.
 std::string_view first_missing(std::string_view stamp, std::span<const std::string> fields);
+
+// A query with a range and an equality first walks through this many entries of the range, and then
+// through four times as many in each round. Before a round, it looks for an equality that has fewer.
+inline constexpr std::int64_t kFirstQuerySteps = 1'024;
 
 // A place in the order of a query.
 struct IndexPosition {
@@ -120,6 +131,10 @@ struct StaleQuery {
   std::vector<std::string> fields;  // usually all that the kind has
   std::string after = {};           // an id
   std::size_t limit = 100;          // of rows
+  bool is_exact = false;            // also selects the rows whose stamps have further fields
+
+  // Returns true if it selects the rows with that stamp.
+  bool selects(std::string_view stamp) const;
 };
 
 // The row of an actor whose entries have to be written.

@@ -20,7 +20,21 @@ struct Actor {
   Uuid token = {};
   std::int64_t version = 0;
   Value state = {};
+  Indexed indexed = {};
 };
+
+// Returns the position of an actor in the order of a query, or nothing if it does not match.
+std::optional<IndexPosition> position_in(const IndexQuery& query, const std::string& id,
+                                         const std::vector<IndexEntry>& entries) {
+  for (const IndexEntry& equality : query.equal)
+    if (!std::ranges::binary_search(entries, equality)) return {};
+  const IndexRange& range = query.range;
+  if (range.field.empty()) return IndexPosition{{}, id};
+  const auto first = std::ranges::lower_bound(entries, IndexEntry{range.field, range.from});
+  const auto last = std::ranges::lower_bound(entries, IndexEntry{range.field, range.to});
+  if (first >= last) return {};
+  return IndexPosition{(range.is_descending ? last - 1 : first)->value, id};
+}
 
 struct Reply {
   std::string body;
@@ -35,6 +49,16 @@ struct MemoryHistory {
   std::int64_t last_number() const { return expired.position + std::ssize(positions); }
 };
 
+using ActorMap = std::map<std::string, Actor, std::less<>>;
+
+struct ActorSpan {
+  ActorMap::const_iterator first, last;
+
+  auto begin() const { return first; }
+
+  auto end() const { return last; }
+};
+
 using ReplyKey = std::pair<std::string, std::string>;  // actor and idempotency key
 
 struct Tables {
@@ -42,7 +66,7 @@ struct Tables {
   const EngineOptions options;
   const Uuid store = Uuid::random();
   Mutex mutex = {};
-  std::map<std::string, Actor, std::less<>> actors = {};
+  ActorMap actors = {};
   MemoryMessages messages = {};
   std::deque<EventRow> events = {};
   EventCursor last_expired = {};  // of the feed
@@ -92,7 +116,10 @@ class MemoryConnection final : public Connection {
         saved.push_back(refuse(request->id, request->created, request->version - 1));
       if (!is_new) continue;
       actor->version = request->version;
-      if (request->state) actor->state = *request->state;
+      if (request->state) {
+        actor->state = *request->state;
+        actor->indexed = request->indexed;
+      }
       for (const Effect& effect : request->effects) apply(request->id, effect, time);
     }
     db_->messages.update_wake_ups(time);
@@ -137,6 +164,53 @@ class MemoryConnection final : public Connection {
          tombstones.erase(tombstones.begin()))
       db_->forgotten = std::max(db_->forgotten, tombstones.begin()->first);
     return db_->messages.poll(poll, now());
+  }
+
+  // Reads all actors of the kind.
+  Result<IndexPage> query(const IndexQuery& query) override {
+    MutexLock lock(db_->mutex);
+    const std::vector<std::string> fields = query.fields();
+    const IndexPosition lower = query.lower_bound(), upper = query.upper_bound();
+    std::vector<IndexPosition> found;
+    for (const auto& [id, actor] : of_kind(query.kind, {})) {
+      if (actor.state.type.empty()) continue;
+      if (const std::string_view field = first_missing(actor.indexed.stamp, fields); !field.empty())
+        return IndexPage{.incomplete_field = std::string(field)};
+      if (auto at = position_in(query, id, actor.indexed.entries); at && lower < *at && *at < upper)
+        found.push_back(*std::move(at));
+    }
+    if (query.output == IndexQuery::Output::count) return IndexPage{.count = std::ssize(found)};
+    std::ranges::sort(found);
+    if (!query.range.field.empty() && query.range.is_descending) std::ranges::reverse(found);
+    return page_of(query, std::move(found));
+  }
+
+  Result<std::vector<StaleRow>> list_stale(const StaleQuery& query) override {
+    MutexLock lock(db_->mutex);
+    std::vector<StaleRow> rows;
+    std::size_t bytes = 0;
+    for (const auto& [id, actor] : of_kind(query.kind, query.after)) {
+      if (rows.size() == query.limit || bytes >= kMaxFetchedBytes) break;
+      if (actor.state.type.empty() || !query.selects(actor.indexed.stamp)) continue;
+      rows.push_back({id, actor.created, actor.version, actor.state.type, actor.state.bytes});
+      bytes += actor.state.bytes.size();
+    }
+    return rows;
+  }
+
+  Result<std::int64_t> reindex(std::span<const Reindex> rows) override {
+    MutexLock lock(db_->mutex);
+    std::int64_t written = 0;
+    for (const Reindex& row : rows) {
+      const auto found = db_->actors.find(row.id);
+      if (found == db_->actors.end()) continue;
+      Actor& actor = found->second;
+      if (actor.created != row.created || actor.version != row.version || actor.state.type.empty())
+        continue;
+      actor.indexed = row.indexed;
+      ++written;
+    }
+    return written;
   }
 
   Result<Uuid> store_id() override { return db_->store; }
@@ -245,6 +319,29 @@ class MemoryConnection final : public Connection {
   Actor* find(const std::string& id, Uuid token) {
     const auto found = db_->actors.find(id);
     return found != db_->actors.end() && found->second.token == token ? &found->second : nullptr;
+  }
+
+  // Returns the rows of a kind whose ids are greater than `after`.
+  ActorSpan of_kind(const std::string& kind, const std::string& after) const {
+    const std::string from = std::max(kind + '/', after);
+    return {db_->actors.upper_bound(from), db_->actors.upper_bound(std::max(kind + '0', from))};
+  }
+
+  IndexPage page_of(const IndexQuery& query, std::vector<IndexPosition> positions) const {
+    IndexPage page;
+    std::size_t bytes = 0;
+    for (IndexPosition& position : positions) {
+      page.has_more = page.rows.size() == query.limit || bytes >= kMaxFetchedBytes;
+      if (page.has_more) break;
+      const Actor& actor = db_->actors.at(position.id);
+      if (query.output == IndexQuery::Output::ids)
+        page.rows.push_back({std::move(position)});
+      else
+        page.rows.push_back(
+            {std::move(position), actor.version, actor.state.type, actor.state.bytes});
+      bytes += page.rows.back().state.size();
+    }
+    return page;
   }
 
   void add_tombstone(const Actor& actor) {

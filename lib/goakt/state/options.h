@@ -31,6 +31,8 @@ struct Options {
   std::function<Status(Connection&)> admit = {};
   // For simulations: runs the requests, in place of `engine` and the threads.
   std::shared_ptr<Pool> pool = {};
+  // Runs the requests for indexes. If only `pool` is set, that runs them too.
+  std::shared_ptr<Pool> index_pool = {};
 };
 
 }  // namespace goakt::state

@@ -58,6 +58,7 @@ void check_migrated(Connection& db) {
   CHECK(actor.row.state.bytes == "one");
   CHECK(actor.row.keys == std::vector<std::string>{"key"});
   CHECK(actor.reply("key") == "kept");
+  CHECK(value_of(db.list_stale({"a", {"x"}})).at(0).state == "one");
   CHECK(value_of(db.poll({{"a"}, 10})).at(0).id == "a/1");
   CHECK(actor.due() == "m");
   CHECK(value_of(db.list_messages({.only_reminders = true})).at(0).message.body == "r");

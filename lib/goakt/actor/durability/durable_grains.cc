@@ -46,10 +46,14 @@ std::shared_ptr<state::Client> make_state_client(System& system) {
   state::Options options = system.options.state;
   if (!options.pool) {
     if (!options.engine) return nullptr;
-    options.pool =
-        system.dispatcher.seeded()
-            ? std::make_shared<SeededPool>(system, *options.engine)
-            : state::make_thread_pool(*options.engine, system.facade->name(), options.connections);
+    if (system.dispatcher.seeded()) {
+      options.pool = std::make_shared<SeededPool>(system, *options.engine);
+    } else {
+      const std::string name(system.facade->name());
+      options.pool = state::make_thread_pool(*options.engine, name, options.connections);
+      options.index_pool =
+          state::make_thread_pool(*options.engine, name, state::IndexRequests::kConnections);
+    }
   }
   const auto timers = [&system](Duration delay, std::function<void()> task) {
     system.timers.after(delay, std::move(task));

@@ -62,6 +62,39 @@ tl::unexpected<Refusal> refusal_named(std::string_view name) {
                                            : Refusal::fenced);
 }
 
+std::string_view name_of_output(IndexQuery::Output output) {
+  if (output == IndexQuery::Output::count) return "count";
+  return output == IndexQuery::Output::ids ? "ids" : "states";
+}
+
+Parameter bytea(std::string bytes) {
+  return {Type::bytea, std::move(bytes)};
+}
+
+// The last arguments of the functions `save` and `reindex`.
+struct IndexColumns {
+  void add(const Parameter& id, const Indexed& indexed) {
+    stamps.add(text(indexed.stamp));
+    digests.add(bigint(indexed.digest()));
+    for (const IndexEntry& entry : indexed.entries) {
+      owners.add(id);
+      fields.add(text(entry.field));
+      values.add_bytes(entry.value);
+    }
+  }
+
+  void add_null() {
+    stamps.add_null();
+    digests.add_null();
+  }
+
+  Array stamps{Type::text};
+  Array digests{Type::bigint};
+  Array owners{Type::text};
+  Array fields{Type::text};
+  Array values{Type::bytea};
+};
+
 // The arguments of the function `save`.
 struct SaveColumns {
   void add(const Save& save) {
@@ -74,7 +107,9 @@ struct SaveColumns {
     if (save.state) {
       keys.add(text(save.state->type));
       bodies.add_bytes(save.state->bytes);
+      index.add(id, save.indexed);
     } else {
+      index.add_null();
       keys.add_null();
       bodies.add_null();
     }
@@ -93,6 +128,7 @@ struct SaveColumns {
     creations.add_null();
     keys.add(text(key));
     bodies.add_bytes(body);
+    index.add_null();
   }
 
   Array ids{Type::text};
@@ -102,6 +138,7 @@ struct SaveColumns {
   Array numbers{Type::bigint};
   Array bodies{Type::bytea};
   Array creations{Type::bigint};
+  IndexColumns index;
 };
 
 // In each statement, $1 is the caller(). PostgreSQL evaluates `guard($1)` once, before
@@ -155,15 +192,15 @@ class ServerConnection final : public Connection {
     const auto send = [&, end = deadline()](const char* sql) {
       SaveColumns columns;
       for (const Save* request : saves) columns.add(*request);
-      return execute_until(end, sql, std::move(columns.ids).finish(),
+      return execute_with(end, sql, std::move(columns.index), std::move(columns.ids).finish(),
                            std::move(columns.tokens).finish(), std::move(columns.ops).finish(),
                            std::move(columns.keys).finish(), std::move(columns.numbers).finish(),
                            std::move(columns.bodies).finish(),
                            std::move(columns.creations).finish());
     };
-    Result<Table> result = send("SELECT * FROM {schema}.save($1, $2, $3, $4, $5, $6, $7, $8)");
+    Result<Table> result = send("SELECT * FROM {schema}.save($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13)");
     if (!result && is_lock_timeout(result.error()) && saves.size() > 1)
-      result = send("SELECT * FROM {schema}.save_each($1, $2, $3, $4, $5, $6, $7, $8)");
+      result = send("SELECT * FROM {schema}.save_each($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13)");
     GOAKT_TRY(const Table rows, std::move(result));
     GOAKT_CHECK(check_rows(rows, saves.size()));
     std::vector<Saved> saved;
@@ -231,6 +268,60 @@ class ServerConnection final : public Connection {
       if (seen.insert(rows.bytes(i, 0)).second)
         wake_ups.push_back({rows.text(i, 0), rows.number(i, 1) != 0});
     return wake_ups;
+  }
+
+  Result<IndexPage> query(const IndexQuery& query) override {
+    Array fields(Type::text), values(Type::bytea);
+    for (const IndexEntry& equality : query.equal) {
+      fields.add(text(equality.field));
+      values.add_bytes(equality.value);
+    }
+    const IndexRange& range = query.range;
+    const IndexPosition lower = query.lower_bound(), upper = query.upper_bound();
+    GOAKT_TRY(
+        const Table rows,
+        execute("SELECT * FROM {schema}.query($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, "
+                "$13, $14, $15, $16, $17, $18)",
+                text(query.kind), std::move(fields).finish(), std::move(values).finish(),
+                text(range.field), bytea(range.from), bytea(range.to), boolean(range.is_descending),
+                boolean(range.is_repeated), bytea(lower.value), text(lower.id), bytea(upper.value),
+                text(upper.id), row_limit(query.limit + 1), bigint(kFirstQuerySteps),
+                text(name_of_output(query.output)), row_limit(kMaxFetchedBytes),
+                // The server gives up first, so that the connection stays open.
+                in_milliseconds(std::min(query.timeout, options_.timeout / 4 * 3))));
+    return page_of(query, rows);
+  }
+
+  Result<std::vector<StaleRow>> list_stale(const StaleQuery& query) override {
+    Array fields(Type::text);
+    for (const std::string& field : query.fields) fields.add(text(field));
+    GOAKT_TRY(const Table rows,
+              execute("SELECT * FROM {schema}.list_stale($1, $2, $3, $4, $5, $6, $7)", text(query.kind),
+                      std::move(fields).finish(), boolean(query.is_exact), text(query.after), row_limit(query.limit),
+                      row_limit(kMaxFetchedBytes)));
+    std::vector<StaleRow> stale;
+    for (int i = 0; i < rows.rows(); ++i)
+      stale.push_back({rows.text(i, 0), rows.number(i, 1), rows.number(i, 2), rows.text(i, 3),
+                       std::string(rows.bytes(i, 4))});
+    return stale;
+  }
+
+  Result<std::int64_t> reindex(std::span<const Reindex> rows) override {
+    Array ids(Type::text), creations(Type::bigint), versions(Type::bigint);
+    IndexColumns index;
+    for (const Reindex& row : rows) {
+      const Parameter id = text(row.id);
+      ids.add(id);
+      creations.add(bigint(row.created));
+      versions.add(bigint(row.version));
+      index.add(id, row.indexed);
+    }
+    GOAKT_TRY(const Table written,
+              execute_with(deadline(), "SELECT {schema}.reindex($1, $2, $3, $4, $5, $6, $7, $8, $9)",
+                           std::move(index), std::move(ids).finish(), std::move(creations).finish(),
+                           std::move(versions).finish()));
+    GOAKT_CHECK(check_rows(written, 1));
+    return written.number(0, 0);
   }
 
   Result<Uuid> store_id() override {
@@ -407,6 +498,24 @@ class ServerConnection final : public Connection {
             {rows.text(i, 3), std::string(rows.bytes(i, 4))}};
   }
 
+  static IndexPage page_of(const IndexQuery& query, const Table& rows) {
+    IndexPage page;
+    if (rows.rows() == 1 && rows.is_null(0, 1)) {
+      if (rows.is_null(0, 2)) page.incomplete_field = first_missing(rows.text(0, 3), query.fields());
+      page.count = rows.number(0, 2);
+      return page;
+    }
+    for (int i = 0; i < rows.rows(); ++i) {
+      page.has_more = page.rows.size() == query.limit || rows.is_null(i, 2);
+      if (page.has_more) break;
+      page.rows.push_back({{std::string(rows.bytes(i, 0)), rows.text(i, 1)},
+                           rows.number(i, 2),
+                           rows.text(i, 3),
+                           std::string(rows.bytes(i, 4))});
+    }
+    return page;
+  }
+
   static Status check_rows(const Table& table, std::size_t expected) {
     if (std::cmp_equal(table.rows(), expected)) return {};
     return wrong_number_of_rows();
@@ -421,6 +530,15 @@ class ServerConnection final : public Connection {
   template <class... Parameters>
   Result<Table> execute(const char* sql, Parameters... parameters) {
     return execute_until(deadline(), sql, std::move(parameters)...);
+  }
+
+  // The columns follow the other parameters.
+  template <class... Parameters>
+  Result<Table> execute_with(TimePoint end, const char* sql, IndexColumns index,
+                             Parameters... parameters) {
+    return execute_until(end, sql, std::move(parameters)..., std::move(index.stamps).finish(),
+                         std::move(index.digests).finish(), std::move(index.owners).finish(),
+                         std::move(index.fields).finish(), std::move(index.values).finish());
   }
 
   template <class... Parameters>

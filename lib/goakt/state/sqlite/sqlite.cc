@@ -4,6 +4,7 @@
 #include "goakt/state/sqlite/internal/database.h"
 #include "goakt/state/sqlite/internal/events.h"
 #include "goakt/state/sqlite/internal/files.h"
+#include "goakt/state/sqlite/internal/indexes.h"
 #include "goakt/state/sqlite/internal/layout.h"
 #include "goakt/state/sqlite/internal/messages.h"
 #include "goakt/state/sqlite/internal/writer_queue.h"
@@ -91,18 +92,32 @@ void record_loss(Database& db, const std::string& id, std::int64_t seen) {
   db.run("INSERT OR IGNORE INTO losses VALUES (?, ?, ?)", id, seen, stored_time());
 }
 
-Saved save_one(Database& db, Messages& messages, const Save& save) {
+// Writes the version and the state, if the row has the token and the version before.
+bool update_row(Database& db, const Save& save) {
   const std::string token = save.token.to_string();
-  const std::int64_t updated =
-      save.state ? db.run(
-                       "UPDATE actors SET version = ?3, type = ?4, state = ?5 "
-                       "WHERE id = ?1 AND token = ?2 AND version = ?3 - 1",
-                       save.id, token, save.version, save.state->type, Blob{save.state->bytes})
-                 : db.run(
-                       "UPDATE actors SET version = ?3 "
-                       "WHERE id = ?1 AND token = ?2 AND version = ?3 - 1",
-                       save.id, token, save.version);
-  if (updated != 0) {
+  if (!save.state)
+    return db.run("UPDATE actors SET version = ?3 WHERE id = ?1 AND token = ?2 AND version = ?3 - 1",
+                  save.id, token, save.version) != 0;
+  const auto update = [&, digest = save.indexed.digest()](const char* sql) {
+    return db.run(sql, save.id, token, save.version, Blob{save.state->bytes}, save.state->type,
+                  save.indexed.stamp, digest) != 0;
+  };
+  // SQLite rewrites the index `stamps` if a statement sets one of its columns, even to the same
+  // value. So each of these statements sets no more than has changed.
+  if (update("UPDATE actors SET version = ?3, state = ?4 WHERE id = ?1 AND token = ?2 "
+             "AND version = ?3 - 1 AND type = ?5 AND stamp = ?6 AND digest = ?7"))
+    return true;
+  if (!update("UPDATE actors SET version = ?3, state = ?4, digest = ?7 WHERE id = ?1 "
+              "AND token = ?2 AND version = ?3 - 1 AND type = ?5 AND stamp = ?6") &&
+      !update("UPDATE actors SET version = ?3, state = ?4, type = ?5, stamp = ?6, digest = ?7 "
+              "WHERE id = ?1 AND token = ?2 AND version = ?3 - 1"))
+    return false;
+  write_entries(db, save.id, save.indexed.entries);
+  return true;
+}
+
+Saved save_one(Database& db, Messages& messages, const Save& save) {
+  if (update_row(db, save)) {
     for (const Effect& effect : save.effects) apply_effect(db, messages, save.id, effect);
   } else if (!has_version(db, save.id, save.token, save.version)) {
     const auto refusal = refuse_request(db, save.id, save.created, save.version - 1);
@@ -230,6 +245,25 @@ class FileConnection final : public Connection {
           stored_time(), row_limit(kMaxExpiredKeys));
       remove_expired_tombstones(db);
       return Messages(db).take(poll);
+    });
+  }
+
+  Result<IndexPage> query(const IndexQuery& query) override {
+    GOAKT_CHECK(begin("BEGIN", deadline_of(store_->options)));
+    Result<IndexPage> page = run_query(*db_, query);
+    GOAKT_CHECK(db_->finish());
+    return page;
+  }
+
+  Result<std::vector<StaleRow>> list_stale(const StaleQuery& query) override {
+    return read<std::vector<StaleRow>>([&](Database& db) { return stale_rows(db, query); });
+  }
+
+  Result<std::int64_t> reindex(std::span<const Reindex> rows) override {
+    return write<std::int64_t>([&](Database& db) {
+      std::int64_t written = 0;
+      for (const Reindex& row : rows) written += reindex_row(db, row) ? 1 : 0;
+      return written;
     });
   }
 

@@ -147,18 +147,23 @@ RETURNS TABLE (woken text, is_repeated bool) AS $$ BEGIN
 END $$ LANGUAGE plpgsql;
 
 -- Each actor has one 'save' row, followed by its effects. Returns for each NULL or its Refusal. The
--- effects 'remind' and 'remind_at' follow one 'schedule' if they have one.
+-- effects 'remind' and 'remind_at' follow one 'schedule' if they have one. The last three arrays have the
+-- index entries of all states.
 CREATE FUNCTION save(caller text[], ids text[], tokens uuid[], ops text[], keys text[], nums bigint[],
-  bodies bytea[], creations bigint[], waits bool = true) RETURNS SETOF text AS $$
-DECLARE i text; t uuid; op text; k text; x bigint; b bytea; c bigint; fresh bool; s text; d timestamptz;
-  unapplied text[]; receivers text[]; times timestamptz[]; changed text[]; reminded text[]; BEGIN
+  bodies bytea[], creations bigint[], stamps text[], digests bigint[], owners text[], fields text[],
+  vals bytea[], waits bool = true) RETURNS SETOF text AS $$
+DECLARE i text; t uuid; op text; k text; x bigint; b bytea; c bigint; m text; g bigint; fresh bool; s text;
+  d timestamptz; unapplied text[]; receivers text[]; times timestamptz[]; changed text[]; reminded text[];
+  reindexed text[]; BEGIN
   PERFORM guard(caller);
   IF NOT waits THEN SET LOCAL lock_timeout = '1ms'; END IF;
-  FOR i, t, op, k, x, b, c IN SELECT * FROM unnest(ids, tokens, ops, keys, nums, bodies, creations)
-      u (id, token, what) WHERE what <> 'send' LOOP
+  FOR i, t, op, k, x, b, c, m, g IN SELECT *
+      FROM unnest(ids, tokens, ops, keys, nums, bodies, creations, stamps, digests) u (id, token, what)
+      WHERE what <> 'send' LOOP
     IF op = 'save' THEN
-      UPDATE actors SET version = x, type = coalesce(k, type), state = coalesce(b, state)
-        WHERE id = i AND token = t AND version = x - 1 AND is_free(xmin, xmax);
+      UPDATE actors SET version = x, type = coalesce(k, type), state = coalesce(b, state),
+          stamp = coalesce(m, stamp)
+        WHERE id = i AND token = t AND version = x - 1 AND is_free(xmin, xmax) AND (digest = g) IS NOT FALSE;
       fresh := FOUND;
       IF NOT fresh THEN
         IF NOT lock_row(i, ids[1] = ids[cardinality(ids)]) THEN
@@ -166,9 +171,11 @@ DECLARE i text; t uuid; op text; k text; x bigint; b bytea; c bigint; fresh bool
           RETURN NEXT 'locked';
           CONTINUE;
         END IF;
-        UPDATE actors SET version = x, type = coalesce(k, type), state = coalesce(b, state)
+        UPDATE actors SET version = x, type = coalesce(k, type), state = coalesce(b, state),
+            stamp = coalesce(m, stamp), digest = coalesce(g, digest)
           WHERE id = i AND token = t AND version = x - 1;
         fresh := FOUND;
+        IF fresh AND g IS NOT NULL THEN reindexed := reindexed || i; END IF;
         IF NOT fresh THEN
           unapplied := unapplied || i;
           -- A repetition writes too, so that its commit waits for the standby.
@@ -206,6 +213,7 @@ DECLARE i text; t uuid; op text; k text; x bigint; b bytea; c bigint; fresh bool
           ON CONFLICT DO NOTHING;
     END CASE; END IF;
   END LOOP;
+  IF reindexed IS NOT NULL THEN PERFORM write_entries(reindexed, owners, fields, vals); END IF;
   IF 'send' = ANY (ops) THEN
     WITH sends AS (SELECT * FROM unnest(ids, ops, keys, nums, bodies)
         WITH ORDINALITY u (sender, what, receiver, taken_for, message, o)
@@ -225,12 +233,13 @@ END $$ LANGUAGE plpgsql;
 -- Like `save`, for a batch that has waited for a lock in vain. Only a subtransaction for each actor
 -- finds all those that need it, whatever table or row it is on. That is too slow for every batch.
 CREATE FUNCTION save_each(caller text[], ids text[], tokens uuid[], ops text[], keys text[], nums bigint[],
-  bodies bytea[], creations bigint[]) RETURNS SETOF text AS $$ DECLARE a int; z int; BEGIN
+  bodies bytea[], creations bigint[], stamps text[], digests bigint[], owners text[], fields text[],
+  vals bytea[]) RETURNS SETOF text AS $$ DECLARE a int; z int; BEGIN
   FOR a, z IN SELECT o, lead(o - 1, 1, cardinality(ops)::bigint) OVER (ORDER BY o)
       FROM unnest(ops) WITH ORDINALITY u (op, o) WHERE op = 'save' ORDER BY o LOOP
     BEGIN
       RETURN NEXT (SELECT * FROM save(caller, ids[a:z], tokens[a:z], ops[a:z], keys[a:z], nums[a:z],
-        bodies[a:z], creations[a:z], false));
+        bodies[a:z], creations[a:z], stamps[a:z], digests[a:z], owners, fields, vals, false));
     EXCEPTION WHEN lock_not_available THEN
       RETURN NEXT 'locked';
     END;
@@ -392,11 +401,14 @@ CREATE FUNCTION backlog(caller text[], most bigint, most_kinds bigint, most_acto
     RETURN NEXT;
   END LOOP;
 END $$ LANGUAGE plpgsql;
+)sql";
 
+// Gives the functions that nodes call their settings.
+inline constexpr const char* kConfigureFunctions = R"sql(
 -- A background request gives up early, so that it does not keep a connection from the actors. Unlike
 -- a bitmap scan, an index scan marks the entries of deleted rows, and later ones skip them.
 FOREACH f IN ARRAY '{fence, read, save, save_each, retry_message, verify, look_up, poll, list_events,
-    backlog}'::text[] LOOP
+    backlog, query, list_stale, reindex}'::text[] LOOP
   EXECUTE format('ALTER FUNCTION {schema}.%I SET search_path = {schema}, pg_temp SET enable_seqscan = off '
     'SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan '
     'SET lock_timeout = %L', f, CASE WHEN f IN ('poll', 'backlog') THEN '250ms' ELSE '500ms' END);
@@ -406,6 +418,7 @@ END LOOP;
 // The names of the functions of this layout and of all earlier ones, as an array of PostgreSQL.
 inline constexpr const char* kFunctionNames =
     "{after, retry, guard, refuse, is_free, lock_row, fence, read, rewake, save, save_each, "
-    "retry_message, verify, look_up, take, poll, list_events, backlog}";
+    "retry_message, verify, look_up, take, poll, list_events, backlog, write_entries, reindex, "
+    "stale_stamps, list_stale, time_out, in_time, in_order, with_value, search, query}";
 
 }  // namespace goakt::state::postgres

@@ -2,6 +2,7 @@
 
 #include "goakt/base/names.h"
 #include "goakt/state/postgres/internal/functions.h"
+#include "goakt/state/postgres/internal/index_functions.h"
 
 #include <cstddef>
 #include <iterator>
@@ -91,6 +92,16 @@ INSERT INTO events (position, id, type, body, at) SELECT p, '', '', '', 'epoch'
   FROM generate_series((SELECT min(position) FROM events), (SELECT last_event FROM meta)) p
   WHERE NOT EXISTS (SELECT FROM events WHERE position = p);
 )sql",
+    R"sql(
+-- See state/index.h. A save that keeps the type and the stamp is still a heap-only update.
+ALTER TABLE actors ADD stamp text COLLATE "C" NOT NULL DEFAULT '', ADD digest bigint NOT NULL DEFAULT 0;
+CREATE INDEX stamps ON actors (split_part(id, '/', 1), stamp, id COLLATE "POSIX") WHERE type <> '';
+-- Frequent vacuums let queries use index-only scans.
+CREATE TABLE index_entries (id text COLLATE "C", field text COLLATE "C", value bytea,
+  kind text COLLATE "C" NOT NULL, PRIMARY KEY (id, field, value))
+  WITH (autovacuum_vacuum_scale_factor = 0.02, autovacuum_vacuum_insert_scale_factor = 0.02);
+CREATE INDEX entries_by_value ON index_entries (kind, field, value, id COLLATE "POSIX");
+)sql",
 };
 
 // The timeout keeps sessions from piling up behind a long migration, and requests behind one that
@@ -132,7 +143,7 @@ std::string migration_statement() {
                     "'; BEGIN" + kBeginMigration;
   for (std::size_t i = 0; i < std::size(kMigrations); ++i)
     sql += "IF stored <= " + std::to_string(i) + " THEN" + kMigrations[i] + "END IF;\n";
-  return sql + kCreateFunctions + kEndMigration + "END $migration$";
+  return sql + kCreateFunctions + kCreateIndexFunctions + kConfigureFunctions + kEndMigration + "END $migration$";
 }
 
 Status check_schema_name(std::string_view schema) {

@@ -81,6 +81,15 @@ WITH RECURSIVE assigned (p) AS (SELECT min(position) FROM events UNION ALL
   INSERT INTO events (position, id, at, type, body) SELECT p, '', 0, '', x'' FROM assigned
   WHERE p IS NOT NULL AND NOT EXISTS (SELECT 1 FROM events WHERE position = p);
 )",
+    // See state/index.h.
+    R"(
+ALTER TABLE actors ADD COLUMN stamp TEXT NOT NULL DEFAULT '';
+ALTER TABLE actors ADD COLUMN digest INTEGER NOT NULL DEFAULT 0;
+CREATE INDEX stamps ON actors (substr(id, 1, instr(id, '/') - 1), stamp, id) WHERE type <> '';
+CREATE TABLE index_entries (id TEXT NOT NULL, field TEXT NOT NULL, value BLOB NOT NULL,
+  kind TEXT NOT NULL, PRIMARY KEY (id, field, value)) WITHOUT ROWID;
+CREATE INDEX entries_by_value ON index_entries (kind, field, value, id);
+)",
 };
 
 constexpr std::int64_t kLayout = std::ssize(kMigrations);
