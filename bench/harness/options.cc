@@ -19,7 +19,7 @@ const char* const kUsage = R"(usage: goakt_bench [options]
                     run this program's workloads in turn with ours ('CMD --list', 'CMD WORKLOAD')
   --run=WORKLOAD    one repetition in this process, no table (for profilers)
 environment:
-  GOAKT_BENCH_POSTGRES  URL of a scratch database; adds the workload durable-postgres
+  GOAKT_BENCH_POSTGRES  URL of a scratch database; adds the workloads *-postgres
 exit: 0 fine, 1 a workload failed, 2 usage, 3 machine busy, 4 worse than the baseline or a budget
 )";
 

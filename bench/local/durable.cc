@@ -1,4 +1,5 @@
-// D1 and D2: durable actors, beside the same saves without actors. Both engines flush each commit.
+// D1 to D3: durable actors, beside the same saves without actors, and with indexes. Both engines
+// flush each commit.
 
 #include "goakt/actor/durable.h"
 
@@ -8,11 +9,11 @@
 #include "goakt/state/postgres/postgres.h"
 #include "goakt/state/sqlite/sqlite.h"
 
+#include <google/protobuf/type.pb.h>
 #include <google/protobuf/wrappers.pb.h>
 
 #include <algorithm>
 #include <cmath>
-#include <filesystem>
 #include <string_view>
 #include <utility>
 
@@ -39,6 +40,39 @@ class Writer final : public Durable<BytesValue> {
  public:
   static constexpr std::string_view kind = "bench";
   static constexpr auto handles = handlers(&Writer::write);
+};
+
+// Has a state of the same size, with two fields that can have indexes.
+class FieldWriter : public Durable<google::protobuf::Field> {
+ protected:
+  Empty write_fields(bool changes_them) {
+    ++writes_;
+    change().mutable_default_value()->assign(kStateBytes - 12, static_cast<char>('a' + writes_ % 26));
+    change().set_name("status-" + std::to_string(changes_them ? writes_ % 4 : 0));
+    change().set_number(changes_them ? writes_ : 1);
+    return {};
+  }
+
+ private:
+  int writes_ = 0;
+};
+
+class PlainWriter final : public FieldWriter {
+  Empty write(const Empty&) { return write_fields(true); }
+
+ public:
+  static constexpr std::string_view kind = "plain";
+  static constexpr auto handles = handlers(&PlainWriter::write);
+};
+
+template <bool kChanges>
+class IndexedWriter final : public FieldWriter {
+  Empty write(const Empty&) { return write_fields(kChanges); }
+
+ public:
+  static constexpr std::string_view kind = kChanges ? "moved" : "fixed";
+  static constexpr auto indexes = goakt::indexes("name", "number");
+  static constexpr auto handles = handlers(&IndexedWriter::write);
 };
 
 struct Asks {
@@ -73,30 +107,48 @@ std::string name_of(std::size_t writer) {
   return std::to_string(kActors + writer);
 }
 
-// Returns the mean number of saves in a transaction while all writers were asked.
-double measure_actors(Run& run, const state::Options& store) {
-  Finish finish;
+// The active writers of one class, each with a caller.
+class Crowd {
+ public:
+  template <class A>
+  Crowd(ActorSystem& system, std::type_identity<A>) {
+    must(system.register_grain<A>());
+    for (std::size_t i = 0; i < kActors; ++i) {
+      const GrainId writer = GrainOf<A>(name_of(i));
+      must(system.ask(writer, ActivateGrain(), kTimeout));
+      callers_.push_back(must(
+          system.spawn<Caller>(std::string(A::kind) + "-caller-" + name_of(i), {}, writer, &finish_)));
+    }
+  }
+
+  void ask(std::uint64_t count) {
+    finish_.expect(kActors);
+    for (const Pid& caller : callers_) must(caller.tell(Asks{count / kActors}));
+    finish_.wait();
+  }
+
+ private:
+  Finish finish_;
+  std::vector<Pid> callers_;
+};
+
+std::unique_ptr<ActorSystem> start_with(const state::Options& store) {
   SystemOptions options;
   options.state = store;
-  const auto system = start_system(std::move(options));
-  must(system->register_grain<Writer>());
-  std::vector<GrainId> writers;
-  std::vector<Pid> callers;
-  for (std::size_t i = 0; i < kActors; ++i) {
-    writers.push_back(GrainOf<Writer>(name_of(i)));
-    must(system->ask(writers[i], ActivateGrain(), kTimeout));
-    callers.push_back(must(system->spawn<Caller>("caller-" + name_of(i), {}, writers[i], &finish)));
-  }
-  run.report_rate("", "op/s", kAsks, [&](std::uint64_t count) {
-    finish.expect(kActors);
-    for (const Pid& caller : callers) must(caller.tell(Asks{count / kActors}));
-    finish.wait();
-  });
+  return start_system(std::move(options));
+}
+
+// Returns the mean number of saves in a transaction while all writers were asked.
+double measure_actors(Run& run, const state::Options& store) {
+  const auto system = start_with(store);
+  Crowd crowd(*system, std::type_identity<Writer>());
+  run.report_rate("", "op/s", kAsks, [&](std::uint64_t count) { crowd.ask(count); });
   const double batch = state_client(*system)->metrics().batch_size.mean();
   run.report("batch", batch, "saves");
+  const GrainId first = GrainOf<Writer>(name_of(0));
   run.report_nanoseconds("one", kSingleAsks, [&](std::uint64_t count) {
     for (std::uint64_t i = 0; i < count; ++i)
-      must(system->ask<Empty>(writers[0], Empty(), kTimeout));
+      must(system->ask<Empty>(first, Empty(), kTimeout));
   });
   must(system->stop());
   return batch;
@@ -163,21 +215,48 @@ void measure(Run& run, std::shared_ptr<state::Engine> engine) {
   measure_bare(run, store, static_cast<std::size_t>(std::lround(batch)));
 }
 
-GOAKT_BENCHMARK("durable-sqlite", "D1, D2: 1,000 durable actors of 200 bytes; 1,000 asks, or one") {
-  // In the current folder, because /tmp may be a memory disk.
-  std::string folder = "sqlite-XXXXXX";
-  if (::mkdtemp(folder.data()) == nullptr)
-    give_up(Error(ErrorCode::internal, "cannot create " + folder));
-  measure(run, must(state::open_sqlite(folder + "/state.db")));
-  std::filesystem::remove_all(folder);
+// The classes take turns, because the speed of a disk varies by more than they differ.
+void measure_indexes(Run& run, std::shared_ptr<state::Engine> engine) {
+  constexpr std::uint64_t kAsksOfTurn = 20'000;
+  const auto system = start_with({.engine = std::move(engine)});
+  Crowd crowds[] = {{*system, std::type_identity<PlainWriter>()},
+                    {*system, std::type_identity<IndexedWriter<false>>()},
+                    {*system, std::type_identity<IndexedWriter<true>>()}};
+  const char* const metrics[] = {"", "unchanged", "changed"};
+  double seconds[std::size(crowds)] = {};
+  const std::uint64_t turns = run.count(20);
+  for (Crowd& crowd : crowds) crowd.ask(2 * kActors);
+  for (std::uint64_t turn = 0; turn < turns; ++turn) {
+    for (std::size_t i = 0; i < std::size(crowds); ++i) {
+      const auto start = Clock::now();
+      crowds[i].ask(kAsksOfTurn);
+      seconds[i] += seconds_since(start);
+    }
+  }
+  for (std::size_t i = 0; i < std::size(crowds); ++i)
+    run.report(metrics[i], static_cast<double>(turns * kAsksOfTurn) / seconds[i], "op/s");
+  must(system->stop());
 }
 
-// This workload exists only if there is a database for it.
+GOAKT_BENCHMARK("durable-sqlite", "D1, D2: 1,000 durable actors of 200 bytes; 1,000 asks, or one") {
+  const ScratchFolder folder;
+  measure(run, must(state::open_sqlite(folder.file("state.db"))));
+}
+
+GOAKT_BENCHMARK("indexes-sqlite", "D3: 1,000 durable actors without indexes, and with two") {
+  const ScratchFolder folder;
+  measure_indexes(run, must(state::open_sqlite(folder.file("state.db"))));
+}
+
+// These workloads exist only if there is a database for them.
 [[maybe_unused]] const bool has_postgres = [] {
   static const char* const url = std::getenv("GOAKT_BENCH_POSTGRES");
   if (url == nullptr) return false;
   Registration("durable-postgres", "D1, D2: the same on PostgreSQL", [](Run& run) {
     measure(run, state::open_postgres([] { return std::string(url); }));
+  });
+  Registration("indexes-postgres", "D3: the same on PostgreSQL", [](Run& run) {
+    measure_indexes(run, state::open_postgres([] { return std::string(url); }));
   });
   return true;
 }();

@@ -3,6 +3,7 @@
 #include "goakt/node/node.h"
 
 #include <cstdio>
+#include <filesystem>
 
 namespace goakt::bench {
 
@@ -23,6 +24,15 @@ std::shared_ptr<ActorSystem> start_system_of_node() {
       must(node::Node::create(must(config::Settings::load(flags, {})), Kinds()));
   must(owner->start());
   return {owner, &owner->system()};
+}
+
+ScratchFolder::ScratchFolder() {
+  if (::mkdtemp(path_.data()) == nullptr)
+    give_up(Error(ErrorCode::internal, "cannot create " + path_));
+}
+
+ScratchFolder::~ScratchFolder() {
+  std::filesystem::remove_all(path_);
 }
 
 }  // namespace goakt::bench

@@ -35,6 +35,21 @@ std::unique_ptr<ActorSystem> start_system(SystemOptions options = {});
 // Returns the system of a node with remoting, whose workers also poll its sockets.
 std::shared_ptr<ActorSystem> start_system_of_node();
 
+// A new folder that lasts as long as this object. It is in the current one, because /tmp may be a
+// memory disk.
+class ScratchFolder {
+ public:
+  ScratchFolder();
+  ScratchFolder(const ScratchFolder&) = delete;
+  ScratchFolder& operator=(const ScratchFolder&) = delete;
+  ~ScratchFolder();
+
+  std::string file(const std::string& name) const { return path_ + "/" + name; }
+
+ private:
+  std::string path_ = "scratch-XXXXXX";
+};
+
 // Lets the measuring thread sleep until that many receivers have seen all they expect.
 class Finish {
  public:

@@ -17,3 +17,11 @@ def multiply_reminder(run, original, count, on_postgres=False):
         values = ", ".join(changed.get(column, column) for column in columns)
         run(f"WITH RECURSIVE numbers (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM numbers WHERE i < {count}) "
             f"INSERT INTO {schema}{table} ({', '.join(columns)}) SELECT {values} FROM {schema}{table}, numbers WHERE id = '{original}'")
+
+
+def multiply_grains(run, kind, count, on_postgres=False):
+    """Makes `count` copies of each grain of a kind, with their index entries."""
+    schema = "goakt." if on_postgres else ""
+    for table, columns in (("index_entries", "field, value, kind"), ("actors", "token, version, type, state, created, stamp, digest")):
+        run(f"WITH RECURSIVE numbers (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM numbers WHERE i < {count}) "
+            f"INSERT INTO {schema}{table} (id, {columns}) SELECT id || '-' || i, {columns} FROM {schema}{table}, numbers WHERE id LIKE '{kind}/%'")

@@ -30,14 +30,20 @@ class Connections:
             raise
         return await asyncio.open_connection(sock=new)
 
+    async def get(self, path):
+        return await self.request("GET", path, {}, b"")
+
     async def post(self, path, headers, body):
+        return await self.request("POST", path, headers, body)
+
+    async def request(self, method, path, headers, body):
         """Returns the status and the document of the response. Never repeats the request."""
         try:
             reader, writer = await self.take()
         except ConnectionError:
             return NOT_SENT, None
         lines = (f"{name}: {value}\r\n" for name, value in {"Host": "localhost", "Content-Length": len(body), **headers}.items())
-        writer.write(f"POST {path} HTTP/1.1\r\n{''.join(lines)}\r\n".encode() + body)
+        writer.write(f"{method} {path} HTTP/1.1\r\n{''.join(lines)}\r\n".encode() + body)
         is_reusable = False
         try:
             head = (await reader.readuntil(b"\r\n\r\n")).decode().lower()

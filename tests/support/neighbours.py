@@ -17,7 +17,7 @@ import typing
 from support import build
 from support.activities import CALLER, order_of
 from support.admin import request
-from support.backlogs import multiply_reminder
+from support.backlogs import multiply_grains, multiply_reminder
 from support.service import Service
 from support.shared_cluster import API_PORT, NODES, VICTIM
 from support.waiting import DEADLINE
@@ -27,6 +27,7 @@ BLOCKING_THREADS = 64
 # Just below the default of api.max-body.
 BODY_SIZE = 1_000_000
 LEDGER = "neighbour.ledger"
+LISTED = "neighbour.listed"
 
 
 async def nothing(_cluster, _load, _tally):
@@ -281,6 +282,25 @@ async def projection_replay(cluster, load, tally):
     yield
 
 
+async def queries(cluster, load, tally):
+    """On each node, four clients query 200,000 grains without a pause. Each condition matches half of them, and both match none."""
+    for number, name in enumerate(("even", "odd")):
+        status, problem = await cluster.ask(0, f"grains/{LISTED}/{name}", "google.protobuf.Field", {"name": name, "number": number})
+        assert status in (200, 204), problem
+    await asyncio.to_thread(multiply_grains, cluster.sql, LISTED, math.ceil(100_000 * load), on_postgres=bool(cluster.database))
+
+    async def keep_querying(number):
+        for parameters in itertools.cycle(("number=1&count=true", "number.gte=1&states=true", "number=1")):
+            if number not in cluster.healthy:
+                return
+            status, _ = await cluster.api[number].get(f"/v1/grains/{LISTED}?name=even&{parameters}")
+            tally[f"queries {status}"] += 1
+            await asyncio.sleep(0.001 / load)
+    for number, _ in itertools.product(NODES, range(math.ceil(4 * load))):
+        cluster.in_background(keep_querying(number))
+    yield
+
+
 class Workload(typing.NamedTuple):
     run: typing.Callable
     # The method of SharedCluster that begins the second round.
@@ -312,5 +332,6 @@ WORKLOADS = {
     "reconnects": Workload(reconnecting_followers),
     "slow-service": Workload(slow_service),
     "projection-replay": Workload(projection_replay, plugins=("projection_plugin",)),
+    "queries": Workload(queries),
     "crash": Workload(crashing_request, fault="expect_crash"),
 }

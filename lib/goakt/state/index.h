@@ -120,7 +120,7 @@ struct IndexPage {
   // A field for which a row is stale. If there is one, the other members mean nothing.
   std::string incomplete_field = {};
   std::vector<IndexRow> rows = {};  // in the order of the query
-  bool has_more = false;            // rows follow the last one
+  bool has_more = false;            // rows follow the last one; never set without a row
   std::int64_t count = 0;           // for Output::count
 };
 

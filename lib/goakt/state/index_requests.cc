@@ -25,7 +25,7 @@ void IndexRequests::send(Lane& lane, std::function<Result<T>(Connection&)> reque
   auto finish = [done, result] {
     if (*result) return done(std::move(**result));
     done(fail(ErrorCode::request_timeout,
-              "the query has waited for longer than state.timeout behind other queries"));
+              "the request has waited for longer than state.timeout behind queries"));
   };
   MutexLock lock(mutex_);
   if (at_limit(Limit::waiting_queries, lane.waiting.size() == kMaxWaiting)) {
@@ -38,7 +38,7 @@ void IndexRequests::send(Lane& lane, std::function<Result<T>(Connection&)> reque
 }
 
 void IndexRequests::query(IndexQuery query, Callback<IndexPage> done) {
-  Lane& lane = query.output == IndexQuery::Output::count ? bulk_ : pages_;
+  Lane& lane = query.output == IndexQuery::Output::count ? counts_ : pages_;
   send<IndexPage>(
       lane, [query = std::move(query)](Connection& connection) { return connection.query(query); },
       std::move(done));
@@ -46,22 +46,24 @@ void IndexRequests::query(IndexQuery query, Callback<IndexPage> done) {
 
 void IndexRequests::list_stale(StaleQuery query, Callback<std::vector<StaleRow>> done) {
   send<std::vector<StaleRow>>(
-      bulk_,
+      backfill_,
       [query = std::move(query)](Connection& connection) { return connection.list_stale(query); },
       std::move(done));
 }
 
 void IndexRequests::reindex(std::vector<Reindex> rows, Callback<std::int64_t> done) {
   send<std::int64_t>(
-      bulk_, [rows = std::move(rows)](Connection& connection) { return connection.reindex(rows); },
+      backfill_, [rows = std::move(rows)](Connection& connection) { return connection.reindex(rows); },
       std::move(done));
 }
 
 void IndexRequests::dispatch() {
-  for (Lane* lane : {&bulk_, &pages_})
-    while (!lane->waiting.empty() && lane->running < lane->max_running &&
-           bulk_.running + pages_.running < kConnections)
+  const auto running = [this] { return backfill_.running + counts_.running + pages_.running; };
+  // A backfill sends one request at a time, so counts get their turns between two of them.
+  for (Lane* lane : {&backfill_, &counts_})
+    if (!lane->waiting.empty() && running() == pages_.running && running() < kConnections)
       start_next(*lane);
+  while (!pages_.waiting.empty() && running() < kConnections) start_next(pages_);
 }
 
 void IndexRequests::start_next(Lane& lane) {

@@ -15,12 +15,11 @@
 namespace goakt::state {
 
 // Sends the requests for indexes on connections that actors do not use, because a query can take
-// seconds. Counts and the backfill take turns on one of them, so pages always have another.
-// Thread-safe.
+// seconds. The backfill and counts share one of them, so pages always have another. Thread-safe.
 class IndexRequests {
  public:
   static constexpr std::size_t kConnections = 2;
-  static constexpr std::size_t kMaxWaiting = 1'024;  // pages, and as many other requests
+  static constexpr std::size_t kMaxWaiting = 1'024;  // in each lane
 
   // Uses `options.index_pool`, or else `options.pool`. Both arguments must outlive it, and the pool
   // must be closed before its end.
@@ -39,7 +38,6 @@ class IndexRequests {
   };
 
   struct Lane {
-    const std::size_t max_running;
     std::size_t running = 0;
     std::deque<Waiting> waiting = {};
   };
@@ -53,8 +51,7 @@ class IndexRequests {
   const Clock& clock_;
   Mutex mutex_;
   // The mutex guards their members.
-  Lane bulk_{1};
-  Lane pages_{kConnections};
+  Lane backfill_, counts_, pages_;
 };
 
 }  // namespace goakt::state

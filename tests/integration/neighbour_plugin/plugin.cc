@@ -7,6 +7,7 @@
 
 #include <google/protobuf/empty.pb.h>
 #include <google/protobuf/struct.pb.h>
+#include <google/protobuf/type.pb.h>
 #include <google/protobuf/wrappers.pb.h>
 
 #include <atomic>
@@ -218,6 +219,19 @@ class Ledger final : public goakt::Durable<Int64Value> {
       goakt::handlers(&Ledger::work, &Ledger::spread, &Ledger::announce, &Ledger::remind_tomorrow);
 };
 
+// A durable grain with indexes, whose state is the last message.
+class Listed final : public goakt::Durable<google::protobuf::Field> {
+  Empty put(const google::protobuf::Field& field) {
+    change() = field;
+    return {};
+  }
+
+ public:
+  static constexpr std::string_view kind = "neighbour.listed";
+  static constexpr auto indexes = goakt::indexes("name", "number");
+  static constexpr auto handles = goakt::handlers(&Listed::put);
+};
+
 // A grain that keeps that many bytes on the heap.
 class Visitor final : public goakt::Actor {
   void visit(const Int32Value& size) { data_.assign(static_cast<std::size_t>(size.value()), 'x'); }
@@ -298,6 +312,7 @@ GOAKT_PLUGIN("neighbour", plugin) {
   plugin.actor<Blocker>("neighbour.blocker");
   plugin.actor<Planner>("neighbour.planner");
   plugin.grain<Ledger>();
+  plugin.grain<Listed>();
   plugin.grain<Visitor>("neighbour.visitor", {});
   plugin.actor<Namer>("neighbour.namer");
   plugin.actor<Hog>("neighbour.hog");

@@ -106,18 +106,6 @@ class Database::Attempt final : public db::Connection {
     return respond([&] { return *db_.connection_->store_id(); });
   }
 
-  Result<db::IndexPage> query(const db::IndexQuery& query) override {
-    return respond([&] { return *db_.connection_->query(query); });
-  }
-
-  Result<std::vector<db::StaleRow>> list_stale(const db::StaleQuery& query) override {
-    return respond([&] { return *db_.connection_->list_stale(query); });
-  }
-
-  Result<std::int64_t> reindex(std::span<const db::Reindex> rows) override {
-    return respond([&] { return *db_.connection_->reindex(rows); });
-  }
-
   Result<std::string> owner() override { return not_for_nodes(); }
 
   Status reassign(std::string_view) override { return not_for_nodes(); }
