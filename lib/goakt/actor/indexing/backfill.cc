@@ -5,6 +5,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/queries/index_set.h"
 #include "goakt/state/client.h"
+#include "goakt/state/transaction_size.h"
 
 #include <algorithm>
 #include <functional>
@@ -115,9 +116,10 @@ void Backfill::report(Run& run, const Status& outcome) {
 coro::Task<Status> Backfill::pass(Run& run) {
   ++run.passes;
   run.failures.clear();
-  for (std::string after;;) {
+  run.after.clear();
+  for (bool needs_estimate = run.passes == 1;; needs_estimate = false) {
     const TimePoint began = strand_->now();
-    Result<StaleRows> rows = co_await list_stale(run.goal, after, kBatchSize);
+    Result<StaleRows> rows = co_await list_stale(run.goal, run.after, kBatchSize);
     if (!rows) co_return unexpected(std::move(rows).error());
     if (rows->empty()) co_return Status();
     run.is_abandoned = !may_continue(run);
@@ -126,9 +128,7 @@ coro::Task<Status> Backfill::pass(Run& run) {
     if (!written) co_return written;
     // The longer the database takes, the more time is left to others.
     const Duration rest = std::max<Duration>(kShortestRest, strand_->now() - began);
-    if (run.operation && run.passes == 1 && after.empty() && rows->size() == kBatchSize)
-      co_await estimate(run);
-    after = rows->back().id;
+    if (run.operation && needs_estimate && rows->size() == kBatchSize) co_await estimate(run);
     co_await strand_->sleep(rest);
   }
 }
@@ -142,13 +142,19 @@ bool Backfill::may_continue(const Run& run) const {
 coro::Task<Status> Backfill::write_batch(Run& run, const StaleRows& rows) {
   std::vector<state::Reindex> batch;
   std::int64_t left_stale = 0;  // Those rows get their other indexes.
+  std::size_t entries = 0;
   for (const state::StaleRow& row : rows) {
+    if (entries >= state::TransactionSize::kMaxEffects) break;
+    run.after = row.id;
     Result<state::Indexed> indexed = entries_of(row);
     Status complete = indexed ? kind_.indexes->check_complete(*indexed)
                                     : Status(unexpected(indexed.error().clone()));
-    if (indexed) batch.push_back({row.id, row.created, row.version, std::move(*indexed)});
+    if (indexed) {
+      entries += indexed->entries.size();
+      if (!complete) ++left_stale;
+      batch.push_back({row.id, row.created, row.version, std::move(*indexed)});
+    }
     if (complete) continue;
-    if (indexed) ++left_stale;
     if (run.failures.size() < kListedFailures)
       run.failures.emplace_back(row.id, std::move(complete).error());
   }

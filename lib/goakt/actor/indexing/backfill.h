@@ -64,6 +64,7 @@ class Backfill {
     Goal goal;
     std::unique_ptr<BackfillOperation> operation = {};  // null until there is something to report
     std::int64_t passes = 0;
+    std::string after = {};  // the id of the last row that this pass has handled
     std::int64_t written = 0;
     // The first rows of the last pass that cannot be indexed.
     std::vector<std::pair<std::string, Error>> failures = {};
@@ -76,6 +77,7 @@ class Backfill {
   coro::Task<Duration> pursue(Goal goal);
   void report(Run& run, const Status& outcome);
   coro::Task<Status> pass(Run& run);
+  // Ends early if the rows have more entries than one transaction should write.
   coro::Task<Status> write_batch(Run& run, const std::vector<state::StaleRow>& rows);
   coro::Task<> estimate(Run& run);
   coro::Task<Result<std::vector<state::StaleRow>>> list_stale(Goal goal, std::string after,
