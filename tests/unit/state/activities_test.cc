@@ -439,6 +439,24 @@ TEST_CASE_FIXTURE(Shop, "activities beyond the line wait in the database") {
   kit.run_until([&] { return ended(AttemptEnd::succeeded) == 70; }, 5min);
 }
 
+TEST_CASE_FIXTURE(Shop, "a grain that cannot commit gives up its slots, and continues later") {
+  open({.options = {.concurrency = 1}});
+  database->hold();
+  kit.tell(buyer, order_of([](Buyer& self) {
+             self.charge("a", "x");
+             self.charge("b", "y");
+           }));
+  kit.run();
+  CHECK(metric().running == 1);
+  kit.advance(11s);
+  CHECK(metric().running == 0);
+  CHECK(metric().waiting == 0);
+  database->resume();
+  kit.advance(1min);
+  CHECK(calls.size() == 2);
+  CHECK(messages().empty());
+}
+
 TEST_CASE_FIXTURE(Shop, "an open breaker spares the service and the attempts") {
   const CircuitBreaker::Options breaker{.min_requests = 2, .open_timeout = 30s};
   open({.options = {.attempts = 2, .breaker = breaker}});

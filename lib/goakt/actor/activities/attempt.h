@@ -34,9 +34,11 @@ class Attempt : public std::enable_shared_from_this<Attempt> {
   Attempt(System& system, std::unique_ptr<ActivityKind::Slot> slot, AttemptInfo info,
           std::string request, Callback<state::Value> done);
 
-  // Both are for the turn of the grain. After cancel(), start() has no effect.
+  // These are for the turn of the grain. After cancel(), start() has no effect.
   void start();
   void cancel();
+
+  bool has_started() const { return began_.has_value(); }
 
   // Calls `run` of the activity. `handler` is null on a thread that may block.
   Task<> run(ReceiveContext* handler);

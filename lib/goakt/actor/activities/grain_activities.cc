@@ -196,7 +196,7 @@ auto GrainActivities::reporter_for(const Entry& entry) {
   return [grain = pid_of(cell_), weak = weak_from_this(), reminder = entry.reminder,
           serial = entry.serial](What what) {
     post(grain, [weak, news = News{reminder, serial, std::move(what)}](Cell&) mutable {
-      if (const auto self = weak.lock()) {
+      if (const auto self = weak.lock(); self && self->addressee_of(news) != nullptr) {
         self->news_.push_back(std::move(news));
         self->proceed();
       }
@@ -204,7 +204,15 @@ auto GrainActivities::reporter_for(const Entry& entry) {
   };
 }
 
+// Returns null if the activity has been cancelled or replaced.
+GrainActivities::Entry* GrainActivities::addressee_of(const News& news) const {
+  const auto found = entries_.find(news.reminder);
+  if (found == entries_.end() || found->second->serial != news.serial) return nullptr;
+  return found->second.get();
+}
+
 Effect GrainActivities::admit(std::unique_ptr<Entry> added) {
+  watch_for_stall();
   Entry& entry = *added;
   SlotPtr slot = entry.kind->take_slot();
   if (!slot)
@@ -226,7 +234,9 @@ Effect GrainActivities::begin_attempt(Entry& entry, SlotPtr slot) {
   entry.ticket.reset();
   entry.attempt = std::make_shared<Attempt>(*cell_.system, std::move(slot), std::move(info),
                                             stored.request().value(), reporter_for<Outcome>(entry));
-  const auto start = [attempt = entry.attempt] { attempt->start(); };
+  const auto start = [weak = std::weak_ptr(entry.attempt)] {
+    if (const auto attempt = weak.lock()) attempt->start();
+  };
   host_.after_commit(start);
   return entry.leased_row();
 }
@@ -255,15 +265,40 @@ void GrainActivities::proceed() {
   while (!news_.empty() && !is_suspended_ && host_.has_room()) {
     News news = std::move(news_.front());
     news_.pop_front();
-    const auto found = entries_.find(news.reminder);
-    if (found == entries_.end() || found->second->serial != news.serial) continue;
-    if (SlotPtr* const slot = std::get_if<SlotPtr>(&news.what)) {
-      replace_row(news.reminder, begin_attempt(*found->second, std::move(*slot)));
-    } else {
-      const std::unique_ptr<Entry> entry = std::move(entries_.extract(found).mapped());
-      replace_row(news.reminder, end_attempt(*entry, std::get<Outcome>(std::move(news.what))));
-    }
+    store(std::move(news));
   }
+}
+
+void GrainActivities::store(News news) {
+  Entry* const entry = addressee_of(news);
+  if (entry == nullptr) return;
+  if (SlotPtr* const slot = std::get_if<SlotPtr>(&news.what))
+    return replace_row(news.reminder, begin_attempt(*entry, std::move(*slot)));
+  std::optional<Effect> row = end_attempt(*entry, std::get<Outcome>(std::move(news.what)));
+  entries_.erase(news.reminder);
+  replace_row(news.reminder, std::move(row));
+}
+
+void GrainActivities::watch_for_stall() {
+  if (std::exchange(is_watched_, true)) return;
+  System& system = *cell_.system;
+  system.timers.after(system.options.state.timeout, [grain = pid_of(cell_), weak = weak_from_this()] {
+    post(grain, [weak](Cell&) {
+      if (const auto self = weak.lock()) self->check_for_stall();
+    });
+  });
+}
+
+// A grain that cannot commit, as when its row is locked, must not keep slots from other grains.
+void GrainActivities::check_for_stall() {
+  is_watched_ = false;
+  if (!host_.is_served()) {
+    std::erase_if(entries_, [](const auto& named) {
+      return !named.second->attempt || !named.second->attempt->has_started();
+    });
+    std::erase_if(news_, [this](const News& news) { return addressee_of(news) == nullptr; });
+  }
+  if (!entries_.empty()) watch_for_stall();
 }
 
 // -- Restarts and stops of the grain
@@ -275,18 +310,10 @@ void GrainActivities::suspend(bool restarts) {
 
 // The attempts that this interrupts count neither as failures nor as interruptions.
 void GrainActivities::hand_back() {
-  std::deque<News> arrived = std::exchange(news_, {});
-  Entries entries = std::exchange(entries_, {});
-  for (News& news : arrived) {
-    const auto found = entries.find(news.reminder);
-    Outcome* const outcome = std::get_if<Outcome>(&news.what);
-    if (outcome == nullptr || found == entries.end() || found->second->serial != news.serial)
-      continue;
-    replace_row(news.reminder, end_attempt(*found->second, std::move(*outcome)));
-    entries.erase(found);
-  }
-  for (auto& [reminder, entry] : entries) {
-    if (entry->attempt) entry->attempt->cancel();
+  for (News& news : std::exchange(news_, {}))
+    if (std::holds_alternative<Outcome>(news.what)) store(std::move(news));
+  for (const auto& [reminder, entry] : std::exchange(entries_, {})) {
+    if (!host_.has_room()) break;  // The other rows become due by themselves.
     entry->stored.set_running(false);
     host_.fetch_after_commit();
     replace_row(reminder, entry->row(Duration::zero()));

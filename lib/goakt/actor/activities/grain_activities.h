@@ -45,11 +45,13 @@ state::Value new_activity(std::string_view kind, state::Value request);
 // For the thread that runs the grain's turn.
 class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
  public:
-  // The transactions of the grain. Called only while it has an activation.
+  // The transactions of the grain. All functions but is_served() require an activation.
   class Host {
    public:
     // Returns false if further steps should wait for a commit.
     virtual bool has_room() const = 0;
+    // Returns false if the database has not served the grain for some time.
+    virtual bool is_served() const = 0;
     // Runs the action when the next step is committed.
     virtual void after_commit(Action action) = 0;
     // Fetches the due messages when the next step is committed.
@@ -110,9 +112,13 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
 
   void replace_row(const std::string& reminder, std::optional<state::Effect> row,
                    const state::DueMessage* fetched = nullptr);
+  void store(News news);
   void give_up(const state::DueMessage& due);
   void cancel(const std::string& reminder);
   void hand_back();
+  void watch_for_stall();
+  void check_for_stall();
+  Entry* addressee_of(const News& news) const;
 
   Cell& cell_;
   Host& host_;
@@ -120,6 +126,7 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
   std::deque<News> news_;  // at most one for each slot
   std::uint64_t serials_ = 0;
   bool is_suspended_ = false;
+  bool is_watched_ = false;  // check_for_stall() will be called
   std::optional<Version> saved_;  // between two activations
 };
 

@@ -199,7 +199,11 @@ GrainActivities& Durability::use_activities() {
 }
 
 bool Durability::has_room() const {
-  return !activation_->is_full() && activation_->unconfirmed() < kMaxWaiting / 2;
+  return !activation_->is_full();
+}
+
+bool Durability::is_served() const {
+  return activation_ && health();
 }
 
 void Durability::after_commit(Action action) {

@@ -168,6 +168,7 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   void end_step(state::Transaction changes);
   void add_step(state::Transaction changes) override;
   bool has_room() const override;
+  bool is_served() const override;
   void after_commit(Action action) override;
   void fetch_after_commit() override;
   void advance();
