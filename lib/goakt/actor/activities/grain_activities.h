@@ -4,6 +4,7 @@
 #include "goakt/actor/internal/output.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
+#include "goakt/state/activation.h"
 #include "goakt/state/engine.h"
 #include "goakt/state/message_body.h"
 
