@@ -39,9 +39,9 @@ Task<Result<HttpResponse>> exchange_with_server(ActivityContext& ctx, HttpReques
   const auto transfers = std::dynamic_pointer_cast<outbound::Transfers>(
       ctx.system().extension(outbound::Transfers::kId));
   if (!transfers)
-    co_return unexpected(final_error(Error(
-        ErrorCode::invalid_argument,
-        "only a node sends HTTP requests; in a test, replace the activity with a stub")));
+    co_return unexpected(final_error(
+        Error(ErrorCode::invalid_argument,
+              "only a node sends HTTP requests; in a test, replace the activity with a stub")));
   add_trace_headers(request.headers, ctx.context());
   // The end of the attempt ends the wait, and with it the ticket.
   outbound::Transfers::Ticket ticket;

@@ -95,8 +95,8 @@ int refuse_own_lookup(void*, void*, void*) {
 }  // namespace
 
 bool is_header_value(std::string_view text) {
-  return std::ranges::none_of(
-      text, [](unsigned char c) { return (c < ' ' && c != '\t') || c == 0x7f; });
+  return std::ranges::none_of(text,
+                              [](unsigned char c) { return (c < ' ' && c != '\t') || c == 0x7f; });
 }
 
 std::string label_of(const HttpRequest& request) {

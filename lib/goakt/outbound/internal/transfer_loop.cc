@@ -126,8 +126,9 @@ void TransferLoop::wait_and_transfer() {
   for (const epoll_event& event : std::span(events).first(std::size_t(std::max(count, 0)))) {
     if (event.data.fd == inbox_->descriptor) continue;
     // After an error, the next read or write tells its cause.
-    const int ready = ((event.events & (EPOLLIN | EPOLLERR | EPOLLHUP)) != 0 ? CURL_CSELECT_IN : 0) |
-                      ((event.events & EPOLLOUT) != 0 ? CURL_CSELECT_OUT : 0);
+    const int ready =
+        ((event.events & (EPOLLIN | EPOLLERR | EPOLLHUP)) != 0 ? CURL_CSELECT_IN : 0) |
+        ((event.events & EPOLLOUT) != 0 ? CURL_CSELECT_OUT : 0);
     curl_multi_socket_action(multi_, event.data.fd, ready, &still_running);
   }
   curl_multi_socket_action(multi_, CURL_SOCKET_TIMEOUT, 0, &still_running);
