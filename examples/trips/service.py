@@ -10,6 +10,7 @@ A request with a known Idempotency-Key has no effect, and gets the response of t
 """
 import http.server
 import json
+import socketserver
 import sys
 import threading
 import time
@@ -51,13 +52,14 @@ class Handler(http.server.BaseHTTPRequestHandler):
         pass
 
 
-class Service(http.server.ThreadingHTTPServer):
+class Service(socketserver.ThreadingTCPServer):
     """In a `with` statement, it serves on a thread of its own."""
+    allow_reuse_address = daemon_threads = True
     request_queue_size = 1024
 
     def __init__(self, address=("127.0.0.1", 0)):
         super().__init__(address, Handler)
-        self.url = f"http://{address[0]}:{self.server_port}"
+        self.url = f"http://{address[0]}:{self.server_address[1]}"
         self.delay, self.is_down = 0, False
         self.lock = threading.Lock()
         self.calls = []  # (path, trip, step, key)
