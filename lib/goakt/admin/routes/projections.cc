@@ -2,9 +2,9 @@
 
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/projection.h"
-#include "goakt/actor/system.h"
 #include "goakt/admin/rest.h"
 #include "goakt/admin/routes/routes.h"
+#include "goakt/base/clock.h"
 #include "goakt/manage/local_node.h"
 #include "goakt/rest/gateway/state_store.h"
 #include "goakt/rest/query.h"
@@ -29,7 +29,7 @@ std::vector<std::string> projection_ids(const StateStore& store) {
 }
 
 OrProblem<ProjectionStatus> read_projection(const StateStore& store, const std::string& id) {
-  auto status = state::read_projection(*store.database, id, store.node.system().clock().wall());
+  auto status = state::read_projection(*store.database, id, SystemClock::instance().wall());
   if (!status) return read_problem(status.error());
   return *std::move(status);
 }
