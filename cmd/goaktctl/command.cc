@@ -12,7 +12,8 @@ std::vector<Command> all_commands() {
         operation_commands, bench_commands,      wait_commands,       cluster_commands,
         placement_commands, topic_commands,      context_commands,    api_commands,
         schema_commands,    debug_commands,      completion_commands, help_commands,
-        discovery_commands, datacenter_commands, quarantine_commands, state_commands, projection_commands}) {
+        discovery_commands, datacenter_commands, quarantine_commands, state_commands,
+        projection_commands}) {
     for (Command& command : list()) all.push_back(std::move(command));
   }
   return all;

@@ -91,7 +91,8 @@ std::vector<FollowedType> followed_in(const HandlerList<F...>&) {
 // has a handler of Recorded<M>, in the order of the feed:
 //
 //   class Revenue final : public goakt::Projection<shop::Total> {
-//     void paid(const goakt::Recorded<shop::Paid>& e) { change().set_sum(state().sum() + e->sum()); }
+//     void paid(const goakt::Recorded<shop::Paid>& e) { change().set_sum(state().sum() + e->sum());
+//     }
 //
 //    public:
 //     static constexpr std::string_view kind = "revenue";
@@ -101,8 +102,9 @@ std::vector<FollowedType> followed_in(const HandlerList<F...>&) {
 // It is registered like any grain, and then starts by itself, on one node, with the oldest stored
 // event. Its position in the feed is stored with the changes of each event, so each event takes
 // effect once. If a handler fails or rejects its event, the projection stops there and retries.
-// erase() keeps the position. upgrade_message() is offered the events that have no handler or cannot
-// be parsed. In all other respects, a projection is a Durable, and can handle other messages.
+// erase() keeps the position. upgrade_message() is offered the events that have no handler or
+// cannot be parsed. In all other respects, a projection is a Durable, and can handle other
+// messages.
 template <class State>
 class Projection : public Durable<State> {
  public:

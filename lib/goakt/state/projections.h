@@ -28,7 +28,7 @@ struct GOAKT_API ProjectionStatus {
   std::int64_t lag = 0;                             // the events of the feed that it has not passed
   Duration lag_time{};                              // the age of the first of them
   std::int64_t expired = 0;                         // the events that the feed no longer has
-  std::int64_t end = 0;  // the position of its last event
+  std::int64_t end = 0;                             // the position of its last event
   // The position nearest to its own behind which the feed continues without a gap.
   std::int64_t resumption = 0;
 

@@ -1,6 +1,6 @@
 #include "goakt/actor/durability/state_access.h"
-#include "goakt/actor/projection.h"
 #include "goakt/actor/indexing/query_access.h"
+#include "goakt/actor/projection.h"
 #include "goakt/state/client.h"
 #include "goakt/state/feed.h"
 #include "goakt/state/projections.h"
@@ -8,8 +8,8 @@
 #include "goakt/testkit/internal/text.h"
 #include "goakt/testkit/testkit.h"
 
-#include <cstdint>
 #include <chrono>
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <utility>

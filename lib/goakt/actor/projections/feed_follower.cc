@@ -139,7 +139,8 @@ Result<Message> FeedFollower::upgrade_if_needed(const state::Value& stored,
   return upgraded;
 }
 
-// Returns true if this node would ignore the event or some of its fields, and a newer one would not.
+// Returns true if this node would ignore the event or some of its fields, and a newer one would
+// not.
 bool FeedFollower::needs_newer_member(const state::Value& stored,
                                       const Result<Message>& value) const {
   if (!has_newer_member(host_.cell, {})) return false;

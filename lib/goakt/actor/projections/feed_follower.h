@@ -56,6 +56,7 @@ class FeedFollower : public std::enable_shared_from_this<FeedFollower> {
   // Returns the next event that has a handler, which settle() must follow. If there is none for
   // now, the result is empty, and `changes` are those of a step without a handler.
   Message next_event(state::Transaction& changes);
+
   // Returns the position of that event.
   std::int64_t position_of_event() const { return current().position; }
 

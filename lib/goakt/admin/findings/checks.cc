@@ -259,8 +259,8 @@ void inspect_indexes(Inspection& in) {
   for (const IndexStatus& index : index_status(in.node.system()))
     if (!index.is_complete && !index.obstacle.empty())
       in.add(FindingKind::index_incomplete, index.kind,
-             "queries of " + index.kind + " fail, because an index stays incomplete: " +
-                 index.obstacle);
+             "queries of " + index.kind +
+                 " fail, because an index stays incomplete: " + index.obstacle);
 }
 
 std::string describe_slow(const SlowHandler& handler) {
@@ -403,8 +403,9 @@ Findings run_checks(const manage::LocalNode& node, const manage::Health& health,
   Inspection inspection(node, health, remoting);
   for (const auto check :
        {inspect_readiness, inspect_token_keys, inspect_members, inspect_ports, inspect_resolver,
-        inspect_store, inspect_durable_state, inspect_projections, inspect_stored_types, inspect_activities, inspect_indexes, inspect_capacity,
-        inspect_quarantine, inspect_congestion, inspect_discovery, inspect_datacenters})
+        inspect_store, inspect_durable_state, inspect_projections, inspect_stored_types,
+        inspect_activities, inspect_indexes, inspect_capacity, inspect_quarantine,
+        inspect_congestion, inspect_discovery, inspect_datacenters})
     check(inspection);
   if (const manage::Registry* const registry = node.registry())
     for (const auto check : {inspect_relocation, inspect_placement_rules, inspect_singletons})

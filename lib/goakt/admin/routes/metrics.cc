@@ -472,7 +472,8 @@ void activities(Exposition& out, const ActorSystem& system) {
   per_kind(out, kinds, "goakt_activities_running", Type::gauge,
            "Attempts of activities that occupy a slot of their kind.", &ActivityMetric::running);
   per_kind(out, kinds, "goakt_activities_waiting", Type::gauge,
-           "Activities in line for a slot, or for their circuit breaker.", &ActivityMetric::waiting);
+           "Activities in line for a slot, or for their circuit breaker.",
+           &ActivityMetric::waiting);
   out.family("goakt_activity_attempts_total", Type::counter,
              "Attempts of activities that have ended; refused ones with a final error.");
   for (const ActivityMetric& kind : kinds)
