@@ -224,7 +224,23 @@ paths:
   /v1/state/reassign: {post: {tags: [state], operationId: reassignState, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Assigns the store to the actor system of this node, also if the node is refused; other systems are then refused", responses: {"200": {description: the new and the former system, content: {application/json: {schema: {$ref: "#/components/schemas/StateReassigned"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/state/acknowledge-loss: {post: {tags: [state], operationId: acknowledgeStateLoss, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Deletes the records of lost data, which ends the finding data-loss", responses: {"200": {description: the number of records, content: {application/json: {schema: {$ref: "#/components/schemas/StateLossAcknowledged"}}, application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/state/backup: {post: {tags: [state], operationId: backUpState, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Copies a SQLite store to a new file on the machine of the node, requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/BackupRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/state/actors: {get: {tags: [state], operationId: listStoredStates, x-role: viewer, summary: "The actors that have a state, by id, without the state", parameters: [{name: prefix, in: query, schema: {type: string}}, {$ref: "#/components/parameters/limit"}, {$ref: "#/components/parameters/statePage"}], responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/StoredStateList"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
+  /v1/state/actors:
+    get:
+      tags: [state]
+      operationId: listStoredStates
+      x-role: viewer
+      summary: "The actors that have a state, by id; with kind, a query of that kind's indexes, which needs the role operator"
+      description: "A query gets 400 for an unknown field, a value of the wrong type or the page of another query, and 503 while an index that it needs is incomplete."
+      parameters:
+        - {name: prefix, in: query, schema: {type: string}, description: only ids that begin with it; not in a query}
+        - {name: kind, in: query, schema: {type: string}, description: the durable kind to query}
+        - {name: conditions, in: query, style: form, explode: true, schema: {type: object, patternProperties: {"^where[.]": {type: string}}}, description: "parameters of the form where.FIELD=VALUE, where.FIELD.gte=VALUE (also eq, gt, lt and lte) and where.FIELD.unset"}
+        - {name: order, in: query, schema: {type: string}, description: an indexed field; a leading minus reverses the order}
+        - {name: states, in: query, schema: {type: boolean}, description: "adds the states, with their types and sizes"}
+        - {name: count, in: query, schema: {type: boolean}, description: "returns the number of grains instead of a page; not with order, states, limit or page"}
+        - {$ref: "#/components/parameters/limit"}
+        - {$ref: "#/components/parameters/statePage"}
+      responses: {"200": {description: a list or a count, content: {application/json: {schema: {oneOf: [{$ref: "#/components/schemas/StoredStateList"}, {$ref: "#/components/schemas/StoredStateCount"}]}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/state/actors/{id}:
     parameters: [{$ref: "#/components/parameters/stateId"}]
     get: {tags: [state], operationId: getStoredState, x-role: operator, summary: The stored state; the actor is not affected, responses: {"200": {description: state, content: {application/json: {schema: {$ref: "#/components/schemas/StoredState"}}}}, default: {$ref: "#/components/responses/Problem"}}}
@@ -1095,15 +1111,16 @@ components:
         lostActors: {type: integer, minimum: 0, description: "actors that have lost committed changes, until that is acknowledged"}
     StoredState:
       type: object
-      required: [kind, id, version, type, size]
+      required: [kind, id, version]
       properties:
         kind: {const: StoredState}
         id: {type: string, examples: [account/4711]}
         version: {type: integer, minimum: 1}
-        type: {type: string}
-        size: {type: integer, minimum: 0, description: in bytes}
-        state: {description: "absent in lists; {\"@type\", \"@raw\"} with base64 if the type or one of its fields is unknown, or the bytes are corrupt"}
+        type: {type: string, description: absent in a query without states}
+        size: {type: integer, minimum: 0, description: in bytes; absent in a query without states}
+        state: {description: "absent in lists, except in a query with states; {\"@type\", \"@raw\"} with base64 if the type or one of its fields is unknown, or the bytes are corrupt"}
     StoredStateList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/StoredState"}}, next: {type: string}}}
+    StoredStateCount: {type: object, required: [count], properties: {count: {type: integer, minimum: 0}}}
     StateRequest:
       type: object
       additionalProperties: false

@@ -1,4 +1,5 @@
 #include "command.h"
+#include "commands/state_list.h"
 #include "exit_codes.h"
 #include "requests/each_target.h"
 #include "requests/object.h"
@@ -63,23 +64,6 @@ Command state_status_command() {
       .http = "GET /v1/state",
       .examples = {"goaktctl state status"},
       .run = [](Session& session) { return get_object(session, schema_of("store"), "/v1/state"); },
-  };
-}
-
-Command state_list_command() {
-  auto prefix = std::make_shared<std::string>();
-  auto paging = std::make_shared<Paging>();
-  return {
-      .noun = "state",
-      .verb = "list",
-      .summary = "List the actors that have a stored state, whether they run or not",
-      .http = "GET /v1/state/actors",
-      .examples = {"goaktctl state list", "goaktctl state list account/ -o name"},
-      .flags = with_list_flags({{"PREFIX", prefix.get(), "only ids that begin with it"}}, *paging),
-      .run = [prefix, paging](Session& session) -> int {
-        return print_pages(session, schema_of("state"),
-                           Query("/v1/state/actors").add("prefix", *prefix), *paging);
-      },
   };
 }
 

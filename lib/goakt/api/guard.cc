@@ -59,14 +59,26 @@ rest::OrProblem<void> check_any_actor(const Caller& caller, const manage::LocalN
   return problem(Problem::forbidden, "no kind of actor with a name declares exposes");
 }
 
+rest::OrProblem<void> check_query(const rest::Request& request, const manage::LocalNode& node) {
+  if (may_query(request.identity, node.kinds().find(request.param("kind")))) return {};
+  return problem(rest::ProblemDetails(Problem::forbidden, "the caller may not query this kind")
+                     .with_hint("end users cannot run queries; for others, the function authorize "
+                                "of the kind must admit the empty name"));
+}
+
 }  // namespace
+
+bool may_query(const Caller& caller, const Kind* kind) {
+  return !caller.is_user() && goakt::internal::check_caller(exposure_of(kind), caller, "");
+}
 
 rest::OrProblem<void> check_access(const rest::Request& request, const manage::LocalNode& node) {
   const rest::Grant grant{request.role, request.kinds};
-  if (request.params.contains("name")) {
+  if (request.params.contains("kind") || request.params.contains("name")) {
     if (!grant.allows(request.param("kind")))
       return problem(Problem::forbidden,
                      "the role " + grant.text() + " may call only the grains of these kinds");
+    if (!request.params.contains("name")) return check_query(request, node);
     if (!request.params.contains("kind")) return check_any_actor(request.identity, node);
     return check_grain(GrainId(request.param("kind"), request.param("name")), request, node);
   }

@@ -6,6 +6,10 @@
 
 #include <string_view>
 
+namespace goakt {
+struct Kind;
+}
+
 namespace goakt::manage {
 class LocalNode;
 }
@@ -23,6 +27,10 @@ rest::OrProblem<void> check_access(const rest::Request& request, const manage::L
 // A node serves only the events of kinds that it has, because it cannot know what `authorize` of
 // another kind would say. Problems: cluster_unavailable during an update, otherwise kind_not_found.
 rest::OrProblem<void> check_has_kind(const manage::LocalNode& node, std::string_view grain_id);
+
+// Returns true if the caller is no end user, and `authorize` admits it to the kind as a whole, for
+// which the empty name stands. A count or a cursor tells about grains that a page would omit.
+bool may_query(const Caller& caller, const Kind* kind);
 
 // Returns what removes the events that `authorize` keeps from the caller from a response. It is
 // empty if check_access() has decided already, and refers to the node.

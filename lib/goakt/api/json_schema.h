@@ -20,6 +20,8 @@ class JsonSchemas {
   // Returns a reference to the schema of the type, and adds that and all which it refers to. For a
   // well-known type with a special form, such as Timestamp, returns the schema itself.
   Json of(const google::protobuf::Descriptor& type);
+  // Returns the schema of one value of the field, also if that is repeated.
+  Json of_value(const google::protobuf::FieldDescriptor& field);
 
   // The schemas that belong in #/components/schemas, by name.
   const std::map<std::string, Json, std::less<>>& components() const { return components_; }
@@ -27,7 +29,6 @@ class JsonSchemas {
  private:
   Json of_enum(const google::protobuf::EnumDescriptor& type);
   Json of_field(const google::protobuf::FieldDescriptor& field);
-  Json of_value(const google::protobuf::FieldDescriptor& field);
 
   std::map<std::string, Json, std::less<>> components_;
 };

@@ -1,7 +1,12 @@
 #include "goakt/api/openapi.h"
 
+#include "goakt/actor/durable.h"
+#include "goakt/api/guard.h"
 #include "goakt/api/json_schema.h"
+#include "goakt/api/query_operation.h"
+#include "goakt/manage/local_node.h"
 #include "goakt/message/exposure.h"
+#include "goakt/plugin/kinds.h"
 
 #include <algorithm>
 #include <optional>
@@ -223,9 +228,18 @@ void add_typed_calls(Json& paths, const Kind& kind, const schema::MessageTypes& 
   }
 }
 
+void add_query(Json& paths, const Kind& kind, const manage::LocalNode& node,
+               const schema::MessageTypes& types, JsonSchemas& schemas) {
+  const auto fields = indexed_fields(node.system(), kind.name);
+  if (fields.empty()) return;
+  Json state = schema_of(kind.durable->state, types, schemas).value_or(Json::object());
+  paths["/v1/grains/" + kind.name].set(
+      "get", query_operation(kind.name, fields, std::move(state), schemas));
+}
+
 }  // namespace
 
-Json openapi_document(const Kinds& kinds, const schema::MessageTypes& types,
+Json openapi_document(const manage::LocalNode& node, const schema::MessageTypes& types,
                       const rest::Request& request) {
   const rest::Grant grant{request.role, request.kinds};
   Json document = json_constant(kDocument);
@@ -236,10 +250,11 @@ Json openapi_document(const Kinds& kinds, const schema::MessageTypes& types,
   add_untyped_calls(paths, "grain", "/v1/grains/{kind}/{name}");
   if (grant.kinds.empty()) add_untyped_calls(paths, "actor", "/v1/actors/{name}");
   JsonSchemas schemas;
-  for (const Kind* kind : kinds.all()) {
+  for (const Kind* kind : node.kinds().all()) {
     if (!grant.allows(kind->name) || !goakt::internal::is_open_to(kind->exposure, request.identity))
       continue;
     if (kind->grain) add_typed_calls(paths, *kind, types, schemas);
+    if (may_query(request.identity, kind)) add_query(paths, *kind, node, types, schemas);
     for (const MessageType* type : kind->accepts)
       if (is_exposed(*kind, *type)) schema_of(type, types, schemas);
   }

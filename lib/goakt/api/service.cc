@@ -57,6 +57,7 @@ Service::Service(const config::Settings& settings, node::Node& node)
       counters_(std::make_shared<Counters>(max_streams(settings))),
       calls_(node.local(), node.types(),
              static_cast<std::size_t>(settings.number("api.max-calls"))),
+      queries_(node.local(), node.types()),
       feed_(node.local(), node.types(), counters_->streams,
             std::bind_front(&check_has_kind, std::cref(node.local()))) {
   add_routes();
@@ -130,10 +131,11 @@ void Service::add_routes() {
       add_async("POST", receiver + verb, std::bind_front(&Calls::start, &calls_));
   for (const char* const events : {"/v1/state/events", "/v1/grains/{kind}/{name}/events"})
     add_async("GET", events, std::bind_front(&Service::read_feed, this));
+  add_async("GET", "/v1/grains/{kind}", std::bind_front(&Queries::start, &queries_));
   router_.add("GET", "/v1/openapi.json", Role::caller, [this](const rest::Request& request) {
     rest::Response response;
     response.body =
-        openapi_document(node_.local().kinds(), *node_.types().get(), request).dump(2) + "\n";
+        openapi_document(node_.local(), *node_.types().get(), request).dump(2) + "\n";
     return response;
   });
   router_.add("GET", "/readyz", Role::none,

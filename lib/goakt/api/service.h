@@ -3,6 +3,7 @@
 #include "goakt/api/authenticator.h"
 #include "goakt/api/calls.h"
 #include "goakt/api/exchange.h"
+#include "goakt/api/queries.h"
 #include "goakt/base/result.h"
 #include "goakt/rest/gateway/feed.h"
 #include "goakt/rest/router.h"
@@ -79,6 +80,7 @@ class Service {
   std::shared_ptr<net::TlsContext> tls_;
   const std::shared_ptr<Counters> counters_;
   Calls calls_;
+  Queries queries_;
   rest::Feed feed_;
   rest::Router router_;
   std::unique_ptr<rest::HttpServer> server_;

@@ -91,6 +91,7 @@
   X(user_requests, refused) \
   X(verified_tokens, evicted) \
   X(api_large_bodies, refused) \
+  X(api_queries, refused) \
   X(feed_requests, refused) \
   X(api_streams, refused) \
   X(unsent_events, delayed) \

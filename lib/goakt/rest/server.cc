@@ -30,7 +30,7 @@ void read_headers(std::string_view fields, StringMap& headers) {
 }
 
 // Parses "a=b&c". Text with an invalid escape stays as it is.
-void read_query(std::string_view text, StringMap& query) {
+void read_query(std::string_view text, Request& request) {
   const auto decoded = [](std::string_view part) {
     std::string spaced(part);
     std::replace(spaced.begin(), spaced.end(), '+', ' ');
@@ -41,10 +41,12 @@ void read_query(std::string_view text, StringMap& query) {
     const auto end = text.find('&');
     const std::string_view pair = text.substr(0, end);
     const auto equals = pair.find('=');
-    if (!pair.empty())
-      query.emplace(decoded(pair.substr(0, equals)),
-                    equals == std::string_view::npos ? "" : decoded(pair.substr(equals + 1)));
     text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
+    if (pair.empty()) continue;
+    const auto [entry, is_new] = request.query.emplace(
+        decoded(pair.substr(0, equals)),
+        equals == std::string_view::npos ? "" : decoded(pair.substr(equals + 1)));
+    if (!is_new) request.repeated_parameter = entry->first;
   }
 }
 
@@ -167,7 +169,7 @@ Request HttpServer::request_of(const httpd::Request& received) const {
   Request request;
   request.method = received.method;
   request.path = received.path();
-  read_query(received.query(), request.query);
+  read_query(received.query(), request);
   request.peer = received.peer;
   if (!received.certificate.empty()) {
     request.certificate_expiry = received.certificate_expiry;

@@ -4,6 +4,7 @@
 #include "goakt/admin/resources/operation_json.h"
 #include "goakt/admin/rest.h"
 #include "goakt/admin/routes/routes.h"
+#include "goakt/admin/routes/state_query.h"
 #include "goakt/maintenance/operations.h"
 #include "goakt/manage/local_node.h"
 #include "goakt/rest/gateway/converter.h"
@@ -380,7 +381,11 @@ void add_state_routes(Router& router, const manage::LocalNode& node,
   router.change("POST", "/v1/state/acknowledge-loss", Role::admin, with(acknowledge_losses));
   router.change("POST", "/v1/state/backup", Role::admin,
                 with(std::bind_front(back_up_store, std::ref(operations), is_sqlite)));
-  router.add("GET", "/v1/state/actors", Role::viewer, with(list_states));
+  router.add("GET", "/v1/state/actors", Role::viewer,
+             [&node, &types, &admin_metrics, list = with(list_states)](const Request& request) {
+               return is_state_query(request) ? query_states(request, node, types, admin_metrics)
+                                              : list(request);
+             });
   router.add("GET", "/v1/state/actors/{id}", Role::operate, with(get_state));
   router.change("PUT", "/v1/state/actors/{id}", Role::admin, with(replace_state),
                 Router::kMessageBody);

@@ -1,0 +1,47 @@
+#include "goakt/admin/routes/state_query.h"
+
+#include "goakt/manage/local_node.h"
+#include "goakt/rest/gateway/grain_query.h"
+#include "goakt/rest/gateway/state_store.h"
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace goakt::admin {
+
+bool is_state_query(const Request& request) {
+  return std::ranges::any_of(request.query, [](const auto& parameter) {
+    const std::string& name = parameter.first;
+    return name == "kind" || name == "order" || name == "count" || name == "states" ||
+           name.starts_with("where");
+  });
+}
+
+HandlerResult query_states(const Request& request, const manage::LocalNode& node,
+                           const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
+  // Conditions reveal the contents of states.
+  if (auto refusal = check_role(request, Role::operate)) return problem(*std::move(refusal));
+  const std::string_view kind = request.query_value("kind");
+  if (kind.empty() || request.has_query("prefix") || request.has_query("where"))
+    return problem(Problem::invalid_argument,
+                   "a query has a kind and no prefix, and its conditions are where.FIELD=VALUE");
+  const auto parameters = read_query_parameters(request, kAdminQuerySyntax);
+  if (!parameters) return problem(parameters.error());
+  const auto slot = admin_metrics.begin_wait();
+  if (!slot) return problem(too_many_waits());
+
+  const std::string id_prefix = stored_id(node, std::string(kind) + "/");
+  const auto describe = [&](const StoredPage::Item& grain) -> std::optional<Json> {
+    Json item;
+    item.set("kind", "StoredState").set("id", id_prefix + grain.name).set("version", grain.version);
+    if (parameters->with_states)
+      item.set("type", grain.state.type).set("size", grain.state.bytes.size());
+    return item;
+  };
+  return respond_to_query(node, types, kind, *parameters, {describe, schema::Defaults::omitted});
+}
+
+}  // namespace goakt::admin
