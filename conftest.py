@@ -17,6 +17,8 @@ def pytest_addoption(parser):
                      help="the time after which no further round of faults begins (default: 80)")
     faults.addoption("--fault-seed", metavar="N", type=int, help="repeats the faults of an earlier run (default: a new seed)")
     faults.addoption("--fault-kind", metavar="KIND", action="append", help="only faults of this kind; can be repeated")
+    faults.addoption("--sagas", metavar="N", type=int, default=300,
+                     help="the number of sagas; each 2,000 have a round of faults (default: 300)")
     faults.addoption("--update-seconds", metavar="N", type=int,
                      help="makes the rolling update a long run, with this time between its steps and the default settings")
 

@@ -236,7 +236,7 @@ paths:
         - {name: kind, in: query, schema: {type: string}, description: the durable kind to query}
         - {name: conditions, in: query, style: form, explode: true, schema: {type: object, patternProperties: {"^where[.]": {type: string}}}, description: "parameters of the form where.FIELD=VALUE, where.FIELD.gte=VALUE (also eq, gt, lt and lte) and where.FIELD.unset"}
         - {name: order, in: query, schema: {type: string}, description: an indexed field; a leading minus reverses the order}
-        - {name: states, in: query, schema: {type: boolean}, description: "adds the states, with their types and sizes"}
+        - {name: states, in: query, schema: {type: boolean}, description: "adds the states, with their versions, types and sizes"}
         - {name: count, in: query, schema: {type: boolean}, description: "returns the number of grains instead of a page; not with order, states, limit or page"}
         - {$ref: "#/components/parameters/limit"}
         - {$ref: "#/components/parameters/statePage"}
@@ -1111,13 +1111,14 @@ components:
         lostActors: {type: integer, minimum: 0, description: "actors that have lost committed changes, until that is acknowledged"}
     StoredState:
       type: object
-      required: [kind, id, version]
+      description: A query without states returns only kind and id.
+      required: [kind, id]
       properties:
         kind: {const: StoredState}
         id: {type: string, examples: [account/4711]}
         version: {type: integer, minimum: 1}
-        type: {type: string, description: absent in a query without states}
-        size: {type: integer, minimum: 0, description: in bytes; absent in a query without states}
+        type: {type: string}
+        size: {type: integer, minimum: 0, description: in bytes}
         state: {description: "absent in lists, except in a query with states; {\"@type\", \"@raw\"} with base64 if the type or one of its fields is unknown, or the bytes are corrupt"}
     StoredStateList: {type: object, required: [items], properties: {items: {type: array, items: {$ref: "#/components/schemas/StoredState"}}, next: {type: string}}}
     StoredStateCount: {type: object, required: [count], properties: {count: {type: integer, minimum: 0}}}

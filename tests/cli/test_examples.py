@@ -48,6 +48,7 @@ NEEDS = {
     r"grain (get|deactivate) ": "goaktctl grain activate grains.counter/4711 -q",
     r"projection skip": "goaktctl grain ask source/a --type google.protobuf.Int32Value --json=-1 -q; "
         "until goaktctl projection list | grep stopped; do sleep 0.05; done",
+    r"list trip": "until goaktctl state list trip --where status=BOOKED -q; do sleep 0.05; done",
     r"op-3f2a": "goaktctl bench tell --for 5s --detach -q",
 }
 # Names in examples that differ on this node.
@@ -121,6 +122,8 @@ def test_example(folder, command, example, as_json):
     shell = Shell(folder, GOAKTCTL_YES="1")
     plugin = build.plugin("projection_plugin" if command.path.startswith("projection ") else "durable_plugin" if is_durable else
                           "grain_plugin" if command.path.startswith("grain ") else "bank")
+    if " trip " in example:
+        plugin = build.plugin("trips")
     with shell.node("--admin.rate=0", "--demo.kinds=true", f"--plugins.load={plugin}"):
         for need, preparation in NEEDS.items():
             if re.search(need, example):

@@ -125,6 +125,15 @@ def test_an_old_node_accepts_new_messages_fields_and_kinds(folder):
         assert old.get("/v1/state")["failedMessages"] == 0
 
 
+def test_an_old_node_does_not_refuse_a_query_for_good(folder):
+    with old_and_new(folder) as (old, new):
+        for path in ("/v1/grains/shop.wishlist", "/v1/grains/shop.cart?nothing=1"):
+            response = old.api.get(path)
+            assert response.problem() == (503, "cluster-unavailable") and response.json()["retryable"]
+        assert request(old.node, "GET", "/v1/state/actors?kind=shop.wishlist")[0] == 503
+        assert new.api.get("/v1/grains/shop.cart?nothing=1").problem() == (400, "invalid-argument")
+
+
 def test_an_old_node_serves_events_and_states_with_their_new_fields(folder):
     with old_and_new(folder) as (old, new):
         new.ask("shop.cart/a", "Add", amount=2, coupon="x")

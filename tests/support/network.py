@@ -38,14 +38,19 @@ class Namespace:
             with open(f"/proc/{self.holder.pid}/ns/{kind}", "rb") as namespace:
                 call(LIBC.setns, namespace.fileno(), 0)
 
-    def socket(self):
-        """Returns a TCP socket of this namespace. Requires root."""
+    @contextlib.contextmanager
+    def entered(self):
+        """The sockets that the calling thread creates in the block belong to this namespace. Requires root."""
         with open("/proc/thread-self/ns/net", "rb") as own:
             self.enter()
             try:
-                return socket.socket()
+                yield
             finally:
                 call(LIBC.setns, own.fileno(), 0)
+
+    def socket(self):
+        with self.entered():
+            return socket.socket()
 
     def ip(self, *words):
         subprocess.run(["ip", *words], preexec_fn=self.enter, capture_output=True, text=True, check=True)

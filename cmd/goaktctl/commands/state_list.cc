@@ -82,8 +82,12 @@ int run_state_query(Session& session, const StateListOptions& o) {
   Query query(std::move(target));
   if (o.count) return print_state_count(session, std::move(query), o);
 
+  // Without states, the node reads only the index.
   Schema schema = without_column(without_column(schema_of("state"), "type"), "size");
-  if (o.states) schema.fields.push_back({"STATE", "state"});
+  if (o.states)
+    schema.fields.push_back({"STATE", "state"});
+  else
+    schema = without_column(std::move(schema), "version");
   query.add("order", o.order).add_switch("states", o.states);
   return print_pages(session, schema, query, o.paging);
 }
@@ -98,9 +102,9 @@ Command state_list_command() {
       .summary = "List the actors that have a stored state, or find them by its indexed fields",
       .http = "GET /v1/state/actors",
       .examples = {"goaktctl state list", "goaktctl state list account/ -o name",
-                   "goaktctl state list booking --where status=BOOKED --where customer=ann --states",
-                   "goaktctl state list booking --order=-customer --limit 10",
-                   "goaktctl state list booking --where status=BOOKED --count"},
+                   "goaktctl state list trip --where status=BOOKED --where customer=ann --states",
+                   "goaktctl state list trip --where 'departure>=2027-03-01T00:00:00Z' --order=-departure",
+                   "goaktctl state list trip --where status=BOOKED --count"},
       .flags = with_list_flags(
           {{"PREFIX", &o->prefix, "only ids that begin with it; in a query, the kind", false,
             "@grain-kind"},

@@ -52,8 +52,8 @@ rest::HandlerResult Queries::run(const rest::Request& request,
   const auto describe = [&](const StoredPage::Item& grain) -> std::optional<Json> {
     if (!goakt::internal::check_caller(exposure, request.identity, grain.name)) return std::nullopt;
     Json item;
-    item.set("name", grain.name).set("version", grain.version);
-    if (parameters.with_states) item.set("type", grain.state.type);
+    item.set("name", grain.name);
+    if (parameters.with_states) item.set("version", grain.version).set("type", grain.state.type);
     return item;
   };
   return rest::respond_to_query(node_, types_, kind, parameters,

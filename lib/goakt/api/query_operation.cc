@@ -16,7 +16,7 @@ constexpr std::string_view kQueryOperation = R"json({
 "parameters": [
   {"name": "limit", "in": "query", "description": "100 by default.", "schema": {"type": "integer", "minimum": 1, "maximum": 1000}},
   {"name": "after", "in": "query", "description": "The value of next in the previous page of the same query.", "schema": {"type": "string"}},
-  {"name": "states", "in": "query", "description": "Adds the state of each grain.", "schema": {"type": "boolean"}},
+  {"name": "states", "in": "query", "description": "Adds version, type and state to each item.", "schema": {"type": "boolean"}},
   {"name": "count", "in": "query", "description": "Returns the number of grains instead of a page. Not with limit, after, states or order.", "schema": {"type": "boolean"}}],
 "responses": {
   "400": {"$ref": "#/components/responses/400"}, "401": {"$ref": "#/components/responses/401"},
@@ -26,10 +26,10 @@ constexpr std::string_view kQueryOperation = R"json({
 })json";
 
 constexpr std::string_view kQueryResult = R"json({"type": "object", "properties": {
-"items": {"type": "array", "items": {"type": "object", "required": ["name", "version"], "properties": {
+"items": {"type": "array", "items": {"type": "object", "required": ["name"], "properties": {
   "name": {"type": "string"},
   "version": {"type": "integer", "format": "int64", "description": "Grows with each change of the state."},
-  "type": {"type": "string", "description": "The protobuf type in which the state is stored."}}}},
+  "type": {"type": "string", "description": "The protobuf type of the state."}}}},
 "next": {"type": "string", "description": "The value of after for the next page. The last page has none."},
 "count": {"type": "integer", "format": "int64"}}
 })json";

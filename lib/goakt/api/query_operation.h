@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/queries/query_access.h"
+#include "goakt/actor/indexing/query_access.h"
 #include "goakt/api/json_schema.h"
 #include "goakt/base/formats/json.h"
 

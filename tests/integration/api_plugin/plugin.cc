@@ -187,6 +187,23 @@ class Desk final : public goakt::Durable<Count> {
   }
 };
 
+class Shipment final : public goakt::Durable<Parcel> {
+  void put(const Parcel& parcel) { change() = parcel; }
+
+ public:
+  static constexpr std::string_view kind = "parcel";
+  static constexpr auto handles = goakt::handlers(&Shipment::put);
+  static constexpr auto exposes = goakt::messages<Parcel>();
+  static constexpr auto indexes =
+      goakt::indexes("stage", "owner", "due", "limit", "tags", "address.city");
+
+  // The courier reaches one parcel, and the auditor all but one.
+  static bool authorize(const goakt::Caller& caller, std::string_view name) {
+    if (caller.subject() == "token:courier") return name == "f";
+    return caller.subject() != "token:auditor" || name != "a";
+  }
+};
+
 // A Sink that exposes one message.
 class Teller final : public goakt::Actor {
  public:
@@ -208,5 +225,6 @@ GOAKT_PLUGIN("api", plugin) {
   plugin.grain<Fountain>();
   plugin.actor<Sink>("api.sink");
   plugin.grain<Desk>();
+  plugin.grain<Shipment>();
   plugin.actor<Teller>("api.teller");
 }

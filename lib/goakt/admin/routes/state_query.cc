@@ -36,10 +36,10 @@ HandlerResult query_states(const Request& request, const manage::LocalNode& node
   const std::string id_prefix = stored_id(node, std::string(kind) + "/");
   const auto describe = [&](const StoredPage::Item& grain) -> std::optional<Json> {
     Json item;
-    item.set("kind", "StoredState").set("id", id_prefix + grain.name).set("version", grain.version);
-    if (parameters->with_states)
-      item.set("type", grain.state.type).set("size", grain.state.bytes.size());
-    return item;
+    item.set("kind", "StoredState").set("id", id_prefix + grain.name);
+    if (!parameters->with_states) return item;
+    item.set("version", grain.version).set("type", grain.state.type);
+    return item.set("size", grain.state.bytes.size());
   };
   return respond_to_query(node, types, kind, *parameters, {describe, schema::Defaults::omitted});
 }

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/queries/query_access.h"
+#include "goakt/actor/indexing/query_access.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/rest/gateway/query_parameters.h"
 #include "goakt/rest/router.h"

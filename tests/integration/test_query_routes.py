@@ -1,0 +1,165 @@
+"""Tests queries on both HTTP ports, with the kind `parcel` of api_plugin. cli/query.txt has the forms of goaktctl."""
+import concurrent.futures
+import contextlib
+import json
+import os
+
+import jsonschema
+import pytest
+import yaml
+
+from support import build
+from support.admin import request
+from support.api import Api
+from support.node import Node, run_goaktd
+from support.ports import free_ports
+from support.postgres import Postgres
+from support.tokens import Issuer
+from support.waiting import eventually
+
+PARCELS = {
+    "a": {"stage": "SENT", "owner": "ann", "due": "2027-03-01T00:00:00Z", "limit": "5", "tags": ["red", "big"], "address": {"city": "Ulm"}},
+    "b": {"stage": "SENT", "owner": "bob", "due": "2027-03-03T00:00:00Z", "limit": "-7", "tags": ["red"]},
+    "c": {"stage": "PACKED", "owner": "ann", "due": "2027-03-02T00:00:00Z", "limit": "10"},
+    "d/é": {"stage": "SENT", "owner": "", "limit": "5"},
+    "e": {"stage": "PACKED", "owner": "a&b=c d"},
+}
+FOUND = {
+    "": "a b c d/é e",
+    "stage=SENT": "a b d/é",
+    "stage=SENT&owner=ann": "a",
+    "owner=nobody": "",
+    "owner=": "d/é",
+    "owner=a%26b%3Dc+d": "e",
+    "due.gte=2027-03-02T00:00:00Z": "c b",
+    "due.gt=2027-03-01T01:00:00%2B01:00&due.lt=2027-03-03T00:00:00Z": "c",
+    "stage=SENT&due.lte=2027-03-03T00:00:00Z": "a b",
+    "due.unset": "d/é e",
+    "limit.eq=5": "a d/é",
+    "limit.lt=5": "b e",
+    "tags=red": "a b",
+    "address.city=Ulm": "a",
+}
+# With what the problem must mention.
+REFUSED = {
+    "colour=red": "colour", "note=x": "note", "owner.like=a": "owner.like", "order=note": "note", "stage=LOST": "LOST", "limit.eq=five": "five",
+    "due.gte=tomorrow": "tomorrow", "limit.eq=99999999999999999999": "limit", "due.unset=false": "due.unset",
+    "limit.gt=1&due.lt=2027-03-03T00:00:00Z": "range", "stage=SENT&stage=PACKED": "twice", "limit=1001": "1000", "limit=0": "1000",
+    "limit=99999999999999999999": "1000", "count=3": "count", "count&limit=5": "count", "after=forged": "cursor", "after=%00%ff": "cursor",
+}
+
+
+@contextlib.contextmanager
+def serving(folder, *flags, token=""):
+    (port,) = free_ports(1)
+    with Node(folder, f"--plugin={build.plugin('api_plugin')}", f"--api.listen=127.0.0.1:{port}", f"--state.sqlite.path={folder}/state.db",
+              "--state.timeout=60s", "--system.ask-timeout=60s", *flags) as node:
+        node.ready()
+        api = Api(port, token)
+        for name, parcel in PARCELS.items():
+            assert api.ask(f"parcel/{name}", "api.Parcel", **parcel).status == 204
+        eventually("the indexes are complete", lambda: api.get("/v1/grains/parcel?stage=SENT").status == 200)
+        yield node, api
+
+
+def on_api(api, parameters):
+    response = api.get(f"/v1/grains/parcel?{parameters}")
+    return response.status, response.json()
+
+
+def on_admin(node, parameters):
+    """Translates the parameters of the port for applications, and gives each item its name."""
+    def translated(parameter):
+        name, equals, value = parameter.partition("=")
+        return {"after": "page", **{same: same for same in ("order", "limit", "count", "states")}}.get(name, f"where.{name}") + equals + value
+    status, document = request(node, "GET", "&".join(["/v1/state/actors?kind=parcel", *map(translated, filter(None, parameters.split("&")))]))
+    for item in document.get("items", []):
+        item["name"] = item["id"].removeprefix("parcel/")
+    return status, document
+
+
+def names(page):
+    return " ".join(item["name"] for item in page["items"])
+
+
+def check_queries(get):
+    for parameters, expected in FOUND.items():
+        status, page = get(parameters)
+        assert status == 200 and names(page) == expected and "next" not in page, (parameters, page)
+        assert get(f"{parameters}&count=true") == (200, {"count": len(expected.split())}), parameters
+
+    first = get("order=-due&limit=2")[1]
+    second = get(f"order=-due&limit=2&after={first['next']}")[1]
+    assert (names(first), names(second), second.get("next")) == ("b c", "a", None)
+    assert "state" not in first["items"][0]
+    [item] = get("stage=SENT&owner=ann&states")[1]["items"]
+    assert PARCELS["a"].items() <= item["state"].items() and (item["type"], item["version"]) == ("api.Parcel", 1)
+
+    for parameters, mention in {**REFUSED, f"order=due&after={first['next']}": "cursor"}.items():
+        status, problem = get(parameters)
+        assert (status, problem["code"]) == (400, "invalid-argument") and mention in problem["detail"], (parameters, problem)
+
+
+def check_documents(node, api):
+    document = api.get("/v1/openapi.json").json()
+    assert [path for path in document["paths"] if path.count("/") == 3 and path.startswith("/v1/grains/")] == ["/v1/grains/parcel"]
+    operation = document["paths"]["/v1/grains/parcel"]["get"]
+    schemas = {parameter["name"]: parameter["schema"] for parameter in operation["parameters"]}
+    assert len(schemas) == len(operation["parameters"]) and "note" not in schemas
+    assert (schemas["stage"], schemas["tags"]) == ({"$ref": "#/components/schemas/api.Parcel.Stage"}, {"type": "string"})
+    assert (schemas["due.gte"]["format"], schemas["limit"]["maximum"], schemas["limit.eq"]["type"]) == ("date-time", 1000, ["integer", "string"])
+    for name in schemas:
+        if name.endswith(".unset"):
+            assert on_api(api, f"{name}=true")[0] == 200, name
+
+    admin = yaml.safe_load((build.SOURCE / "docs/openapi.yaml").read_text(encoding="utf-8"))
+    for parameters in ("limit=1", "states", "count"):
+        for described, path, (_, body) in ((document, "/v1/grains/parcel", on_api(api, parameters)),
+                                           (admin, "/v1/state/actors", on_admin(node, parameters))):
+            schema = described["paths"][path]["get"]["responses"]["200"]["content"]["application/json"]["schema"]
+            jsonschema.validate(body, {**schema, "components": described["components"]})
+
+
+@pytest.mark.parametrize("engine", ["sqlite", "postgres"])
+def test_both_ports_answer_queries_and_refuse_wrong_ones(folder, engine):
+    with contextlib.ExitStack() as stack:
+        flags = [f"--state.postgres.url={stack.enter_context(Postgres(folder)).url}"] if engine == "postgres" else []
+        node, api = stack.enter_context(serving(folder, f"--state.engine={engine}", *flags))
+        node.ctl("grain", "deactivate", "parcel/a")
+        check_queries(lambda parameters: on_api(api, parameters))
+        check_queries(lambda parameters: on_admin(node, parameters))
+        check_documents(node, api)
+        assert "parcel/a" not in node.ctl("grain", "list", "-o", "name"), "a query has activated a grain"
+
+        assert api.get("/v1/grains/nothing").problem() == (404, "kind-not-found")
+        for kind in ("tally", "ledger"):
+            assert api.get(f"/v1/grains/{kind}?states").problem() == (400, "invalid-argument")
+        for parameters, status in (("kind=nothing", 404), ("kind=tally", 400), ("where.owner=ann", 400), ("kind=parcel&prefix=parcel/a", 400)):
+            assert request(node, "GET", f"/v1/state/actors?{parameters}")[0] == status, parameters
+
+
+def test_only_services_that_the_kind_admits_run_queries(folder):
+    issuer, token_file = Issuer(folder), f"--admin.token-file={folder}/tokens"
+    roles = {"shop": "caller=parcel", "other": "caller=ledger", "courier": "caller", "auditor": "caller", "viewer": "viewer", "operator": "operator"}
+    tokens = {name: run_goaktd(token_file, "token", "new", "--role", role, "--name", name).stdout.strip() for name, role in roles.items()}
+    (admin_port,) = free_ports(1)
+    with serving(folder, token_file, *issuer.flags, f"--admin.listen=127.0.0.1:{admin_port}", token=tokens["shop"]) as (_, api):
+        assert names(on_api(api, "owner=ann")[1]) == "a c"
+        assert names(on_api(Api(api.port, tokens["auditor"]), "owner=ann&states")[1]) == "c"
+        for token in (issuer.token(), tokens["other"], tokens["courier"]):
+            refused = Api(api.port, token)
+            for parameters in ("", "count", "colour=red"):
+                assert refused.get(f"/v1/grains/parcel?{parameters}").problem() == (403, "forbidden")
+            assert "/v1/grains/parcel" not in refused.get("/v1/openapi.json").json()["paths"]
+        for token in (issuer.token(), tokens["courier"]):
+            assert Api(api.port, token).ask("parcel/f", "api.Parcel").status == 204
+
+        assert Api(admin_port, tokens["viewer"]).get("/v1/state/actors").status == 200
+        assert Api(admin_port, tokens["viewer"]).get("/v1/state/actors?kind=parcel&where.owner=ann").problem() == (403, "forbidden")
+        assert Api(admin_port, tokens["operator"]).get("/v1/state/actors?kind=parcel&where.owner=ann").status == 200
+
+
+def test_queries_that_wait_for_the_database_are_bounded_and_delay_no_calls(folder):
+    with Postgres(folder) as database, serving(folder, "--state.engine=postgres", f"--state.postgres.url={database.url}") as (_, api):
+        with contextlib.ExitStack() as stack, database.holding("LOCK goakt.INDEXTABLE"):
+            waiting = [stack.enter_context(contextlib.closing(api.send("GET", "/v1/grains/parcel?stage=SENT"))) for _ in range(MAX_OPEN)]
