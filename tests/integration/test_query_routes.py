@@ -1,22 +1,21 @@
 """Tests queries on both HTTP ports, with the kind `parcel` of api_plugin. cli/query.txt has the forms of goaktctl."""
-import concurrent.futures
 import contextlib
-import json
-import os
 
 import jsonschema
 import pytest
 import yaml
 
 from support import build
-from support.admin import request
-from support.api import Api
+from support.admin import metric, request
+from support.api import Api, response_on
 from support.node import Node, run_goaktd
 from support.ports import free_ports
 from support.postgres import Postgres
 from support.tokens import Issuer
 from support.waiting import eventually
 
+MAX_OPEN = 512
+REFUSALS = 'goakt_limit_reached_total{limit="api_queries",effect="refused"}'
 PARCELS = {
     "a": {"stage": "SENT", "owner": "ann", "due": "2027-03-01T00:00:00Z", "limit": "5", "tags": ["red", "big"], "address": {"city": "Ulm"}},
     "b": {"stage": "SENT", "owner": "bob", "due": "2027-03-03T00:00:00Z", "limit": "-7", "tags": ["red"]},
@@ -160,6 +159,11 @@ def test_only_services_that_the_kind_admits_run_queries(folder):
 
 
 def test_queries_that_wait_for_the_database_are_bounded_and_delay_no_calls(folder):
-    with Postgres(folder) as database, serving(folder, "--state.engine=postgres", f"--state.postgres.url={database.url}") as (_, api):
-        with contextlib.ExitStack() as stack, database.holding("LOCK goakt.INDEXTABLE"):
-            waiting = [stack.enter_context(contextlib.closing(api.send("GET", "/v1/grains/parcel?stage=SENT"))) for _ in range(MAX_OPEN)]
+    with Postgres(folder) as database, serving(folder, "--state.engine=postgres", f"--state.postgres.url={database.url}") as (node, api):
+        with database.holding("LOCK goakt.index_entries"):
+            waiting = [api.send("GET", "/v1/grains/parcel?stage=SENT") for _ in range(MAX_OPEN + 200)]
+            eventually("a query is refused", lambda: metric(node, REFUSALS) > 0)
+            assert api.ask("tally/a", "api.Add", amount=1).status == api.get("/v1/openapi.json").status == 200
+        statuses = {response_on(connection).status for connection in waiting}
+        assert {200, 429} <= statuses <= {200, 429, 503}
+        assert names(on_api(api, "stage=SENT")[1]) == FOUND["stage=SENT"]
