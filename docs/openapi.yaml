@@ -259,6 +259,7 @@ paths:
         - {name: to, in: query, schema: {type: string}, description: KIND/NAME of the receiver}
         - {name: failed, in: query, schema: {type: boolean}, description: only those whose last attempt has failed}
         - {name: reminders, in: query, schema: {type: boolean}, description: only reminders}
+        - {name: activities, in: query, schema: {type: boolean}, description: "only activities and their unhandled outcomes; with failed, those of which an attempt has failed. A page can be empty and still have a next one"}
         - {name: dead, in: query, schema: {type: boolean}, description: only dead letters}
         - {$ref: "#/components/parameters/limit"}
         - {$ref: "#/components/parameters/statePage"}
@@ -1146,6 +1147,11 @@ components:
         attempts: {type: integer, minimum: 0, description: attempts that have failed}
         maxAttempts: {type: integer, minimum: 1, description: absent if there is no limit}
         reminder: {type: string, description: the name of a reminder; .expiry is the end of the state's time to live, and .position belongs to a projection}
+        activity:
+          type: object
+          description: of an activity that has no outcome yet; its reminder is activity:NAME
+          required: [kind, id, running]
+          properties: {kind: {type: string}, id: {type: string, description: the same in all attempts}, running: {type: boolean, description: an attempt has begun and not reported its end}}
         schedule: {type: string, description: of a recurring reminder, examples: [every 90s, "0 0 8 * * * UTC"]}
         error: {type: string, description: of the last attempt}
         from: {type: string}

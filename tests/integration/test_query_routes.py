@@ -41,8 +41,8 @@ FOUND = {
 }
 # With what the problem must mention.
 REFUSED = {
-    "colour=red": "colour", "note=x": "note", "owner.like=a": "owner.like", "order=note": "note", "stage=LOST": "LOST", "limit.eq=five": "five",
-    "due.gte=tomorrow": "tomorrow", "limit.eq=99999999999999999999": "limit", "due.unset=false": "due.unset",
+    "colour=red": "colour", "note=x": "note", "owner.like=a": "owner.like", "order=note": "note", "stage=LOST": "stage", "limit.eq=five": "limit",
+    "due.gte=tomorrow": "due", "limit.eq=99999999999999999999": "limit", "due.unset=false": "due.unset",
     "limit.gt=1&due.lt=2027-03-03T00:00:00Z": "range", "stage=SENT&stage=PACKED": "twice", "limit=1001": "1000", "limit=0": "1000",
     "limit=99999999999999999999": "1000", "count=3": "count", "count&limit=5": "count", "after=forged": "cursor", "after=%00%ff": "cursor",
 }
@@ -87,9 +87,9 @@ def check_queries(get):
         assert status == 200 and names(page) == expected and "next" not in page, (parameters, page)
         assert get(f"{parameters}&count=true") == (200, {"count": len(expected.split())}), parameters
 
-    first = get("order=-due&limit=2")[1]
-    second = get(f"order=-due&limit=2&after={first['next']}")[1]
-    assert (names(first), names(second), second.get("next")) == ("b c", "a", None)
+    first = get("order=-due&limit=3")[1]
+    second = get(f"order=-due&limit=3&after={first['next']}")[1]
+    assert (names(first), names(second), second.get("next")) == ("b c a", "e d/é", None)
     assert "state" not in first["items"][0]
     [item] = get("stage=SENT&owner=ann&states")[1]["items"]
     assert PARCELS["a"].items() <= item["state"].items() and (item["type"], item["version"]) == ("api.Parcel", 1)

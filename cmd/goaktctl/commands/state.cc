@@ -205,8 +205,20 @@ Command state_acknowledge_loss_command() {
   };
 }
 
-// Completes `state messages` and `reminder list`.
-Command listing_messages(Command command, const char* target) {
+Schema message_columns() {
+  return schema_of("message");
+}
+
+Schema activity_columns() {
+  Schema schema = message_columns();
+  for (Field& field : schema.fields)
+    if (field.path == "messageType") field = {"KIND", "activity.kind", field.type, field.weight};
+  return without_column(std::move(schema), "schedule");
+}
+
+// Completes `state messages`, `state activities` and `reminder list`.
+Command listing_messages(Command command, const char* target,
+                         Schema (*columns)() = message_columns) {
   struct Options {
     std::string actor;
     bool failed = false;
@@ -221,11 +233,11 @@ Command listing_messages(Command command, const char* target) {
        {"--failed", &o->failed, "only those whose last attempt has failed"},
        {"--dead", &o->dead, "only dead letters, which have used up their attempts"}},
       o->paging);
-  command.run = [o, target](Session& session) -> int {
+  command.run = [o, target, columns](Session& session) -> int {
     Query query(target);
     query.add("to", state_id(o->actor)).add_switch("failed", o->failed);
     query.add_switch("dead", o->dead);
-    return print_pages(session, schema_of("message"), query, o->paging);
+    return print_pages(session, columns(), query, o->paging);
   };
   return command;
 }
@@ -360,6 +372,11 @@ std::vector<Command> state_commands() {
                         .examples = {"goaktctl state messages --failed",
                                      "goaktctl state messages account/4711 -o wide"}},
                        "/v1/state/messages"),
+      listing_messages({.noun = "state",
+                        .verb = "activities",
+                        .summary = "List the activities that durable actors wait for",
+                        .examples = {"goaktctl state activities --failed"}},
+                       "/v1/state/messages?activities=true", activity_columns),
       changing_messages({.verb = "retry",
                          .summary = "Make waiting messages, reminders or dead letters due at once",
                          .http = "POST /v1/state/messages/{id}/retry",

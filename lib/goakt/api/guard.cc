@@ -69,7 +69,7 @@ rest::OrProblem<void> check_query(const rest::Request& request, const manage::Lo
 }  // namespace
 
 bool may_query(const Caller& caller, const Kind* kind) {
-  return !caller.is_user() && goakt::internal::check_caller(exposure_of(kind), caller, "");
+  return !caller.is_user() && goakt::internal::check_reader(exposure_of(kind), caller, "");
 }
 
 rest::OrProblem<void> check_access(const rest::Request& request, const manage::LocalNode& node) {

@@ -50,10 +50,10 @@ rest::HandlerResult Queries::run(const rest::Request& request,
   const std::string_view kind = request.param("kind");
   const auto* const exposure = exposure_of(node_.kinds().find(kind));
   const auto describe = [&](const StoredPage::Item& grain) -> std::optional<Json> {
-    if (!goakt::internal::check_caller(exposure, request.identity, grain.name)) return std::nullopt;
+    if (!goakt::internal::check_reader(exposure, request.identity, grain.name)) return std::nullopt;
     Json item;
     item.set("name", grain.name);
-    if (parameters.with_states) item.set("version", grain.version).set("type", grain.state.type);
+    if (parameters.with_states()) item.set("version", grain.version).set("type", grain.state.type);
     return item;
   };
   return rest::respond_to_query(node_, types_, kind, parameters,

@@ -1,5 +1,7 @@
+#include "goakt/actor/activities/activity_row.h"
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/admin/admin_metrics.h"
+#include "goakt/admin/resources/activity_json.h"
 #include "goakt/admin/resources/actor_json.h"
 #include "goakt/admin/resources/operation_json.h"
 #include "goakt/admin/rest.h"
@@ -285,8 +287,17 @@ Json stored_message_json(const state::MessageRow& row, std::optional<state::Valu
   if (!body) return json;
   json.set("from", body->sender).set("messageType", body->message.type);
   if (body->max_attempts > 0) json.set("maxAttempts", body->max_attempts);
+  describe_activity(body->message, json);
   content = std::move(body->message);
   return json;
+}
+
+// To the database, an activity is a reminder, and its failed attempts are part of its message.
+bool is_listed(const Request& request, const Json& item) {
+  const bool is_activity = item.text("reminder").starts_with(goakt::internal::kActivityPrefix);
+  if (query_flag(request, "activities"))
+    return is_activity && (!query_flag(request, "failed") || item.find("error") != nullptr);
+  return !is_activity || !query_flag(request, "reminders");
 }
 
 HandlerResult list_stored_messages(const Request& request, const StateStore& store) {
@@ -294,10 +305,11 @@ HandlerResult list_stored_messages(const Request& request, const StateStore& sto
   if (!page) return problem(page.error());
   const auto after = page->after.empty() ? MessageId() : MessageId::parse(page->after);
   if (!after) return IdPage::invalid();
+  const bool activities = query_flag(request, "activities");
   const auto rows =
       store.database->list_messages({.id = stored_id(store.node, request.query_value("to")),
-                                     .only_failed = query_flag(request, "failed"),
-                                     .only_reminders = query_flag(request, "reminders"),
+                                     .only_failed = query_flag(request, "failed") && !activities,
+                                     .only_reminders = query_flag(request, "reminders") || activities,
                                      .only_dead_letters = query_flag(request, "dead"),
                                      .after_id = after->actor,
                                      .after_number = after->number,
@@ -319,7 +331,7 @@ HandlerResult list_stored_messages(const Request& request, const StateStore& sto
       Converter(store.node, store.types.get()).await_all(contents, {.is_lossless = true});
   for (std::size_t i = 0; i < shown.size(); ++i)
     items[shown[i]].set_raw("message", texts ? (*texts)[i] : schema::raw_json(contents[i]));
-  return page->respond(std::move(items));
+  return page->respond(std::move(items), "id", std::bind_front(is_listed, std::cref(request)));
 }
 
 Prepared retry_stored_message(const Request& request, const StateStore& store) {

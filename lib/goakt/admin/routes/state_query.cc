@@ -37,7 +37,7 @@ HandlerResult query_states(const Request& request, const manage::LocalNode& node
   const auto describe = [&](const StoredPage::Item& grain) -> std::optional<Json> {
     Json item;
     item.set("kind", "StoredState").set("id", id_prefix + grain.name);
-    if (!parameters->with_states) return item;
+    if (!parameters->with_states()) return item;
     item.set("version", grain.version).set("type", grain.state.type);
     return item.set("size", grain.state.bytes.size());
   };

@@ -66,7 +66,7 @@ HandlerResult respond_to_query(const manage::LocalNode& node, const schema::Curr
     auto item = listing.describe(grain);
     if (!item) continue;
     items.push_back(*std::move(item));
-    if (parameters.with_states)
+    if (parameters.with_states())
       states.push_back(
           Message::make<UnknownMessage>(std::move(grain.state.type), std::move(grain.state.bytes)));
   }

@@ -28,7 +28,7 @@ OrProblem<bool> strict_flag(const Request& request, std::string_view name) {
 // `name` is FIELD, or FIELD with a suffix.
 OrProblem<void> add_condition(Query& query, std::string_view name, const std::string& value) {
   const auto field_before = [name](std::string_view suffix) {
-    return std::string(name.substr(0, name.size() - suffix.size()));
+    return name.substr(0, name.size() - suffix.size());
   };
   if (name.ends_with(kUnsetSuffix)) {
     if (!value.empty() && value != "true")
@@ -41,7 +41,7 @@ OrProblem<void> add_condition(Query& query, std::string_view name, const std::st
     query.where(field_before(suffix), comparison, value);
     return {};
   }
-  query.where(std::string(name), Comparison::eq, value);
+  query.where(name, value);
   return {};
 }
 
@@ -61,14 +61,12 @@ OrProblem<void> read_query_options(const Request& request, QuerySyntax syntax,
                    "count cannot be used with states, limit, order or " + std::string(syntax.cursor));
 
   read.counts = *counts;
-  read.with_states = *with_states;
-  if (*with_states) read.query.with_states();
+  read.query.with_states(*with_states).after(cursor);
   if (*limit != 0) read.query.limit(static_cast<std::size_t>(*limit));
   if (order.starts_with('-'))
-    read.query.order_by(std::string(order.substr(1)), Order::descending);
-  else if (!order.empty())
-    read.query.order_by(std::string(order), Order::ascending);
-  read.query.after(std::string(cursor));
+    read.query.order_by(order.substr(1), SortOrder::descending);
+  else
+    read.query.order_by(order);
   return {};
 }
 

@@ -38,7 +38,8 @@ inline constexpr QuerySyntax kAdminQuerySyntax{"where.", "page"};
 struct QueryParameters {
   Query query = {};
   bool counts = false;  // instead of a page
-  bool with_states = false;
+
+  bool with_states() const { return query.clauses().with_states; }
 };
 
 // Never blocks. Problem: invalid_argument.

@@ -81,8 +81,10 @@ tl::unexpected<ProblemDetails> IdPage::invalid() {
                  "page must be the value of next in an earlier response");
 }
 
-Response IdPage::respond(std::vector<Json> items, std::string_view key) const {
+Response IdPage::respond(std::vector<Json> items, std::string_view key,
+                         const std::function<bool(const Json&)>& is_listed) const {
   std::string next = items.size() < limit ? "" : hex_encode(items.back().text(key));
+  if (is_listed) std::erase_if(items, std::not_fn(is_listed));
   return json_response(list_json(std::move(items), std::move(next)));
 }
 

@@ -8,6 +8,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -71,8 +72,10 @@ struct IdPage {
   static tl::expected<IdPage, ProblemDetails> of(const Request& request);
   static tl::unexpected<ProblemDetails> invalid();
 
-  // Responds with the items, whose ids are their members `key`.
-  Response respond(std::vector<Json> items, std::string_view key = "id") const;
+  // Responds with the items, whose ids are their members `key`. Those that `is_listed` rejects
+  // are left out, so a page can be empty and still have a successor.
+  Response respond(std::vector<Json> items, std::string_view key = "id",
+                   const std::function<bool(const Json&)>& is_listed = {}) const;
 };
 
 }  // namespace goakt::rest

@@ -1,0 +1,19 @@
+#include "goakt/admin/resources/activity_json.h"
+
+#include "goakt/actor/activities/activity.h"
+#include "goakt/actor/activities/activity_row.h"
+
+namespace goakt::admin {
+
+void describe_activity(const state::Value& content, Json& message) {
+  if (content.type != goakt::internal::kStoredActivityType) return;
+  StoredActivity stored;
+  if (!stored.ParseFromString(content.bytes)) return;
+  Json& activity = message["activity"];
+  activity.set("kind", stored.kind()).set("id", stored.id()).set("running", stored.running());
+  // An error of the row itself is the later one: it keeps the activity from running.
+  if (stored.failures() > 0 && message.find("error") == nullptr)
+    message.set("attempts", stored.failures()).set("error", stored.error());
+}
+
+}  // namespace goakt::admin

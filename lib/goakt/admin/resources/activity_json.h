@@ -1,0 +1,12 @@
+#pragma once
+
+#include "goakt/base/formats/json.h"
+#include "goakt/state/engine.h"
+
+namespace goakt::admin {
+
+// If the content of a stored message is an activity without an outcome, adds `activity` to its
+// StoredMessage, and the attempts and the error of the activity. It does not add the request.
+void describe_activity(const state::Value& content, Json& message);
+
+}  // namespace goakt::admin
