@@ -114,4 +114,7 @@ def test_sagas_end_booked_or_compensated_whatever_fails(folder, pytestconfig):
               f"{len(service.calls) - len(set(service.calls))} retries; queries: {len(answers)}; violations: {len(found)}")
         if found:
             pytest.fail("\n".join(found[:20]), pytrace=False)
-    assert totals["booked"] and totals["cancelled"], "the run proves little"
+    # No fault hits the service, so hardly any step can have used up its attempts.
+    assert totals["booked"] >= 0.9 * sum(not trip.refused for trip in ordered), "too many possible trips were cancelled"
+    if round_count >= len(NODE_FAULTS) and "kill" in kinds:
+        assert len(set(service.calls)) < len(service.calls), "no fault has interrupted an attempt, so the run proves little"

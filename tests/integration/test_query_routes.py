@@ -133,7 +133,7 @@ def test_both_ports_answer_queries_and_refuse_wrong_ones(folder, engine):
         assert api.get("/v1/grains/nothing").problem() == (404, "kind-not-found")
         for kind in ("tally", "ledger"):
             assert api.get(f"/v1/grains/{kind}?states").problem() == (400, "invalid-argument")
-        for parameters, status in (("kind=nothing", 404), ("kind=tally", 400), ("where.owner=ann", 400), ("kind=parcel&prefix=parcel/a", 400)):
+        for parameters, status in (("kind=nothing", 404), ("kind=tally", 400), ("where.owner=ann", 400), ("kind=parcel&owner=ann", 400)):
             assert request(node, "GET", f"/v1/state/actors?{parameters}")[0] == status, parameters
 
 

@@ -50,7 +50,8 @@ std::optional<std::pair<std::string, std::string>> where_parameter(std::string_v
 int print_state_count(Session& session, Query query, const StateListOptions& o) {
   const Paging& paging = o.paging;
   if (o.states || !o.order.empty() || paging.limit != 0 || !paging.page.empty() || paging.watch)
-    return session.usage("--count cannot be used with --states, --order, --limit, --page or --watch");
+    return session.usage(
+        "--count cannot be used with --states, --order, --limit, --page or --watch");
   int exit = Exit::ok;
   const auto result = session.get(query.add_switch("count", true).target(), exit);
   if (!result) return exit;
@@ -101,10 +102,11 @@ Command state_list_command() {
       .verb = "list",
       .summary = "List the actors that have a stored state, or find them by its indexed fields",
       .http = "GET /v1/state/actors",
-      .examples = {"goaktctl state list", "goaktctl state list account/ -o name",
-                   "goaktctl state list trip --where status=BOOKED --where customer=ann --states",
-                   "goaktctl state list trip --where 'departure>=2027-03-01T00:00:00Z' --order=-departure",
-                   "goaktctl state list trip --where status=BOOKED --count"},
+      .examples =
+          {"goaktctl state list", "goaktctl state list account/ -o name",
+           "goaktctl state list trip --where status=BOOKED --where customer=ann --states",
+           "goaktctl state list trip --where 'departure>=2027-03-01T00:00:00Z' --order=-departure",
+           "goaktctl state list trip --where status=BOOKED --count"},
       .flags = with_list_flags(
           {{"PREFIX", &o->prefix, "only ids that begin with it; in a query, the kind", false,
             "@grain-kind"},

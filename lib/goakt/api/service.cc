@@ -134,8 +134,7 @@ void Service::add_routes() {
   add_async("GET", "/v1/grains/{kind}", std::bind_front(&Queries::start, &queries_));
   router_.add("GET", "/v1/openapi.json", Role::caller, [this](const rest::Request& request) {
     rest::Response response;
-    response.body =
-        openapi_document(node_.local(), *node_.types().get(), request).dump(2) + "\n";
+    response.body = openapi_document(node_.local(), *node_.types().get(), request).dump(2) + "\n";
     return response;
   });
   router_.add("GET", "/readyz", Role::none,

@@ -306,14 +306,14 @@ HandlerResult list_stored_messages(const Request& request, const StateStore& sto
   const auto after = page->after.empty() ? MessageId() : MessageId::parse(page->after);
   if (!after) return IdPage::invalid();
   const bool activities = query_flag(request, "activities");
-  const auto rows =
-      store.database->list_messages({.id = stored_id(store.node, request.query_value("to")),
-                                     .only_failed = query_flag(request, "failed") && !activities,
-                                     .only_reminders = query_flag(request, "reminders") || activities,
-                                     .only_dead_letters = query_flag(request, "dead"),
-                                     .after_id = after->actor,
-                                     .after_number = after->number,
-                                     .limit = page->limit});
+  const auto rows = store.database->list_messages(
+      {.id = stored_id(store.node, request.query_value("to")),
+       .only_failed = query_flag(request, "failed") && !activities,
+       .only_reminders = query_flag(request, "reminders") || activities,
+       .only_dead_letters = query_flag(request, "dead"),
+       .after_id = after->actor,
+       .after_number = after->number,
+       .limit = page->limit});
   if (!rows) return read_problem(rows.error());
   std::vector<Json> items;
   std::vector<std::size_t> shown;  // the indexes of the items that get `contents`

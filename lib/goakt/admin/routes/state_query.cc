@@ -12,6 +12,24 @@
 
 namespace goakt::admin {
 
+namespace {
+
+// A condition without its prefix must not be ignored, because the query would then find too much.
+OrProblem<void> check_query_parameter_names(const Request& request) {
+  constexpr std::string_view kKnown[] = {"kind",   "order",  "limit",      "page",       "count",
+                                         "states", "node",   "nodes",      "fields",     "watch",
+                                         "follow", "maxAge", "intervalMs", "consistency"};
+  for (const auto& [name, value] : request.query)
+    if (!name.starts_with(kAdminQuerySyntax.condition_prefix) &&
+        std::ranges::count(kKnown, name) == 0)
+      return problem(
+          ProblemDetails(Problem::invalid_argument, "a query has no parameter \"" + name + "\"")
+              .with_hint("conditions have the form where.FIELD=VALUE"));
+  return {};
+}
+
+}  // namespace
+
 bool is_state_query(const Request& request) {
   return std::ranges::any_of(request.query, [](const auto& parameter) {
     const std::string& name = parameter.first;
@@ -25,9 +43,9 @@ HandlerResult query_states(const Request& request, const manage::LocalNode& node
   // Conditions reveal the contents of states.
   if (auto refusal = check_role(request, Role::operate)) return problem(*std::move(refusal));
   const std::string_view kind = request.query_value("kind");
-  if (kind.empty() || request.has_query("prefix") || request.has_query("where"))
-    return problem(Problem::invalid_argument,
-                   "a query has a kind and no prefix, and its conditions are where.FIELD=VALUE");
+  if (kind.empty()) return problem(Problem::invalid_argument, "a query needs the parameter kind");
+  if (auto known = check_query_parameter_names(request); !known)
+    return problem(std::move(known).error());
   const auto parameters = read_query_parameters(request, kAdminQuerySyntax);
   if (!parameters) return problem(parameters.error());
   const auto slot = admin_metrics.begin_wait();

@@ -80,7 +80,8 @@ ProblemDetails query_refusal(const manage::LocalNode& node, ProblemDetails refus
   if (!has_newer_member(node)) return refusal;
   return ProblemDetails(Problem::cluster_unavailable,
                         "only a member with a newer version of the application may be able to run "
-                        "this query: " + refusal.detail())
+                        "this query: " +
+                            refusal.detail())
       .with_hint("send it to such a member, or retry after the update");
 }
 

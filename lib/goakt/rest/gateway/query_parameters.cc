@@ -57,8 +57,8 @@ OrProblem<void> read_query_options(const Request& request, QuerySyntax syntax,
   const std::string_view order = request.query_value("order");
   const std::string_view cursor = request.query_value(syntax.cursor);
   if (*counts && (*with_states || *limit != 0 || !order.empty() || !cursor.empty()))
-    return problem(Problem::invalid_argument,
-                   "count cannot be used with states, limit, order or " + std::string(syntax.cursor));
+    return problem(Problem::invalid_argument, "count cannot be used with states, limit, order or " +
+                                                  std::string(syntax.cursor));
 
   read.counts = *counts;
   read.query.with_states(*with_states).after(cursor);
@@ -74,10 +74,9 @@ OrProblem<void> read_query_options(const Request& request, QuerySyntax syntax,
 
 OrProblem<QueryParameters> read_query_parameters(const Request& request, QuerySyntax syntax) {
   if (!request.repeated_parameter.empty())
-    return problem(
-        ProblemDetails(Problem::invalid_argument,
-                       "the parameter " + request.repeated_parameter + " is given twice")
-            .with_hint("to find one of several values, make a query for each"));
+    return problem(ProblemDetails(Problem::invalid_argument,
+                                  "the parameter " + request.repeated_parameter + " is given twice")
+                       .with_hint("to find one of several values, make a query for each"));
   QueryParameters read;
   if (auto options = read_query_options(request, syntax, read); !options)
     return problem(std::move(options).error());
