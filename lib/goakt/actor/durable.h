@@ -129,8 +129,13 @@ std::optional<DurableKind> durable_kind_of() {
     static_assert(
         requires { std::string_view(A::kind); },
         "a durable actor declares a public member `static constexpr std::string_view kind`");
-    return DurableKind{A::kind, A::reads, &message_type<typename A::DurableState>(),
-                       A::key_retention, A::time_to_live, A::indexes, followed_types_of<A>()};
+    return DurableKind{A::kind,
+                       A::reads,
+                       &message_type<typename A::DurableState>(),
+                       A::key_retention,
+                       A::time_to_live,
+                       A::indexes,
+                       followed_types_of<A>()};
   } else {
     return std::nullopt;
   }

@@ -300,7 +300,8 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
   void store(const Letter& letter, const M& message);
 
   void start_errand(Id letter) {
-    start<Errand>(this, activity_of_reminder(ledger_.letter(letter).reminder), wrap<Number>(letter));
+    start<Errand>(this, activity_of_reminder(ledger_.letter(letter).reminder),
+                  wrap<Number>(letter));
   }
 
   void show(Id run, ReceiveContext& ctx) {
@@ -371,7 +372,8 @@ Status register_errand(goakt::ActorSystem& system, Scene& scene) {
                                  .attempts = scene.one_of({0, 1, 3}),
                                  .concurrency = scene.one_of<std::size_t>({1, 8}),
                                  .backoff = {100ms, 1s}};
-  if (scene.chance(0.3)) options.breaker = goakt::CircuitBreaker::Options{.min_requests = 3, .open_timeout = 1s};
+  if (scene.chance(0.3))
+    options.breaker = goakt::CircuitBreaker::Options{.min_requests = 3, .open_timeout = 1s};
   return system.register_activity<Errand>(options, &scene);
 }
 

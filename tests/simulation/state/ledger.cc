@@ -405,7 +405,8 @@ std::set<Id> Ledger::read_messages() {
 Id Ledger::letter_in(const db::MessageRow& row) const {
   const db::Value message = db::decode_message_body(row.message.body)->message;
   if (goakt::StoredActivity activity; message.type == activity.GetTypeName())
-    return activity.ParseFromString(message.bytes) ? number_in({{}, activity.request().value()}) : 0;
+    return activity.ParseFromString(message.bytes) ? number_in({{}, activity.request().value()})
+                                                   : 0;
   if (goakt::ActivityFailed failed; message.type == failed.GetTypeName())
     return failed.ParseFromString(message.bytes) ? number_in({{}, failed.request().value()}) : 0;
   goakt::DeliveryFailed notice;

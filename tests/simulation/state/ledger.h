@@ -79,9 +79,9 @@ struct Letter {
   Duration delay{};           // of a reminder
   Id key = 0;                 // the first letter with the same idempotency key; 0 if it has none
   Script script = {};
-  bool recurs = false;   // a reminder whose delay is its interval
-  int max_attempts = 0;  // of a durable message
-  Id notice = 0;         // the letter that its sender gets after the last one
+  bool recurs = false;       // a reminder whose delay is its interval
+  int max_attempts = 0;      // of a durable message
+  Id notice = 0;             // the letter that its sender gets after the last one
   bool is_activity = false;  // a reminder that stands for an activity, and then for its outcome
 
   // For the Ledger.

@@ -40,16 +40,17 @@ const Clock& ActivityContext::clock() const {
 }
 
 Logger ActivityContext::log() const {
-  const Logger log = internal::System::of(system_).options.logger.named("activity").with(
-      {{"actor", grain().text()}, {"activity", name()}});
+  const Logger log = internal::System::of(system_)
+                         .options.logger.named("activity")
+                         .with({{"actor", grain().text()}, {"activity", name()}});
   const auto trace = TraceParent::of(context());
   return trace ? log.with({{"traceId", trace->trace_id_text()}}) : log;
 }
 
 ReceiveContext& ActivityContext::handler() const {
   if (handler_ == nullptr)
-    throw final_error(Error(ErrorCode::invalid_argument,
-                            "only an activity whose `run` returns a Task can wait"));
+    throw final_error(
+        Error(ErrorCode::invalid_argument, "only an activity whose `run` returns a Task can wait"));
   return *handler_;
 }
 

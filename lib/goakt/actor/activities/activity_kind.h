@@ -110,7 +110,7 @@ class ActivityKind {
   std::optional<Failures> failures_ GOAKT_GUARDED_BY(mutex_);
   std::map<std::uint64_t, Admit> line_ GOAKT_GUARDED_BY(mutex_);  // by the number of the ticket
   std::uint64_t tickets_ GOAKT_GUARDED_BY(mutex_) = 0;
-  bool is_admitting_ GOAKT_GUARDED_BY(mutex_) = false;  // A thread is in admit_waiting().
+  bool is_admitting_ GOAKT_GUARDED_BY(mutex_) = false;    // A thread is in admit_waiting().
   bool awaits_breaker_ GOAKT_GUARDED_BY(mutex_) = false;  // A timer will call it.
 
   BlockingPool threads_;  // last, because its tasks have slots

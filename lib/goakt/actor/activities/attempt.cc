@@ -116,7 +116,8 @@ Task<> Attempt::run(ReceiveContext* handler) {
   if (outcome) {
     finish(AttemptEnd::succeeded, std::move(outcome));
   } else if (system_.running()) {  // Otherwise the stop has caused the error.
-    const AttemptEnd end = is_final_error(outcome.error()) ? AttemptEnd::refused : AttemptEnd::failed;
+    const AttemptEnd end =
+        is_final_error(outcome.error()) ? AttemptEnd::refused : AttemptEnd::failed;
     finish(end, std::move(outcome));
   }
 }

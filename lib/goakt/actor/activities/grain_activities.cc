@@ -168,8 +168,8 @@ Status GrainActivities::on_due(const state::DueMessage& due, state::MessageBody 
 bool GrainActivities::leaves_for_newer_member(const Result<std::unique_ptr<Entry>>& entry) {
   if (!has_newer_member(cell_, {})) return false;
   if (entry) {
-    const Result<Message> request = Message::parse((*entry)->kind->recipe()->request->name,
-                                                   (*entry)->stored.request().value());
+    const Result<Message> request =
+        Message::parse((*entry)->kind->recipe()->request->name, (*entry)->stored.request().value());
     if (request && !has_unknown_fields(*request)) return false;
   }
   if (!check_newer_member_is_ready(cell_, {})) return false;
@@ -282,11 +282,12 @@ void GrainActivities::store(News news) {
 void GrainActivities::watch_for_stall() {
   if (std::exchange(is_watched_, true)) return;
   System& system = *cell_.system;
-  system.timers.after(system.options.state.timeout, [grain = pid_of(cell_), weak = weak_from_this()] {
-    post(grain, [weak](Cell&) {
-      if (const auto self = weak.lock()) self->check_for_stall();
-    });
-  });
+  system.timers.after(system.options.state.timeout,
+                      [grain = pid_of(cell_), weak = weak_from_this()] {
+                        post(grain, [weak](Cell&) {
+                          if (const auto self = weak.lock()) self->check_for_stall();
+                        });
+                      });
 }
 
 // A grain that cannot commit, as when its row is locked, must not keep slots from other grains.

@@ -80,8 +80,8 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
   // Stores the slots and outcomes that have arrived, as far as there is room.
   void proceed();
 
-  // The grain stops, and no step may follow until resume(). Unless it `restarts`, its activities are
-  // first made due for its next activation.
+  // The grain stops, and no step may follow until resume(). Unless it `restarts`, its activities
+  // are first made due for its next activation.
   void suspend(bool restarts);
   // The activation has ended, with all its steps saved as that version, or with some in doubt.
   void on_activation_end(std::optional<Version> saved);
@@ -127,7 +127,7 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
   std::deque<News> news_;  // at most one for each slot
   std::uint64_t serials_ = 0;
   bool is_suspended_ = false;
-  bool is_watched_ = false;  // check_for_stall() will be called
+  bool is_watched_ = false;       // check_for_stall() will be called
   std::optional<Version> saved_;  // between two activations
 };
 

@@ -199,7 +199,7 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   Reminders reminders_;
   state::Expiry expiry_;
   std::shared_ptr<GrainActivities> activities_;  // null until the first one
-  std::shared_ptr<FeedFollower> follower_;  // of the activation of a projection
+  std::shared_ptr<FeedFollower> follower_;       // of the activation of a projection
   bool has_expired_inactive_ = false;  // The load of the activation has let the state expire.
   std::optional<LookedUp> looked_up_;
   bool awaits_database_ = false;             // check_database() will be called

@@ -21,7 +21,8 @@ std::string request_digest(const std::string& identity) {
   GOAKT_ASSERT(has_digest == 1);
   constexpr std::string_view kDigits = "0123456789abcdef";
   std::string text;
-  for (std::size_t i = 0; i < 16; ++i) (text += kDigits[digest[i] / 16U]) += kDigits[digest[i] % 16U];
+  for (std::size_t i = 0; i < 16; ++i)
+    (text += kDigits[digest[i] / 16U]) += kDigits[digest[i] % 16U];
   return text;
 }
 
@@ -29,11 +30,13 @@ std::string request_digest(const std::string& identity) {
 
 std::string ReceiveContext::request_id() const {
   const internal::Cell& cell = *internal::PidAccess::cell(self_);
-  const std::string receiver = cell.has(internal::kGrain) ? grain().text() : std::string(cell.name());
+  const std::string receiver =
+      cell.has(internal::kGrain) ? grain().text() : std::string(cell.name());
   const internal::Durability* const durability = internal::durability_of(cell);
   // After a restore from a backup, a number may belong to another message.
   if (const state::DueMessage* const due = durability ? durability->due_message() : nullptr)
-    return request_digest(receiver + "\nmessage\n" + std::to_string(due->number) + "\n" + due->body);
+    return request_digest(receiver + "\nmessage\n" + std::to_string(due->number) + "\n" +
+                          due->body);
   if (const MessageContext* const sent = envelope_ ? context() : nullptr;
       sent != nullptr && !sent->idempotency_key.empty())
     return request_digest(receiver + "\nkey\n" + sent->idempotency_key + "\n" +

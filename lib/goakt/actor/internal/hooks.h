@@ -303,9 +303,9 @@ struct Hooks {
   // Calls a function of Feature for each of them, in this order.
   template <class... Args>
   void notify(void (Feature::*event)(Args...), Args... args) const {
-    for (Feature* const feature :
-         std::array<Feature*, 10>{remote.get(), names.get(), moves.get(), grains.get(),
-                                 schedules.get(), topics.get(), streams.get(), durability.get(), activities.get(), backfills.get()})
+    for (Feature* const feature : std::array<Feature*, 10>{
+             remote.get(), names.get(), moves.get(), grains.get(), schedules.get(), topics.get(),
+             streams.get(), durability.get(), activities.get(), backfills.get()})
       if (feature != nullptr) (feature->*event)(args...);
   }
 };

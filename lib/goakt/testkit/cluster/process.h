@@ -48,7 +48,7 @@ struct Site {
 
   const TestClusterOptions options;
   const TestPlugin plugin;
-  std::map<Machine, TestVersion> versions;  // for the next start of each node
+  std::map<Machine, TestVersion> versions;      // for the next start of each node
   std::vector<internal::ActivityRecipe> stubs;  // the same
   const std::shared_ptr<internal::TestRun> run;
   World world;
