@@ -200,7 +200,8 @@ Result<OperationPtr> Operations::start(OperationRequest request, Work work) {
   {
     MutexLock lock(mutex_);
     if (stopping_) return fail(ErrorCode::system_shutting_down);
-    if (const auto same = std::ranges::find(kept_, operation->id(), &Operation::id); same != kept_.end())
+    if (const auto same = std::ranges::find(kept_, operation->id(), &Operation::id);
+        same != kept_.end())
       return *same;
     if (at_limit(Limit::operations, queue_.size() >= kMaxQueued))
       return fail(ErrorCode::mailbox_full, "too many operations are queued");

@@ -85,7 +85,8 @@ void Queries::send(const goakt::ActorSystem& system, ActorIndex actor) {
   goakt::Query query = goakt::where("value", question.comparison, question.value);
   query.with_states().order_by(
       "value", question.is_descending ? goakt::SortOrder::descending : goakt::SortOrder::ascending);
-  const auto check = [this, actor, question, first = scans_.size()](Result<goakt::StoredPage> page) {
+  const auto check = [this, actor, question,
+                      first = scans_.size()](Result<goakt::StoredPage> page) {
     if (!page) {
       if (page.error().is(ErrorCode::index_incomplete)) count(Race::incomplete_index);
       return;

@@ -29,6 +29,7 @@ class Queries {
 
   // Does nothing if the process lacks the index of that actor's kind.
   void send(const goakt::ActorSystem& system, ActorIndex actor);
+
   // The database serves a query now.
   void on_served() { scans_.push_back(scan()); }
 

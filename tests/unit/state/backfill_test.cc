@@ -149,7 +149,8 @@ TEST_CASE_FIXTURE(Update, "a state that cannot be read is reported once, until i
   CHECK(next.status().obstacle.empty());
 }
 
-TEST_CASE_FIXTURE(Update, "a grain that already has too many values for a new index keeps working") {
+TEST_CASE_FIXTURE(Update,
+                  "a grain that already has too many values for a new index keeps working") {
   put(old.kit, "a", item_with_tags(1'001));
   CHECK(names_of(next.kit, where("text", "")) == "a");
   put(next.kit, "a", item_with_tags(1'002));
@@ -163,7 +164,9 @@ TEST_CASE_FIXTURE(Update, "a grain that already has too many values for a new in
 TEST_CASE_FIXTURE(Update, "the entries of removed indexes are cleaned up after a while") {
   put(next.kit, "a", item_of("text: 'x'"));
   const auto has_entries = [&] {
-    return !engine->connect()->list_stale({.kind = "Shelf", .fields = {}, .is_exact = true})->empty();
+    return !engine->connect()
+                ->list_stale({.kind = "Shelf", .fields = {}, .is_exact = true})
+                ->empty();
   };
   old.kit.advance(9min);
   CHECK(has_entries());

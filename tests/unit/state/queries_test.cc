@@ -44,7 +44,11 @@ TEST_CASE("the order of an index is that of its values, for each type") {
       {"natural", {{"0", "0"}, {"255", "255"}, {"18446744073709551615", "18446744073709551615"}}},
       {"ratio", {{"-0.1", "-0.1"}, {"0.1", "0.1"}, {"inf", "Infinity"}}},
       {"real",
-       {{"-inf", "-Infinity"}, {"-2", "-2"}, {"-1", "-1"}, {"-0.0", "0"}, {"1e-9", "1e-9"},
+       {{"-inf", "-Infinity"},
+        {"-2", "-2"},
+        {"-1", "-1"},
+        {"-0.0", "0"},
+        {"1e-9", "1e-9"},
         {"nan", "NaN"}}},
       {"flag", {{"false", "false"}, {"true", "true"}}},
       {"color", {{"NONE", "0"}, {"RED", "RED"}, {"BLUE", "BLUE"}}},
@@ -55,8 +59,10 @@ TEST_CASE("the order of an index is that of its values, for each type") {
         {"{}", "1970-01-01T01:00:00+01:00"},
         {"{nanos: 1}", "1970-01-01T00:00:00.000000001Z"}}},
       {"age",
-       {{"{seconds: -1 nanos: -500000000}", "-1.5s"}, {"{seconds: -1}", "-1s"},
-        {"{nanos: -500000000}", "-0.5s"}, {"{seconds: 2}", "2s"}}},
+       {{"{seconds: -1 nanos: -500000000}", "-1.5s"},
+        {"{seconds: -1}", "-1s"},
+        {"{nanos: -500000000}", "-0.5s"},
+        {"{seconds: 2}", "2s"}}},
   };
   for (const Case& one : cases) {
     CAPTURE(one.field);
@@ -99,7 +105,8 @@ TEST_CASE("a query takes values of C++ types, and combines its conditions") {
         Query(where("number", -3).where("color", Comparison::lt, Item::BLUE))})
     CHECK(shelves.names(query) == "a");
   CHECK(shelves.names(where("number", -3).where("color", Item::NONE)).empty());
-  CHECK(shelves.names(where("number", Comparison::gt, 0).where("number", Comparison::lt, -5)).empty());
+  CHECK(shelves.names(where("number", Comparison::gt, 0).where("number", Comparison::lt, -5))
+            .empty());
   CHECK(shelves.kit.count<Shelf>(where("number", -3).limit(1)) == 2);
   CHECK(shelves.kit.count<Shelf>(Query()) == 2);
 }

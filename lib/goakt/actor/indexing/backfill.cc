@@ -148,7 +148,7 @@ coro::Task<Status> Backfill::write_batch(Run& run, const StaleRows& rows) {
     run.after = row.id;
     Result<state::Indexed> indexed = entries_of(row);
     Status complete = indexed ? kind_.indexes->check_complete(*indexed)
-                                    : Status(unexpected(indexed.error().clone()));
+                              : Status(unexpected(indexed.error().clone()));
     if (indexed) {
       entries += indexed->entries.size();
       if (!complete) ++left_stale;

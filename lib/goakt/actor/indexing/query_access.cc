@@ -39,7 +39,8 @@ void send_query(const ActorSystem& system, const GrainKind& kind, state::IndexQu
     done(unexpected(
         Error(ErrorCode::index_incomplete,
               "the index \"" + index->path + "\" of " + kind.recipe.kind + " is incomplete")
-            .with_hint("retry when the backfill has ended; goaktctl cluster check shows its state")));
+            .with_hint(
+                "retry when the backfill has ended; goaktctl cluster check shows its state")));
   };
   state_client(system)->query(std::move(plan), check);
 }
@@ -79,7 +80,8 @@ Result<Page<Message>> parse_page(const ActorSystem& system, std::string_view nam
     Message value;
     if (!item.state.type.empty()) {
       GOAKT_TRY(value, Message::of_type(type));
-      if (item.state.type != type.name || !type.codec->parse(value.mutable_value(), item.state.bytes))
+      if (item.state.type != type.name ||
+          !type.codec->parse(value.mutable_value(), item.state.bytes))
         return fail(ErrorCode::state_unreadable, "the state of " + std::string(name) + "/" +
                                                      item.name + ", which is stored as " +
                                                      item.state.type + ", cannot be read");
@@ -188,8 +190,9 @@ void count_grains(const ActorSystem& system, std::string_view name, const Query&
 
 Result<StoredPage> query_grains(const ActorSystem& system, std::string_view kind,
                                 const Query& query) {
-  return internal::await_query<StoredPage>(
-      system, [&](Callback<StoredPage> done) { query_grains(system, kind, query, std::move(done)); });
+  return internal::await_query<StoredPage>(system, [&](Callback<StoredPage> done) {
+    query_grains(system, kind, query, std::move(done));
+  });
 }
 
 Result<std::int64_t> count_grains(const ActorSystem& system, std::string_view kind,

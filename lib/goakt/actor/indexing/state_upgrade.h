@@ -13,8 +13,8 @@ class System;
 // Converts stored states to the type of their class, without an activation.
 struct StateUpgrade {
   // Calls Durable::upgrade on a new object that never starts, and returns the encoded result. That
-  // is code of the application, so it must run on a worker, and a crash is blamed on the grain `id`.
-  // Errors: those of upgrade(), quarantined, held_off.
+  // is code of the application, so it must run on a worker, and a crash is blamed on the grain
+  // `id`. Errors: those of upgrade(), quarantined, held_off.
   static Result<state::Value> run(System& system, const GrainKind& kind, std::string_view id,
                                   const state::Value& stored);
 };

@@ -237,9 +237,9 @@ Result<std::string> encode_operand(const QueryValue& operand, const FieldDescrip
       break;
   }
   const bool is_duration = is_duration_field(field);
-  return key_or_expect(time_operand(value, is_duration), time_key,
-                       is_duration ? "a duration, such as 1.5s"
-                                   : "a time, such as 2027-03-01T00:00:00Z");
+  return key_or_expect(
+      time_operand(value, is_duration), time_key,
+      is_duration ? "a duration, such as 1.5s" : "a time, such as 2027-03-01T00:00:00Z");
 }
 
 }  // namespace goakt::internal

@@ -236,9 +236,9 @@ Result<Page<State>> page_as(Result<Page<Message>> found) {
     if (!state) continue;
     State* const value = state.template as<State>();
     if (value == nullptr)
-      return fail(ErrorCode::invalid_argument,
-                  "the kind is registered with a class whose state is a " +
-                      std::string(state.type_name()));
+      return fail(
+          ErrorCode::invalid_argument,
+          "the kind is registered with a class whose state is a " + std::string(state.type_name()));
     page.items.back().state = std::move(*value);
   }
   return page;

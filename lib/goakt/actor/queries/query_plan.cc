@@ -74,7 +74,8 @@ std::string cursor_checksum(const state::IndexQuery& plan, const state::IndexPos
     add(entry.field);
     add(entry.value);
   }
-  for (const auto* part : {&plan.range.field, &plan.range.from, &plan.range.to, &row.value, &row.id})
+  for (const auto* part :
+       {&plan.range.field, &plan.range.from, &plan.range.to, &row.value, &row.id})
     add(*part);
   return stable_hash_text(text, kDigits);
 }
