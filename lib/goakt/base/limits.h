@@ -29,6 +29,7 @@
   X(publication_ids, evicted) \
   X(topic_tail, evicted) \
   X(stream_ends, refused) \
+  X(go_stream_backlog, refused) \
   X(unconfirmed_steps, delayed) \
   X(transaction_size, delayed) \
   X(lone_attempts, delayed) \

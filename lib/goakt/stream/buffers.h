@@ -10,7 +10,6 @@
 #include "goakt/stream/sinks.h"
 #include "goakt/stream/sources.h"
 #include "goakt/stream/stream.h"
-#include "goakt/stream/transforms.h"
 
 #include <cstddef>
 #include <memory>
@@ -22,19 +21,28 @@ namespace goakt {
 
 namespace internal {
 
-template <class T>
-Stream<std::vector<T>> batched(Stream<T> input, std::size_t size, Duration max_wait) {
-  GOAKT_CO_CHECK(check_count("the size of a batch", size));
+// The weight of an element in a batch that is limited by their number.
+struct WeighsOne {
+  std::size_t operator()(const auto&) const { return 1; }
+};
+
+// A batch is full when the weights of its elements add up to `limit`.
+template <class T, class Weigh = WeighsOne>
+Stream<std::vector<T>> batched(Stream<T> input, std::size_t limit, Duration max_wait,
+                               Weigh weigh = {}) {
+  GOAKT_CO_CHECK(check_count("the size of a batch", limit));
   ReceiveContext& ctx = co_await current_context;
+  std::vector<T> batch;
   while (T* element = co_await input.next(ctx)) {
     const TimePoint deadline = time_after(ctx.clock().now(), max_wait);
-    std::vector<T> batch;
+    std::size_t weight = weigh(*element);
     batch.push_back(std::move(*element));
-    while (batch.size() < size) {
+    while (weight < limit) {
       if (input.poll(ctx)) {
         // The end of the input, even an exception, comes after the elements that precede it.
         if (!input.has_element()) break;
         element = co_await input.next(ctx);
+        weight += weigh(*element);
         batch.push_back(std::move(*element));
         continue;
       }
@@ -43,7 +51,10 @@ Stream<std::vector<T>> batched(Stream<T> input, std::size_t size, Duration max_w
       input.notify(change.waker());
       GOAKT_CO_CHECK(co_await change);
     }
+    const std::size_t size = batch.size();
     co_yield batch;
+    batch.clear();
+    batch.reserve(size);
   }
   co_return input.status();
 }
@@ -54,10 +65,7 @@ Stream<T> while_there_is_room(Stream<T> input, Channel<T> channel, std::size_t c
   ReceiveContext& ctx = co_await current_context;
   while (T* element = co_await input.next(ctx)) {
     co_yield *element;
-    if (channel.size() < capacity) continue;
-    Wakeup room(ctx);
-    channel.notify_writable(room.waker());
-    GOAKT_CO_CHECK(co_await room);
+    if (channel.size() >= capacity) GOAKT_CO_CHECK(co_await channel.wait_for_room(ctx));
   }
   co_return input.status();
 }
@@ -69,7 +77,7 @@ Stream<T> buffered(Stream<T> input, std::size_t capacity, Overflow overflow) {
   const Channel<T> channel(capacity, overflow);
   if (overflow == Overflow::block)
     input = internal::while_there_is_room(std::move(input), channel, capacity);
-  const Stream<Status> writer = stream::start(ctx, internal::pump(ctx, std::move(input), channel));
+  const Stream<Status> writer = stream::start(ctx, close_after(inlets_of(channel), internal::write_all(ctx, std::move(input), channel)));
   Stream<T> elements = channel.read();
   while (T* element = co_await elements.next(ctx)) co_yield *element;
   co_return elements.status();
@@ -77,9 +85,9 @@ Stream<T> buffered(Stream<T> input, std::size_t capacity, Overflow overflow) {
 
 template <class T>
 std::unique_ptr<StreamJob> pump_job(Stream<T> input, const Channel<T>& channel) {
-  return job_of([input = std::move(input),
-                 closing = ClosingChannel<T>(channel)](ReceiveContext& ctx) mutable {
-    return internal::pump(ctx, std::move(input), std::move(closing));
+  return job_of([input = std::move(input), channel,
+                 inlets = inlets_of(channel)](ReceiveContext& ctx) mutable {
+    return close_after(std::move(inlets), internal::write_all(ctx, std::move(input), channel));
   });
 }
 
@@ -107,6 +115,11 @@ Stream<T> read_in_child(Stream<T> input) {
 template <class T>
 Stream<std::vector<T>> Stream<T>::batch(std::size_t size, Duration max_wait) && {
   return internal::batched(std::move(*this), size, max_wait);
+}
+
+template <class T>
+Stream<std::vector<T>> Stream<T>::chunks(std::size_t limit) && {
+  return internal::batched(std::move(*this), limit, Duration::zero());
 }
 
 template <class T>

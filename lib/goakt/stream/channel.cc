@@ -24,6 +24,12 @@ void close_channel(ChannelState& state, Status status, std::exception_ptr except
   state.idle_writers.wake_all();
 }
 
+void notify_writable(ChannelState& state, Waker waker) {
+  MutexLock lock(state.mutex);
+  if (state.is_writable()) return waker.wake();
+  state.writers.add(waker);
+}
+
 }  // namespace
 
 ChannelState::ChannelState(std::size_t most, Overflow policy)
@@ -46,6 +52,39 @@ Result<ChannelState::Admission> ChannelState::admit() {
 void ChannelState::wake(WaitList& coroutines) {
   coroutines.wake_all();
   changed.notify_all();
+}
+
+Inlets::~Inlets() {
+  close(fail(ErrorCode::request_canceled));
+}
+
+void Inlets::close(const Status& status) const {
+  for (const ChannelBase& channel : channels)
+    channel.close(status ? Status() : unexpected(status.error().clone()));
+}
+
+std::shared_ptr<Inlets> inlets_of(ChannelBase channel) {
+  auto inlets = std::make_shared<Inlets>();
+  inlets->channels.push_back(std::move(channel));
+  return inlets;
+}
+
+Task<Status> close_after(std::shared_ptr<Inlets> inlets, Task<Status> writing, ThrowTo to) {
+  Status status;
+  std::exception_ptr exception;
+  try {
+    // Its end cancels the input, before any reader learns of that.
+    const Task<Status> running = std::move(writing);
+    status = co_await running;
+  } catch (...) {
+    exception = std::current_exception();
+    status = unexpected(error_of(exception));
+  }
+  if (exception && to == ThrowTo::readers)
+    for (const ChannelBase& channel : inlets->channels) channel.close(exception);
+  inlets->close(status);
+  if (exception && to == ThrowTo::caller) std::rethrow_exception(exception);
+  co_return status;
 }
 
 }  // namespace internal
@@ -107,11 +146,10 @@ void ChannelBase::notify_readable(Waker waker) const {
   state.readers.add(waker);
 }
 
-void ChannelBase::notify_writable(Waker waker) const {
-  ChannelState& state = *state_;
-  MutexLock lock(state.mutex);
-  if (state.is_writable()) return waker.wake();
-  state.writers.add(waker);
+Task<Status> ChannelBase::wait_for_room(ReceiveContext& ctx) const {
+  Wakeup room(ctx);
+  internal::notify_writable(*state_, room.waker());
+  co_return co_await room;
 }
 
 void ChannelBase::notify_closed(Waker waker) const {

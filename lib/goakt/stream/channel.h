@@ -18,6 +18,7 @@
 #include <memory>
 #include <optional>
 #include <utility>
+#include <vector>
 
 namespace goakt {
 
@@ -77,10 +78,11 @@ class GOAKT_API ChannelBase {
 
   // Wakes a Wakeup as soon as the channel has an element or is closed.
   void notify_readable(Waker waker) const;
-  // Wakes a Wakeup as soon as the channel has room or is closed.
-  void notify_writable(Waker waker) const;
   // Wakes a Wakeup as soon as the channel is closed.
   void notify_closed(Waker waker) const;
+  // Waits until the channel has room or is closed. The handle must outlast the wait. Error:
+  // request_canceled if the actor stops.
+  Task<Status> wait_for_room(ReceiveContext& ctx) const;
 
  protected:
   // Takes the state, which Channel extends by the elements.
@@ -198,9 +200,7 @@ class Channel : public ChannelBase {
     for (;;) {
       GOAKT_CO_TRY(const bool is_taken, channel.try_push(element, &ctx));
       if (is_taken) co_return Status();
-      Wakeup room(ctx);
-      channel.notify_writable(room.waker());
-      GOAKT_CO_CHECK(co_await room);
+      GOAKT_CO_CHECK(co_await channel.wait_for_room(ctx));
     }
   }
 
@@ -221,27 +221,26 @@ class Channel : public ChannelBase {
 
 namespace internal {
 
-// Closes a channel with request_canceled when it is destroyed, so that the readers of a writer that
-// is cancelled, or has never started, do not wait for ever.
-template <class T>
-class ClosingChannel {
- public:
-  ClosingChannel(Channel<T> channel) : channel_(std::move(channel)) {}
+// The channels of one writer. Destroying this closes them with request_canceled, so that the readers
+// of a writer that is cancelled, or has never started, do not wait for ever.
+struct GOAKT_API Inlets {
+  Inlets() = default;
+  Inlets(const Inlets&) = delete;
+  Inlets& operator=(const Inlets&) = delete;
+  ~Inlets();
 
-  ClosingChannel(ClosingChannel&& other) noexcept
-      : channel_(std::exchange(other.channel_, std::nullopt)) {}
+  void close(const Status& status) const;
 
-  ~ClosingChannel() {
-    if (channel_) channel_->close(fail(ErrorCode::request_canceled));
-  }
-
-  const Channel<T>& operator*() const { return *channel_; }
-
-  const Channel<T>* operator->() const { return &*channel_; }
-
- private:
-  std::optional<Channel<T>> channel_;
+  std::vector<ChannelBase> channels;
 };
+
+GOAKT_API std::shared_ptr<Inlets> inlets_of(ChannelBase channel);
+
+enum class ThrowTo : bool { readers, caller };
+
+// Closes the channels with the status or the exception of the task, and returns that status.
+GOAKT_API Task<Status> close_after(std::shared_ptr<Inlets> inlets, Task<Status> writing,
+                                   ThrowTo to = ThrowTo::readers);
 
 }  // namespace internal
 

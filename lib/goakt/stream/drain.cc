@@ -1,7 +1,5 @@
 #include "goakt/stream/drain.h"
 
-#include "goakt/stream/opaque_stream.h"
-
 #include <cstddef>
 #include <utility>
 
@@ -9,8 +7,9 @@ namespace goakt::internal {
 
 namespace {
 
-// An element that the source has produced is never lost.
-OpaqueStream until_drained(OpaqueStream source, std::shared_ptr<Drain> drain) {
+// An element that the source has produced is never lost. The drain is constant, so that it does not
+// count as what feeds this stream.
+OpaqueStream until_drained(OpaqueStream source, std::shared_ptr<const Drain> drain) {
   ReceiveContext& ctx = co_await current_context;
   while (!drain->has_begun()) {
     while (!source.poll(ctx)) {
@@ -29,19 +28,19 @@ OpaqueStream until_drained(OpaqueStream source, std::shared_ptr<Drain> drain) {
 
 }  // namespace
 
-void Drain::attach(const std::shared_ptr<Drain>& drain, StreamBase& pipeline) {
-  const StreamFrame* const frame = pipeline.frame_;
-  if (frame == nullptr) return;
+void Drain::attach(StreamBase& pipeline, Ends ends) {
+  const StreamFrame* const frame = frame_of(pipeline);
+  if (frame == nullptr || (frame->is_finite && ends == Ends::endless_sources)) return;
+  frame->visit_inputs([&](StreamBase& input) { attach(input, ends); });
   if (const auto follower = frame->drainable.lock())
-    drain->forward_to(follower);
-  else if (frame->inputs == nullptr)
-    pipeline = until_drained(opaque(std::move(pipeline)), drain);
-  for (StreamBase* input = frame->inputs; input != nullptr; input = input->next_input_)
-    attach(drain, *input);
+    forward_to(follower);
+  else if (frame->inputs == nullptr || frame->pacer.is_bound())
+    pipeline = until_drained(opaque(std::move(pipeline)), shared_from_this());
 }
 
 void Drain::forward_to(const std::shared_ptr<Drainable>& follower) {
   MutexLock lock(mutex_);
+  std::erase_if(followers_, [](const auto& one) { return one.expired(); });
   if (!has_begun()) return followers_.push_back(follower);
   lock.unlock();
   follower->drain();
@@ -66,7 +65,7 @@ void Drain::on_transfer() {
     if (const auto follower = one.lock()) follower->on_transfer();
 }
 
-void Drain::notify(Waker waker) {
+void Drain::notify(Waker waker) const {
   MutexLock lock(mutex_);
   if (has_begun()) return waker.wake();
   sources_.add(waker);

@@ -1,7 +1,6 @@
 #pragma once
 
 #include "goakt/actor/streaming/stream_actor.h"
-#include "goakt/actor/streaming/wakeup.h"
 #include "goakt/actor/task.h"
 #include "goakt/base/result.h"
 #include "goakt/stream/channel.h"
@@ -22,11 +21,7 @@ namespace internal {
 // Waits for room. If the reader has gone, the element is discarded.
 template <class T>
 Task<Status> write_to_output(ReceiveContext& ctx, const Channel<T>& output, T& element) {
-  while (!output.try_push(element).value_or(true)) {
-    Wakeup room(ctx);
-    output.notify_writable(room.waker());
-    GOAKT_CO_CHECK(co_await room);
-  }
+  while (!output.try_push(element).value_or(true)) GOAKT_CO_CHECK(co_await output.wait_for_room(ctx));
   co_return Status();
 }
 
@@ -64,21 +59,22 @@ std::vector<Stream<T>> fan_out(Stream<T> input, std::size_t count, std::size_t q
   const auto producer = std::make_shared<Producer>(input);
   std::vector<std::shared_ptr<Outlet<T>>> outlets;
   std::vector<Channel<T>> channels;
-  Inlets inlets;
+  auto inlets = std::make_shared<Inlets>();
   while (outlets.size() < queues) {
     // One more element waits in the producer.
     channels.emplace_back(kStreamCapacity - 1);
     outlets.push_back(std::make_shared<Outlet<T>>(channels.back(), producer->drain()));
-    inlets.add(channels.back());
+    inlets->channels.push_back(channels.back());
   }
   producer->set_job(job_of([input = std::move(input), channels, inlets = std::move(inlets),
                             write = std::move(write)](ReceiveContext& ctx) mutable {
-    return inlets.close_after(write(ctx, std::move(input), std::move(channels)));
+    return close_after(std::move(inlets), write(ctx, std::move(input), std::move(channels)));
   }));
   std::vector<Stream<T>> outputs;
-  for (std::size_t i = 0; i < count; ++i)
-    outputs.push_back(internal::output_of(
-        producer, outlets[i % queues], producer->drain() ? Stream<std::byte>() : tie_to_actor()));
+  for (std::size_t i = 0; i < count; ++i) {
+    outputs.push_back(internal::output_of(producer, outlets[i % queues]));
+    frame_of(outputs.back())->uses_actor = !producer->drain();  // as the input does
+  }
   return outputs;
 }
 

@@ -2,8 +2,6 @@
 
 #include "goakt/stream/sources.h"
 
-#include <exception>
-
 namespace goakt::internal {
 
 namespace {
@@ -14,35 +12,10 @@ Task<Status> run_job(std::unique_ptr<StreamJob> job, ReceiveContext& ctx) {
 
 }  // namespace
 
-Stream<std::byte> tie_to_actor(const Actor*) {
-  co_return Status();
-}
-
-Inlets::~Inlets() {
-  for (const ChannelBase& channel : channels_) channel.close(fail(ErrorCode::request_canceled));
-}
-
-void Inlets::close_last() {
-  channels_.back().close();
-  channels_.pop_back();
-}
-
-Task<Status> Inlets::close_after(Task<Status> writing) {
-  try {
-    const Status status = co_await writing;
-    writing = Task<Status>();  // It cancels the input.
-    for (const ChannelBase& channel : channels_)
-      channel.close(status ? Status() : unexpected(status.error().clone()));
-  } catch (...) {
-    for (const ChannelBase& channel : channels_) channel.close(std::current_exception());
-  }
-  co_return Status();
-}
-
 Producer::Producer(StreamBase& input) {
   if (!input.check_transferable()) return;
   drain_ = std::make_shared<Drain>();
-  Drain::attach(drain_, input);
+  drain_->attach(input, Drain::Ends::all_sources);
 }
 
 // Only the host may destroy a coroutine that runs in it. If the host has stopped, so has the task.

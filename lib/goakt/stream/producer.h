@@ -10,10 +10,8 @@
 #include "goakt/stream/stream.h"
 
 #include <atomic>
-#include <cstddef>
 #include <memory>
 #include <utility>
-#include <vector>
 
 // What the operators with several outputs share. A producer writes their input to channels, and
 // each output reads a channel. Either side closes the channel when it goes, so the other never
@@ -49,24 +47,6 @@ struct Outlet final : Drainable {
   const std::shared_ptr<Drain> input_drain;  // null if a drain ends only this output
 };
 
-// The writing ends. Destroying them closes the channels with request_canceled.
-class GOAKT_API Inlets {
- public:
-  Inlets() = default;
-  Inlets(Inlets&&) = default;
-  ~Inlets();
-
-  void add(ChannelBase channel) { channels_.push_back(std::move(channel)); }
-
-  // Ends the channel that was added last.
-  void close_last();
-  // Closes all channels with the status or the exception of the task.
-  Task<Status> close_after(Task<Status> writing);
-
- private:
-  std::vector<ChannelBase> channels_;
-};
-
 // Runs a job from the first demand for an output until the last output has gone. The outputs own it
 // together, and may be in different actors.
 class GOAKT_API Producer {
@@ -95,13 +75,8 @@ class GOAKT_API Producer {
   Stream<Status> task_;
 };
 
-// Returns a stream without elements that is not transferable, because of its parameter.
-GOAKT_API Stream<std::byte> tie_to_actor(const Actor* = nullptr);
-
-// The output is transferable if `tie` is, which is never read.
 template <class T>
-Stream<T> output_of(std::shared_ptr<Producer> producer, std::shared_ptr<Outlet<T>> outlet,
-                    [[maybe_unused]] Stream<std::byte> tie = {}) {
+Stream<T> output_of(std::shared_ptr<Producer> producer, std::shared_ptr<Outlet<T>> outlet) {
   ReceiveContext& ctx = co_await current_context;
   GOAKT_CO_CHECK(producer->start(ctx));
   Stream<T> elements = outlet->channel.read();

@@ -6,7 +6,6 @@
 #include "goakt/base/names.h"
 #include "goakt/stream/channel.h"
 #include "goakt/stream/drain.h"
-#include "goakt/stream/opaque_stream.h"
 
 #include <atomic>
 #include <cstddef>
@@ -93,7 +92,7 @@ Result<StreamHandle> StreamHandle::run(ActorSystem& system, std::string_view nam
   GOAKT_CHECK(names::check_actor(name));
   GOAKT_CHECK(internal::prepare_transfer(stream));
   const auto state = std::make_shared<State>();
-  internal::Drain::attach(state->drain, stream);
+  state->drain->attach(stream, internal::Drain::Ends::all_sources);
   auto job = std::make_unique<NamedStream>(name, internal::opaque(std::move(stream)), state->ended);
   GOAKT_TRY(state->actor, internal::StreamActor::spawn(system, name, std::move(job)));
   state->actor.release();

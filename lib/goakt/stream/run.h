@@ -24,7 +24,8 @@ class GOAKT_API StreamHandle {
   Task<Status> wait(ReceiveContext& ctx) const;
 
   // Ends the sources of the stream. The elements that they have yielded still pass through the
-  // pipeline, and the stream ends without an error. Returns at once.
+  // pipeline, and the stream ends without an error. It also ends the sources that the functions of
+  // flat_map and recover return, except for finite ranges. Returns at once.
   void drain() const;
   // Ends the stream, and discards the elements that are on their way. Returns at once.
   void cancel() const;

@@ -9,7 +9,6 @@
 
 #include <concepts>
 #include <cstddef>
-#include <exception>
 #include <optional>
 #include <string>
 #include <type_traits>
@@ -85,35 +84,10 @@ Task<Status> write_all(ReceiveContext& ctx, Stream<T> input, Channel<T> channel)
     for (;;) {
       GOAKT_CO_TRY(const bool is_taken, channel.try_push(*element, &ctx));
       if (is_taken) break;
-      Wakeup room(ctx);
-      channel.notify_writable(room.waker());
-      GOAKT_CO_CHECK(co_await room);
+      GOAKT_CO_CHECK(co_await channel.wait_for_room(ctx));
     }
   }
   co_return input.status();
-}
-
-// Writes a stream to a channel, and closes that with the stream's status or exception. The latter
-// is thrown either to the readers of the channel or to the caller.
-enum class ThrowTo : bool { readers, caller };
-
-template <class T>
-Task<Status> pump(ReceiveContext& ctx, Stream<T> input,
-                  std::type_identity_t<ClosingChannel<T>> channel, ThrowTo to = ThrowTo::readers) {
-  try {
-    Task<Status> writing = write_all(ctx, std::move(input), *channel);
-    Status status = co_await writing;
-    writing = Task<Status>();  // It cancels the input.
-    channel->close(status ? Status() : unexpected(status.error().clone()));
-    co_return status;
-  } catch (...) {
-    if (to == ThrowTo::caller) {
-      channel->close(unexpected(error_of(std::current_exception())));
-      throw;
-    }
-    channel->close(std::current_exception());
-  }
-  co_return channel->status();
 }
 
 }  // namespace internal
@@ -145,9 +119,10 @@ Task<Result<std::optional<T>>> Stream<T>::first(ReceiveContext& ctx) & {
 
 template <class T>
 Task<Status> Stream<T>::into(ReceiveContext& ctx, Channel<T> channel, AtEnd at_end) & {
-  if (at_end == AtEnd::keep_open)
-    return internal::write_all(ctx, std::move(*this), std::move(channel));
-  return internal::pump(ctx, std::move(*this), std::move(channel), internal::ThrowTo::caller);
+  Task<Status> writing = internal::write_all(ctx, std::move(*this), channel);
+  if (at_end == AtEnd::keep_open) return writing;
+  return internal::close_after(internal::inlets_of(std::move(channel)), std::move(writing),
+                               internal::ThrowTo::caller);
 }
 
 }  // namespace goakt

@@ -9,11 +9,35 @@
 #include <concepts>
 #include <initializer_list>
 #include <iterator>
+#include <ranges>
 #include <type_traits>
 #include <utility>
 #include <vector>
 
 namespace goakt::internal {
+
+template <class Range>
+using RangeValue = std::iter_value_t<decltype(std::ranges::begin(std::declval<Range&>()))>;
+
+// An endless view has no size, and its end is no iterator.
+template <class Range>
+concept FiniteRange = std::ranges::sized_range<Range> || std::ranges::common_range<Range>;
+
+template <class Range>
+Stream<RangeValue<Range>> range_stream(Range range) {
+  constexpr bool kOwnsElements = requires {
+    typename Range::allocator_type;
+  };
+  for (auto&& element : range) {
+    if constexpr (kOwnsElements && std::same_as<decltype(element), RangeValue<Range>&>) {
+      co_yield element;
+    } else {
+      RangeValue<Range> copy(std::forward<decltype(element)>(element));
+      co_yield copy;
+    }
+  }
+  co_return Status();
+}
 
 template <class R>
 Stream<R> result_stream(Task<R> task) {
@@ -30,20 +54,10 @@ namespace goakt::stream {
 // Yields the elements of a range. The stream owns a container, and lends its elements; those of a
 // view, such as a span, are copied.
 template <class Range>
-Stream<std::iter_value_t<decltype(std::ranges::begin(std::declval<Range&>()))>> from(Range range) {
-  constexpr bool kOwnsElements = requires {
-    typename Range::allocator_type;
-  };
-  for (auto&& element : range) {
-    using Element = std::iter_value_t<decltype(std::ranges::begin(range))>;
-    if constexpr (kOwnsElements && std::same_as<decltype(element), Element&>) {
-      co_yield element;
-    } else {
-      Element copy(std::forward<decltype(element)>(element));
-      co_yield copy;
-    }
-  }
-  co_return Status();
+Stream<internal::RangeValue<Range>> from(Range range) {
+  Stream<internal::RangeValue<Range>> elements = internal::range_stream(std::move(range));
+  internal::frame_of(elements)->is_finite = internal::FiniteRange<Range>;
+  return elements;
 }
 
 // Yields the given elements: `from({1, 2, 3})`.

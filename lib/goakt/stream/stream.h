@@ -52,6 +52,12 @@ enum class SplitSide : std::uint8_t {
 
 namespace internal {
 
+template <class S>
+struct IsStream : std::false_type {};
+
+template <class T>
+struct IsStream<Stream<T>> : std::true_type {};
+
 template <class T>
 struct StreamPromise : StreamFrame {
   // Holds the copy of a constant element while the reader uses it.
@@ -68,6 +74,7 @@ struct StreamPromise : StreamFrame {
   template <class... Parameters>
   explicit StreamPromise(Parameters&&... parameters) {
     (inspect(parameters), ...);
+    if constexpr (!IsStream<T>::value) groups = 0;
   }
 
   Stream<T> get_return_object() {
@@ -206,9 +213,6 @@ class [[nodiscard]] Stream : public StreamBase {
   // them.
   Stream throttle(std::size_t count, Duration period) &&;
 
-  // Yields the elements that the input has without waiting: at least one, and at most `limit`.
-  Stream<std::vector<T>> chunks(std::size_t limit) &&;
-
   // -- Operators whose function waits or returns many elements (map_async.h, flat_map.h)
 
   // As map(), with a strategy for errors. The function gets the element as a constant, because it
@@ -231,15 +235,19 @@ class [[nodiscard]] Stream : public StreamBase {
   auto ask_each(const To& to, std::size_t in_flight, Duration timeout) &&;
 
   // Yields the elements of the range or stream that `function(element)` returns. It merges up to
-  // `breadth` of them at a time. After group_by(), a breadth below the number of groups deadlocks.
+  // `breadth` of them at a time: by default one, and after group_by() its `max_groups`. A smaller
+  // breadth than that could deadlock, and fails with invalid_argument.
   template <class F>
-  auto flat_map(F function, std::size_t breadth = 1) &&;
+  auto flat_map(F function, std::optional<std::size_t> breadth = {}) &&;
 
   // -- Operators in which elements wait (buffers.h)
 
   // Yields `size` elements together, or fewer when the first of them has waited for `max_wait` or
   // the input ends.
   Stream<std::vector<T>> batch(std::size_t size, Duration max_wait) &&;
+
+  // Yields the elements that the input has without waiting: at least one, and at most `limit`.
+  Stream<std::vector<T>> chunks(std::size_t limit) &&;
 
   // Reads up to `capacity` elements ahead, in the same handler. The policy applies when that many
   // wait. Dropped elements become dead letters.
@@ -268,8 +276,8 @@ class [[nodiscard]] Stream : public StreamBase {
   // -- Operators that yield streams (substreams.h)
 
   // Yields a stream for each value of `key(element)`, which must have operator<. The input waits
-  // until its element is taken, so read all groups at once or destroy them: give flat_map() a
-  // breadth of `max_groups`. With more keys than that, all streams fail with invalid_argument.
+  // until its element is taken, so read all groups at once, as flat_map() does, or destroy them.
+  // With more than `max_groups` keys, all streams fail with invalid_argument.
   template <class K>
   Stream<Stream> group_by(K key, std::size_t max_groups) &&;
 
@@ -314,15 +322,5 @@ class [[nodiscard]] Stream : public StreamBase {
 
   explicit Stream(internal::StreamFrame& frame) : StreamBase(frame) {}
 };
-
-namespace internal {
-
-template <class S>
-struct IsStream : std::false_type {};
-
-template <class T>
-struct IsStream<Stream<T>> : std::true_type {};
-
-}  // namespace internal
 
 }  // namespace goakt

@@ -3,6 +3,8 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/log.h"
 
+#include <algorithm>
+#include <cstdint>
 #include <optional>
 #include <string>
 
@@ -107,14 +109,18 @@ Status StreamBase::check_transferable() const {
   return {};
 }
 
-void StreamBase::announce_transfer() const {
-  if (frame_ == nullptr) return;
-  if (const auto feeder = frame_->drainable.lock()) feeder->on_transfer();
-  for (const StreamBase* input = frame_->inputs; input != nullptr; input = input->next_input_)
-    input->announce_transfer();
+namespace internal {
+
+namespace {
+
+void announce_transfer(const StreamBase& stream) {
+  const StreamFrame* const frame = frame_of(stream);
+  if (frame == nullptr) return;
+  if (const auto feeder = frame->drainable.lock()) feeder->on_transfer();
+  frame->visit_inputs(announce_transfer);
 }
 
-namespace internal {
+}  // namespace
 
 StreamFrame::StreamFrame() = default;
 
@@ -128,10 +134,12 @@ void StreamFrame::continue_reader() noexcept {
 
 void StreamFrame::add_input(StreamBase& input) {
   input.next_input_ = std::exchange(inputs, &input);
+  if (input.frame_ != nullptr) groups += std::min(input.frame_->groups, SIZE_MAX - groups);
 }
 
 void start_stream(StreamBase& stream, ReceiveContext& ctx) {
-  StreamFrame& frame = *stream.frame_;
+  StreamFrame& frame = *frame_of(stream);
+  frame.is_finite = true;
   frame.pacer.bind(ctx);
   frame.context = &ctx;
   frame.state = StreamState::running;
@@ -140,7 +148,7 @@ void start_stream(StreamBase& stream, ReceiveContext& ctx) {
 
 Status prepare_transfer(const StreamBase& stream) {
   GOAKT_CHECK(stream.check_transferable());
-  stream.announce_transfer();
+  announce_transfer(stream);
   return {};
 }
 

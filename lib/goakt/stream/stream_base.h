@@ -32,7 +32,6 @@ class StreamBase;
 
 namespace internal {
 
-class Drain;
 class Selector;
 
 // What feeds a stream from elsewhere, such as the input of a fan-out. A coroutine that takes a
@@ -115,22 +114,32 @@ struct GOAKT_API StreamFrame : PooledFrame {
 
   void add_input(StreamBase& input);
 
+  // Calls `visit` with each parameter that is a stream, unless the first step has been taken.
+  template <class Visit>
+  void visit_inputs(const Visit& visit) const;
+
   std::coroutine_handle<> coroutine;
   void* element = nullptr;
   State state = State::idle;
   bool is_awaited = false;  // `reader` or `waker` is set
   bool uses_actor = false;
+  bool is_finite = false;  // It ends without a drain of its own (drain.h).
+  // For a stream of streams: how many of them may have to be read at once, because of group_by().
+  std::size_t groups = 0;
   Pacer pacer;
   std::coroutine_handle<> reader;
   Waker waker;
   ReceiveContext* context = nullptr;  // of the reading handler; null until the first step
-  StreamBase* inputs = nullptr;       // a list of parameters; valid until the first step
+  StreamBase* inputs = nullptr;       // a list of parameters
   std::weak_ptr<Drainable> drainable;
   Status status;
   std::exception_ptr exception;
 };
 
-// Takes the first step of a stream at once, even if the handler's slice is used up.
+// Returns null if the stream has ended.
+inline StreamFrame* frame_of(const StreamBase& stream);
+
+// Takes the first step of a task's stream at once, even if the handler's slice is used up.
 GOAKT_API void start_stream(StreamBase& stream, ReceiveContext& ctx);
 
 // Call it before a stream is passed to another actor. Errors: those of check_transferable().
@@ -203,20 +212,27 @@ class GOAKT_API StreamBase {
   }
 
  private:
-  friend void internal::start_stream(StreamBase&, ReceiveContext&);
-  friend Status internal::prepare_transfer(const StreamBase&);
-  friend class internal::Drain;
+  friend internal::StreamFrame* internal::frame_of(const StreamBase&);
   friend class internal::Selector;
   friend struct internal::StreamFrame;
   struct Failure;
 
   bool poll_with_checks(ReceiveContext& ctx);
   void end();
-  void announce_transfer() const;
 
   internal::StreamFrame* frame_ = nullptr;  // null after the end
   std::unique_ptr<Failure> failure_;
   StreamBase* next_input_ = nullptr;  // of the stream whose parameter this is; does not move
 };
+
+inline internal::StreamFrame* internal::frame_of(const StreamBase& stream) {
+  return stream.frame_;
+}
+
+template <class Visit>
+void internal::StreamFrame::visit_inputs(const Visit& visit) const {
+  if (pacer.is_bound()) return;
+  for (StreamBase* input = inputs; input != nullptr; input = input->next_input_) visit(*input);
+}
 
 }  // namespace goakt

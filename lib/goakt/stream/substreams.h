@@ -1,7 +1,6 @@
 #pragma once
 
 #include "goakt/actor/streaming/stream_actor.h"
-#include "goakt/actor/streaming/wakeup.h"
 #include "goakt/actor/task.h"
 #include "goakt/base/result.h"
 #include "goakt/stream/channel.h"
@@ -26,9 +25,7 @@ namespace internal {
 template <class T>
 Task<Status> hand_to_reader(ReceiveContext& ctx, const Channel<T>& channel, T& element) {
   if (!channel.try_push(element)) co_return Status();
-  Wakeup taken(ctx);
-  channel.notify_writable(taken.waker());
-  co_return co_await taken;
+  co_return co_await channel.wait_for_room(ctx);
 }
 
 // The writing end of a stream of substreams.
@@ -36,18 +33,18 @@ template <class T>
 struct Substreams {
   using OutletPtr = std::shared_ptr<Outlet<T>>;
 
-  explicit Substreams(const Channel<OutletPtr>& to) : announced(to) { inlets.add(to); }
+  explicit Substreams(const Channel<OutletPtr>& to) : announced(to), inlets(inlets_of(to)) {}
 
   Task<Result<Channel<T>>> open(ReceiveContext& ctx) {
     Channel<T> channel(1);
     OutletPtr outlet = std::make_shared<Outlet<T>>(channel);
-    inlets.add(channel);
+    inlets->channels.push_back(channel);
     GOAKT_CO_CHECK(co_await internal::hand_to_reader(ctx, announced, outlet));
     co_return channel;
   }
 
   Channel<OutletPtr> announced;  // closed if no further substreams are wanted
-  Inlets inlets;
+  std::shared_ptr<Inlets> inlets;
 };
 
 template <class T, class K>
@@ -77,7 +74,9 @@ Task<Status> write_pieces(ReceiveContext& ctx, Stream<T> input, Substreams<T>& o
                           SplitSide side) {
   std::optional<Channel<T>> piece;
   const auto end_piece = [&] {
-    if (std::exchange(piece, std::nullopt)) out.inlets.close_last();
+    if (!piece) return;
+    std::exchange(piece, std::nullopt)->close();
+    out.inlets->channels.pop_back();
   };
   while (T* element = co_await input.next(ctx)) {
     const bool matches = predicate(std::as_const(*element));
@@ -101,12 +100,13 @@ Stream<Stream<T>> substreams_of(Stream<T> input, Write write) {
   const Outlet<OutletPtr> announced(Channel<OutletPtr>(1));
   producer->set_job(job_of([input = std::move(input), out = Substreams<T>(announced.channel),
                             write = std::move(write)](ReceiveContext& host) mutable {
-    return out.inlets.close_after(write(host, std::move(input), out));
+    return close_after(out.inlets, write(host, std::move(input), out));
   }));
   GOAKT_CO_CHECK(producer->start(ctx));
   Stream<OutletPtr> outlets = announced.channel.read();
   while (OutletPtr* outlet = co_await outlets.next(ctx)) {
     Stream<T> substream = internal::output_of(producer, std::move(*outlet));
+    frame_of(substream)->is_finite = true;  // It ends with the input.
     co_yield substream;
   }
   co_return outlets.status();
@@ -117,11 +117,13 @@ Stream<Stream<T>> substreams_of(Stream<T> input, Write write) {
 template <class T>
 template <class K>
 Stream<Stream<T>> Stream<T>::group_by(K key, std::size_t max_groups) && {
-  return internal::substreams_of(
+  Stream<Stream> groups = internal::substreams_of(
       std::move(*this), [key = std::move(key), max_groups](ReceiveContext& ctx, Stream input,
                                                            internal::Substreams<T>& out) mutable {
         return internal::write_groups(ctx, std::move(input), out, std::move(key), max_groups);
       });
+  internal::frame_of(groups)->groups = max_groups;
+  return groups;
 }
 
 template <class T>

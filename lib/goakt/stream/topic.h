@@ -39,10 +39,9 @@ class GOAKT_API TopicSubscriber {
 
 // The channel is closed when the subscriber stops. Drops count for the stream of the reader.
 template <class T>
-TopicSubscriber::Receive pushing_to(const Channel<T>& target, StreamCounters* counters) {
-  return [closing = std::make_shared<ClosingChannel<T>>(target), counters](ReceiveContext& ctx) {
+TopicSubscriber::Receive pushing_to(const Channel<T>& channel, StreamCounters* counters) {
+  return [channel, inlets = inlets_of(channel), counters](ReceiveContext& ctx) {
     if (ctx.message<T>() == nullptr) return;
-    const Channel<T>& channel = **closing;
     const std::uint64_t dropped = channel.dropped();
     T element = ctx.take<T>();
     if (Result<bool> pushed = channel.try_push(element, &ctx); !pushed)

@@ -5,11 +5,12 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
+#include "goakt/stream/drain.h"
 #include "goakt/stream/stream.h"
 
 #include <cstddef>
+#include <memory>
 #include <utility>
-#include <vector>
 
 // The operators that handle one element at a time. Each is a coroutine that owns its input.
 namespace goakt {
@@ -64,13 +65,14 @@ Stream<T> taken(Stream<T> input, std::size_t count) {
 }
 
 template <class T, class F>
-Stream<T> recovered(Stream<T> input, F function) {
+Stream<T> recovered(Stream<T> input, F function, std::shared_ptr<Drain> drain) {
   ReceiveContext& ctx = co_await current_context;
   while (T* element = co_await input.next(ctx)) co_yield *element;
   Status status = input.status();
   if (status || is_canceled(ctx)) co_return status;
   count_stream_error(ctx);
   Stream<T> fallback = function(std::as_const(status.error()));
+  drain->attach(fallback, Drain::Ends::endless_sources);
   while (T* element = co_await fallback.next(ctx)) co_yield *element;
   co_return fallback.status();
 }
@@ -92,22 +94,6 @@ Stream<T> throttled(Stream<T> input, std::size_t count, Duration period) {
     }
     --left;
     co_yield *element;
-  }
-  co_return input.status();
-}
-
-template <class T>
-Stream<std::vector<T>> chunked(Stream<T> input, std::size_t limit) {
-  ReceiveContext& ctx = co_await current_context;
-  std::vector<T> chunk;
-  while (T* element = co_await input.next(ctx)) {
-    chunk.push_back(std::move(*element));
-    // The end of the input, even an exception, comes after the elements that precede it.
-    if (chunk.size() < limit && input.poll(ctx) && input.has_element()) continue;
-    const std::size_t size = chunk.size();
-    co_yield chunk;
-    chunk.clear();
-    chunk.reserve(size);
   }
   co_return input.status();
 }
@@ -141,17 +127,12 @@ Stream<T> Stream<T>::take(std::size_t count) && {
 template <class T>
 template <class F>
 Stream<T> Stream<T>::recover(F function) && {
-  return internal::recovered(std::move(*this), std::move(function));
+  return internal::recovered(std::move(*this), std::move(function), std::make_shared<internal::Drain>());
 }
 
 template <class T>
 Stream<T> Stream<T>::throttle(std::size_t count, Duration period) && {
   return internal::throttled(std::move(*this), count, period);
-}
-
-template <class T>
-Stream<std::vector<T>> Stream<T>::chunks(std::size_t limit) && {
-  return internal::chunked(std::move(*this), limit);
 }
 
 }  // namespace goakt

@@ -108,7 +108,7 @@ TEST_CASE("a stream that never waits leaves its only worker to other actors, and
   const auto host = *system->spawn<Host>("host", reentrant);
   const auto bystander = *system->spawn<Host>("bystander");
   REQUIRE(host.tell(spinning(trace, seen)));
-  while (trace.yielded == 0) std::this_thread::yield();
+  REQUIRE(begins_to_yield(trace));
   CHECK(bystander.ask(Ping{}, 60s));
   CHECK(host.ask(Ping{}, 60s));
   CHECK(trace.frames == 1);

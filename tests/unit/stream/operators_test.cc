@@ -7,6 +7,7 @@
 #include <memory>
 #include <numeric>
 #include <optional>
+#include <ranges>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -28,7 +29,7 @@ Ints first_numbers(int count) {
   return all;
 }
 
-Stream<int> joined(Stream<Stream<int>> streams, std::size_t breadth) {
+Stream<int> joined(Stream<Stream<int>> streams, std::optional<std::size_t> breadth = {}) {
   return std::move(streams).flat_map([](Stream<int> one) { return one; }, breadth);
 }
 
@@ -190,8 +191,9 @@ TEST_CASE_FIXTURE(Fixture, "ask_each sends in order, at the pace of the replies"
 
 TEST_CASE_FIXTURE(Fixture, "an operator whose count is zero fails") {
   const auto one = [] { return stream::from({1}); };
+  const auto front = [](const Ints& chunk) { return chunk.front(); };
   for (Stream<int>& refused :
-       stream::vector_of(one().buffer(0), joined(one().group_by(Key(std::identity()), 1), 0),
+       stream::vector_of(one().buffer(0), one().chunks(0).map(front), joined(one().group_by(Key(std::identity()), 1), 0),
                          one().map_async(0, Map([](int x) { return x; }))))
     CHECK(read_error(std::move(refused)).is(ErrorCode::invalid_argument));
 }
@@ -275,6 +277,62 @@ TEST_CASE_FIXTURE(Fixture,
   CHECK(handle.wait(0s));
   CHECK(trace.yielded == yielded);
   CHECK(std::ssize(seen) == 2 * yielded);
+}
+
+TEST_CASE_FIXTURE(Fixture, "a drain ends the sources that flat_map and recover have made") {
+  using Inner = std::function<Stream<int>(int)>;
+  const Inner endless = [&](int) { return numbers(trace, kEndless); };
+  const Inner silent = [&](int) { return numbers(trace, kEndless, 24h).async(); };
+  const Inner nested = [&](int) { return stream::from({1}).flat_map(endless); };
+  const Inner view = [](int) { return stream::from(std::views::iota(0)); };
+  const Inner topic = [](int) { return stream::topic<int>("news", 8, Overflow::fail); };
+  std::vector<Stream<int>> pipelines;
+  for (const Inner& inner : {endless, silent, nested, view, topic})
+    pipelines.push_back(stream::from({1, 2, 3}).buffer().flat_map(inner, 2));
+  pipelines.push_back(stream::failed<int>(Error(ErrorCode::dead)).recover([&](const Error&) {
+    return endless(0);
+  }));
+  for (Stream<int>& pipeline : pipelines) {
+    const StreamHandle handle = run("inner", std::move(pipeline).throttle(1, 1s));
+    kit.advance(1500ms);
+    handle.drain();
+    REQUIRE(handle.wait(1min));
+    kit.run();
+    CHECK(trace.frames == 0);
+  }
+}
+
+TEST_CASE_FIXTURE(Fixture, "a drain lets the ranges and groups of flat_map pass whole") {
+  const auto with_footer = [](Stream<int> group) {
+    return stream::concat(std::move(group), stream::from({-1}));
+  };
+  Stream<int> regrouped = numbers(trace, kEndless)
+                              .buffer(20)
+                              .chunks(7)
+                              .flat_map([](Ints chunk) { return chunk; })
+                              .group_by(Key([](int x) { return x % 2; }), 2)
+                              .flat_map(with_footer);
+  const StreamHandle handle = run("whole", recording(std::move(regrouped).throttle(1, 1s), seen));
+  kit.advance(2500ms);
+  handle.drain();
+  REQUIRE(handle.wait(1h));
+  CHECK(std::erase(seen, -1) == 2);
+  std::ranges::sort(seen);
+  CHECK(seen == first_numbers(trace.yielded));
+}
+
+TEST_CASE_FIXTURE(Fixture, "flat_map reads all groups at once, and refuses a smaller breadth") {
+  const auto groups = [&] {
+    return numbers(trace, 9).group_by(Key([](int x) { return x % 3; }), 3);
+  };
+  CHECK(read(joined(groups())) == first_numbers(9));
+  CHECK(read(joined(groups().map([](Stream<int> group) { return group; }))) == first_numbers(9));
+  CHECK(read_error(joined(groups(), 2)).message().ends_with("omit the breadth"));
+  CHECK(seen.empty());
+
+  // Behind the groups, the default is 1 again.
+  const auto twice = [](int x) { return Ints{x, x}; };
+  CHECK(read(joined(groups()).take(2).flat_map(twice)) == Ints{0, 0, 1, 1});
 }
 
 TEST_CASE_FIXTURE(Fixture, "more keys than max_groups fail the stream after the earlier elements") {
@@ -363,12 +421,39 @@ TEST_CASE("on several threads, groups, fan-outs and boundaries lose nothing and 
         .flat_map([](Stream<int> group) { return std::move(group).async(); }, 3);
   };
   Ints seen;
-  REQUIRE(system->run("all", recording(pipeline(kCount), seen))->wait(10min));
+  REQUIRE(system->run("all", recording(pipeline(kCount), seen))->wait(60s));
   std::ranges::sort(seen);
   CHECK(seen == first_numbers(kCount));
   for (std::size_t count = 1; count < 20; ++count)
     REQUIRE(
-        system->run("some-" + std::to_string(count), pipeline(kEndless).take(count))->wait(10min));
+        system->run("some-" + std::to_string(count), pipeline(kEndless).take(count))->wait(60s));
+  REQUIRE(system->stop());
+  CHECK(trace.frames == 0);
+}
+
+TEST_CASE("on several threads, both kinds of reference lose nothing and can be cancelled") {
+  constexpr int kCount = 3000;
+  Trace trace;
+  const auto system = threaded_system(3);
+  const auto pass = [&](const std::string& name, int count, std::size_t limit) {
+    Result<SourceRef<int>> source = numbers(trace, count).offer(*system);
+    Result<stream::Accepted<int>> sink = stream::accept<int>(*system);
+    REQUIRE((source && sink));
+    const auto relayed = std::make_shared<Stream<int>>(source->read());
+    REQUIRE(system->spawn<Host>(name)->tell(
+        Script{[relayed, to = sink->ref](ReceiveContext& ctx) -> Task<Status> {
+          static_cast<void>(co_await relayed->into(ctx, to));
+          co_return Status();
+        }}));
+    const auto seen = std::make_shared<Ints>();
+    const Map record = [seen](int x) { return seen->emplace_back(x); };
+    REQUIRE(system->run(name, std::move(sink->elements).take(limit).map(record))->wait(60s));
+    return *seen;
+  };
+  CHECK(pass("all", kCount, SIZE_MAX) == first_numbers(kCount));
+  for (int count = 1; count < 10; ++count)
+    CHECK(pass("some-" + std::to_string(count), kEndless, static_cast<std::size_t>(count)) ==
+          first_numbers(count));
   REQUIRE(system->stop());
   CHECK(trace.frames == 0);
 }

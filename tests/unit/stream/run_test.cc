@@ -5,7 +5,6 @@
 #include <doctest/doctest.h>
 
 #include <string>
-#include <thread>
 #include <vector>
 
 namespace run_test {
@@ -76,7 +75,7 @@ TEST_CASE("the stop of the system cancels an endless stream, whose handle remain
   Trace trace;
   auto system = threaded_system(2);
   const StreamHandle handle = *system->run("endless", numbers(trace, kEndless));
-  while (trace.yielded == 0) std::this_thread::yield();
+  REQUIRE(begins_to_yield(trace));
   CHECK(system->stop());
   system.reset();
   CHECK(trace.frames == 0);

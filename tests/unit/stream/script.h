@@ -4,9 +4,11 @@
 #include "goakt/testkit/testkit.h"
 
 #include <atomic>
+#include <chrono>
 #include <functional>
 #include <memory>
 #include <stdexcept>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -88,6 +90,14 @@ inline std::unique_ptr<ActorSystem> threaded_system(std::size_t workers) {
   auto system = ActorSystem::create("streams", std::move(options));
   if (!system || !(*system)->start()) throw std::runtime_error("the system does not start");
   return std::move(*system);
+}
+
+// Waits until a source has yielded on another thread. Returns false after a generous timeout.
+inline bool begins_to_yield(const Trace& trace) {
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(60);
+  while (trace.yielded == 0 && std::chrono::steady_clock::now() < deadline)
+    std::this_thread::sleep_for(std::chrono::microseconds(200));
+  return trace.yielded > 0;
 }
 
 }  // namespace stream_script

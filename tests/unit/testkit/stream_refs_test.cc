@@ -1,4 +1,6 @@
 #include "goakt/actor/remote/remote.h"
+#include "goakt/remoting/client.h"
+#include "goakt/remoting/client_remote_nodes.h"
 #include "goakt/stream/refs/drain.h"
 #include "goakt/streams.h"
 #include "goakt/testkit/cluster/test_cluster.h"
@@ -9,6 +11,7 @@
 #include <google/protobuf/wrappers.pb.h>
 
 #include <chrono>
+#include <concepts>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -232,6 +235,51 @@ TEST_CASE("a stalled reader stops an endless source, for as long as it likes") {
     way.await_end(*flow);
     CHECK(flow->consumed == 4'000);
     way.check_clean(*flow);
+  });
+}
+
+// An element of 100 kB, which is more than a batch.
+template <class T>
+T heavy(const Number&) {
+  if constexpr (std::same_as<T, Text>)
+    return make<Text>([](Text& text) { text.mutable_value()->resize(100'000); });
+  else
+    return T(100'000, 'x');
+}
+
+template <class T>
+Stream<Number> writing_to(Stream<T> input, SinkRef<T> sink) {
+  ReceiveContext& ctx = co_await current_context;
+  co_return co_await input.into(ctx, sink);
+}
+
+template <class T>
+void check_that_few_wait(const Way& way) {
+  TestKit& from = way.cluster.node(way.writer);
+  TestKit& to = way.cluster.node(way.reader);
+  const FlowPtr flow = flow_of({.wanted = 1, .is_stalled = true});
+  Stream<T> output = numbers(flow).map(heavy<T>);
+  Stream<T> input;
+  if (way.is_sink) {
+    stream::Accepted<T> accepted = must(stream::accept<T>(to.system()));
+    must(from.system().run("writer", writing_to(std::move(output), accepted.ref)));
+    input = std::move(accepted.elements);
+  } else {
+    input = must(std::move(output).offer(from.system())).read();
+  }
+  read(to, flow, std::move(input).map([](const T&) { return number(0); }));
+  way.cluster.advance(5s);
+  CHECK(flow->consumed == 1);
+  CHECK(flow->produced <= (way.is_sink ? 9 : 6));
+  flow->is_stalled = false;
+  way.cluster.advance(2s);
+  way.check_clean(*flow);
+}
+
+TEST_CASE("few large elements wait for a stalled reader, and few whose size is unknown") {
+  for_each_way(Nodes::one_or_two, 1, [](const Way& way) {
+    check_that_few_wait<Text>(way);
+    if (way.reader == way.writer) check_that_few_wait<std::string>(way);
   });
 }
 
@@ -504,6 +552,143 @@ TEST_CASE("the text of a reference names an endpoint of its kind") {
   for (const char* bad :
        {"", "src-ref-1", "src-ref-1@host", "src-ref-1@host:65536", "vault@host:1"})
     CHECK_FALSE(SourceRef<Number>::parse(bad));
+}
+
+// -- GoAkt (Go)
+
+// Stands for an end of GoAkt. The test speaks for it.
+struct GoEnd {
+  Pid pid;
+  Pid peer;
+  std::string stream;
+  std::int64_t demand = 0;
+  bool is_deaf = false;  // as without stream.RemoteOptions()
+
+  template <class M>
+  void send(M message) const {
+    REQUIRE(peer.tell_from(pid, std::move(message)));
+  }
+};
+
+class GoActor final : public Actor {
+ public:
+  explicit GoActor(std::shared_ptr<GoEnd> end) : end_(std::move(end)) {}
+
+ private:
+  Task<> start(const PostStart&, ReceiveContext& ctx) {
+    if (end_->is_deaf) static_cast<void>(co_await ctx.sleep(1h));
+  }
+
+  void subscribe(const wire::StreamSubscribe& subscription, ReceiveContext& ctx) {
+    end_->peer = ctx.sender();
+    end_->stream = subscription.stream;
+  }
+
+  void request(const wire::StreamRequest& request) { end_->demand += request.elements; }
+
+  const std::shared_ptr<GoEnd> end_;
+
+ public:
+  static constexpr auto handles = handlers(&GoActor::start, &GoActor::subscribe, &GoActor::request);
+};
+
+// GoAkt is on node 0, and our end on node 1. Its references have no type.
+template <class Ref>
+std::pair<std::shared_ptr<GoEnd>, Ref> go_endpoint(TestCluster& cluster, const std::string& name,
+                                                   bool is_deaf = false) {
+  const auto go = std::make_shared<GoEnd>();
+  go->is_deaf = is_deaf;
+  go->pid = cluster.node(0).spawn<GoActor>(name, {.relocatable = false}, go);
+  return {go, must(Ref::parse(name + "@" + cluster.address(0)))};
+}
+
+TEST_CASE("a stream of GoAkt fails instead of completing after a lost connection") {
+  with_seeds(1, {.nodes = 2}, {}, [](TestCluster& cluster) {
+    TestKit& ours = cluster.node(1);
+    const auto [source, source_ref] = go_endpoint<SourceRef<Number>>(cluster, "src-ref-0000000a");
+    const auto [sink, sink_ref] = go_endpoint<SinkRef<Number>>(cluster, "sink-ref-0000000a");
+    const FlowPtr from_go = flow_of({});
+    const FlowPtr to_go = flow_of({.length = 1, .interval = 1s});
+    read(ours, from_go, source_ref.read());
+    write(ours, to_go, sink_ref);
+    cluster.advance(200ms);
+    source->send(number(0));
+    sink->send(wire::StreamRequest{sink->stream, 10});
+    cluster.advance(200ms);
+    REQUIRE(from_go->consumed == 1);
+
+    // Both streams end before a periodic check could notice the loss.
+    cluster.crash(0);
+    cluster.advance(200ms);
+    REQUIRE_FALSE((from_go->read || to_go->written));
+    const Pid reader = RemoteAccess(ours.system()).find({}, source->stream);
+    ours.tell(reader, wire::StreamComplete{source->stream});
+    cluster.advance(1s);
+    CHECK(from_go->read_error() == ErrorCode::connection_lost);
+    CHECK(to_go->write_error() == ErrorCode::connection_lost);
+  });
+}
+
+TEST_CASE("a source of GoAkt may be idle, but fails if it is gone or has missed the subscription") {
+  for (const bool is_deaf : {false, true})
+    with_seeds(1, {.nodes = 2}, {}, [&](TestCluster& cluster) {
+      const auto [go, ref] = go_endpoint<SourceRef<Number>>(cluster, "src-ref-0000000a", is_deaf);
+      const FlowPtr flow = flow_of({});
+      read(cluster.node(1), flow, ref.read());
+      if (!is_deaf) {
+        cluster.advance(40s);
+        CHECK_FALSE(flow->read);
+        REQUIRE(go->pid.stop());
+      }
+      cluster.advance(15s);
+      REQUIRE(flow->read_error() == ErrorCode::connection_lost);
+      CHECK(flow->read->error().message().find(is_deaf ? "RemoteOptions" : "is gone") !=
+            std::string::npos);
+    });
+}
+
+Text mebibyte() {
+  return make<Text>([](Text& text) { text.mutable_value()->resize(1 << 20); });
+}
+
+// Returns a stream of as many numbers as there are texts.
+Stream<Number> counted(Stream<Text> texts) {
+  return std::move(texts).map([count = 0](const Text&) mutable { return number(count++); });
+}
+
+TEST_CASE("a source of GoAkt fails when 64 MiB wait, behind these elements") {
+  with_seeds(1, {.nodes = 2}, {}, [](TestCluster& cluster) {
+    const auto [go, ref] = go_endpoint<SourceRef<Text>>(cluster, "src-ref-0000000a");
+    const FlowPtr flow = flow_of({.is_stalled = true});
+    read(cluster.node(1), flow, counted(ref.read()));
+    cluster.advance(200ms);
+    for (int i = 0; i < 66; ++i) {
+      go->send(mebibyte());
+      cluster.advance(50ms);
+    }
+    flow->is_stalled = false;
+    cluster.run_until([&] { return flow->read.has_value(); });
+    CHECK(flow->consumed == 1 + 64);
+    CHECK(flow->read_error() == ErrorCode::overloaded);
+  });
+}
+
+TEST_CASE("a writer of GoAkt is asked for fewer elements if they are large") {
+  for (const bool is_large : {false, true})
+    with_seeds(1, {.nodes = 2}, {}, [&](TestCluster& cluster) {
+      stream::Accepted<Text> accepted = must(stream::accept<Text>(cluster.node(1).system()));
+      read(cluster.node(1), flow_of({}), counted(std::move(accepted.elements)));
+      const auto go = go_endpoint<SinkRef<Text>>(cluster, "sink-ref-0000000a").first;
+      const Pid endpoint = RemoteAccess(cluster.node(1).system()).find({}, accepted.ref.name);
+      go->peer = must(remoting::ClientRemoteNodes::client_of(cluster.node(0).system())
+                          ->pid_of(must(Address::parse(endpoint.path()))));
+      go->send(wire::StreamSubscribe{"s"});
+      cluster.advance(200ms);
+      CHECK(go->demand == 4);
+      go->send(is_large ? mebibyte() : Text());
+      cluster.advance(200ms);
+      CHECK(go->demand == 1 + (is_large ? 15 : 1'024));
+    });
 }
 
 // -- Streamed replies

@@ -3,6 +3,9 @@
 #include "goakt/wire/frame.h"
 #include "goakt/wire/payload.h"
 
+#include <google/protobuf/message.h>
+
+#include <algorithm>
 #include <memory>
 #include <string_view>
 #include <utility>
@@ -16,17 +19,30 @@ std::string_view view_of(const std::vector<std::uint8_t>& bytes) {
   return {reinterpret_cast<const char*>(bytes.data()), bytes.size()};
 }
 
+std::size_t size_of(const Message& element, const wire::Serializers* serializers) {
+  const MessageType& type = element.type();
+  if (type.destroy == nullptr) return type.size;
+  if (type.codec != nullptr)
+    return static_cast<const google::protobuf::Message*>(type.codec->as_protobuf(element.value()))
+        ->ByteSizeLong();
+  if (const auto* const unknown = element.as<UnknownMessage>()) return unknown->bytes.size();
+  if (serializers != nullptr)
+    if (const auto payload = serializers->encode(element)) return payload->size();
+  return Batch::kMaxBytes;
+}
+
 }  // namespace
 
 Status Batch::add(Message element) {
   if (!element) return fail(ErrorCode::invalid_message);
   if (serializers_ == nullptr) {
+    bytes_ += weight_of(element, nullptr);
     elements_.push_back(std::move(element));
   } else {
     GOAKT_TRY(const wire::OutgoingPayload payload, serializers_->encode(element));
-    const std::size_t end = payloads_.size();
-    payloads_.resize(end + payload.size());
-    payload.write(reinterpret_cast<char*>(payloads_.data() + end));
+    payloads_.resize(bytes_ + payload.size());
+    payload.write(reinterpret_cast<char*>(payloads_.data() + bytes_));
+    bytes_ = payloads_.size();
   }
   ++count_;
   return {};
@@ -34,6 +50,7 @@ Status Batch::add(Message element) {
 
 void Batch::clear() {
   count_ = 0;
+  bytes_ = 0;
   elements_.clear();
   payloads_.clear();
 }
@@ -47,6 +64,11 @@ Message Batch::for_goaktd(const std::string& stream, std::uint64_t number) {
 Message Batch::for_goakt() const {
   const wire::NamedPayload element = *wire::read_named(view_of(payloads_));
   return Message::make<UnknownMessage>(std::string(element.type_name), std::string(element.body));
+}
+
+std::size_t weight_of(const Message& element, const wire::Serializers* serializers) {
+  constexpr std::size_t kLeast = Batch::kMaxBytes / Batch::kMaxElements;
+  return element ? std::max(size_of(element, serializers), kLeast) : kLeast;
 }
 
 Status decode_batch(const wire::Serializers& serializers, const wire::StreamBatch& batch,

@@ -27,7 +27,7 @@ class Batch {
 
   bool is_empty() const { return count_ == 0; }
 
-  bool is_full() const { return count_ == max_elements_ || payloads_.size() >= max_bytes_; }
+  bool is_full() const { return count_ == max_elements_ || bytes_ >= max_bytes_; }
 
   // Error: invalid_message if the element cannot be serialized.
   Status add(Message element);
@@ -43,9 +43,15 @@ class Batch {
   const std::size_t max_elements_;
   const std::size_t max_bytes_;
   std::size_t count_ = 0;
+  std::size_t bytes_ = 0;
   Elements elements_;
   std::vector<std::uint8_t> payloads_;
 };
+
+// Returns the bytes that an element counts for while it waits: its serialized size, but at least its
+// share of a full batch. One that owns memory and cannot be serialized counts as a full batch.
+// `serializers` may be null.
+std::size_t weight_of(const Message& element, const wire::Serializers* serializers);
 
 // Appends the elements of a batch from another node to `elements`, up to the first invalid one.
 // Error: invalid_message.

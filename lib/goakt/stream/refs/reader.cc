@@ -1,5 +1,6 @@
 #include "goakt/stream/refs/reader.h"
 
+#include "goakt/base/limits.h"
 #include "goakt/remoting/client.h"
 #include "goakt/stream/stream.h"
 
@@ -16,6 +17,8 @@ constexpr std::uint64_t kBatchWindow = 4;
 constexpr std::uint64_t kGoWriterWindow = 1'024;
 // A source of GoAkt runs regardless of demand, and fails when 1,024 elements wait for it.
 constexpr std::uint64_t kGoSourceWindow = 65'536;
+// GoAkt is asked for elements before their size is known, so demand alone does not bound the bytes.
+constexpr std::size_t kMaxGoBytes = 64 * 1024 * 1024;
 
 // Takes the value of the message that is being handled.
 Message take_message(ReceiveContext& ctx) {
@@ -59,13 +62,17 @@ void Reader::on_open() {
   demanded_ = is_peer_goaktd_ ? kBatchWindow : kGoSourceWindow;
 }
 
+std::uint64_t Reader::window() const {
+  if (is_peer_goaktd_) return kBatchWindow;
+  if (is_subscriber()) return kGoSourceWindow;
+  if (largest_ == 0) return kBatchWindow;
+  return std::clamp<std::uint64_t>(kMaxGoBytes / 4 / largest_, kBatchWindow, kGoWriterWindow);
+}
+
 void Reader::request_more() {
   if (phase() != Phase::open) return;
-  const std::uint64_t window = is_peer_goaktd_   ? kBatchWindow
-                               : is_subscriber() ? kGoSourceWindow
-                                                 : kGoWriterWindow;
-  const std::uint64_t wanted = received_ - buffer_.batches.size() + window;
-  if (wanted < demanded_ + window / 2) return;
+  const std::uint64_t wanted = received_ - buffer_.batches.size() + window();
+  if (wanted < demanded_ + window() / 2) return;
   const auto more = static_cast<std::int64_t>(wanted - std::exchange(demanded_, wanted));
   if (is_peer_goaktd_) return send_heartbeat();
   send(Message::make<wire::StreamRequest>(stream(), more));
@@ -86,9 +93,7 @@ bool Reader::on_message(ReceiveContext& ctx) {
   } else if (const auto* element = ctx.message<wire::UndecodableElement>()) {
     received = fail(ErrorCode::invalid_message, element->reason);
   } else if (Message value = take_message(ctx); value && phase() == Phase::open) {
-    Elements elements;
-    elements.push_back(std::move(value));
-    received = deliver(std::move(elements));
+    received = on_element(std::move(value));
   }
   if (received) return true;
   if (received.error().is(ErrorCode::channel_closed))
@@ -109,6 +114,21 @@ Status Reader::on_batch(wire::StreamBatch batch) {
   Status decoded = decode_batch(client()->serializers(), batch, elements);
   GOAKT_CHECK(deliver(std::move(elements)));
   return decoded;
+}
+
+Status Reader::on_element(Message element) {
+  for (const auto waiting = buffer_.batches.size(); weights_.size() > waiting; weights_.pop_front())
+    waiting_bytes_ -= weights_.front();
+  if (at_limit(Limit::go_stream_backlog, waiting_bytes_ >= kMaxGoBytes))
+    return fail(ErrorCode::overloaded,
+                "64 MiB of a stream from GoAkt wait for its reader; slow the source down");
+  const std::size_t weight = weight_of(element, &client()->serializers());
+  weights_.push_back(weight);
+  waiting_bytes_ += weight;
+  largest_ = std::max(largest_, weight);
+  Elements elements;
+  elements.push_back(std::move(element));
+  return deliver(std::move(elements));
 }
 
 void Reader::on_complete(const wire::StreamComplete& complete) {

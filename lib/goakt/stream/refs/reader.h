@@ -4,12 +4,14 @@
 #include "goakt/stream/refs/batch.h"
 #include "goakt/stream/refs/stream_end.h"
 
+#include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <optional>
 
 namespace goakt::refs {
 
-// The end that receives a stream for its consumer, which is another actor. It demands a fixed
+// The end that receives a stream for its consumer, which is another actor. It demands a limited
 // number of messages beyond those that the consumer has taken.
 class Reader final : public StreamEnd {
  public:
@@ -36,9 +38,11 @@ class Reader final : public StreamEnd {
   void on_outcome(Status outcome) override;
 
   Status on_batch(wire::StreamBatch batch);
+  Status on_element(Message element);
   void on_complete(const wire::StreamComplete& complete);
   Status check_position(std::uint64_t sent) const;
   Status deliver(Elements elements);
+  std::uint64_t window() const;
   void request_more();
   void cancel();
 
@@ -47,6 +51,10 @@ class Reader final : public StreamEnd {
   // Both count messages: batches of a goaktd, and elements of GoAkt.
   std::uint64_t demanded_ = 0;
   std::uint64_t received_ = 0;
+  // Of GoAkt's elements: the weights of those that may still wait, their sum, and the largest yet.
+  std::deque<std::size_t> weights_;
+  std::size_t waiting_bytes_ = 0;
+  std::size_t largest_ = 0;
 };
 
 }  // namespace goakt::refs

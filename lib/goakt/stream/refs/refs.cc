@@ -5,13 +5,15 @@
 #include "goakt/base/limits.h"
 #include "goakt/base/random.h"
 #include "goakt/base/text.h"
+#include "goakt/remoting/client.h"
+#include "goakt/remoting/client_remote_nodes.h"
+#include "goakt/stream/buffers.h"
 #include "goakt/stream/channel.h"
 #include "goakt/stream/refs/drain.h"
 #include "goakt/stream/refs/reader.h"
 #include "goakt/stream/refs/writer.h"
 #include "goakt/stream/sinks.h"
 #include "goakt/stream/sources.h"
-#include "goakt/stream/transforms.h"
 #include "goakt/wire/stream_messages.h"
 
 #include <cstdint>
@@ -93,6 +95,15 @@ Result<Pid> spawn_source(ActorSystem& system, Stream<Message> source) {
   return spawn_end<Writer>(system, wire::kSourceEndpoint, std::move(source));
 }
 
+// A chunk has the size of a batch.
+Stream<Elements> chunked(const ActorSystem& system, Stream<Message> source) {
+  return internal::batched(
+      std::move(source), Batch::kMaxBytes, Duration::zero(),
+      [client = remoting::ClientRemoteNodes::client_of(system)](const Message& element) {
+        return weight_of(element, client ? &client->serializers() : nullptr);
+      });
+}
+
 Stream<Message> unchunked(Stream<Elements> chunks) {
   ReceiveContext& ctx = co_await current_context;
   while (Elements* const chunk = co_await chunks.next(ctx))
@@ -164,7 +175,7 @@ Task<Status> write_stream(ReceiveContext& ctx, Stream<Message> source, StreamRef
   GOAKT_CO_TRY(const Pid writer, spawn_end<Writer>(ctx.system(), wire::kSinkSubscriber,
                                                    unchunked(link.read()), sink, ended));
   ctx.tell(writer, StreamEnd::Start());
-  Stream<Elements> chunks = std::move(source).chunks(Batch::kMaxElements);
+  Stream<Elements> chunks = chunked(ctx.system(), std::move(source));
   Stream<Status> feeding = stream::start(ctx, chunks.into(ctx, link));
   Stream<Ack> outcome = ended.read();
   co_await outcome.next(ctx);

@@ -18,8 +18,8 @@
 //
 // A stream that breaks ends with an error: connection_lost after a gap or ten seconds of silence,
 // relocation_in_progress if the endpoint's node is drained, system_shutting_down if a node stops,
-// actor_not_found for a reference that has expired or was used, and invalid_message for an element
-// of another type.
+// actor_not_found for a reference that has expired or was used, invalid_message for an element of
+// another type, and overloaded if GoAkt (Go) gets too far ahead of the reader.
 namespace goakt {
 
 namespace internal {

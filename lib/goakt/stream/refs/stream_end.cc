@@ -9,6 +9,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstddef>
+#include <string_view>
 #include <utility>
 
 namespace goakt::refs {
@@ -33,6 +34,18 @@ Error no_endpoint(const StreamRef& ref) {
 
 Error broken(const std::string& reason) {
   return Error(ErrorCode::connection_lost, "the stream is broken: " + reason);
+}
+
+// GoAkt reports none of these faults to the other end of the stream.
+Status check_silent_peer(std::string_view name, const Result<ActorMetric>& metric) {
+  if (!metric) return unexpected(broken("its other end is gone: " + metric.error().message()));
+  if (metric->processed == 0)
+    return unexpected(broken(
+        "its other end has handled no message; a Go application needs stream.RemoteOptions()"));
+  // A sink ignores an element of another type, and then never asks for more.
+  if (name.starts_with(wire::kSinkEndpoint) && metric->dead_letters != 0)
+    return fail(ErrorCode::invalid_message, "the sink does not take these elements");
+  return {};
 }
 
 }  // namespace
@@ -184,34 +197,28 @@ void StreamEnd::on_tick(ReceiveContext& ctx) {
     if (waited > kPeerTimeout) return break_off(broken("its other end is silent"));
     send_heartbeat();
   } else if (phase_ == Phase::open) {
-    if (has_lost_messages()) return break_off(broken("a connection was lost"));
-    if (waited > kPeerTimeout) probe();
+    break_off_if_lost();
+    if (phase_ == Phase::open && waited > kPeerTimeout) probe();
   }
 }
 
-// GoAkt sends no heartbeats. Its sinks also ignore an element of another type, and then never ask
-// for more; only their dead letters tell.
+// GoAkt sends no heartbeats.
 void StreamEnd::probe() {
   ticks_ = 0;
-  const bool is_sink = remote_->address.name().starts_with(wire::kSinkEndpoint);
   client_
       ->call(wire::node_of(remote_->address),
              remoting::GetMetric{std::string(remote_->address.qualified_name())}, kPeerTimeout)
-      .then([self = self_, is_sink](Result<ActorMetric> metric) {
-        Probed probed;
-        if (!metric)
-          probed.status = unexpected(broken("its other end is gone: " + metric.error().message()));
-        else if (is_sink && metric->dead_letters != 0)
-          probed.status = fail(ErrorCode::invalid_message, "the sink does not take these elements");
-        static_cast<void>(self.tell(std::move(probed)));
+      .then([self = self_, name = std::string(remote_->address.name())](Result<ActorMetric> metric) {
+        static_cast<void>(self.tell(Probed{check_silent_peer(name, metric)}));
       });
 }
 
 // GoAkt does not number its messages, so any lost connection may have left a gap.
-bool StreamEnd::has_lost_messages() const {
-  if (is_peer_goaktd_) return false;
+void StreamEnd::break_off_if_lost() {
+  if (phase_ != Phase::open || is_peer_goaktd_) return;
   const HostPort node = wire::node_of(remote_->address);
-  return client_->lost_connections(node.host, node.port) != lost_connections_;
+  if (client_->lost_connections(node.host, node.port) != lost_connections_)
+    break_off(broken("a connection was lost"));
 }
 
 // -- The end
@@ -221,13 +228,13 @@ void StreamEnd::send(Message message) const {
 }
 
 void StreamEnd::close(Status outcome) {
+  if (outcome) break_off_if_lost();
   // The coroutines of an actor that stops end with request_canceled. post_stop knows the reason.
   if (phase_ >= Phase::closing || self_.is_stopping()) return;
   if (phase_ == Phase::unconnected) {
     report(std::move(outcome));
     return enter(Phase::closed);
   }
-  if (outcome && has_lost_messages()) outcome = unexpected(broken("a connection was lost"));
   send(last_word(outcome));
   enter(Phase::closing);
   // A goaktd confirms that it has the whole stream.
@@ -243,8 +250,7 @@ void StreamEnd::break_off(Error error) {
 }
 
 void StreamEnd::on_last_word(Status outcome) {
-  if (outcome && phase_ == Phase::open && has_lost_messages())
-    outcome = unexpected(broken("a connection was lost"));
+  if (outcome) break_off_if_lost();
   if (phase_ == Phase::open && is_peer_goaktd_) send(last_word(outcome));
   report(std::move(outcome));
   enter(Phase::closed);

@@ -109,7 +109,7 @@ class StreamEnd : public Actor {
   void open(const Pid& peer, std::string stream);
   void on_tick(ReceiveContext& ctx);
   void probe();
-  bool has_lost_messages() const;
+  void break_off_if_lost();
   void enter(Phase phase);
   void report(Status outcome);
 
