@@ -61,13 +61,8 @@ class GOAKT_API StreamActor {
   StreamActor& operator=(StreamActor&& other) noexcept;
   ~StreamActor();
 
-  Pid pid() const { return pid_; }
-
   // Lets the actor outlive this object.
-  Pid release() {
-    is_released_ = true;
-    return pid_;
-  }
+  void release() { is_released_ = true; }
 
   // Cancels the job without waiting. Thread-safe.
   void stop() const;
