@@ -1,6 +1,7 @@
 package main
 
 import (
+	"math"
 	"syscall"
 
 	"goakt-cpp/bench/peers/workload"
@@ -19,55 +20,58 @@ func cpuNanoseconds() int64 {
 	return usage.Utime.Nano() + usage.Stime.Nano()
 }
 
-// reportCPU measures the CPU time of the process for each integer of a source.
-func reportCPU(run *workload.Run, full int, pass func(count int64)) {
-	count := int64(run.Count(full))
-	pass(count / 10)
-	before := cpuNanoseconds()
-	pass(count)
-	run.Report("", float64(cpuNanoseconds()-before)/float64(count), "ns")
+// meter measures the CPU time of the process for each integer of an endless source, from within the
+// sink. No stream ends here: in GoAkt 4.2.13, a stage that stops with messages in its bounded mailbox
+// keeps a worker spinning for ever, which would count, or keep the other stages from running.
+type meter struct {
+	stride, factor int64 // the sink gets every stride-th integer, times factor
+	warm, end      int64
+	next, before   int64
+	done           chan float64
 }
 
-func sumBelow(count int64) int64 { return count * (count - 1) / 2 }
-
-func runToEnd(system actor.ActorSystem, graph stream.RunnableGraph) {
-	handle := must(graph.Run(ctx, system))
-	<-handle.Done()
-	workload.Must(handle.Err())
+func newMeter(run *workload.Run, full int, stride, factor int64) *meter {
+	elements := int64(run.Count(full)) / stride
+	warm := elements / 10 * stride
+	return &meter{stride: stride, factor: factor, warm: warm, end: warm + elements*stride, done: make(chan float64, 1)}
 }
 
-func checkSum(sum *stream.FoldResult[int64], expected int64) {
-	if sum.Value() != expected {
-		workload.Fail("the sum is wrong")
+func (m *meter) add(number int64) {
+	if number != m.factor*m.next {
+		workload.Fail("an element is wrong")
 	}
+	switch m.next {
+	case m.warm:
+		m.before = cpuNanoseconds()
+	case m.end:
+		m.done <- float64(cpuNanoseconds()-m.before) / float64(m.end-m.warm)
+	}
+	m.next += m.stride
 }
 
-func runToSum(system actor.ActorSystem, source stream.Source[int64], expected int64) {
-	sum, sink := stream.Fold(0, func(sum, number int64) int64 { return sum + number })
-	runToEnd(system, source.To(sink))
-	checkSum(sum, expected)
+func (m *meter) report(run *workload.Run, system actor.ActorSystem, graph stream.RunnableGraph) {
+	must(graph.Run(ctx, system))
+	run.Report("", <-m.done, "ns")
 }
+
+func endless() stream.Source[int64] { return stream.Range(0, math.MaxInt64) }
 
 func streamSum(run *workload.Run) {
-	system := start()
-	reportCPU(run, integers, func(count int64) { runToSum(system, stream.Range(0, count), sumBelow(count)) })
+	m := newMeter(run, integers, 1, 1)
+	m.report(run, start(), endless().To(stream.ForEach(m.add)))
 }
 
 func streamMapFilter(run *workload.Run) {
-	system := start()
-	reportCPU(run, integers, func(count int64) {
-		even := stream.Range(0, count).
-			Via(stream.Map(func(number int64) int64 { return 3 * number })).
-			Via(stream.Filter(func(number int64) bool { return number%2 == 0 }))
-		runToSum(system, even, 6*sumBelow((count+1)/2))
-	})
+	m := newMeter(run, integers, 2, 3)
+	even := endless().
+		Via(stream.Map(func(number int64) int64 { return 3 * number })).
+		Via(stream.Filter(func(number int64) bool { return number%2 == 0 }))
+	m.report(run, start(), even.To(stream.ForEach(m.add)))
 }
 
 func streamAsync(run *workload.Run) {
-	system := start()
-	reportCPU(run, integers, func(count int64) {
-		runToSum(system, stream.Range(0, count).Via(stream.Buffer[int64](256, stream.BackpressureSource)), sumBelow(count))
-	})
+	m := newMeter(run, integers, 1, 1)
+	m.report(run, start(), endless().Via(stream.Buffer[int64](256, stream.BackpressureSource)).To(stream.ForEach(m.add)))
 }
 
 func startForStreams() actor.ActorSystem {
@@ -77,10 +81,7 @@ func startForStreams() actor.ActorSystem {
 
 func streamSinkRef(run *workload.Run) {
 	near, far := startForStreams(), startForStreams()
-	reportCPU(run, remoteIntegers, func(count int64) {
-		sum, sink := stream.Fold(0, func(sum int64, number *wrapperspb.Int64Value) int64 { return sum + number.Value })
-		ref := must(sink.SinkRef(ctx, far))
-		runToEnd(near, stream.Via(stream.Range(0, count), stream.Map(wrapperspb.Int64)).To(ref.Sink(near)))
-		checkSum(sum, sumBelow(count))
-	})
+	m := newMeter(run, remoteIntegers, 1, 1)
+	ref := must(stream.ForEach(func(number *wrapperspb.Int64Value) { m.add(number.Value) }).SinkRef(ctx, far))
+	m.report(run, near, stream.Via(endless(), stream.Map(wrapperspb.Int64)).To(ref.Sink(near)))
 }

@@ -1,41 +1,19 @@
 #include "goakt/stream/drain.h"
 
-#include <cstddef>
+#include "goakt/stream/stream_base.h"
+
 #include <utility>
 
 namespace goakt::internal {
 
-namespace {
-
-// An element that the source has produced is never lost. The drain is constant, so that it does not
-// count as what feeds this stream.
-OpaqueStream until_drained(OpaqueStream source, std::shared_ptr<const Drain> drain) {
-  ReceiveContext& ctx = co_await current_context;
-  while (!drain->has_begun()) {
-    while (!source.poll(ctx)) {
-      if (drain->has_begun()) co_return Status();
-      Wakeup change(ctx);
-      source.notify(change.waker());
-      drain->notify(change.waker());
-      GOAKT_CO_CHECK(co_await change);
-    }
-    std::byte* const element = co_await source.next(ctx);
-    if (element == nullptr) break;
-    co_yield *element;
-  }
-  co_return source.status();
-}
-
-}  // namespace
-
 void Drain::attach(StreamBase& pipeline, Ends ends) {
-  const StreamFrame* const frame = frame_of(pipeline);
+  StreamFrame* const frame = frame_of(pipeline);
   if (frame == nullptr || (frame->is_finite && ends == Ends::endless_sources)) return;
   frame->visit_inputs([&](StreamBase& input) { attach(input, ends); });
   if (const auto follower = frame->drainable.lock())
     forward_to(follower);
   else if (frame->inputs == nullptr || frame->pacer.is_bound())
-    pipeline = until_drained(opaque(std::move(pipeline)), shared_from_this());
+    frame->drain = shared_from_this();
 }
 
 void Drain::forward_to(const std::shared_ptr<Drainable>& follower) {
@@ -65,7 +43,7 @@ void Drain::on_transfer() {
     if (const auto follower = one.lock()) follower->on_transfer();
 }
 
-void Drain::notify(Waker waker) const {
+void Drain::notify(Waker waker) {
   MutexLock lock(mutex_);
   if (has_begun()) return waker.wake();
   sources_.add(waker);

@@ -3,28 +3,34 @@
 #include "goakt/actor/streaming/wakeup.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
-#include "goakt/stream/stream.h"
 
 #include <atomic>
-#include <cstddef>
 #include <cstdint>
 #include <memory>
-#include <utility>
 #include <vector>
+
+namespace goakt {
+class StreamBase;
+}
 
 namespace goakt::internal {
 
-// A stream of any type, for code that only counts elements or passes their addresses on.
-using OpaqueStream = Stream<std::byte>;
+// What feeds a stream from elsewhere, such as the input of a fan-out. A coroutine that takes a
+// shared_ptr to one is not ended by a drain: the drain is passed on, and the coroutine ends when it
+// has yielded the rest.
+class GOAKT_API Drainable {
+ public:
+  virtual ~Drainable() = default;
+  // Called on any thread, possibly before the stream has started and more than once.
+  virtual void drain() = 0;
 
-inline OpaqueStream opaque(StreamBase stream) {
-  OpaqueStream result;
-  static_cast<StreamBase&>(result) = std::move(stream);
-  return result;
-}
+  // Called when the stream is passed to another actor, before it starts.
+  virtual void on_transfer() {}
+};
 
 // Ends the sources of pipelines, so that the elements on their way still pass. A source is a stream
-// that has no other stream as a parameter. Thread-safe.
+// that has no other stream as a parameter. Its reader destroys it in place of the next step, so an
+// element that it has yielded is never lost. Thread-safe.
 //
 // An operator that makes streams while it runs has a Drain for them as a parameter, to which that
 // of its pipeline is passed on.
@@ -48,15 +54,15 @@ class GOAKT_API Drain final : public Drainable, public std::enable_shared_from_t
   bool has_begun() const { return has_begun_.load(std::memory_order_acquire); }
 
   // Wakes a Wakeup as soon as the drain has begun.
-  void notify(Waker waker) const;
+  void notify(Waker waker);
 
  private:
   void forward_to(const std::shared_ptr<Drainable>& follower);
 
-  mutable Mutex mutex_;
+  Mutex mutex_;
   std::atomic<bool> has_begun_{false};  // changes while the mutex is held
   std::atomic<bool> is_transferred_{false};
-  mutable WaitList sources_ GOAKT_GUARDED_BY(mutex_);
+  WaitList sources_ GOAKT_GUARDED_BY(mutex_);
   std::vector<std::weak_ptr<Drainable>> followers_ GOAKT_GUARDED_BY(mutex_);
 };
 

@@ -16,7 +16,14 @@ namespace goakt {
 
 namespace {
 
-using internal::OpaqueStream;
+// A stream of any type, for code that only counts elements.
+using OpaqueStream = Stream<std::byte>;
+
+OpaqueStream opaque(StreamBase stream) {
+  OpaqueStream result;
+  static_cast<StreamBase&>(result) = std::move(stream);
+  return result;
+}
 
 // A channel without elements. Closing it passes a status to any number of waiters.
 using Latch = Channel<std::byte>;
@@ -93,7 +100,7 @@ Result<StreamHandle> StreamHandle::run(ActorSystem& system, std::string_view nam
   GOAKT_CHECK(internal::prepare_transfer(stream));
   const auto state = std::make_shared<State>();
   state->drain->attach(stream, internal::Drain::Ends::all_sources);
-  auto job = std::make_unique<NamedStream>(name, internal::opaque(std::move(stream)), state->ended);
+  auto job = std::make_unique<NamedStream>(name, opaque(std::move(stream)), state->ended);
   GOAKT_TRY(state->actor, internal::StreamActor::spawn(system, name, std::move(job)));
   state->actor.release();
   return StreamHandle(state);

@@ -51,7 +51,12 @@ bool StreamBase::poll_with_checks(ReceiveContext& ctx) {
   StreamFrame& frame = *frame_;
   frame.pacer.bind(ctx);
   frame.context = &ctx;
-  if (frame.state != StreamState::idle) return frame.state != StreamState::running;
+  if (frame.state == StreamState::ended) return true;
+  if (frame.is_drained()) {
+    *this = StreamBase();
+    return true;
+  }
+  if (frame.state == StreamState::running) return false;
   switch (frame.pacer.check_step(ctx, frame.coroutine)) {
     case internal::Pacer::Step::now:
       frame.state = StreamState::running;
@@ -72,11 +77,17 @@ void StreamBase::notify(Waker waker) {
   if (frame_ == nullptr || frame_->state != StreamState::running) return waker.wake();
   frame_->waker = waker;
   frame_->is_awaited = true;
+  if (frame_->drain) frame_->drain->notify(waker);
 }
 
 void StreamBase::await(std::coroutine_handle<> reader) {
   if (frame_->reader)
     throw Error(ErrorCode::invalid_argument, "two coroutines wait for the same stream");
+  if (frame_->drain) {
+    Wakeup& wait = frame_->drain_wait.emplace(*frame_->context);
+    if (wait.waker()) Wakeup::Awaiter{&wait}.await_suspend(reader);
+    frame_->drain->notify(wait.waker());
+  }
   frame_->reader = reader;
   frame_->is_awaited = true;
 }
@@ -90,6 +101,9 @@ void StreamBase::end() {
     failure_.reset(new Failure{internal::error_of(frame.exception), std::nullopt});
     std::rethrow_exception(frame.exception);
   }
+  // A stop of the actor ends the wait for the drain, too.
+  if (frame.state == StreamState::running && internal::is_canceled(*frame.context))
+    frame.status = fail(ErrorCode::request_canceled);
   if (frame.status) return;
   failure_.reset(new Failure{std::move(frame.status).error(), std::nullopt});
   if (!internal::is_canceled(*frame.context)) failure_->unread = frame.context->log();
@@ -128,6 +142,7 @@ StreamFrame::~StreamFrame() = default;
 
 void StreamFrame::continue_reader() noexcept {
   is_awaited = false;
+  drain_wait.reset();
   std::exchange(waker, {}).wake();
   if (reader) std::exchange(reader, {}).resume();
 }

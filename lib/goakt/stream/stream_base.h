@@ -7,12 +7,14 @@
 #include "goakt/actor/task.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
+#include "goakt/stream/drain.h"
 
 #include <coroutine>
 #include <cstddef>
 #include <cstdint>
 #include <exception>
 #include <memory>
+#include <optional>
 #include <string_view>
 #include <type_traits>
 #include <utility>
@@ -33,19 +35,6 @@ class StreamBase;
 namespace internal {
 
 class Selector;
-
-// What feeds a stream from elsewhere, such as the input of a fan-out. A coroutine that takes a
-// shared_ptr to one is not ended by a drain: the drain is passed on, and the coroutine ends when it
-// has yielded the rest.
-class GOAKT_API Drainable {
- public:
-  virtual ~Drainable() = default;
-  // Called on any thread, possibly before the stream has started and more than once.
-  virtual void drain() = 0;
-
-  // Called when the stream is passed to another actor, before it starts.
-  virtual void on_transfer() {}
-};
 
 // The promise of a stream's coroutine.
 //
@@ -87,6 +76,8 @@ struct GOAKT_API StreamFrame : PooledFrame {
     state = State::yielded;
     return {this};
   }
+
+  bool is_drained() const { return drain != nullptr && drain->has_begun(); }
 
   // The frame may have been destroyed when this returns.
   void continue_reader() noexcept;
@@ -132,6 +123,8 @@ struct GOAKT_API StreamFrame : PooledFrame {
   ReceiveContext* context = nullptr;  // of the reading handler; null until the first step
   StreamBase* inputs = nullptr;       // a list of parameters
   std::weak_ptr<Drainable> drainable;
+  std::shared_ptr<Drain> drain;     // that ends this source
+  std::optional<Wakeup> drain_wait;  // resumes `reader` if the drain comes before the element
   Status status;
   std::exception_ptr exception;
 };
@@ -169,11 +162,11 @@ class GOAKT_API StreamBase {
   // Begins to compute the next element, unless that has begun already, and returns true if next()
   // will not wait. The computation continues while the handler does something else, so one handler
   // can read several streams at once. As next(), it invalidates the previous element.
-  bool poll(ReceiveContext& ctx) {
+  [[gnu::always_inline]] bool poll(ReceiveContext& ctx) {
     using State = internal::StreamFrame::State;
     internal::StreamFrame* const frame = frame_;
     if (frame == nullptr || frame->state == State::yielded) return true;
-    if (frame->state != State::idle || !frame->pacer.take_free_step(ctx)) [[unlikely]]
+    if (frame->state != State::idle || frame->is_drained() || !frame->pacer.take_free_step(ctx)) [[unlikely]]
       return poll_with_checks(ctx);
     frame->state = State::running;
     frame->coroutine.resume();
