@@ -77,7 +77,8 @@ Stream<T> buffered(Stream<T> input, std::size_t capacity, Overflow overflow) {
   const Channel<T> channel(capacity, overflow);
   if (overflow == Overflow::block)
     input = internal::while_there_is_room(std::move(input), channel, capacity);
-  const Stream<Status> writer = stream::start(ctx, close_after(inlets_of(channel), internal::write_all(ctx, std::move(input), channel)));
+  const Stream<Status> writer = stream::start(
+      ctx, close_after(inlets_of(channel), internal::write_all(ctx, std::move(input), channel)));
   Stream<T> elements = channel.read();
   while (T* element = co_await elements.next(ctx)) co_yield *element;
   co_return elements.status();

@@ -221,8 +221,8 @@ class Channel : public ChannelBase {
 
 namespace internal {
 
-// The channels of one writer. Destroying this closes them with request_canceled, so that the readers
-// of a writer that is cancelled, or has never started, do not wait for ever.
+// The channels of one writer. Destroying this closes them with request_canceled, so that the
+// readers of a writer that is cancelled, or has never started, do not wait for ever.
 struct GOAKT_API Inlets {
   Inlets() = default;
   Inlets(const Inlets&) = delete;

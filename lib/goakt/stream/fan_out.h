@@ -21,7 +21,8 @@ namespace internal {
 // Waits for room. If the reader has gone, the element is discarded.
 template <class T>
 Task<Status> write_to_output(ReceiveContext& ctx, const Channel<T>& output, T& element) {
-  while (!output.try_push(element).value_or(true)) GOAKT_CO_CHECK(co_await output.wait_for_room(ctx));
+  while (!output.try_push(element).value_or(true))
+    GOAKT_CO_CHECK(co_await output.wait_for_room(ctx));
   co_return Status();
 }
 

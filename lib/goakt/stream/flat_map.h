@@ -79,8 +79,8 @@ template <class T>
 template <class F>
 auto Stream<T>::flat_map(F function, std::optional<std::size_t> breadth) && {
   using Inner = decltype(internal::as_stream(std::declval<internal::CallResult<F, T>>()));
-  return internal::flat_mapped<typename Inner::value_type>(std::move(*this), std::move(function),
-                                                           breadth, std::make_shared<internal::Drain>());
+  return internal::flat_mapped<typename Inner::value_type>(
+      std::move(*this), std::move(function), breadth, std::make_shared<internal::Drain>());
 }
 
 }  // namespace goakt

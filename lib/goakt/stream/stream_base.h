@@ -123,7 +123,7 @@ struct GOAKT_API StreamFrame : PooledFrame {
   ReceiveContext* context = nullptr;  // of the reading handler; null until the first step
   StreamBase* inputs = nullptr;       // a list of parameters
   std::weak_ptr<Drainable> drainable;
-  std::shared_ptr<Drain> drain;     // that ends this source
+  std::shared_ptr<Drain> drain;      // that ends this source
   std::optional<Wakeup> drain_wait;  // resumes `reader` if the drain comes before the element
   Status status;
   std::exception_ptr exception;
@@ -166,7 +166,8 @@ class GOAKT_API StreamBase {
     using State = internal::StreamFrame::State;
     internal::StreamFrame* const frame = frame_;
     if (frame == nullptr || frame->state == State::yielded) return true;
-    if (frame->state != State::idle || frame->is_drained() || !frame->pacer.take_free_step(ctx)) [[unlikely]]
+    if (frame->state != State::idle || frame->is_drained() || !frame->pacer.take_free_step(ctx))
+        [[unlikely]]
       return poll_with_checks(ctx);
     frame->state = State::running;
     frame->coroutine.resume();

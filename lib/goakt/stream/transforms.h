@@ -127,7 +127,8 @@ Stream<T> Stream<T>::take(std::size_t count) && {
 template <class T>
 template <class F>
 Stream<T> Stream<T>::recover(F function) && {
-  return internal::recovered(std::move(*this), std::move(function), std::make_shared<internal::Drain>());
+  return internal::recovered(std::move(*this), std::move(function),
+                             std::make_shared<internal::Drain>());
 }
 
 template <class T>

@@ -192,9 +192,9 @@ TEST_CASE_FIXTURE(Fixture, "ask_each sends in order, at the pace of the replies"
 TEST_CASE_FIXTURE(Fixture, "an operator whose count is zero fails") {
   const auto one = [] { return stream::from({1}); };
   const auto front = [](const Ints& chunk) { return chunk.front(); };
-  for (Stream<int>& refused :
-       stream::vector_of(one().buffer(0), one().chunks(0).map(front), joined(one().group_by(Key(std::identity()), 1), 0),
-                         one().map_async(0, Map([](int x) { return x; }))))
+  for (Stream<int>& refused : stream::vector_of(one().buffer(0), one().chunks(0).map(front),
+                                                joined(one().group_by(Key(std::identity()), 1), 0),
+                                                one().map_async(0, Map([](int x) { return x; }))))
     CHECK(read_error(std::move(refused)).is(ErrorCode::invalid_argument));
 }
 

@@ -48,8 +48,8 @@ class Batch {
   std::vector<std::uint8_t> payloads_;
 };
 
-// Returns the bytes that an element counts for while it waits: its serialized size, but at least its
-// share of a full batch. One that owns memory and cannot be serialized counts as a full batch.
+// Returns the bytes that an element counts for while it waits: its serialized size, but at least
+// its share of a full batch. One that owns memory and cannot be serialized counts as a full batch.
 // `serializers` may be null.
 std::size_t weight_of(const Message& element, const wire::Serializers* serializers);
 

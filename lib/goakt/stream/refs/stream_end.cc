@@ -208,9 +208,10 @@ void StreamEnd::probe() {
   client_
       ->call(wire::node_of(remote_->address),
              remoting::GetMetric{std::string(remote_->address.qualified_name())}, kPeerTimeout)
-      .then([self = self_, name = std::string(remote_->address.name())](Result<ActorMetric> metric) {
-        static_cast<void>(self.tell(Probed{check_silent_peer(name, metric)}));
-      });
+      .then(
+          [self = self_, name = std::string(remote_->address.name())](Result<ActorMetric> metric) {
+            static_cast<void>(self.tell(Probed{check_silent_peer(name, metric)}));
+          });
 }
 
 // GoAkt does not number its messages, so any lost connection may have left a gap.
