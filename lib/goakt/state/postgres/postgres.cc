@@ -280,7 +280,7 @@ class ServerConnection final : public Connection {
     const IndexPosition lower = query.lower_bound(), upper = query.upper_bound();
     GOAKT_TRY(
         const Table rows,
-        execute("SELECT * FROM {schema}.query($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, "
+        execute("SELECT * FROM {schema}.query_index($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, "
                 "$13, $14, $15, $16, $17, $18)",
                 text(query.kind), std::move(fields).finish(), std::move(values).finish(),
                 text(range.field), bytea(range.from), bytea(range.to), boolean(range.is_descending),

@@ -154,7 +154,7 @@ CREATE FUNCTION save(caller text[], ids text[], tokens uuid[], ops text[], keys 
   vals bytea[], waits bool = true) RETURNS SETOF text AS $$
 DECLARE i text; t uuid; op text; k text; x bigint; b bytea; c bigint; m text; g bigint; fresh bool; s text;
   d timestamptz; unapplied text[]; receivers text[]; times timestamptz[]; changed text[]; reminded text[];
-  reindexed text[]; BEGIN
+  differs bool; reindexed text[]; BEGIN
   PERFORM guard(caller);
   IF NOT waits THEN SET LOCAL lock_timeout = '1ms'; END IF;
   FOR i, t, op, k, x, b, c, m, g IN SELECT *
@@ -162,8 +162,9 @@ DECLARE i text; t uuid; op text; k text; x bigint; b bytea; c bigint; m text; g 
       WHERE what <> 'send' LOOP
     IF op = 'save' THEN
       UPDATE actors SET version = x, type = coalesce(k, type), state = coalesce(b, state),
-          stamp = coalesce(m, stamp)
-        WHERE id = i AND token = t AND version = x - 1 AND is_free(xmin, xmax) AND (digest = g) IS NOT FALSE;
+          stamp = coalesce(m, stamp), digest = coalesce(g, digest), has_new_digest = digest <> g
+        WHERE id = i AND token = t AND version = x - 1 AND is_free(xmin, xmax)
+        RETURNING has_new_digest INTO differs;
       fresh := FOUND;
       IF NOT fresh THEN
         IF NOT lock_row(i, ids[1] = ids[cardinality(ids)]) THEN
@@ -172,16 +173,16 @@ DECLARE i text; t uuid; op text; k text; x bigint; b bytea; c bigint; m text; g 
           CONTINUE;
         END IF;
         UPDATE actors SET version = x, type = coalesce(k, type), state = coalesce(b, state),
-            stamp = coalesce(m, stamp), digest = coalesce(g, digest)
-          WHERE id = i AND token = t AND version = x - 1;
+            stamp = coalesce(m, stamp), digest = coalesce(g, digest), has_new_digest = digest <> g
+          WHERE id = i AND token = t AND version = x - 1 RETURNING has_new_digest INTO differs;
         fresh := FOUND;
-        IF fresh AND g IS NOT NULL THEN reindexed := reindexed || i; END IF;
         IF NOT fresh THEN
           unapplied := unapplied || i;
           -- A repetition writes too, so that its commit waits for the standby.
           UPDATE actors SET version = x WHERE id = i AND token = t AND version = x;
         END IF;
       END IF;
+      IF differs THEN reindexed := reindexed || i; END IF;
       IF FOUND THEN RETURN NEXT NULL; ELSE RETURN NEXT refuse(i, c, x - 1); END IF;
     ELSIF fresh THEN CASE op
       WHEN 'done' THEN
@@ -408,7 +409,7 @@ inline constexpr const char* kConfigureFunctions = R"sql(
 -- A background request gives up early, so that it does not keep a connection from the actors. Unlike
 -- a bitmap scan, an index scan marks the entries of deleted rows, and later ones skip them.
 FOREACH f IN ARRAY '{fence, read, save, save_each, retry_message, verify, look_up, poll, list_events,
-    backlog, query, list_stale, reindex}'::text[] LOOP
+    backlog, query_index, list_stale, reindex}'::text[] LOOP
   EXECUTE format('ALTER FUNCTION {schema}.%I SET search_path = {schema}, pg_temp SET enable_seqscan = off '
     'SET enable_bitmapscan = off SET jit = off SET plan_cache_mode = force_generic_plan '
     'SET lock_timeout = %L', f, CASE WHEN f IN ('poll', 'backlog') THEN '250ms' ELSE '500ms' END);
@@ -419,6 +420,6 @@ END LOOP;
 inline constexpr const char* kFunctionNames =
     "{after, retry, guard, refuse, is_free, lock_row, fence, read, rewake, save, save_each, "
     "retry_message, verify, look_up, take, poll, list_events, backlog, write_entries, reindex, "
-    "stale_stamps, list_stale, time_out, in_time, in_order, with_value, search, query}";
+    "stale_stamps, list_stale, time_out, in_time, in_order, with_value, find_matches, query_index}";
 
 }  // namespace goakt::state::postgres

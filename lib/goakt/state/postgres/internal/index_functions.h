@@ -84,7 +84,7 @@ $$ LANGUAGE sql;
 -- and `high`. It chooses its own way, because statistics do not know how rare a value is: it walks
 -- through the entries of one condition, and probes those of the others. That is the range, in rounds
 -- of growing length, until sorting the actors of an equality proves cheaper.
-CREATE FUNCTION search(k text, fields text[], vals bytea[], f text, low bytea, high bytea, descends bool,
+CREATE FUNCTION find_matches(k text, fields text[], vals bytea[], f text, low bytea, high bytea, descends bool,
   repeats bool, v0 bytea, i0 text, v1 bytea, i1 text, most bigint, steps bigint, deadline timestamptz)
 RETURNS TABLE (found_value bytea, found_id text) STABLE AS $$
 DECLARE way text; n int := 1; reach text; ef text; ev bytea; last record; added bigint; BEGIN
@@ -114,7 +114,10 @@ DECLARE way text; n int := 1; reach text; ef text; ev bytea; last record; added 
           ORDER BY CASE WHEN descends THEN value END DESC, CASE WHEN descends THEN i END DESC, value, i)
         OFFSET 0) candidates
       WHERE in_time(deadline)
-        AND (cardinality(fields) = 0 OR NOT EXISTS (SELECT FROM unnest(fields, vals) u (uf, uv)
+        -- The first equality is probed without the cost of a loop.
+        AND (cardinality(fields) = 0 OR EXISTS (SELECT FROM index_entries
+          WHERE id = i AND field = fields[1] AND value = vals[1] OFFSET 0))
+        AND (cardinality(fields) <= 1 OR NOT EXISTS (SELECT FROM unnest(fields[2:], vals[2:]) u (uf, uv)
           WHERE (SELECT true FROM index_entries WHERE id = i AND field = uf AND value = uv) IS NULL))
         AND (NOT repeats OR (SELECT true FROM index_entries WHERE id = i AND field = f
           AND value >= CASE WHEN descends THEN v || '\x00'::bytea ELSE low END
@@ -132,7 +135,7 @@ END $$ LANGUAGE plpgsql;
 
 -- Returns one row without `i` that has a count in `x`, or a stale stamp in `t`; or else a page, in which
 -- the rows beyond `max_bytes` have no version. STABLE gives all its statements one snapshot.
-CREATE FUNCTION query(caller text[], k text, fields text[], vals bytea[], f text, low bytea, high bytea,
+CREATE FUNCTION query_index(caller text[], k text, fields text[], vals bytea[], f text, low bytea, high bytea,
   descends bool, repeats bool, v0 bytea, i0 text, v1 bytea, i1 text, most bigint, steps bigint,
   output text, max_bytes bigint, timeout bigint)
 RETURNS TABLE (v bytea, i text, x bigint, t text, b bytea) STABLE AS $$
@@ -143,16 +146,16 @@ DECLARE deadline timestamptz := after(timeout); BEGIN
     RETURN NEXT;
   ELSIF output = 'count' THEN
     SELECT count(*) INTO x
-      FROM search(k, fields, vals, f, low, high, descends, repeats, v0, i0, v1, i1, NULL, steps, deadline);
+      FROM find_matches(k, fields, vals, f, low, high, descends, repeats, v0, i0, v1, i1, NULL, steps, deadline);
     RETURN NEXT;
   ELSIF output = 'ids' THEN
     RETURN QUERY SELECT *, 0::bigint, NULL::text, NULL::bytea
-      FROM search(k, fields, vals, f, low, high, descends, repeats, v0, i0, v1, i1, most, steps, deadline);
+      FROM find_matches(k, fields, vals, f, low, high, descends, repeats, v0, i0, v1, i1, most, steps, deadline);
   ELSE
     RETURN QUERY SELECT found_value, found_id, CASE WHEN fits THEN version END, type,
         CASE WHEN fits THEN state END
       FROM (SELECT *, sum(length(state)) OVER (ROWS UNBOUNDED PRECEDING) - length(state) < max_bytes AS fits
-        FROM search(k, fields, vals, f, low, high, descends, repeats, v0, i0, v1, i1, most, steps, deadline),
+        FROM find_matches(k, fields, vals, f, low, high, descends, repeats, v0, i0, v1, i1, most, steps, deadline),
           LATERAL (SELECT version, type, state FROM actors WHERE id = found_id OFFSET 0) a) r;
   END IF;
 END $$ LANGUAGE plpgsql;
