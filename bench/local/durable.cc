@@ -47,7 +47,8 @@ class FieldWriter : public Durable<google::protobuf::Field> {
  protected:
   Empty write_fields(bool changes_them) {
     ++writes_;
-    change().mutable_default_value()->assign(kStateBytes - 12, static_cast<char>('a' + writes_ % 26));
+    change().mutable_default_value()->assign(kStateBytes - 12,
+                                             static_cast<char>('a' + writes_ % 26));
     change().set_name("status-" + std::to_string(changes_them ? writes_ % 4 : 0));
     change().set_number(changes_them ? writes_ : 1);
     return {};
@@ -116,8 +117,8 @@ class Crowd {
     for (std::size_t i = 0; i < kActors; ++i) {
       const GrainId writer = GrainOf<A>(name_of(i));
       must(system.ask(writer, ActivateGrain(), kTimeout));
-      callers_.push_back(must(
-          system.spawn<Caller>(std::string(A::kind) + "-caller-" + name_of(i), {}, writer, &finish_)));
+      callers_.push_back(must(system.spawn<Caller>(std::string(A::kind) + "-caller-" + name_of(i),
+                                                   {}, writer, &finish_)));
     }
   }
 
@@ -147,8 +148,7 @@ double measure_actors(Run& run, const state::Options& store) {
   run.report("batch", batch, "saves");
   const GrainId first = GrainOf<Writer>(name_of(0));
   run.report_nanoseconds("one", kSingleAsks, [&](std::uint64_t count) {
-    for (std::uint64_t i = 0; i < count; ++i)
-      must(system->ask<Empty>(first, Empty(), kTimeout));
+    for (std::uint64_t i = 0; i < count; ++i) must(system->ask<Empty>(first, Empty(), kTimeout));
   });
   must(system->stop());
   return batch;

@@ -5,9 +5,9 @@
 #include "goakt/state/postgres/postgres.h"
 #include "goakt/state/sqlite/sqlite.h"
 
-#include <fmt/format.h>
 #include <google/protobuf/type.pb.h>
 
+#include <fmt/format.h>
 #include <functional>
 #include <libpq-fe.h>
 #include <map>
@@ -66,9 +66,10 @@ void fill(ActorSystem& system, const Database& db, std::uint64_t copies) {
       "{}INSERT INTO actors (id, token, version, type, state, created, stamp, digest) SELECT {}, "
       "token, version, type, state, created, stamp, digest FROM copies CROSS JOIN actors",
       numbers, id));
-  db.run(fmt::format("{}INSERT INTO index_entries (id, field, value, kind) "
-                     "SELECT {}, field, value, kind FROM copies CROSS JOIN index_entries",
-                     numbers, id));
+  db.run(
+      fmt::format("{}INSERT INTO index_entries (id, field, value, kind) "
+                  "SELECT {}, field, value, kind FROM copies CROSS JOIN index_entries",
+                  numbers, id));
 }
 
 // Returns the condition that the entry `alias` has the value that the original 501 has in a field.
@@ -85,7 +86,8 @@ void require_full_page(std::size_t rows) {
   if (rows != kPageSize) give_up(Error(ErrorCode::internal, "a page is not full"));
 }
 
-// The statement `settle` follows the filling. `by_id` is the order of ids that the index of the entries has.
+// The statement `settle` follows the filling. `by_id` is the order of ids that the index of the
+// entries has.
 void measure(Run& run, const Database& db, const std::string& settle, std::string_view by_id) {
   SystemOptions options;
   options.state.engine = db.engine;
@@ -113,10 +115,12 @@ void measure(Run& run, const Database& db, const std::string& settle, std::strin
         join, conditions, order, by_id);
   };
   const std::string_view join = "JOIN index_entries o ON o.id = e.id";
+  const std::string merge = "JOIN index_entries o ON o.id = e." + std::string(by_id);
   const Query by_status = where("name", "status-1").with_states();
   compare("", by_status, select("", condition(db, 'e', "name"), ""));
-  compare("two", Query(by_status).where("json_name", "region-1"),
-          select(join, condition(db, 'e', "json_name") + " AND " + condition(db, 'o', "name"), ""));
+  compare(
+      "two", Query(by_status).where("json_name", "region-1"),
+      select(merge, condition(db, 'e', "json_name") + " AND " + condition(db, 'o', "name"), ""));
   compare("range", Query(by_status).where("number", Comparison::gte, 501),
           select(join, condition(db, 'e', "number", ">=") + " AND " + condition(db, 'o', "name"),
                  "e.value, "));

@@ -60,7 +60,8 @@ GOAKT_API std::string stamp_of(std::vector<std::string> fields);
 std::string_view first_missing(std::string_view stamp, std::span<const std::string> fields);
 
 // A query with a range and an equality first walks through this many entries of the range, and then
-// through four times as many in each round. Before a round, it looks for an equality that has fewer.
+// through four times as many in each round. Before a round, it looks for an equality that has
+// fewer.
 inline constexpr std::int64_t kFirstQuerySteps = 1'024;
 
 // A place in the order of a query.

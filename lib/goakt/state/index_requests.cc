@@ -53,7 +53,8 @@ void IndexRequests::list_stale(StaleQuery query, Callback<std::vector<StaleRow>>
 
 void IndexRequests::reindex(std::vector<Reindex> rows, Callback<std::int64_t> done) {
   send<std::int64_t>(
-      backfill_, [rows = std::move(rows)](Connection& connection) { return connection.reindex(rows); },
+      backfill_,
+      [rows = std::move(rows)](Connection& connection) { return connection.reindex(rows); },
       std::move(done));
 }
 

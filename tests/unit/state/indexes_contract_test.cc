@@ -151,8 +151,9 @@ ON_EACH_ENGINE("a query is refused while a row is stale for one of its fields") 
   write_indexed(older, {"x yy", {{"x", "1"}}});
   CHECK(found_with(db, "x", "1") == "a/1 a/2");
   CHECK(found_by(db, {"a", {{"x", "1"}}, {"y"}}) == "incomplete: y");
-  CHECK(value_of(db.query({.kind = "a", .range = {"y"}, .output = Output::count}))
-            .incomplete_field == "y");
+  CHECK(
+      value_of(db.query({.kind = "a", .range = {"y"}, .output = Output::count})).incomplete_field ==
+      "y");
 
   const Indexed complete{"x y", {{"x", "1"}, {"y", "1"}}};
   const StaleRow row = value_of(db.list_stale({"a", {"x", "y"}})).at(0);

@@ -1,6 +1,7 @@
 #include "goakt/state/postgres/postgres.h"
 
 #include "goakt/base/checked_time.h"
+#include "goakt/state/postgres/internal/columns.h"
 #include "goakt/state/postgres/internal/store.h"
 
 #include <algorithm>
@@ -20,42 +21,6 @@ Parameter row_limit(std::size_t limit) {
       std::min<std::size_t>(limit, std::numeric_limits<std::int64_t>::max())));
 }
 
-Parameter in_milliseconds(Duration duration) {
-  return bigint(std::chrono::ceil<std::chrono::milliseconds>(duration).count());
-}
-
-std::string_view name_of_op(Effect::Op op) {
-  switch (op) {
-    case Effect::Op::send:
-      return "send";
-    case Effect::Op::done:
-      return "done";
-    case Effect::Op::fail:
-      return "fail";
-    case Effect::Op::give_up:
-      return "give_up";
-    case Effect::Op::forget:
-      return "forget";
-    case Effect::Op::remind:
-      return "remind";
-    case Effect::Op::remind_at:
-      return "remind_at";
-    case Effect::Op::event:
-      return "event";
-    case Effect::Op::reply:
-      return "reply";
-    case Effect::Op::release:
-      return "release";
-  }
-  return {};
-}
-
-// Returns the number that the function `save` needs for an effect.
-Parameter number_of(const Effect& effect) {
-  if (effect.op == Effect::Op::release) return in_milliseconds(kTombstoneTime);
-  return bigint(effect.number);
-}
-
 tl::unexpected<Refusal> refusal_named(std::string_view name) {
   return tl::unexpected(name == "lost"     ? Refusal::lost
                         : name == "locked" ? Refusal::locked
@@ -70,76 +35,6 @@ std::string_view name_of_output(IndexQuery::Output output) {
 Parameter bytea(std::string bytes) {
   return {Type::bytea, std::move(bytes)};
 }
-
-// The last arguments of the functions `save` and `reindex`.
-struct IndexColumns {
-  void add(const Parameter& id, const Indexed& indexed) {
-    stamps.add(text(indexed.stamp));
-    digests.add(bigint(indexed.digest()));
-    for (const IndexEntry& entry : indexed.entries) {
-      owners.add(id);
-      fields.add(text(entry.field));
-      values.add_bytes(entry.value);
-    }
-  }
-
-  void add_null() {
-    stamps.add_null();
-    digests.add_null();
-  }
-
-  Array stamps{Type::text};
-  Array digests{Type::bigint};
-  Array owners{Type::text};
-  Array fields{Type::text};
-  Array values{Type::bytea};
-};
-
-// The arguments of the function `save`.
-struct SaveColumns {
-  void add(const Save& save) {
-    const Parameter id = text(save.id);
-    ids.add(id);
-    tokens.add(uuid(save.token));
-    ops.add_bytes("save");
-    numbers.add(bigint(save.version));
-    creations.add(bigint(save.created));
-    if (save.state) {
-      keys.add(text(save.state->type));
-      bodies.add_bytes(save.state->bytes);
-      index.add(id, save.indexed);
-    } else {
-      index.add_null();
-      keys.add_null();
-      bodies.add_null();
-    }
-    for (const Effect& effect : save.effects) {
-      if (!effect.schedule.empty()) add_effect(id, "schedule", bigint(0), effect.schedule, {});
-      add_effect(id, name_of_op(effect.op), number_of(effect), effect.key, effect.body);
-    }
-  }
-
-  void add_effect(const Parameter& id, std::string_view op, const Parameter& number,
-                  std::string_view key, std::string_view body) {
-    ids.add(id);
-    tokens.add_null();
-    ops.add_bytes(op);
-    numbers.add(number);
-    creations.add_null();
-    keys.add(text(key));
-    bodies.add_bytes(body);
-    index.add_null();
-  }
-
-  Array ids{Type::text};
-  Array tokens{Type::uuid};
-  Array ops{Type::text};
-  Array keys{Type::text};
-  Array numbers{Type::bigint};
-  Array bodies{Type::bytea};
-  Array creations{Type::bigint};
-  IndexColumns index;
-};
 
 // In each statement, $1 is the caller(). PostgreSQL evaluates `guard($1)` once, before
 // it reads any row.
@@ -193,14 +88,17 @@ class ServerConnection final : public Connection {
       SaveColumns columns;
       for (const Save* request : saves) columns.add(*request);
       return execute_with(end, sql, std::move(columns.index), std::move(columns.ids).finish(),
-                           std::move(columns.tokens).finish(), std::move(columns.ops).finish(),
-                           std::move(columns.keys).finish(), std::move(columns.numbers).finish(),
-                           std::move(columns.bodies).finish(),
-                           std::move(columns.creations).finish());
+                          std::move(columns.tokens).finish(), std::move(columns.ops).finish(),
+                          std::move(columns.keys).finish(), std::move(columns.numbers).finish(),
+                          std::move(columns.bodies).finish(),
+                          std::move(columns.creations).finish());
     };
-    Result<Table> result = send("SELECT * FROM {schema}.save($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13)");
+    Result<Table> result =
+        send("SELECT * FROM {schema}.save($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13)");
     if (!result && is_lock_timeout(result.error()) && saves.size() > 1)
-      result = send("SELECT * FROM {schema}.save_each($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13)");
+      result = send(
+          "SELECT * FROM {schema}.save_each($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, "
+          "$13)");
     GOAKT_TRY(const Table rows, std::move(result));
     GOAKT_CHECK(check_rows(rows, saves.size()));
     std::vector<Saved> saved;
@@ -280,15 +178,16 @@ class ServerConnection final : public Connection {
     const IndexPosition lower = query.lower_bound(), upper = query.upper_bound();
     GOAKT_TRY(
         const Table rows,
-        execute("SELECT * FROM {schema}.query_index($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, "
-                "$13, $14, $15, $16, $17, $18)",
-                text(query.kind), std::move(fields).finish(), std::move(values).finish(),
-                text(range.field), bytea(range.from), bytea(range.to), boolean(range.is_descending),
-                boolean(range.is_repeated), bytea(lower.value), text(lower.id), bytea(upper.value),
-                text(upper.id), row_limit(query.limit + 1), bigint(kFirstQuerySteps),
-                text(name_of_output(query.output)), row_limit(kMaxFetchedBytes),
-                // The server gives up first, so that the connection stays open.
-                in_milliseconds(std::min(query.timeout, options_.timeout / 4 * 3))));
+        execute(
+            "SELECT * FROM {schema}.query_index($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, "
+            "$13, $14, $15, $16, $17, $18)",
+            text(query.kind), std::move(fields).finish(), std::move(values).finish(),
+            text(range.field), bytea(range.from), bytea(range.to), boolean(range.is_descending),
+            boolean(range.is_repeated), bytea(lower.value), text(lower.id), bytea(upper.value),
+            text(upper.id), row_limit(query.limit + 1), bigint(kFirstQuerySteps),
+            text(name_of_output(query.output)), row_limit(kMaxFetchedBytes),
+            // The server gives up first, so that the connection stays open.
+            in_milliseconds(std::min(query.timeout, options_.timeout / 4 * 3))));
     return page_of(query, rows);
   }
 
@@ -296,9 +195,9 @@ class ServerConnection final : public Connection {
     Array fields(Type::text);
     for (const std::string& field : query.fields) fields.add(text(field));
     GOAKT_TRY(const Table rows,
-              execute("SELECT * FROM {schema}.list_stale($1, $2, $3, $4, $5, $6, $7)", text(query.kind),
-                      std::move(fields).finish(), boolean(query.is_exact), text(query.after), row_limit(query.limit),
-                      row_limit(kMaxFetchedBytes)));
+              execute("SELECT * FROM {schema}.list_stale($1, $2, $3, $4, $5, $6, $7)",
+                      text(query.kind), std::move(fields).finish(), boolean(query.is_exact),
+                      text(query.after), row_limit(query.limit), row_limit(kMaxFetchedBytes)));
     std::vector<StaleRow> stale;
     for (int i = 0; i < rows.rows(); ++i)
       stale.push_back({rows.text(i, 0), rows.number(i, 1), rows.number(i, 2), rows.text(i, 3),
@@ -316,10 +215,11 @@ class ServerConnection final : public Connection {
       versions.add(bigint(row.version));
       index.add(id, row.indexed);
     }
-    GOAKT_TRY(const Table written,
-              execute_with(deadline(), "SELECT {schema}.reindex($1, $2, $3, $4, $5, $6, $7, $8, $9)",
-                           std::move(index), std::move(ids).finish(), std::move(creations).finish(),
-                           std::move(versions).finish()));
+    GOAKT_TRY(
+        const Table written,
+        execute_with(deadline(), "SELECT {schema}.reindex($1, $2, $3, $4, $5, $6, $7, $8, $9)",
+                     std::move(index), std::move(ids).finish(), std::move(creations).finish(),
+                     std::move(versions).finish()));
     GOAKT_CHECK(check_rows(written, 1));
     return written.number(0, 0);
   }
@@ -410,16 +310,17 @@ class ServerConnection final : public Connection {
   }
 
   Result<std::vector<MessageRow>> list_messages(const MessageQuery& query) override {
-    GOAKT_TRY(const Table rows,
-              execute(R"(
+    GOAKT_TRY(
+        const Table rows,
+        execute(R"(
       SELECT n, name, body, schedule, attempts, id, due, error, dead FROM {schema}.messages
       WHERE {schema}.guard($1) AND ($2 = '' OR id = $2) AND (id, n) > ($3, $4)
         AND (attempts > 0 AND NOT dead OR dead OR NOT $5) AND (name IS NOT NULL OR NOT $6)
         AND (dead OR NOT $7) AND ($9 = '' OR id = $2 COLLATE "POSIX" AND name = $9)
       ORDER BY id, n LIMIT $8)",
-                      text(query.id), text(query.after_id), bigint(query.after_number),
-                      boolean(query.only_failed), boolean(query.only_reminders),
-                      boolean(query.only_dead_letters), row_limit(query.limit), text(query.reminder)));
+                text(query.id), text(query.after_id), bigint(query.after_number),
+                boolean(query.only_failed), boolean(query.only_reminders),
+                boolean(query.only_dead_letters), row_limit(query.limit), text(query.reminder)));
     std::vector<MessageRow> messages;
     for (int i = 0; i < rows.rows(); ++i)
       messages.push_back({rows.text(i, 5), message_of(rows, i), rows.time(i, 6), rows.text(i, 7),
@@ -501,7 +402,8 @@ class ServerConnection final : public Connection {
   static IndexPage page_of(const IndexQuery& query, const Table& rows) {
     IndexPage page;
     if (rows.rows() == 1 && rows.is_null(0, 1)) {
-      if (rows.is_null(0, 2)) page.incomplete_field = first_missing(rows.text(0, 3), query.fields());
+      if (rows.is_null(0, 2))
+        page.incomplete_field = first_missing(rows.text(0, 3), query.fields());
       page.count = rows.number(0, 2);
       return page;
     }

@@ -96,8 +96,9 @@ void record_loss(Database& db, const std::string& id, std::int64_t seen) {
 bool update_row(Database& db, const Save& save) {
   const std::string token = save.token.to_string();
   if (!save.state)
-    return db.run("UPDATE actors SET version = ?3 WHERE id = ?1 AND token = ?2 AND version = ?3 - 1",
-                  save.id, token, save.version) != 0;
+    return db.run(
+               "UPDATE actors SET version = ?3 WHERE id = ?1 AND token = ?2 AND version = ?3 - 1",
+               save.id, token, save.version) != 0;
   const auto update = [&, digest = save.indexed.digest()](const char* sql) {
     return db.run(sql, save.id, token, save.version, Blob{save.state->bytes}, save.state->type,
                   save.indexed.stamp, digest) != 0;

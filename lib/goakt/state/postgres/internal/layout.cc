@@ -145,7 +145,8 @@ std::string migration_statement() {
                     "'; BEGIN" + kBeginMigration;
   for (std::size_t i = 0; i < std::size(kMigrations); ++i)
     sql += "IF stored <= " + std::to_string(i) + " THEN" + kMigrations[i] + "END IF;\n";
-  return sql + kCreateFunctions + kCreateIndexFunctions + kConfigureFunctions + kEndMigration + "END $migration$";
+  return sql + kCreateFunctions + kCreateIndexFunctions + kConfigureFunctions + kEndMigration +
+         "END $migration$";
 }
 
 Status check_schema_name(std::string_view schema) {

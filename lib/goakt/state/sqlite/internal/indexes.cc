@@ -150,7 +150,8 @@ class Search {
   bool has_earlier_value(const IndexPosition& at) {
     const std::string from = range_.is_descending ? at.value + '\0' : range_.from;
     return db_.number(
-               "SELECT 1 FROM index_entries WHERE id = ? AND field = ? AND value >= ? AND value < ?",
+               "SELECT 1 FROM index_entries WHERE id = ? AND field = ? AND value >= ? AND value < "
+               "?",
                at.id, range_.field, Blob{from},
                Blob{range_.is_descending ? range_.to : at.value}) != 0;
   }
