@@ -17,7 +17,9 @@ namespace goakt::outbound {
 namespace {
 
 // The resolver of the system does not tell how long its answers are valid.
-constexpr Duration kAddressLifetime = std::chrono::seconds(30);
+constexpr Duration kAddressRefresh = std::chrono::seconds(30);
+// Until then, a name that is in use waits for no lookup, so other names cannot delay it.
+constexpr Duration kAddressLifetime = std::chrono::minutes(5);
 constexpr std::size_t kMaxKnownNames = 1024;
 
 Result<std::string> look_up_addresses(const std::string& name) {
@@ -52,11 +54,12 @@ HostNames::HostNames(OnResult on_result) : on_result_(std::move(on_result)) {}
 
 const std::string* HostNames::find(const std::string& name) {
   const auto it = known_.find(name);
-  if (it != known_.end() && it->second.expiry > SystemClock::instance().now())
-    return &it->second.addresses;
-  if (!lookups_.contains(name) && !at_limit(Limit::host_lookups, lookups_.size() == kMaxLookups))
+  const Duration age =
+      it != known_.end() ? SystemClock::instance().now() - it->second.since : kAddressLifetime;
+  if (age >= kAddressRefresh && !lookups_.contains(name) &&
+      !at_limit(Limit::host_lookups, lookups_.size() == kMaxLookups))
     begin_lookup(name);
-  return nullptr;
+  return age < kAddressLifetime ? &it->second.addresses : nullptr;
 }
 
 // The thread is detached, so that a silent name server does not delay the end of the node.
@@ -76,7 +79,7 @@ void HostNames::finish_lookup(const std::string& name, const Result<std::string>
   lookups_.erase(name);
   if (!addresses) return;
   if (at_limit(Limit::host_names, known_.size() >= kMaxKnownNames)) known_.clear();
-  known_[name] = {*addresses, SystemClock::instance().now() + kAddressLifetime};
+  known_[name] = {*addresses, SystemClock::instance().now()};
 }
 
 }  // namespace goakt::outbound

@@ -24,8 +24,8 @@ class HostNames {
 
   explicit HostNames(OnResult on_result);
 
-  // Returns the addresses if they are known. Otherwise it returns null, and begins a lookup unless
-  // too many are running. Call it again when one has finished.
+  // Returns the addresses, or null until a lookup has finished. Begins one if they are missing or
+  // old, unless too many are running.
   const std::string* find(const std::string& name);
 
   void finish_lookup(const std::string& name, const Result<std::string>& addresses);
@@ -33,7 +33,7 @@ class HostNames {
  private:
   struct Known {
     std::string addresses;
-    TimePoint expiry;
+    TimePoint since;
   };
 
   void begin_lookup(const std::string& name);
