@@ -22,7 +22,7 @@ std::string_view view_of(const std::vector<std::uint8_t>& bytes) {
 std::size_t size_of(const Message& element, const wire::Serializers* serializers) {
   const MessageType& type = element.type();
   if (type.destroy == nullptr) return type.size;
-  if (type.codec != nullptr)
+  if (type.codec != nullptr && type.codec->as_protobuf != nullptr)
     return static_cast<const google::protobuf::Message*>(type.codec->as_protobuf(element.value()))
         ->ByteSizeLong();
   if (const auto* const unknown = element.as<UnknownMessage>()) return unknown->bytes.size();
