@@ -11,8 +11,9 @@ api=127.0.0.1:${GOAKT_DEMO_PORT:-4280}
 export GOAKTCTL_ENDPOINTS=unix://$work/admin.sock
 
 finish() {
-  local code=$?
-  { kill -KILL $(jobs -p); wait; } 2>/dev/null || true
+  local code=$? running
+  running=$(jobs -p)
+  { kill -KILL $running; wait $running; } 2>/dev/null || true
   [ $code -eq 0 ] || tail -n 5 "$work/node.log" >&2
   rm -rf "$work"
 }

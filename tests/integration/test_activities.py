@@ -155,7 +155,7 @@ def test_an_activity_waits_for_a_node_that_has_its_kind(folder, service):
 
 def test_another_node_repeats_an_attempt_after_a_crash_and_a_drain(folder, service):
     cluster = Cluster(folder, 3, PLUGIN, f"--state.sqlite.path={folder}/state.db", "--remoting.insecure=true", *PATIENT_MAP,
-                      "--cluster.grain-rebalance-rate=0", "--shutdown.linger=0s")
+                      "--cluster.grain-rebalance-rate=0", "--shutdown.linger=1ms")
     cluster.seeds = cluster.gossip[:1]
     with three_nodes(cluster) as (first, second, third):
         # A grain is activated on the node that is asked. Nothing asks it again until another node has made the next attempt.
