@@ -92,7 +92,7 @@ def test_expired_events_stop_a_projection_and_a_reset_must_be_forced(folder):
         eventually("its event expires", lambda: "have expired" in status(node).get("failure", {}).get("error", ""))
         node.ctl("projection", "reset", NAME, "-y", code=4)
         assert "skip the lost events 1 to 1" in node.ctl("projection", "skip", NAME, "1", "--dry-run")
-        assert json.loads(node.try_ctl("projection", "skip", NAME, "1", "-y").stdout)["position"] == 1
+        assert json.loads(node.try_ctl("projection", "skip", NAME, "1", "-y", "-o", "json").stdout)["position"] == 1
         node.ctl("projection", "reset", NAME, "--force", "-y")
         eventually("the projection runs again", lambda: status(node)["status"] == "running")
 

@@ -29,7 +29,10 @@ class Digest final : public Projection<StringValue> {
 
   Note read(const Read&) const { return {state().value()}; }
 
-  void clear(const Note&) { erase(); }
+  Status clear(const Note&) {
+    erase();
+    return {};
+  }
 
   Result<Message> upgrade_message(std::string_view type, std::string_view) override {
     if (type != "google.protobuf.BytesValue") return fail(ErrorCode::unhandled);
@@ -253,6 +256,20 @@ TEST_CASE_FIXTURE(Following, "a projection takes no event as a message, and has 
   CHECK(kit.ask_error(projection_of<Digest>(), text_of("forged")).is(ErrorCode::unhandled));
   const Error error = kit.ask_error(GrainOf<Digest>("other"), Read{});
   CHECK(error.message().find("digest/main") != std::string::npos);
+}
+
+struct NoProjection final : Durable<StringValue> {
+  void add(const Recorded<StringValue>&) {}
+
+  static constexpr std::string_view kind = "no-projection";
+  static constexpr auto handles = handlers(&NoProjection::add);
+};
+
+TEST_CASE("a class that would never get its events is refused") {
+  TestKit kit;
+  const Status registered = kit.system().register_grain<NoProjection>();
+  REQUIRE_FALSE(registered);
+  CHECK(registered.error().message().find("goakt::Projection") != std::string::npos);
 }
 
 }  // namespace projections_test

@@ -58,8 +58,15 @@ Result<std::optional<IndexSet>> check_grain_recipe(const System& system,
   if (!GrainId(recipe.kind, "0").validate())
     return invalid("must have letters, digits, '.', '-' and '_' only");
   GOAKT_CHECK(check_grain_options(recipe.options));
-  const auto durable = recipe.make().durable;
+  const ActorRecipe example = recipe.make();
+  const auto& durable = example.durable;
   if (!durable) return std::nullopt;
+  const auto takes_events = [](const Behaviour::Entry& handler) {
+    return handler.type->name.starts_with("Recorded<");
+  };
+  if (durable->followed_types == nullptr &&
+      std::ranges::any_of(example.behaviour->entries, takes_events))
+    return invalid("gets no goakt::Recorded, because its class is no goakt::Projection");
   Result<IndexSet> resolved = IndexSet::resolve(*durable->state, durable->indexes);
   if (!resolved) return invalid(resolved.error().message());
   GOAKT_CHECK(system.hooks.durability->admit(recipe.kind, *durable, options));
