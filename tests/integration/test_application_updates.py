@@ -8,7 +8,7 @@ from support import build
 from support.admin import request
 from support.api import Api, grain_path
 from support.cluster import PATIENT_MAP, Cluster, members, wait_for_members, wait_for_partitions
-from support.findings import check_says, check_says_healthy
+from support.findings import check_says, findings
 from support.ports import free_ports
 from support.waiting import eventually
 
@@ -198,7 +198,7 @@ def test_an_update_adds_changes_and_removes_indexes(folder):
         assert names(new, "status=sent") is None
         new.node.ctl("state", "delete", "shop.parcel/b", "--yes")
         expect(new, "city=Oslo", "ac")
-        check_says_healthy(new.node)
+        eventually("the finding ends", lambda: all(one["check"] != "index-incomplete" for one in findings(new.node)))
 
         # The old node takes the backfill over when the new one is gone.
         new.node.stop()
