@@ -114,7 +114,9 @@ void measure(Run& run, const Database& db, const std::string& settle, std::strin
         "ORDER BY {}e.{} LIMIT 100) page JOIN actors a ON a.id = page.id",
         join, conditions, order, by_id);
   };
-  const std::string_view join = "JOIN index_entries o ON o.id = e.id";
+  // Both are written so that PostgreSQL takes its best plan; a plain join can be far slower.
+  const std::string probe = " AND EXISTS (SELECT 1 FROM index_entries o WHERE o.id = e.id AND " +
+                            condition(db, 'o', "name") + " LIMIT 1 OFFSET 0)";
   const std::string merge = "JOIN index_entries o ON o.id = e." + std::string(by_id);
   const Query by_status = where("name", "status-1").with_states();
   compare("", by_status, select("", condition(db, 'e', "name"), ""));
@@ -122,8 +124,7 @@ void measure(Run& run, const Database& db, const std::string& settle, std::strin
       "two", Query(by_status).where("json_name", "region-1"),
       select(merge, condition(db, 'e', "json_name") + " AND " + condition(db, 'o', "name"), ""));
   compare("range", Query(by_status).where("number", Comparison::gte, 501),
-          select(join, condition(db, 'e', "number", ">=") + " AND " + condition(db, 'o', "name"),
-                 "e.value, "));
+          select("", condition(db, 'e', "number", ">=") + probe, "e.value, "));
   compare("names", where("name", "status-1"),
           fmt::format("SELECT id FROM index_entries e WHERE {} ORDER BY {} LIMIT 100",
                       condition(db, 'e', "name"), by_id));

@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <deque>
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -215,10 +216,14 @@ void add_random_actors(Connection& db) {
 }
 
 // The memory engine looks at each actor, and the cases above have checked it.
-ON_EACH_ENGINE("queries agree with a full scan") {
+TEST_CASE("the queries of the SQL engines agree with a full scan") {
   const auto scan = MemoryStore().connect();
   add_random_actors(*scan);
-  add_random_actors(db);
+  std::vector<std::unique_ptr<TestStore>> stores;
+  stores.push_back(std::make_unique<SqliteStore>());
+  if (PostgresStore::is_installed()) stores.push_back(std::make_unique<PostgresStore>());
+  std::vector<std::unique_ptr<Connection>> engines;
+  for (const auto& store : stores) add_random_actors(*engines.emplace_back(store->connect()));
   const std::vector<IndexEntry> equalities[] = {
       {}, {{"half", "0"}}, {{"half", "1"}, {"rare", "7"}}, {{"half", "0"}, {"half", "1"}}};
   const IndexRange ranges[] = {{},
@@ -230,8 +235,14 @@ ON_EACH_ENGINE("queries agree with a full scan") {
     for (const IndexRange& range : ranges) {
       INFO(equal.size(), " equalities, and the range of ", range.field);
       const IndexQuery query{.kind = "a", .equal = equal, .range = range, .limit = 700};
-      CHECK((found_by(db, query) == found_by(*scan, query)));
-      CHECK(counted_by(db, query) == counted_by(*scan, query));
+      IndexQuery one_page = query;
+      one_page.limit = 10'000;
+      const std::string expected = found_by(*scan, one_page);
+      for (const auto& db : engines) {
+        INFO(value_of(db->status()).version);
+        CHECK((found_by(*db, query) == expected));
+        CHECK(counted_by(*db, query) == std::ranges::count(expected, '/'));
+      }
     }
   }
 }
