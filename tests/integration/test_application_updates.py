@@ -201,6 +201,6 @@ def test_an_update_adds_changes_and_removes_indexes(folder):
         eventually("the finding ends", lambda: all(one["check"] != "index-incomplete" for one in findings(new.node)))
 
         # The old node takes the backfill over when the new one is gone.
-        new.node.stop()
+        new.node.kill()
         expect(old, "carrier=post", "ac")
         expect(old, "grams.gt=2", "a")

@@ -203,6 +203,7 @@ tests:
   - name: An index stays incomplete
     interval: 1m
     input_series:
+      - *up
       - {series: 'goakt_findings{job="goakt", instance="a", check="index-incomplete"}', values: 0 1x9 0x30}
       - {series: 'goakt_index_complete{job="goakt", instance="a", kind="trip"}', values: 1 0x39}
     promql_expr_test:
