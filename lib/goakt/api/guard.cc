@@ -37,7 +37,8 @@ rest::OrProblem<void> check_read(const GrainId& grain, const Caller& caller,
                                  const manage::LocalNode& node) {
   const Kind* const kind = kind_of_grain(grain, node);
   const Status allowed = goakt::internal::check_reader(exposure_of(kind), caller, grain.name());
-  if (allowed || (kind == nullptr && rest::has_newer_member(node)))
+  if (allowed) return {};  // The feed applies check_has_kind().
+  if (kind == nullptr && rest::has_newer_member(node))
     return check_has_kind(node, grain.to_string());
   return problem(rest::problem_of_ask(allowed.error()));
 }

@@ -21,7 +21,7 @@ namespace goakt::api {
 // head: the type of a message, and the kind of a named actor.
 //
 // Requires: the request has its route and is authenticated. Problems: forbidden, invalid_argument;
-// cluster_unavailable if only a newer member can decide; those of check_has_kind().
+// cluster_unavailable if only a newer member can decide.
 rest::OrProblem<void> check_access(const rest::Request& request, const manage::LocalNode& node);
 
 // A node serves only the events of kinds that it has, because it cannot know what `authorize` of

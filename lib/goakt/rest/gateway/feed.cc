@@ -170,6 +170,9 @@ void Feed::serve(const Request& request, net::Function<void(HandlerResult)> done
                  EventFilter filter) {
   auto query = event_query_of(node_, request);
   if (!query) return done(problem(std::move(query).error()));
+  // Even a page without events has a cursor, which tells how many the grain has.
+  if (check_ && !query->id.empty())
+    if (const auto served = check_(query->id); !served) return done(problem(served.error()));
   if (const Status health = database_health(node_); !health) return done(problem(health.error()));
   FeedRequest waiting{std::move(done), std::move(filter)};
   if (const bool is_asked = wants_to_follow(request); is_asked || pushes_by_default(request)) {
