@@ -1,6 +1,7 @@
 #include "durable_fixture.h"
 #include "goakt/actor/activities/activity.h"
 #include "goakt/actor/activities/activity_metrics.h"
+#include "goakt/actor/inspection/running_actor.h"
 #include "goakt/base/limits.h"
 #include "goakt/state/message_body.h"
 #include "stores.h"
@@ -255,7 +256,8 @@ TEST_CASE_FIXTURE(Shop, "a final error is not retried") {
   CHECK(ended(AttemptEnd::refused) == 1);
 }
 
-TEST_CASE_FIXTURE(Shop, "an exception is a failed attempt, and a result that is too large is final") {
+TEST_CASE_FIXTURE(Shop,
+                  "an exception is a failed attempt, and a result that is too large is final") {
   open();
   kit.stub<Charge>([](const StringValue&, ActivityContext& ctx) -> Result<StringValue> {
     if (ctx.attempt() == 1) throw std::runtime_error("planned");
@@ -291,7 +293,8 @@ TEST_CASE_FIXTURE(Shop, "a kind whose attempts keep failing is reported until on
   CHECK(metric().lasting_error == "");
 }
 
-TEST_CASE_FIXTURE(Shop, "an activity waits for its kind as a failed message, and loses no attempt") {
+TEST_CASE_FIXTURE(Shop,
+                  "an activity waits for its kind as a failed message, and loses no attempt") {
   start<Buyer>();
   charge();
   kit.advance(10s);
@@ -309,8 +312,12 @@ TEST_CASE_FIXTURE(Shop, "an activity that is removed while it runs is stopped, a
   open({.delay = 5s});
   charge();
   std::string expected;
-  SUBCASE("cancelled") { run([](Buyer& self) { self.cancel_activity("pay"); }); }
-  SUBCASE("erased") { run([](Buyer& self) { self.erase(); }); }
+  SUBCASE("cancelled") {
+    run([](Buyer& self) { self.cancel_activity("pay"); });
+  }
+  SUBCASE("erased") {
+    run([](Buyer& self) { self.erase(); });
+  }
   SUBCASE("replaced") {
     charge("y");
     expected = "pay=y;";
@@ -407,9 +414,31 @@ TEST_CASE_FIXTURE(Shop, "an activity whose attempts are always interrupted waits
   CHECK(text() == "pay=x;");
 }
 
+// Names the actor that a signal would be blamed on.
+struct BlockingWitness {
+  static constexpr std::string_view kind = Charge::kind;
+
+  static Result<StringValue> run(const StringValue&, ActivityContext&) {
+    return text_of(blame_for(running_actor(), "SIGSEGV").actor);
+  }
+};
+
+TEST_CASE_FIXTURE(Shop, "a signal in an attempt is blamed on its grain") {
+  start<Buyer>();
+  SUBCASE("coroutine") {
+    kit.stub<Charge>(BlockingWitness::run);
+  }
+  SUBCASE("blocking") {
+    REQUIRE(kit.system().register_activity<BlockingWitness>({}));
+  }
+  charge();
+  CHECK(text() == "pay=" + buyer.text() + ";");
+}
+
 // -- Concurrency
 
-TEST_CASE_FIXTURE(Shop, "waiting for a slot uses neither attempts nor time, and delays no other kind") {
+TEST_CASE_FIXTURE(Shop,
+                  "waiting for a slot uses neither attempts nor time, and delays no other kind") {
   open({.delay = 10s, .options = {.timeout = 11s, .attempts = 1, .concurrency = 2}});
   std::atomic<int> mails = 0;
   REQUIRE(kit.system().register_activity<Mail>({}, &mails));
@@ -431,7 +460,8 @@ TEST_CASE_FIXTURE(Shop, "waiting for a slot uses neither attempts nor time, and 
 
 TEST_CASE_FIXTURE(Shop, "activities beyond the line wait in the database") {
   open({.delay = 1s, .options = {.concurrency = 1}});
-  kit.stub<Charge>([](const StringValue&, ActivityContext&) { return text_of("x"); }, {.delay = 1s});
+  kit.stub<Charge>([](const StringValue&, ActivityContext&) { return text_of("x"); },
+                   {.delay = 1s});
   const std::uint64_t before = times_reached(Limit::waiting_activities);
   for (int i = 0; i < 70; ++i) charge(std::string(1'000'000, 'x'), "pay" + std::to_string(i));
   CHECK(times_reached(Limit::waiting_activities) > before);
@@ -564,7 +594,8 @@ void check_blocked_kind_delays_no_other(engine_test::TestStore& store) {
   };
   REQUIRE(system->ask(buyer, order_of(start_all), 60s));
   eventually([&] {
-    return mails == 3 && engine_test::value_of(system->ask(buyer, Read{}, 60s)).text == "pay=paid x;";
+    return mails == 3 &&
+           engine_test::value_of(system->ask(buyer, Read{}, 60s)).text == "pay=paid x;";
   });
   gate.set_value();
   const auto database = store.connect();
