@@ -99,6 +99,8 @@ def test_a_timeout_and_a_cancellation_abort_the_request(node, service):
     service.release()
     assert outcome(node, "late") == "ok"
     assert len(keys(service.seen("/held/late"))) == 1
+    assert metric(node, 'goakt_activity_attempts_total{kind="hasty",outcome="timed_out"}') >= 1
+    assert metric(node, 'goakt_activity_attempt_seconds_count{kind="hasty"}') >= 2
     assert outcomes(node, "cancelled") == {} and service.seen("/held/cancelled") == [held]
 
 

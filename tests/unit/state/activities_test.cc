@@ -2,6 +2,7 @@
 #include "goakt/actor/activities/activity.h"
 #include "goakt/actor/activities/activity_metrics.h"
 #include "goakt/actor/inspection/running_actor.h"
+#include "goakt/actor/quarantine/crash_log.h"
 #include "goakt/base/limits.h"
 #include "goakt/state/message_body.h"
 #include "stores.h"
