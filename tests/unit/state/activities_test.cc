@@ -2,7 +2,6 @@
 #include "goakt/actor/activities/activity.h"
 #include "goakt/actor/activities/activity_metrics.h"
 #include "goakt/actor/inspection/running_actor.h"
-#include "goakt/actor/quarantine/crash_log.h"
 #include "goakt/base/limits.h"
 #include "goakt/state/message_body.h"
 #include "stores.h"
@@ -420,7 +419,7 @@ struct BlockingWitness {
   static constexpr std::string_view kind = Charge::kind;
 
   static Result<StringValue> run(const StringValue&, ActivityContext&) {
-    return text_of(blame_for(running_actor(), "SIGSEGV").actor);
+    return text_of(std::string(running_actor().root));
   }
 };
 
