@@ -1,11 +1,13 @@
 """Tests projections with real processes."""
 import contextlib
 import json
+from urllib.parse import quote
 
 import pytest
 
 from support.admin import metric, request
 from support.cluster import PATIENT_MAP, Cluster, members, three_nodes, wait_for_members, wait_for_partitions
+from support.crashes import is_up, verdicts
 from support.findings import check_says
 from support.node import Node
 from support.postgres import Postgres
@@ -70,8 +72,21 @@ def test_a_projection_stops_at_an_event_until_an_operator_skips_it_and_a_reset_r
         assert total(node) == 5
 
         # No caller can pass a message off as an event.
-        for message_type in ("google.protobuf.Int32Value", "Recorded<google.protobuf.Int32Value>"):
-            assert request(node, "POST", f"/v1/grains/{NAME}/main/ask", {"type": message_type, "message": 100})[0] in (400, 404, 424)
+        def refusal(message_type):
+            code, problem = request(node, "POST", f"/v1/grains/{NAME}/main/ask", {"type": message_type, "message": 100})
+            return code, problem["code"]
+        assert refusal("google.protobuf.Int32Value") == (424, "unhandled-message")
+        assert refusal("Recorded<google.protobuf.Int32Value>") == (400, "unknown-message-type")
+
+        # The position is a reminder that can be retried, but not removed. Each retry gives it a new number.
+        def change_position(method, suffix=""):
+            [row] = request(node, "GET", f"/v1/state/messages?to={NAME}/main")[1]["items"]
+            answer = request(node, method, f"/v1/state/messages/{quote(row['id'], safe='')}{suffix}")
+            return answer[0] != 404 and answer
+        for code, problem in (eventually("the answer to a drop", lambda: change_position("DELETE")),
+                              request(node, "DELETE", f"/v1/state/actors/{NAME}%2Fmain/reminders/.position")):
+            assert code == 400 and "projection skip" in problem["hint"]
+        assert eventually("the answer to a retry", lambda: change_position("POST", "/retry"))[0] == 204
 
         node.ctl("projection", "skip", NAME, "4", "-y", code=4)
         node.ctl("projection", "skip", NAME, "3", "-y")
@@ -95,6 +110,29 @@ def test_expired_events_stop_a_projection_and_a_reset_must_be_forced(folder):
         assert json.loads(node.try_ctl("projection", "skip", NAME, "1", "-y", "-o", "json").stdout)["position"] == 1
         node.ctl("projection", "reset", NAME, "--force", "-y")
         eventually("the projection runs again", lambda: status(node)["status"] == "running")
+
+
+@pytest.mark.slow
+def test_a_projection_that_ends_the_process_without_a_signal_is_quarantined(folder):
+    def start():
+        return Node(folder / "node", plugin_flag(), f"--state.sqlite.path={folder}/state.db")
+
+    with start() as node:
+        node.ready()
+        record(node, 5)
+        wait_for_position(node, 1)
+        request(node, "POST", "/v1/grains/source/a/ask", {"type": "google.protobuf.Int32Value", "message": -137})
+        node.ends(137)
+    # On a node that stands still, an attempt can expire before its handler has run.
+    for _ in range(6):
+        with start() as node:
+            eventually("the end of the process, or the quarantine", lambda node=node: verdicts(node) or not is_up(node))
+            if is_up(node):
+                assert verdicts(node) == {f"grain/{NAME}/main": "quarantined"}
+                record(node, 1)
+                assert status(node)["position"] == 1
+                return
+    pytest.fail("each start has ended")
 
 
 def test_an_old_node_leaves_the_events_that_only_a_newer_version_handles_to_it(folder):

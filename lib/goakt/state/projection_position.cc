@@ -1,10 +1,10 @@
 #include "goakt/state/projection_position.h"
 
 #include "goakt/base/formats/json.h"
+#include "goakt/state/failed_attempt.h"
 
 #include <algorithm>
 #include <chrono>
-#include <cstddef>
 #include <limits>
 #include <utility>
 
@@ -15,7 +15,6 @@ namespace {
 // All later events wait, so a repair should take effect sooner than for a durable message.
 constexpr std::chrono::seconds kLongestProjectionRetry = std::chrono::minutes(1);
 constexpr std::chrono::seconds kNeverDue = std::chrono::years(100);
-constexpr std::size_t kMaxProjectionError = 1'024;
 constexpr int kMaxCountedAttempts = std::numeric_limits<int>::max() - 1;
 
 }  // namespace
@@ -47,7 +46,7 @@ void ProjectionPosition::advance(const EventCursor& cursor) {
 
 void ProjectionPosition::stop(std::string event_type, const Error& error) {
   const int earlier = failure ? failure->attempts : 0;
-  failure = {std::move(event_type), error.message().substr(0, kMaxProjectionError), earlier + 1};
+  failure = {std::move(event_type), short_utf8(error.message()), earlier + 1};
 }
 
 Effect ProjectionPosition::removal() {

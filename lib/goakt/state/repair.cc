@@ -1,6 +1,7 @@
 #include "goakt/state/repair.h"
 
 #include "goakt/state/expiry.h"
+#include "goakt/state/projection_position.h"
 
 #include <string_view>
 #include <utility>
@@ -29,6 +30,14 @@ Result<std::optional<MessageRow>> find_message(Connection& database, const std::
   return std::move(rows.front());
 }
 
+// A projection that kept its state and lost its position would count each event again.
+Status check_removable(std::string_view reminder) {
+  if (reminder != ProjectionPosition::kReminder) return {};
+  return unexpected(
+      Error(ErrorCode::invalid_argument, "the position of a projection cannot be removed alone")
+          .with_hint("use goaktctl projection skip, or goaktctl projection reset"));
+}
+
 }  // namespace
 
 Repair put_state(const std::string& id, std::int64_t version, Value state) {
@@ -52,13 +61,16 @@ Repair delete_state(const std::string& id) {
 Repair drop_message(const std::string& id, std::int64_t number) {
   const auto is_waiting = [id, number](Connection& database) -> Result<bool> {
     GOAKT_TRY(const auto row, find_message(database, id, number));
-    return row.has_value();
+    if (!row) return false;
+    GOAKT_CHECK(check_removable(row->message.reminder));
+    return true;
   };
   return {id, is_waiting, {}, {{Effect::Op::done, {}, number}}};
 }
 
 Repair cancel_reminder(const std::string& id, const std::string& name) {
   const auto is_waiting = [id, name](Connection& database) -> Result<bool> {
+    GOAKT_CHECK(check_removable(name));
     return name.empty() ? false : has_reminder(database, id, name);
   };
   return {id, is_waiting, {}, {{Effect::Op::forget, name}}};

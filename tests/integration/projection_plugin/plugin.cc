@@ -21,6 +21,9 @@ using google::protobuf::Int64Value;
 using google::protobuf::StringValue;
 using google::protobuf::UInt32Value;
 
+// Its event ends the process without a signal, as a lack of memory would.
+constexpr std::int32_t kFatalNumber = -137;
+
 class Source final : public goakt::Durable<Empty> {
   void record_number(const Int32Value& number) { record(number); }
 
@@ -54,6 +57,7 @@ class Sum : public goakt::Projection<Int64Value> {
 
  public:
   void add_positive(const Recorded<Int32Value>& number) {
+    if (number->value() == kFatalNumber) std::_Exit(137);
     increase(number->value());
     if (number->value() < 0) throw std::runtime_error("a negative number");
   }

@@ -206,6 +206,42 @@ TEST_CASE_FIXTURE(Following, "a skip passes one event, and a reset replays all")
   CHECK(text() == "!a!b");
 }
 
+TEST_CASE_FIXTURE(Following, "an operator cannot remove the position and keep the state") {
+  record_texts({"a"});
+  kit.catch_up<Digest>();
+  const state::DueMessage row = database->list_messages({.id = id})->front().message;
+  for (const state::Repair& removal :
+       {state::drop_message(id, row.number), state::cancel_reminder(id, row.reminder)}) {
+    const auto refused = state::apply_repair(*database, removal);
+    REQUIRE_FALSE(refused);
+    CHECK(refused.error().is(ErrorCode::invalid_argument));
+  }
+  repair(state::put_state(id, version(),
+                          {"google.protobuf.StringValue", text_of("put").SerializeAsString()}));
+  record_texts({"b"});
+  kit.catch_up<Digest>();
+  CHECK(text() == "putb");
+}
+
+TEST_CASE_FIXTURE(Following, "an actor cannot use the names of the runtime's reminders") {
+  int refusals = 0;
+  kit.ask(GrainOf<Journal>("a"), script([&](Journal& self, ReceiveContext&) {
+            for (const char* const name : {".position", ".expiry", "activity:a"}) {
+              CHECK_THROWS_AS(self.cancel_reminder(name), Error);
+              CHECK_THROWS_AS(self.remind(&self, text_of("x"), 1s, name), Error);
+              ++refusals;
+            }
+          }));
+  CHECK(refusals == 3);
+}
+
+TEST_CASE("the error of a projection is cut between characters, and is valid UTF-8") {
+  const std::string start(1'022, 'x');
+  state::ProjectionPosition position;
+  position.stop("type", Error(ErrorCode::invalid_argument, start + "\xff\xc3\xa4 and more"));
+  CHECK(position.failure->error == start + "?\xc3\xa4");
+}
+
 TEST_CASE_FIXTURE(Following, "a projection upgrades old events, and stops at a corrupt one") {
   record(BytesValue());
   const std::string_view source = "journal/b";

@@ -61,7 +61,10 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   void wake(std::uint64_t origin) override;
 
   // Returns true if it has been woken or has fetched messages, and not all of them are settled.
-  bool owes_messages() const { return owes_messages_; }
+  // For a projection, the events that it has found at its start count as such messages.
+  bool owes_messages() const {
+    return owes_messages_ || (follower_ && follower_->is_catching_up());
+  }
 
   bool has_due_message() const override {
     return activation_ && !is_held_off_ &&

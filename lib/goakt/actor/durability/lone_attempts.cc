@@ -37,11 +37,19 @@ Status admit_attempt(const System& system, const GrainId& id) {
   return admit_activation(*grains_of(system).find_kind(id.kind()), id, {});
 }
 
+// The database does not know whether a projection has ended a process, because its events are no
+// rows that a poll takes. So each of its wake-ups counts as repeated, and each node makes its own.
+bool is_projection(const System& system, const GrainId& id) {
+  const GrainKind* const kind = grains_of(system).find_kind(id.kind());
+  return kind != nullptr && kind->durable && kind->durable->followed_types != nullptr;
+}
+
 }  // namespace
 
 void LoneAttempts::wake(const state::WakeUp& wake_up, Callback<void> done) {
   const GrainId id(wake_up.id);
-  if (!wake_up.is_repeated || !quarantine_of(system_).is_kept()) return send(id, std::move(done));
+  const bool is_repeated = wake_up.is_repeated || is_projection(system_, id);
+  if (!is_repeated || !quarantine_of(system_).is_kept()) return send(id, std::move(done));
   if (const TimePoint now = system_.clock.now();
       now - known_since_ > kCrashWindow || exempt_.size() >= kMaxLoneAttempts) {
     exempt_.clear();
@@ -76,7 +84,7 @@ Status LoneAttempts::enqueue(const GrainId& id) {
   GOAKT_CHECK(admit_attempt(system_, id));
   if (const auto& directory = system_.ports.grains; directory && !directory->is_eligible(id)) {
     // The poll of another member should take it. If it comes back, placement has to decide.
-    exempt_.insert(id);
+    if (!is_projection(system_, id)) exempt_.insert(id);
     return fail(ErrorCode::no_eligible_node);
   }
   if (at_limit(Limit::lone_attempts, line_.size() == kMaxLoneAttempts) ||
@@ -107,7 +115,9 @@ void LoneAttempts::begin_next() {
   quarantine_of(system_).begin_attempt(
       {.actor = id.text(),
        .kind = std::string(id.kind()),
-       .cause = "an end without a signal while its durable messages were retried"},
+       .cause = is_projection(system_, id)
+                    ? "an end without a signal while it caught up with the feed"
+                    : "an end without a signal while its durable messages were retried"},
       in_attempt([this, id] { activate(id); }));
 }
 

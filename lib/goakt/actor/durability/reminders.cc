@@ -1,17 +1,26 @@
 #include "goakt/actor/durability/reminders.h"
 
-#include "goakt/actor/activities/activity_row.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/limits.h"
-#include "goakt/state/expiry.h"
-#include "goakt/state/projection_position.h"
+#include "goakt/base/names.h"
 #include "goakt/state/recurrence.h"
 
 #include <algorithm>
 #include <chrono>
+#include <string_view>
 #include <utility>
 
 namespace goakt::internal {
+
+namespace {
+
+// The runtime's own reminders, such as .expiry, .position and activity:NAME, have names that
+// remind() and cancel_reminder() refuse.
+bool is_internal_reminder(std::string_view name) {
+  return !names::check_user_actor(name);
+}
+
+}  // namespace
 
 Reminders::Reminders(const state::Loaded& row, TimePoint now) {
   observe_clock(row.now, now);
@@ -22,9 +31,7 @@ Reminders::Reminders(const state::Loaded& row, TimePoint now) {
 }
 
 void Reminders::add(const std::string& name, Entry entry) {
-  if (!is_complete_ || name == state::Expiry::kReminder || name.starts_with(kActivityPrefix) ||
-      name == state::ProjectionPosition::kReminder)
-    return;
+  if (!is_complete_ || is_internal_reminder(name)) return;
   entries_.insert_or_assign(name, std::move(entry));
   is_complete_ = !at_limit(Limit::listed_reminders, entries_.size() > state::kMaxLoadedReminders);
   if (!is_complete_) entries_.clear();

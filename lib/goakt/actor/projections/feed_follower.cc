@@ -54,6 +54,7 @@ void FeedFollower::read() {
 }
 
 void FeedFollower::read_later() {
+  has_reached_end_ = true;
   host_.cell.system->timers.after(kReadInterval, in_turn(&FeedFollower::read));
 }
 

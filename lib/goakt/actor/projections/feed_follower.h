@@ -53,6 +53,9 @@ class FeedFollower : public std::enable_shared_from_this<FeedFollower> {
 
   bool has_work() const { return page_.has_value(); }
 
+  // Returns true from the start until it stops, or first reaches the end of the feed.
+  bool is_catching_up() const { return !is_stopped_ && !has_reached_end_; }
+
   // Returns the next event that has a handler, which settle() must follow. If there is none for
   // now, the result is empty, and `changes` are those of a step without a handler.
   Message next_event(state::Transaction& changes);
@@ -90,6 +93,7 @@ class FeedFollower : public std::enable_shared_from_this<FeedFollower> {
   const Host host_;
   state::ProjectionPosition position_;
   bool is_stopped_;
+  bool has_reached_end_ = false;
   bool is_removed_ = false;  // A step has removed the stored position, and no save covers it yet.
   // The page that is being handled, or the refusal of the cursor.
   std::optional<Result<state::EventPage>> page_;

@@ -345,9 +345,14 @@ Prepared retry_stored_message(const Request& request, const StateStore& store) {
     wake_durable(store.node.system(), message->actor);
     return no_content();
   };
-  // What can be dropped can be retried.
-  return plan_if(store, state::drop_message(message->actor, message->number), no_message(id),
-                 {"state.retry", id, "would deliver the message " + id + " now", run});
+  const auto rows = store.database->list_messages({.id = message->actor,
+                                                   .after_id = message->actor,
+                                                   .after_number = message->number - 1,
+                                                   .limit = 1});
+  if (!rows) return read_problem(rows.error());
+  if (rows->empty() || rows->front().message.number != message->number)
+    return problem(no_message(id));
+  return PlannedChange{"state.retry", id, "would deliver the message " + id + " now", run};
 }
 
 Prepared drop_stored_message(const Request& request, const StateStore& store) {
