@@ -163,7 +163,20 @@ def test_queries_that_wait_for_the_database_are_bounded_and_delay_no_calls(folde
         with database.holding("LOCK goakt.index_entries"):
             waiting = [api.send("GET", "/v1/grains/parcel?stage=SENT") for _ in range(MAX_OPEN + 200)]
             eventually("a query is refused", lambda: metric(node, REFUSALS) > 0)
-            assert api.ask("tally/a", "api.Add", amount=1).status == api.get("/v1/openapi.json").status == 200
+            assert api.ask("ledger/a", "api.Add", amount=1).status == api.get("/v1/openapi.json").status == 200
         statuses = {response_on(connection).status for connection in waiting}
         assert {200, 429} <= statuses <= {200, 429, 503}
         assert names(on_api(api, "stage=SENT")[1]) == FOUND["stage=SENT"]
+
+
+def test_a_page_reaches_the_database_while_many_counts_wait(folder):
+    with Postgres(folder) as database, serving(folder, "--state.engine=postgres", f"--state.postgres.url={database.url}") as (_, api):
+        def blocked():
+            return int(database.sql("SELECT count(*) FROM pg_locks WHERE relation = 'goakt.index_entries'::regclass AND NOT granted"))
+        with database.holding("LOCK goakt.index_entries"):
+            waiting = [api.send("GET", "/v1/grains/parcel?stage=SENT&count") for _ in range(200)]
+            eventually("a count waits for the lock", blocked)
+            waiting.append(api.send("GET", "/v1/grains/parcel?stage=SENT"))
+            # Counts use only one of the two connections.
+            eventually("the page waits for the lock, too", lambda: blocked() == 2)
+        assert {response_on(connection).status for connection in waiting} <= {200, 503}

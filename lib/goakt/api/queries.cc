@@ -1,11 +1,12 @@
 #include "goakt/api/queries.h"
 
-#include "goakt/base/limits.h"
 #include "goakt/manage/local_node.h"
 #include "goakt/message/exposure.h"
 #include "goakt/plugin/kinds.h"
 #include "goakt/rest/gateway/grain_query.h"
 
+#include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
@@ -15,6 +16,24 @@ namespace goakt::api {
 using rest::problem;
 using rest::ProblemDetails;
 
+struct Queries::Open {
+  Exchange exchange;
+  rest::QueryParameters parameters;
+  Quota::Share place;
+};
+
+// `print` may use this object, because the workers run nothing once it is destroyed.
+template <class T, class Print>
+Callback<T> Queries::respond_later(std::shared_ptr<Open> query, Print print) {
+  return [workers = workers_, query = std::move(query), print](Result<T> found) {
+    workers->submit([query, print, result = std::move(found)]() mutable {
+      rest::HandlerResult response = print(*query, std::move(result));
+      query->place.reset();  // First, because the client's next query may need it.
+      query->exchange.respond(std::move(response));
+    });
+  };
+}
+
 void Queries::start(Exchange&& exchange) {
   if (auto known = check_kind(exchange.request); !known)
     return exchange.respond(problem(rest::query_refusal(node_, std::move(known).error())));
@@ -23,16 +42,18 @@ void Queries::start(Exchange&& exchange) {
   Quota::Share place = open_.take();
   if (!place)
     return exchange.respond(problem(Problem::rate_limited, "too many queries wait on this node"));
-  const TimePoint deadline = SystemClock::instance().now() + node_.ask_timeout();
-  workers_.submit([this, deadline, exchange = std::move(exchange), read = *std::move(parameters),
-                   place = std::move(place)]() mutable {
-    rest::HandlerResult result =
-        at_limit(Limit::api_queries, SystemClock::instance().now() >= deadline)
-            ? problem(Problem::rate_limited, "the query has waited too long behind others")
-            : run(exchange.request, read);
-    place.reset();  // First, because the client's next query may need it.
-    exchange.respond(std::move(result));
-  });
+  const auto open =
+      std::make_shared<Open>(Open{std::move(exchange), *std::move(parameters), std::move(place)});
+  const std::string kind(open->exchange.request.param("kind"));
+  const auto count = [this](const Open&, const Result<std::int64_t>& found) {
+    return rest::respond_with_count(node_, found);
+  };
+  if (open->parameters.counts)
+    count_grains(node_.system(), kind, open->parameters.query,
+                 respond_later<std::int64_t>(open, count));
+  else
+    query_grains(node_.system(), kind, open->parameters.query,
+                 respond_later<StoredPage>(open, std::bind_front(&Queries::print_page, this)));
 }
 
 // A query needs no condition, so without this check services could read the states of every kind.
@@ -45,8 +66,9 @@ rest::OrProblem<void> Queries::check_kind(const rest::Request& request) const {
                      .with_hint("only a durable class that declares indexes can be queried"));
 }
 
-rest::HandlerResult Queries::run(const rest::Request& request,
-                                 const rest::QueryParameters& parameters) const {
+rest::HandlerResult Queries::print_page(const Open& query, Result<StoredPage> page) const {
+  const rest::Request& request = query.exchange.request;
+  const rest::QueryParameters& parameters = query.parameters;
   const std::string_view kind = request.param("kind");
   const auto* const exposure = exposure_of(node_.kinds().find(kind));
   const auto describe = [&](const StoredPage::Item& grain) -> std::optional<Json> {
@@ -56,8 +78,8 @@ rest::HandlerResult Queries::run(const rest::Request& request,
     if (parameters.with_states()) item.set("version", grain.version).set("type", grain.state.type);
     return item;
   };
-  return rest::respond_to_query(node_, types_, kind, parameters,
-                                {describe, schema::Defaults::printed});
+  return rest::respond_with_page(node_, types_, std::move(page), parameters,
+                                 {describe, schema::Defaults::printed});
 }
 
 }  // namespace goakt::api

@@ -50,6 +50,8 @@ HandlerResult query_states(const Request& request, const manage::LocalNode& node
   if (!parameters) return problem(parameters.error());
   const auto slot = admin_metrics.begin_wait();
   if (!slot) return problem(too_many_waits());
+  if (parameters->counts)
+    return respond_with_count(node, count_grains(node.system(), kind, parameters->query));
 
   const std::string id_prefix = stored_id(node, std::string(kind) + "/");
   const auto describe = [&](const StoredPage::Item& grain) -> std::optional<Json> {
@@ -59,7 +61,8 @@ HandlerResult query_states(const Request& request, const manage::LocalNode& node
     item.set("version", grain.version).set("type", grain.state.type);
     return item.set("size", grain.state.bytes.size());
   };
-  return respond_to_query(node, types, kind, *parameters, {describe, schema::Defaults::omitted});
+  return respond_with_page(node, types, query_grains(node.system(), kind, parameters->query),
+                           *parameters, {describe, schema::Defaults::omitted});
 }
 
 }  // namespace goakt::admin

@@ -50,15 +50,14 @@ Response page_response(const std::vector<Json>& items, const std::vector<std::st
 
 }  // namespace
 
-HandlerResult respond_to_query(const manage::LocalNode& node, const schema::CurrentTypes& types,
-                               std::string_view kind, const QueryParameters& parameters,
-                               const GrainListing& listing) {
-  if (parameters.counts) {
-    const auto count = count_grains(node.system(), kind, parameters.query);
-    if (!count) return problem(problem_of_query(node, count.error()));
-    return json_response(Json().set("count", *count));
-  }
-  auto page = query_grains(node.system(), kind, parameters.query);
+HandlerResult respond_with_count(const manage::LocalNode& node, const Result<std::int64_t>& count) {
+  if (!count) return problem(problem_of_query(node, count.error()));
+  return json_response(Json().set("count", *count));
+}
+
+HandlerResult respond_with_page(const manage::LocalNode& node, const schema::CurrentTypes& types,
+                                Result<StoredPage> page, const QueryParameters& parameters,
+                                const GrainListing& listing) {
   if (!page) return problem(problem_of_query(node, page.error()));
   std::vector<Json> items;
   std::vector<Message> states;

@@ -7,15 +7,15 @@
 #include "goakt/schema/message_json.h"
 #include "goakt/schema/message_types.h"
 
+#include <cstdint>
 #include <functional>
 #include <optional>
-#include <string_view>
 
 namespace goakt::manage {
 class LocalNode;
 }
 
-// Queries for durable grains as the routes of both ports run and print them.
+// Queries for durable grains as the routes of both ports answer them.
 namespace goakt::rest {
 
 // How a port shows the grains that a query has found.
@@ -25,11 +25,14 @@ struct GrainListing {
   schema::Defaults defaults;  // in states
 };
 
-// Responds with {"items", "next"} or {"count"}. Blocks for the database, and for a newer member
-// that has to print a state. Problems: those of query_refusal(), and state_unavailable.
-HandlerResult respond_to_query(const manage::LocalNode& node, const schema::CurrentTypes& types,
-                               std::string_view kind, const QueryParameters& parameters,
-                               const GrainListing& listing);
+// Responds with {"count"}. Problems: those of query_refusal(), and state_unavailable.
+HandlerResult respond_with_count(const manage::LocalNode& node, const Result<std::int64_t>& count);
+
+// Responds with {"items", "next"}, or with the same problems. Blocks if a newer member has to print
+// a state.
+HandlerResult respond_with_page(const manage::LocalNode& node, const schema::CurrentTypes& types,
+                                Result<StoredPage> page, const QueryParameters& parameters,
+                                const GrainListing& listing);
 
 // Returns `refusal` unless a member has a newer version of the application. That version may have
 // the kind, the index or the enumerator, so the client is then told to try again.
