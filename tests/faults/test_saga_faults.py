@@ -35,17 +35,22 @@ class TripsCluster(DurableCluster):
 
 
 def book(cluster, trip, moment):
-    """Orders the trip until that is acknowledged. For a tenth of the trips, it then checks that a query sees it at once."""
+    """Orders the trip until that is acknowledged. For a tenth of the trips, it then checks that a query sees it at once.
+
+    Returns true if that query was answered.
+    """
     time.sleep(max(0, moment - time.monotonic()))
     eventually(f"{trip} is acknowledged", lambda: trips.book(random.choice(cluster.nodes), trip, TIMEOUT), RECOVERY)
-    if trip.departure % 10 == 0:
-        query = Query(customer=trip.customer, departures=range(trip.departure, trip.departure + 1))
-        answer = trips.answer(random.choice(cluster.nodes), query, TIMEOUT)
-        assert answer in (None, (query, [trip.name], 1)), "a query has missed an acknowledged change"
+    if trip.departure % 10 != 0:
+        return False
+    query = Query(customer=trip.customer, departures=range(trip.departure, trip.departure + 1))
+    answer = trips.answer(random.choice(cluster.nodes), query, TIMEOUT)
+    assert answer in (None, (query, [trip.name], 1)), "a query has missed an acknowledged change"
+    return answer is not None
 
 
 def run_round(cluster, faults, batch):
-    """The trips begin at even intervals until the last fault ends."""
+    """The trips begin at even intervals until the last fault ends. Returns the number of queries that were answered."""
     announce(faults)
     begin, interval = time.monotonic(), max(fault.end for fault in faults) / len(batch)
     pool = concurrent.futures.ThreadPoolExecutor(CLIENTS)
@@ -53,8 +58,7 @@ def run_round(cluster, faults, batch):
         orders = [pool.submit(book, cluster, trip, begin + number * interval) for number, trip in enumerate(batch)]
         cluster.run_round(faults)
         wait_for_none(cluster.obstacles)
-        for order in orders:
-            order.result()
+        return sum(order.result() for order in orders)
     finally:
         pool.shutdown(cancel_futures=True)
 
@@ -101,8 +105,8 @@ def test_sagas_end_booked_or_compensated_whatever_fails(folder, pytestconfig):
             cluster = TripsCluster(folder, network.hosts, primary, standby, service)
             wait_for_none(cluster.obstacles)
             try:
-                for number, faults in zip(range(round_count), rounds(seed, kinds)):
-                    run_round(cluster, faults, ordered[number::round_count])
+                answered = sum(run_round(cluster, faults, ordered[number::round_count])
+                               for number, faults in zip(range(round_count), rounds(seed, kinds)))
                 wait_for_none(lambda: unfinished_work(cluster))
             finally:
                 (folder / "calls").write_text("".join(f"{call}\n" for call in list(service.calls)))
@@ -111,9 +115,11 @@ def test_sagas_end_booked_or_compensated_whatever_fails(folder, pytestconfig):
         found = violations(ordered, scan, service.calls, service.reserved, answers, totals)
         print(f"trips: {dict(collections.Counter(row.status for row in scan.values()))}, of which the service has refused "
               f"{sum(bool(trip.refused) for trip in ordered)}; calls of the service: {len(service.calls)}, including "
-              f"{len(service.calls) - len(set(service.calls))} retries; queries: {len(answers)}; violations: {len(found)}")
+              f"{len(service.calls) - len(set(service.calls))} retries; queries: {answered} during the faults, {len(answers)} afterwards; "
+              f"violations: {len(found)}")
         if found:
             pytest.fail("\n".join(found[:20]), pytrace=False)
+    assert answered > 0, "no query was answered during the faults, so the run proves little"
     # No fault hits the service, so hardly any step can have used up its attempts.
     assert totals["booked"] >= 0.9 * sum(not trip.refused for trip in ordered), "too many possible trips were cancelled"
     if round_count >= len(NODE_FAULTS) and "kill" in kinds:

@@ -246,6 +246,12 @@ async def reconnecting_followers(cluster, load, tally):
     yield
 
 
+async def until(condition):
+    async with asyncio.timeout(DEADLINE):
+        while not condition():
+            await asyncio.sleep(0.05)
+
+
 async def slow_service(cluster, load, tally):
     """Grains on all nodes start 200 activities per second, whose service takes five seconds, so 1,000 are in flight."""
     async def call(count):
@@ -254,9 +260,7 @@ async def slow_service(cluster, load, tally):
         tally["slow requests"] = len(service.requests)
     with Service(cluster.hosts[0].address, cluster.hosts[0].socket) as service:
         cluster.repeat(10, call)
-        async with asyncio.timeout(DEADLINE):
-            while tally["slow requests"] < 1000 * load / 2:
-                await asyncio.sleep(0.05)
+        await until(lambda: tally["slow requests"] >= 1000 * load / 2)
         yield
         yield
 
@@ -267,18 +271,22 @@ async def projection_replay(cluster, load, tally):
     for number in range(20):
         status, problem = await cluster.ask(0, f"grains/source/{number}", "google.protobuf.UInt32Value", events)
         assert status == 204, problem
+    position = 0
 
     async def keep_replaying():
+        nonlocal position
         while True:
             status, seen = await asyncio.to_thread(request, cluster.nodes[0], "GET", "/v1/projections/sum")
-            if status == 200 and seen["position"] >= 20 * events:
+            position = seen["position"] if status == 200 else position
+            if status == 200 and position >= 20 * events:
                 status, _ = await asyncio.to_thread(request, cluster.nodes[0], "POST", "/v1/projections/sum/reset", {"force": False})
                 tally["replays"] += status == 200
             await asyncio.sleep(0.1 if load >= 1 else 1)
     replaying = cluster.in_background(keep_replaying())
-    async with asyncio.timeout(DEADLINE):
-        while not tally["replays"] and not replaying.done():
-            await asyncio.sleep(0.05)
+    # How long a replay takes depends on the other workloads, so only a standstill has a deadline.
+    while not tally["replays"] and not replaying.done():
+        before = position
+        await until(lambda: position != before or tally["replays"] or replaying.done())
     yield
 
 
@@ -298,6 +306,7 @@ async def queries(cluster, load, tally):
             await asyncio.sleep(0.001 / load)
     for number, _ in itertools.product(NODES, range(math.ceil(4 * load))):
         cluster.in_background(keep_querying(number))
+    await until(lambda: tally["queries 200"])
     yield
 
 
