@@ -20,6 +20,7 @@ struct Actor {
   Uuid token = {};
   std::int64_t version = 0;
   Value state = {};
+  std::int64_t state_version = 0;  // of the last save that had a state
   Indexed indexed = {};
 };
 
@@ -118,6 +119,7 @@ class MemoryConnection final : public Connection {
       actor->version = request->version;
       if (request->state) {
         actor->state = *request->state;
+        actor->state_version = request->version;
         actor->indexed = request->indexed;
       }
       for (const Effect& effect : request->effects) apply(request->id, effect, time);
@@ -192,7 +194,7 @@ class MemoryConnection final : public Connection {
     for (const auto& [id, actor] : of_kind(query.kind, query.after)) {
       if (rows.size() == query.limit || bytes >= kMaxFetchedBytes) break;
       if (actor.state.type.empty() || !query.selects(actor.indexed.stamp)) continue;
-      rows.push_back({id, actor.created, actor.version, actor.state.type, actor.state.bytes});
+      rows.push_back({id, actor.created, actor.state_version, actor.state.type, actor.state.bytes});
       bytes += actor.state.bytes.size();
     }
     return rows;
@@ -205,8 +207,8 @@ class MemoryConnection final : public Connection {
       const auto found = db_->actors.find(row.id);
       if (found == db_->actors.end()) continue;
       Actor& actor = found->second;
-      if (actor.created != row.created || actor.version != row.version || actor.state.type.empty())
-        continue;
+      if (actor.created != row.created || actor.state.type.empty()) continue;
+      if (actor.state_version != row.version) continue;
       actor.indexed = row.indexed;
       ++written;
     }

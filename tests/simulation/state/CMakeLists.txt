@@ -61,7 +61,7 @@ goakt_planted_fault(entries-of-first-step-saved ${activation}
   "unsent_.indexed = std::move(changes.indexed)"
   "unsent_.indexed.stamp.empty() ? unsent_.indexed = std::move(changes.indexed) : unsent_.indexed")
 goakt_planted_fault(backfill-overwrites-newer-entries ${memory}
-  "actor.version != row.version" "false")
+  "actor.state_version != row.version" "false")
 goakt_planted_fault(partial-result ${memory}
   "first_missing(actor.indexed.stamp, fields)" "std::string_view()")
 goakt_planted_fault(stale-row-not-listed ${memory}

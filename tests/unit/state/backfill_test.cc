@@ -2,12 +2,14 @@
 #include "goakt/state/engine.h"
 #include "goakt/state/memory.h"
 #include "tests/unit/state/queried.h"
+#include "tests/unit/state/stores.h"
 
 #include <doctest/doctest.h>
 
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -130,6 +132,53 @@ TEST_CASE_FIXTURE(Update, "a state of an older type is indexed and returned as u
   next.kit.store_state(GrainOf<Shelf>("a"), text);
   CHECK(next.kit.query<Shelf>(Query(query).with_states()).items.at(0).state.text() == "x");
   CHECK((*engine->connect()->get_actor("Shelf/a"))->state.type == text.GetTypeName());
+}
+
+// An argument of a constructor that knows which of its copies exist.
+struct Argument {
+  Argument() { alive.insert(this); }
+
+  Argument(const Argument&) : Argument() {}
+
+  ~Argument() { alive.erase(this); }
+
+  static inline std::set<const Argument*> alive;
+};
+
+struct ShelfWithArgument : IndexedShelf {
+  explicit ShelfWithArgument(const Argument& kept) : argument(&kept) {}
+
+  Result<Item> upgrade(std::string_view, std::string_view) override {
+    return item_of(Argument::alive.contains(argument) ? "text: 'alive'" : "text: 'destroyed'");
+  }
+
+  const Argument* const argument;
+};
+
+TEST_CASE("the arguments of a constructor outlive the object that upgrades a state for an index") {
+  TestKit kit(1, {.state = {.engine = state::open_memory()}});
+  kit.register_grain<ShelfWithArgument>({}, Argument());
+  kit.store_state(GrainOf<Shelf>("a"), google::protobuf::StringValue());
+  CHECK(names_of(kit, where("text", "alive")) == "a");
+}
+
+TEST_CASE("a backfill that makes no progress names the row at which it stands") {
+  engine_test::SqliteStore store;
+  Version<IndexedShelf> node(store.open({}));
+  put(node.kit, "a", item_of("text: 'x'"));
+  // The backfill skips the row, as it does in PostgreSQL while the row is locked.
+  store.sql(
+      "UPDATE actors SET stamp = ''; "
+      "CREATE TRIGGER locked BEFORE UPDATE OF stamp ON actors BEGIN SELECT RAISE(IGNORE); END");
+  node.kit.advance(110s);
+  CHECK(node.status().obstacle.empty());
+  node.kit.advance(20s);
+  CHECK(node.status().obstacle.find("Shelf/a may be locked") != std::string::npos);
+
+  store.sql("DROP TRIGGER locked");
+  node.kit.advance(5s);
+  CHECK(node.status().is_complete);
+  CHECK(node.status().obstacle.empty());
 }
 
 TEST_CASE_FIXTURE(Update, "a state that cannot be read is reported once, until it is repaired") {

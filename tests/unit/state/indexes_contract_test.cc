@@ -175,6 +175,17 @@ ON_EACH_ENGINE("a query is refused while a row is stale for one of its fields") 
   CHECK(found_by(db, {"a"}) == "a/1 a/2");
 }
 
+ON_EACH_ENGINE("a save without a state does not keep a row from being indexed") {
+  Writer busy(db, "a/1");
+  busy.write("without indexes");
+  busy.commit({event("before the listing")});
+  const StaleRow row = value_of(db.list_stale({"a", {"x"}})).at(0);
+  busy.commit({event("behind it")});
+  CHECK(reindex_one(db, row, {"x", {{"x", "1"}}}) == 1);
+  busy.commit({event("behind the backfill")});
+  CHECK(found_with(db, "x", "1") == "a/1");
+}
+
 ON_EACH_ENGINE("stale rows are listed by id, whatever their stamps") {
   const char* const stamps[] = {"x", "", "x y", "y", "x y z", ""};
   for (int i = 0; i < 6; ++i) add_actor(db, "a/" + std::to_string(i), {stamps[i]});

@@ -96,6 +96,28 @@ TEST_CASE("layout: a store of release 1.2.0 is migrated once if several nodes st
   });
 }
 
+TEST_CASE("layout: the states in a store of layout 4 are stale until they are indexed") {
+  on_sql_engines([](auto& store) {
+    fill_as_1_2(store);
+    value_of(store.open(kPatient)->connect()->store_id());
+    store.sql("DROP TABLE index_entries; DROP INDEX stamps; UPDATE meta SET layout = 4");
+    for (const std::string column : {"stamp", "digest", "state_version"})
+      store.sql("ALTER TABLE actors DROP COLUMN " + column);
+    if (std::is_same_v<decltype(store), PostgresStore&>)
+      store.sql("ALTER TABLE actors DROP COLUMN has_new_digest");
+
+    const auto db = store.open(kPatient)->connect();
+    const IndexQuery query{.kind = "a", .equal = {{"x", "1"}}, .timeout = kPatient.timeout};
+    CHECK(value_of(db->query(query)).incomplete_field == "x");
+    const StaleRow row = value_of(db->list_stale({"a", {"x"}})).at(0);
+    const Reindex rows[] = {{row.id, row.created, row.version, {"x", {{"x", "1"}}}}};
+    CHECK(value_of(db->reindex(rows)) == 1);
+    CHECK(value_of(db->query(query)).rows.at(0).position.id == "a/1");
+    Writer(*db, "a/2").write("two");
+    CHECK(value_of(db->list_stale({"a", {"x"}})).at(0).state == "two");
+  });
+}
+
 TEST_CASE("layout: a migration gives each receiver a wake-up, and keeps quarantined messages") {
   on_sql_engines([](auto& store) {
     fill_as_1_2(store);

@@ -55,13 +55,32 @@ coro::Task<> Backfill::watch() {
     const Result<StaleRows> stale = co_await list_stale(Goal::fill, std::string(), 1);
     if (!stale) continue;
     status_.is_complete = stale->empty();
-    const bool is_due = !status_.is_complete && host_->is_responsible(status_.kind);
-    if (is_due)
+    if (!status_.is_complete && host_->is_responsible(status_.kind)) {
+      note_first_stale(stale->front());
       has_work_.set();
-    else
+    } else {
+      standstill_.reset();
       status_.obstacle.clear();
-    published_.set(status_);
+    }
+    publish();
   }
+}
+
+// A new state is no standstill: an older node has saved it, and an update must be able to go on.
+void Backfill::note_first_stale(const state::StaleRow& row) {
+  if (standstill_ && standstill_->id == row.id && standstill_->version == row.version &&
+      standstill_->backfilled == status_.backfilled)
+    return;
+  standstill_ = Standstill{row.id, row.version, status_.backfilled, strand_->now()};
+}
+
+void Backfill::publish() {
+  IndexStatus status = status_;
+  if (status.obstacle.empty() && standstill_ && standstill_->backfilled == status.backfilled &&
+      strand_->now() - standstill_->since >= kLongestStall)
+    status.obstacle = "the backfill has made no progress for 2 minutes; the row of " +
+                      standstill_->id + " may be locked";
+  published_.set(std::move(status));
 }
 
 coro::Task<> Backfill::work() {
@@ -74,7 +93,7 @@ coro::Task<> Backfill::work() {
     }
     if (!host_->is_responsible(status_.kind)) continue;
     const Duration rest = co_await pursue(goal);
-    published_.set(status_);
+    publish();
     co_await strand_->sleep(rest);
   }
 }

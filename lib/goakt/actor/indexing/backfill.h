@@ -13,6 +13,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -38,6 +39,8 @@ class Backfill {
   // Entries of removed indexes only take space, and an update that is in progress may need them.
   static constexpr auto kCleanupInterval = std::chrono::minutes(10);
   static constexpr auto kPauseAfterCancel = std::chrono::minutes(10);
+  // A stale row that stays as it is for so long, while no other is written, is an obstacle.
+  static constexpr auto kLongestStall = std::chrono::minutes(2);
   // These two limit the rate to 5,000 grains per second.
   static constexpr std::size_t kBatchSize = 250;
   static constexpr auto kShortestRest = std::chrono::milliseconds(50);
@@ -71,7 +74,17 @@ class Backfill {
     bool is_abandoned = false;
   };
 
+  // What the checks have seen unchanged since a time, while this node was responsible.
+  struct Standstill {
+    std::string id;  // of the first stale row
+    std::int64_t version;
+    std::uint64_t backfilled;
+    TimePoint since;
+  };
+
   coro::Task<> watch();
+  void note_first_stale(const state::StaleRow& row);
+  void publish();
   coro::Task<> work();
   // Returns how long to rest afterwards.
   coro::Task<Duration> pursue(Goal goal);
@@ -95,6 +108,7 @@ class Backfill {
   // Inside the strand.
   coro::Wakeup has_work_{*strand_};
   IndexStatus status_;
+  std::optional<Standstill> standstill_;
 
   // A copy, because the strand can be busy with the upgrade() of an application.
   Guarded<IndexStatus> published_;

@@ -15,7 +15,9 @@ Result<state::Value> StateUpgrade::run(System& system, const GrainKind& kind, st
                                        const state::Value& stored) {
   const auto convert = [&]() -> Result<state::Value> {
     try {
-      const std::unique_ptr<Actor> actor = kind.recipe.make().factory->make();
+      // The object may refer to the arguments of its constructor, which the factory keeps.
+      const ActorRecipe recipe = kind.recipe.make();
+      const std::unique_ptr<Actor> actor = recipe.factory->make();
       auto& object = static_cast<DurableActor&>(*actor);
       GOAKT_CHECK(object.convert_state(stored.type, stored.bytes));
       state::Value upgraded{kind.durable->state->name, {}};

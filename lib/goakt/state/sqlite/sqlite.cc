@@ -105,13 +105,13 @@ bool update_row(Database& db, const Save& save) {
   };
   // SQLite rewrites the index `stamps` if a statement sets one of its columns, even to the same
   // value. So each of these statements sets no more than has changed.
-  if (update("UPDATE actors SET version = ?3, state = ?4 WHERE id = ?1 AND token = ?2 "
-             "AND version = ?3 - 1 AND type = ?5 AND stamp = ?6 AND digest = ?7"))
+  if (update("UPDATE actors SET version = ?3, state_version = ?3, state = ?4 WHERE id = ?1 "
+             "AND token = ?2 AND version = ?3 - 1 AND type = ?5 AND stamp = ?6 AND digest = ?7"))
     return true;
-  if (!update("UPDATE actors SET version = ?3, state = ?4, digest = ?7 WHERE id = ?1 "
-              "AND token = ?2 AND version = ?3 - 1 AND type = ?5 AND stamp = ?6") &&
-      !update("UPDATE actors SET version = ?3, state = ?4, type = ?5, stamp = ?6, digest = ?7 "
-              "WHERE id = ?1 AND token = ?2 AND version = ?3 - 1"))
+  if (!update("UPDATE actors SET version = ?3, state_version = ?3, state = ?4, digest = ?7 "
+              "WHERE id = ?1 AND token = ?2 AND version = ?3 - 1 AND type = ?5 AND stamp = ?6") &&
+      !update("UPDATE actors SET version = ?3, state_version = ?3, state = ?4, type = ?5, "
+              "stamp = ?6, digest = ?7 WHERE id = ?1 AND token = ?2 AND version = ?3 - 1"))
     return false;
   write_entries(db, save.id, save.indexed.entries);
   return true;

@@ -162,7 +162,8 @@ DECLARE i text; t uuid; op text; k text; x bigint; b bytea; c bigint; m text; g 
       WHERE what <> 'send' LOOP
     IF op = 'save' THEN
       UPDATE actors SET version = x, type = coalesce(k, type), state = coalesce(b, state),
-          stamp = coalesce(m, stamp), digest = coalesce(g, digest), has_new_digest = digest <> g
+          stamp = coalesce(m, stamp), digest = coalesce(g, digest), has_new_digest = digest <> g,
+          state_version = CASE WHEN k IS NULL THEN state_version ELSE x END
         WHERE id = i AND token = t AND version = x - 1 AND is_free(xmin, xmax)
         RETURNING has_new_digest INTO differs;
       fresh := FOUND;
@@ -173,7 +174,8 @@ DECLARE i text; t uuid; op text; k text; x bigint; b bytea; c bigint; m text; g 
           CONTINUE;
         END IF;
         UPDATE actors SET version = x, type = coalesce(k, type), state = coalesce(b, state),
-            stamp = coalesce(m, stamp), digest = coalesce(g, digest), has_new_digest = digest <> g
+            stamp = coalesce(m, stamp), digest = coalesce(g, digest), has_new_digest = digest <> g,
+            state_version = CASE WHEN k IS NULL THEN state_version ELSE x END
           WHERE id = i AND token = t AND version = x - 1 RETURNING has_new_digest INTO differs;
         fresh := FOUND;
         IF NOT fresh THEN

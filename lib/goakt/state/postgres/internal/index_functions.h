@@ -26,7 +26,7 @@ DECLARE i text; c bigint; v bigint; s text; g bigint; written text[] := '{}'; BE
   PERFORM guard(caller);
   FOR i, c, v, s, g IN SELECT * FROM unnest(ids, creations, versions, stamps, digests) LOOP
     CONTINUE WHEN NOT lock_row(i, false);
-    UPDATE actors SET stamp = s, digest = g WHERE id = i AND created = c AND version = v AND type <> '';
+    UPDATE actors SET stamp = s, digest = g WHERE id = i AND created = c AND state_version = v AND type <> '';
     IF FOUND THEN written := written || i; END IF;
   END LOOP;
   PERFORM write_entries(written, owners, fields, vals);
@@ -46,7 +46,7 @@ $$ LANGUAGE sql;
 CREATE FUNCTION list_stale(caller text[], k text, fields text[], is_exact bool, after_id text, most bigint,
   max_bytes bigint) RETURNS TABLE (i text, c bigint, v bigint, t text, b bytea) STABLE AS $$ BEGIN
   PERFORM guard(caller);
-  RETURN QUERY SELECT id, created, version, type, state FROM (
+  RETURN QUERY SELECT id, created, state_version, type, state FROM (
       SELECT *, sum(length(state)) OVER (ROWS UNBOUNDED PRECEDING) - length(state) AS earlier FROM (
         SELECT a.* FROM stale_stamps(k, fields, is_exact), LATERAL (
           SELECT * FROM actors WHERE split_part(id, '/', 1) = k AND type <> '' AND stamp = s

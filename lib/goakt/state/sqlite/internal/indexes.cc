@@ -201,7 +201,7 @@ void write_entries(Database& db, std::string_view id, const std::vector<IndexEnt
 
 bool reindex_row(Database& db, const Reindex& row) {
   if (db.run("UPDATE actors SET stamp = ?, digest = ? "
-             "WHERE id = ? AND created = ? AND version = ? AND type <> ''",
+             "WHERE id = ? AND created = ? AND state_version = ? AND type <> ''",
              row.indexed.stamp, row.indexed.digest(), row.id, row.created, row.version) == 0)
     return false;
   write_entries(db, row.id, row.indexed.entries);
@@ -223,7 +223,7 @@ std::vector<StaleRow> stale_rows(Database& db, const StaleQuery& query) {
   std::size_t bytes = 0;
   for (const std::string& id : ids) {
     if (rows.size() == query.limit || bytes >= kMaxFetchedBytes) break;
-    auto row = db.query("SELECT created, version, type, state FROM actors WHERE id = ?", id);
+    auto row = db.query("SELECT created, state_version, type, state FROM actors WHERE id = ?", id);
     if (!row.next()) break;
     rows.push_back({id, row.number(0), row.number(1), row.bytes(2), row.bytes(3)});
     bytes += rows.back().state.size();
