@@ -11,7 +11,7 @@ import pytest
 
 from monitoring import shipped
 from monitoring.scraped_cluster import ScrapedCluster
-from support import ledger
+from support import build, ledger, projections
 from support.cluster import CRASH_DETECTION
 from support.postgres import Postgres
 from support.waiting import DEADLINE, eventually, until_it_passes
@@ -93,8 +93,9 @@ def required_series():
 
 
 def test_all_queries_of_the_dashboard_and_all_operands_of_the_rules_return_data(folder, network, database):
-    # No collector listens at the tracing endpoint.
+    # No collector listens at the tracing endpoint. The plugin of the neighbours has kinds of activities.
     cluster = ScrapedCluster(folder, network, *ledger.node_flags(database.url), "--system.metrics=true",
+                             projections.plugin_flag(), f"--plugin={build.plugin('neighbour_plugin')}",
                              "--tracing.endpoint=http://127.0.0.1:4318")
     missing, numbers = required_series(), itertools.count()
 
