@@ -278,4 +278,13 @@ TEST_CASE("a handler awaits a query and a count") {
   CHECK(shelves.kit.ask_error(reader, too_long).is(ErrorCode::invalid_argument));
 }
 
+TEST_CASE("a condition can name the first and the last time that a Timestamp has") {
+  TestKit kit;
+  kit.register_grain<IndexedShelf>();
+  put(kit, "first", item_of("made_at { seconds: -62135596800 }"));
+  put(kit, "last", item_of("made_at { seconds: 253402300799 nanos: 999999999 }"));
+  CHECK(names_of(kit, where("made_at", "0001-01-01T00:00:00Z")) == "first");
+  CHECK(names_of(kit, where("made_at", "9999-12-31T23:59:59.999999999Z")) == "last");
+}
+
 }  // namespace queries_test
