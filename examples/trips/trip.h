@@ -58,6 +58,11 @@ class Trip final : public goakt::Durable<Booking> {
       goakt::handlers(&Trip::book, &Trip::reserved, &Trip::failed, &Trip::cancelled, &Trip::get);
   static constexpr auto exposes = goakt::messages<Book, GetBooking>();
   static constexpr auto indexes = goakt::indexes("status", "customer", "departure");
+
+  // A booking has the number of a card, so an end user reaches only the trips in her token.
+  static bool authorize(const goakt::Caller& caller, std::string_view name) {
+    return !caller || caller.is_service() || caller.has_claim("trips", name);
+  }
 };
 
 inline Booking Trip::plan(const std::string& name, const Book& m) {

@@ -116,14 +116,23 @@ def test_slow_requests_hold_no_thread_delay_no_other_and_do_not_keep_the_node_fr
     node.stop()
 
 
-def test_requests_cannot_take_the_descriptors_of_the_node(folder, service):
-    with Node(folder, PLUGIN, preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (400, 400))).ready() as node:
-        start(node, "many", f"{service.url}/held", count=60)
-        refused = eventually("the last ten fail", lambda: len(found := outcomes(node, "many")) == 10 and found)
-        assert all("already sending 50 requests" in failure["error"] for [failure] in refused.values())
-        assert metric(node, 'goakt_limit_reached_total{limit="outgoing_requests",effect="refused"}') == 10 * ATTEMPTS
+def test_requests_beyond_the_share_of_a_server_wait_and_leave_room_for_other_servers(folder, service):
+    with Node(folder, PLUGIN, preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_NOFILE, (400, 400))).ready() as node, Service() as other:
+        start(node, "many", f"{service.url}/held", count=50)
+        eventually("four fifths of 50 requests arrive", lambda: len(service.seen("/held")) == 40)
+        eventually("the last ten are postponed more often than they may fail",
+                   lambda: metric(node, 'goakt_activity_attempts_total{kind="patient",outcome="postponed"}') > 10 * ATTEMPTS)
+        assert metric(node, 'goakt_limit_reached_total{limit="outgoing_requests",effect="refused"}') > 10 * ATTEMPTS
+        assert call(node, "other", f"{other.url}/ok", kind="other") == "ok"
+        assert outcomes(node, "many") == {} and len(service.seen("/held")) == 40
         service.release()
-        eventually("the others succeed", lambda: list(outcomes(node, "many").values()).count(["ok"]) == 50)
+        eventually("all succeed", lambda: list(outcomes(node, "many").values()) == [["ok"]] * 50)
+
+
+def test_an_attempt_sends_its_request_once_although_a_reused_connection_ends(node, service):
+    assert call(node, "first", f"{service.url}/ok") == "ok"
+    assert call(node, "closed", f"{service.url}/closed")["type"] == "connection_lost"
+    assert len(service.seen("/closed")) == ATTEMPTS
 
 
 def test_only_a_trusted_certificate_for_the_right_host_gets_a_request(folder):

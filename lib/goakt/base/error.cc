@@ -46,7 +46,13 @@ bool Error::is(ErrorCode code) const noexcept {
 std::string Error::message() const {
   if (!detail_) return std::string(error_text(code_));
   std::string text = detail_->message.empty() ? std::string(error_text(code_)) : detail_->message;
-  if (detail_->cause) text.append("\n").append(detail_->cause->message());
+  // A wrapped error that has nothing but a type name is a mark, and adds no line.
+  const auto is_mark = [](const Detail* of) {
+    return of != nullptr && of->message.empty() && !of->type_name.empty();
+  };
+  const Error* next = cause();
+  while (next != nullptr && is_mark(next->detail_.get())) next = next->cause();
+  if (next != nullptr) text.append("\n").append(next->message());
   return text;
 }
 

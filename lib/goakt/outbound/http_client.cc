@@ -1,6 +1,7 @@
 #include "goakt/outbound/http_client.h"
 
 #include "goakt/actor/activities/activity.h"
+#include "goakt/actor/activities/postponement.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/text.h"
 #include "goakt/message/trace_parent.h"
@@ -48,7 +49,11 @@ Task<Result<HttpResponse>> exchange_with_server(ActivityContext& ctx, HttpReques
   const auto begin = [&](Callback<HttpResponse> done) {
     ticket = transfers->start(std::move(request), std::move(done));
   };
-  co_return co_await ctx.call<HttpResponse>(begin);
+  Result<HttpResponse> response = co_await ctx.call<HttpResponse>(begin);
+  // All kinds share the limits of the client, and must not fail each other through them.
+  if (!response && response.error().code() == ErrorCode::overloaded)
+    co_return unexpected(internal::postponement(std::move(response).error()));
+  co_return response;
 }
 
 Status read_json_response(const HttpResponse& response, google::protobuf::Message& reply) {

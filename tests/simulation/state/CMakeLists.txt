@@ -111,6 +111,10 @@ goakt_planted_fault(attempt-outlasts-other-writer ${activities}
   "saved_ != loaded" "false")
 goakt_planted_fault(new-id-for-each-attempt ${activities}
   "stored.set_waits(0)" "stored.set_id(Uuid::random().to_string())")
+goakt_planted_fault(slots-unlimited actor/activities/activity_kind.cc
+  "metric_.running == options_.concurrency" "false")
+goakt_planted_fault(new-request-id-for-each-run actor/durability/request_id.cc
+  "std::to_string(due->number)" "Uuid::random().to_string()")
 
 set(follower actor/projections/feed_follower.cc)
 goakt_planted_fault(failed-event-skipped ${follower}

@@ -86,7 +86,16 @@ struct Errand {
   static constexpr std::string_view kind = "errand";
   static constexpr Duration kTimeout = 2s;
 
+  // Of one process. Each running attempt holds a copy of the token.
+  struct Slots {
+    std::size_t limit;
+    std::shared_ptr<int> token = std::make_shared<int>();
+  };
+
   goakt::Task<Result<Number>> run(const Number& letter, goakt::ActivityContext& ctx) {
+    const std::shared_ptr<int> held = slots->token;
+    scene->ledger.require(static_cast<std::size_t>(held.use_count() - 1) <= slots->limit, "slots",
+                          "the concurrency is exceeded by letter", letter.value());
     scene->ledger.on_attempt(letter.value(), ctx.id());
     const Duration takes = scene->world.up_to(scene->trouble(0.6) ? kTimeout + 500ms : 10ms);
     const Status slept = co_await ctx.sleep(takes);
@@ -97,6 +106,7 @@ struct Errand {
   }
 
   Scene* scene;
+  std::shared_ptr<const Slots> slots;
 };
 
 class Subject : public goakt::Durable<google::protobuf::StringValue> {
@@ -374,7 +384,8 @@ Status register_errand(goakt::ActorSystem& system, Scene& scene) {
                                  .backoff = {100ms, 1s}};
   if (scene.chance(0.3))
     options.breaker = goakt::CircuitBreaker::Options{.min_requests = 3, .open_timeout = 1s};
-  return system.register_activity<Errand>(options, &scene);
+  const auto slots = std::make_shared<const Errand::Slots>(Errand::Slots{options.concurrency});
+  return system.register_activity<Errand>(options, &scene, slots);
 }
 
 Status register_durable(goakt::ActorSystem& system, Scene& scene, ActorIndex actor, Pid observer,

@@ -152,6 +152,7 @@ Id run_in(const db::Value& state);
 //                  is a multiple of the interval later, and at most one interval ahead.
 //   activities     An attempt begins only after the commit of its activity, whose id is the same
 //                  each time. The rules of reminders apply to the outcome.
+//   slots          No process runs more attempts at a time than the concurrency of their kind.
 //   request ids    The runs of one durable letter or key have one id, and no others have it.
 //   attempts       A message is a dead letter exactly if it has used up its attempts. Its sender
 //                  gets one notice, which the same save stores.

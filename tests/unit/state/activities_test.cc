@@ -1,6 +1,7 @@
 #include "durable_fixture.h"
 #include "goakt/actor/activities/activity.h"
 #include "goakt/actor/activities/activity_metrics.h"
+#include "goakt/actor/activities/postponement.h"
 #include "goakt/actor/inspection/running_actor.h"
 #include "goakt/base/limits.h"
 #include "goakt/state/message_body.h"
@@ -250,7 +251,7 @@ TEST_CASE_FIXTURE(Shop, "failed attempts have one id, and end with one ActivityF
 
 TEST_CASE_FIXTURE(Shop, "a final error is not retried") {
   open();
-  error = final_error(Error::user("pay.Declined", "no funds"));
+  error = final_error(Error::user("pay.Declined", "no funds")).with_hint("use another card");
   charge();
   CHECK(text() == "pay!charge|x|pay.Declined|no funds|1;");
   CHECK(ended(AttemptEnd::refused) == 1);
@@ -277,6 +278,26 @@ TEST_CASE_FIXTURE(Shop, "an answer after the timeout is ignored") {
   open();
   kit.advance(1min);
   CHECK(calls.size() == 2);
+  CHECK(text() == "pay=x;");
+}
+
+TEST_CASE_FIXTURE(Shop, "an error without a type of its own has the name of its code") {
+  open({.delay = 3s, .options = {.timeout = 1s, .attempts = 1}});
+  charge();
+  kit.advance(2s);
+  CHECK(text().starts_with("pay!charge|x|request_timeout|"));
+}
+
+TEST_CASE_FIXTURE(Shop, "a lack of room on the node uses no attempt, and opens no breaker") {
+  const CircuitBreaker::Options breaker{.min_requests = 2, .open_timeout = 1h};
+  open({.options = {.attempts = 1, .backoff = {1s, 2s}, .breaker = breaker}});
+  error = internal::postponement(Error(ErrorCode::overloaded, "no room"));
+  charge();
+  kit.advance(30s);
+  CHECK(ended(AttemptEnd::postponed) > 2);
+  CHECK(stored_activity().error() == "no room");
+  error.reset();
+  kit.advance(10s);
   CHECK(text() == "pay=x;");
 }
 
@@ -399,19 +420,22 @@ TEST_CASE_FIXTURE(Shop, "after a crash an attempt is repeated when its timeout h
   CHECK(text() == "pay=x;");
 }
 
-TEST_CASE_FIXTURE(Shop, "an activity whose attempts are always interrupted waits for an operator") {
-  open({.delay = 5s, .options = {.timeout = 10s}});
+TEST_CASE_FIXTURE(Shop, "an activity whose attempts are always interrupted fails if it may") {
+  int limit = 0;
+  SUBCASE("without a limit") {}
+  SUBCASE("with a limit") {
+    limit = 3;
+  }
+  open({.delay = 5s, .options = {.timeout = 10s, .attempts = limit}});
   charge();
   for (std::size_t attempt = 1; attempt <= 10; ++attempt) {
     kit.run_until([&] { return calls.size() == attempt; }, 20s);
     kit.crash(buyer);
   }
   kit.advance(1min);
-  REQUIRE(messages().at(0).is_dead_letter);
-  CHECK(calls.size() == 10);
-  REQUIRE(*database->connection->retry_message("buyer/a", messages().at(0).message.number));
-  kit.advance(6s);
-  CHECK(text() == "pay=x;");
+  CHECK(calls.size() == (limit == 0 ? 11 : 10));
+  CHECK(text().starts_with(limit == 0 ? "pay=x;" : "pay!charge|x|interrupted|10 attempts"));
+  CHECK(messages().empty());
 }
 
 // Names the actor that a signal would be blamed on.
@@ -485,6 +509,22 @@ TEST_CASE_FIXTURE(Shop, "a grain that cannot commit gives up its slots, and cont
   kit.advance(1min);
   CHECK(calls.size() == 2);
   CHECK(messages().empty());
+}
+
+TEST_CASE_FIXTURE(Shop, "an attempt that has ended frees its slot before its outcome is stored") {
+  open({.delay = 1s});
+  charge();
+  database->hold();
+  kit.allow_failures();
+  kit.tell(buyer, order_of([](Buyer& self) { self.append("before;"); }));
+  kit.tell(buyer, Int64Value());  // The restart waits for that commit.
+  kit.advance(2s);
+  CHECK(ended(AttemptEnd::succeeded) == 1);
+  CHECK(metric().running == 0);
+  database->resume();
+  kit.advance(1s);
+  CHECK(calls.size() == 1);
+  CHECK(text() == "before;pay=x;");
 }
 
 TEST_CASE_FIXTURE(Shop, "an open breaker spares the service and the attempts") {
@@ -602,6 +642,24 @@ void check_blocked_kind_delays_no_other(engine_test::TestStore& store) {
   eventually([&] { return engine_test::value_of(database->list_messages({})).empty(); });
   CHECK(mails == 10);
   CHECK(system->stop());
+}
+
+TEST_CASE("a blocking activity that outlasts the stop of its system is named") {
+  engine_test::SqliteStore store;
+  std::atomic<int> mails = 0;
+  SystemOptions options;
+  options.shutdown_timeout = 3s;
+  options.state = {.engine = store.open(engine_test::kPatient), .timeout = 60s};
+  const auto system = engine_test::value_of(ActorSystem::create("shop", std::move(options)));
+  std::promise<void> gate;  // Its destruction opens it.
+  REQUIRE(system->start());
+  REQUIRE(system->register_activity<Mail>({.timeout = 10min}, &mails, gate.get_future().share()));
+  REQUIRE(system->register_grain<Buyer>());
+  REQUIRE(system->ask(GrainOf<Buyer>("a"), order_of([](Buyer& self) { self.mail("m"); }), 60s));
+  eventually([&] { return mails == 1; });
+  const Status stopped = system->stop();
+  REQUIRE(!stopped);
+  CHECK(stopped.error().message().find("activity has not returned (mail)") != std::string::npos);
 }
 
 TEST_CASE("blocking activities have threads of their own: SQLite") {

@@ -17,8 +17,9 @@ using google::protobuf::BytesValue;
 
 // Its state is the concatenation of the recorded texts. Some of them make it do more.
 class Digest final : public Projection<StringValue> {
-  Status add(const Recorded<StringValue>& text) {
+  Status add(const Recorded<StringValue>& text, ReceiveContext& ctx) {
     last = text;
+    last_id = ctx.request_id();
     if (text->value() == "erase") erase();
     change().mutable_value()->append(text->value());
     if (text->value() == "send") send<Journal>("copy", *text);
@@ -42,6 +43,7 @@ class Digest final : public Projection<StringValue> {
  public:
   static inline bool refuses = true;
   static inline EventInfo last;
+  static inline std::string last_id;
   static constexpr std::string_view kind = "digest";
   static constexpr auto handles = handlers(&Digest::add, &Digest::read, &Digest::clear);
 };
@@ -103,6 +105,18 @@ TEST_CASE_FIXTURE(Following, "a projection starts by itself, and gets its events
   CHECK(Digest::last.position == 4);
   CHECK(Digest::last.number == 4);
   CHECK(Digest::last.time == clock->wall());
+}
+
+TEST_CASE("another event at the same position, as after a restore, has another request id") {
+  const auto id_of_first_event = [](const char* source) {
+    Following following;
+    following.kit.ask(GrainOf<Journal>(source),
+                      script([](Journal& self, ReceiveContext&) { self.record(text_of("x")); }));
+    following.kit.catch_up<Digest>();
+    CHECK(Digest::last.position == 1);
+    return Digest::last_id;
+  };
+  CHECK(id_of_first_event("a") != id_of_first_event("b"));
 }
 
 TEST_CASE_FIXTURE(Following, "an event reaches an idle projection within half a second") {

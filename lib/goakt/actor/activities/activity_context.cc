@@ -1,5 +1,6 @@
 #include "goakt/actor/activities/activity_context.h"
 
+#include "goakt/actor/activities/postponement.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/message/trace_parent.h"
@@ -12,20 +13,30 @@ namespace goakt {
 
 namespace {
 
-// The end of the hint, which copies of an error and Error::while_doing preserve.
-constexpr std::string_view kFinalMark = "another attempt would fail in the same way";
+// The types of wrapped errors, which each operation on an error preserves.
+constexpr const char* kFinalMark = "goakt.Final";
+constexpr const char* kPostponementMark = "goakt.Postponement";
+
+bool has_mark(const Error* error, std::string_view mark) {
+  return error != nullptr && (error->type_name() == mark || has_mark(error->cause(), mark));
+}
 
 }  // namespace
 
 Error final_error(Error error) {
-  if (is_final_error(error)) return error;
-  std::string hint(error.hint());
-  hint.append(hint.empty() ? "" : "; ").append(kFinalMark);
-  return std::move(error).with_hint(std::move(hint));
+  return std::move(error).and_also(Error::user(kFinalMark, {}));
 }
 
 bool is_final_error(const Error& error) {
-  return error.hint().ends_with(kFinalMark);
+  return has_mark(&error, kFinalMark);
+}
+
+Error internal::postponement(Error error) {
+  return std::move(error).and_also(Error::user(kPostponementMark, {}));
+}
+
+bool internal::is_postponement(const Error& error) {
+  return has_mark(&error, kPostponementMark) && !is_final_error(error);
 }
 
 void internal::finish_call(std::uint64_t origin, Result<Message> result) {

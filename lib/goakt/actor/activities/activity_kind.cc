@@ -1,7 +1,6 @@
 #include "goakt/actor/activities/activity_kind.h"
 
 #include "goakt/actor/internal/system.h"
-#include "goakt/base/checked_time.h"
 
 #include <algorithm>
 #include <chrono>
@@ -123,12 +122,6 @@ void ActivityKind::run_blocking(std::function<void()> attempt) {
     system_.dispatcher.submit(ThreadPool::blocking, std::move(attempt));
   else
     threads_.submit(std::move(attempt));
-}
-
-void ActivityKind::stop_threads(TimePoint deadline) {
-  if (deadline != TimePoint::max())
-    deadline = time_after(SystemClock::instance().now(), deadline - system_.clock.now());
-  threads_.stop(deadline);
 }
 
 ActivityMetric ActivityKind::metric() const {

@@ -82,8 +82,9 @@ class ActivityKind {
 
   // Runs the attempt of a blocking activity. There is a thread for each slot.
   void run_blocking(std::function<void()> attempt);
-  // Waits for those threads, at most until that time of the system's clock.
-  void stop_threads(TimePoint deadline);
+
+  // Waits for those threads. Returns false if that time of the real clock has passed first.
+  bool stop_threads(TimePoint deadline) { return threads_.stop(deadline); }
 
   ActivityMetric metric() const;
 

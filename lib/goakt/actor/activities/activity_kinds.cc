@@ -76,8 +76,16 @@ std::vector<ActivityKind*> ActivityKinds::all() const {
   return kinds;
 }
 
-void ActivityKinds::on_actors_stopped(TimePoint deadline) {
-  for (ActivityKind* const kind : all()) kind->stop_threads(deadline);
+Status ActivityKinds::stop_threads(TimePoint deadline) {
+  std::string blocked;
+  for (ActivityKind* const kind : all())
+    if (!kind->stop_threads(deadline))
+      blocked.append(blocked.empty() ? "" : ", ").append(kind->recipe()->kind);
+  if (blocked.empty()) return {};
+  return unexpected(
+      Error(ErrorCode::request_timeout)
+          .while_doing("stopping the actor system: a blocking activity has not returned (" +
+                       blocked + ")"));
 }
 
 }  // namespace goakt::internal

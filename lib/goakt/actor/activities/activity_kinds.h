@@ -30,9 +30,10 @@ class ActivityKinds final : public Feature {
   ActivityKind* find(std::string_view name) const;
   std::vector<ActivityKind*> all() const;
 
-  void on_actors_stopped(TimePoint deadline) override;
+  // Error: request_timeout, with the kinds whose blocking attempts have not returned.
+  Status stop_threads(TimePoint deadline) override;
 
-  void on_destroy() override { on_actors_stopped(TimePoint::max()); }
+  void on_destroy() override { static_cast<void>(stop_threads(TimePoint::max())); }
 
  private:
   System& system_;

@@ -19,10 +19,11 @@ enum class AttemptEnd : std::uint8_t {
   refused,  // with a final error
   timed_out,
   canceled,
+  postponed,  // The node had no room for its request.
 };
 
-inline constexpr std::array<std::string_view, 5> kAttemptEndNames = {
-    "succeeded", "failed", "refused", "timed_out", "canceled"};
+inline constexpr std::array<std::string_view, 6> kAttemptEndNames = {
+    "succeeded", "failed", "refused", "timed_out", "canceled", "postponed"};
 
 // What one node has observed of one kind of activity.
 struct ActivityMetric {

@@ -1,5 +1,6 @@
 #include "goakt/actor/activities/attempt.h"
 
+#include "goakt/actor/activities/postponement.h"
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/receive_access.h"
@@ -52,6 +53,11 @@ Error attempt_timeout(Duration timeout) {
   return Error(ErrorCode::request_timeout,
                "the attempt has not ended within its timeout of " +
                    std::to_string(timeout / std::chrono::milliseconds(1)) + " ms");
+}
+
+AttemptEnd attempt_end_of(const Error& error) {
+  if (is_postponement(error)) return AttemptEnd::postponed;
+  return is_final_error(error) ? AttemptEnd::refused : AttemptEnd::failed;
 }
 
 }  // namespace
@@ -116,8 +122,7 @@ Task<> Attempt::run(ReceiveContext* handler) {
   if (outcome) {
     finish(AttemptEnd::succeeded, std::move(outcome));
   } else if (system_.running()) {  // Otherwise the stop has caused the error.
-    const AttemptEnd end =
-        is_final_error(outcome.error()) ? AttemptEnd::refused : AttemptEnd::failed;
+    const AttemptEnd end = attempt_end_of(outcome.error());
     finish(end, std::move(outcome));
   }
 }

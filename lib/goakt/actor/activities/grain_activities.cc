@@ -4,6 +4,7 @@
 #include "goakt/actor/activities/activity_kinds.h"
 #include "goakt/actor/activities/activity_row.h"
 #include "goakt/actor/activities/attempt.h"
+#include "goakt/actor/activities/postponement.h"
 #include "goakt/actor/grains/newer_member.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/extension.h"
@@ -30,6 +31,12 @@ constexpr RetryBackoff kWaitBackoff{std::chrono::seconds(5), std::chrono::minute
 // An activity that ends its process without a signal must not do so for ever.
 constexpr int kMaxInterruptions = 10;
 
+// Returns a type of the application, such as "pay.Declined", or else the name of the code.
+std::string failure_type_of(const Error& error) {
+  if (error.code() == ErrorCode::user) return state::short_utf8(error.type_name());
+  return std::string(error_name(error.code()));
+}
+
 }  // namespace
 
 state::Value new_activity(std::string_view kind, state::Value request) {
@@ -41,7 +48,7 @@ state::Value new_activity(std::string_view kind, state::Value request) {
   return {std::string(kStoredActivityType), stored.SerializeAsString()};
 }
 
-// It has a ticket while it waits, and an attempt while it runs.
+// It has a ticket while it waits, and an attempt, with its slot, until the outcome arrives.
 struct GrainActivities::Entry {
   ~Entry() {
     if (attempt) attempt->cancel();
@@ -59,7 +66,7 @@ struct GrainActivities::Entry {
 
   // Returns the row for the time that this node needs to take the next step.
   Effect leased_row() {
-    if (attempt) return row(kind->options().timeout + kCommitAllowance);
+    if (stored.running()) return row(kind->options().timeout + kCommitAllowance);
     const auto waits = static_cast<unsigned>(stored.waits());
     stored.set_waits(stored.waits() + 1);
     return row(kWaitBackoff.after(waits, Rng::local()));
@@ -71,8 +78,8 @@ struct GrainActivities::Entry {
     notice.set_kind(stored.kind());
     notice.set_id(stored.id());
     *notice.mutable_request() = stored.request();
-    notice.set_error(stored.error());
-    notice.set_error_type(state::short_utf8(error.type_name()));
+    notice.set_error(state::short_utf8(error.message()));
+    notice.set_error_type(failure_type_of(error));
     notice.set_attempts(stored.attempts());
     return {notice.GetTypeName(), notice.SerializeAsString()};
   }
@@ -156,11 +163,14 @@ Status GrainActivities::on_due(const state::DueMessage& due, state::MessageBody 
   StoredActivity& stored = (*entry)->stored;
   if (stored.running()) stored.set_interruptions(stored.interruptions() + 1);
   stored.set_running(false);
-  // A dead letter that an operator retries has a failed attempt, and gets one more.
-  if (stored.interruptions() >= kMaxInterruptions && due.attempts == 0)
-    give_up(due);
-  else
+  if (stored.interruptions() < kMaxInterruptions || (*entry)->kind->options().attempts == 0) {
     replace_row(due.reminder, admit(*std::move(entry)), &due);
+    return {};
+  }
+  const Error error =
+      Error::user("interrupted", std::to_string(kMaxInterruptions) +
+                                     " attempts in a row were interrupted, for example by a crash");
+  replace_row(due.reminder, conclude(**entry, (*entry)->notice_of(error)), &due);
   return {};
 }
 
@@ -177,31 +187,25 @@ bool GrainActivities::leaves_for_newer_member(const Result<std::unique_ptr<Entry
   return true;
 }
 
-void GrainActivities::give_up(const state::DueMessage& due) {
-  const std::string reason = std::to_string(kMaxInterruptions) +
-                             " attempts in a row were interrupted, for example by a crash";
-  cell_.system->options.logger.warn(
-      "an activity is a dead letter",
-      {{"actor", grain_id_of(cell_).text()}, {"reminder", due.reminder}, {"reason", reason}});
-  state::Transaction changes;
-  changes.effects.push_back({Effect::Op::give_up, reason, due.number});
-  host_.add_step(std::move(changes));
-}
-
 // -- Attempts
 
-// Returns a function for any thread, which passes its argument to proceed().
+// Returns a function for any thread, which passes its argument to receive().
 template <class What>
 auto GrainActivities::reporter_for(const Entry& entry) {
   return [grain = pid_of(cell_), weak = weak_from_this(), reminder = entry.reminder,
           serial = entry.serial](What what) {
     post(grain, [weak, news = News{reminder, serial, std::move(what)}](Cell&) mutable {
-      if (const auto self = weak.lock(); self && self->addressee_of(news) != nullptr) {
-        self->news_.push_back(std::move(news));
-        self->proceed();
-      }
+      if (const auto self = weak.lock()) self->receive(std::move(news));
     });
   };
+}
+
+void GrainActivities::receive(News news) {
+  Entry* const entry = addressee_of(news);
+  if (entry == nullptr) return;
+  entry->attempt.reset();  // Its slot must not wait until the outcome can be stored.
+  news_.push_back(std::move(news));
+  proceed();
 }
 
 // Returns null if the activity has been cancelled or replaced.
@@ -244,21 +248,23 @@ Effect GrainActivities::begin_attempt(Entry& entry, SlotPtr slot) {
 // Returns nothing if the actor is to get no message.
 std::optional<Effect> GrainActivities::end_attempt(Entry& entry, Outcome outcome) {
   if (outcome && outcome->type.empty()) return std::nullopt;
-  if (!outcome) {
-    const Error& error = outcome.error();
-    const ActivityOptions& options = entry.kind->options();
-    StoredActivity& stored = entry.stored;
-    const int failures = stored.failures() + 1;
-    stored.set_failures(failures);
-    stored.set_error(state::short_utf8(error.message()));
-    stored.set_running(false);
-    stored.set_interruptions(0);
-    if (!is_final_error(error) && (options.attempts == 0 || failures < options.attempts))
-      return entry.row(options.backoff.after(static_cast<unsigned>(failures - 1), Rng::local()));
-    outcome = entry.notice_of(error);
-  }
+  if (outcome) return conclude(entry, *std::move(outcome));
+  const Error& error = outcome.error();
+  const ActivityOptions& options = entry.kind->options();
+  StoredActivity& stored = entry.stored;
+  if (!is_postponement(error)) stored.set_failures(stored.failures() + 1);
+  stored.set_error(state::short_utf8(error.message()));
+  stored.set_running(false);
+  stored.set_interruptions(0);
+  if (is_final_error(error) || (options.attempts != 0 && stored.failures() >= options.attempts))
+    return conclude(entry, entry.notice_of(error));
+  const auto earlier = static_cast<unsigned>(stored.attempts() - 1);
+  return entry.row(options.backoff.after(earlier, Rng::local()));
+}
+
+Effect GrainActivities::conclude(const Entry& entry, state::Value message) {
   host_.fetch_after_commit();
-  return entry.row_with(*std::move(outcome), Duration::zero());
+  return entry.row_with(std::move(message), Duration::zero());
 }
 
 void GrainActivities::proceed() {
@@ -295,7 +301,8 @@ void GrainActivities::check_for_stall() {
   is_watched_ = false;
   if (!host_.is_served()) {
     std::erase_if(entries_, [](const auto& named) {
-      return !named.second->attempt || !named.second->attempt->has_started();
+      const Entry& entry = *named.second;
+      return entry.ticket || (entry.attempt && !entry.attempt->has_started());
     });
     std::erase_if(news_, [this](const News& news) { return addressee_of(news) == nullptr; });
   }

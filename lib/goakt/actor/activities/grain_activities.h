@@ -110,11 +110,12 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
   state::Effect admit(std::unique_ptr<Entry> entry);
   state::Effect begin_attempt(Entry& entry, SlotPtr slot);
   std::optional<state::Effect> end_attempt(Entry& entry, Outcome outcome);
+  state::Effect conclude(const Entry& entry, state::Value message);
 
   void replace_row(const std::string& reminder, std::optional<state::Effect> row,
                    const state::DueMessage* fetched = nullptr);
+  void receive(News news);
   void store(News news);
-  void give_up(const state::DueMessage& due);
   void cancel(const std::string& reminder);
   void hand_back();
   void watch_for_stall();
@@ -124,7 +125,7 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
   Cell& cell_;
   Host& host_;
   Entries entries_;
-  std::deque<News> news_;  // at most one for each slot
+  std::deque<News> news_;  // at most one for each entry
   std::uint64_t serials_ = 0;
   bool is_suspended_ = false;
   bool is_watched_ = false;       // check_for_stall() will be called

@@ -183,7 +183,8 @@ Status Durability::follow_feed(const state::Loaded& row) {
 Envelope* Durability::begin_event() {
   state::Transaction changes;
   if (Message event = follower_->next_event(changes)) {
-    handling_ = Handling{.due_message = state::DueMessage{-follower_->position_of_event()}};
+    handling_ = Handling{.due_message = state::DueMessage{.number = -follower_->position_of_event(),
+                                                          .body = follower_->identity_of_event()}};
     return event.release();
   }
   if (!changes.empty()) end_step(std::move(changes));

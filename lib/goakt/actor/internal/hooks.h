@@ -62,6 +62,10 @@ class Feature {
   // The shutdown hooks have ended, and timers no longer fire.
   virtual void on_stopped() {}
 
+  // Waits for threads of its own, at most until that time of the real clock. Called for
+  // Hooks::activities, the only feature whose threads run code of the application.
+  virtual Status stop_threads(TimePoint /*deadline*/) { return {}; }
+
   // The threads have ended. Call discard_unstopped() for cells that are not in the table of names.
   virtual void on_destroy() {}
 };

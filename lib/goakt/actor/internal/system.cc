@@ -286,10 +286,12 @@ Status System::stop() {
   // A thread cannot end until its handler or blocking call returns. After the deadline, only the
   // destructor waits for it. Idle threads need a moment even if no time is left.
   const Duration patience = std::max<Duration>(deadline - clock.now(), std::chrono::seconds(1));
-  if (all_stopped && !dispatcher.stop(time_after(SystemClock::instance().now(), patience)))
+  const TimePoint last_moment = time_after(SystemClock::instance().now(), patience);
+  if (all_stopped && !dispatcher.stop(last_moment))
     shutdown.add(unexpected(
         Error(ErrorCode::request_timeout)
             .while_doing("stopping the actor system: a blocking call has not returned")));
+  shutdown.add(hooks.activities->stop_threads(last_moment));
   events.close();
   options.logger.flush();
   state.store(State::stopped, std::memory_order_release);

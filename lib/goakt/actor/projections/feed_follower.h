@@ -63,6 +63,11 @@ class FeedFollower : public std::enable_shared_from_this<FeedFollower> {
   // Returns the position of that event.
   std::int64_t position_of_event() const { return current().position; }
 
+  // Returns what distinguishes it from an event that had this position before a restore.
+  std::string identity_of_event() const {
+    return current().id + "\n" + std::to_string(current().tag);
+  }
+
   // The handler has accepted the event, or `refusal` says why not.
   void settle(const Error* refusal, state::Transaction& changes);
   // The reminder with the position is due. Returns the changes of a step without a handler.

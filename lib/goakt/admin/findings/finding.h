@@ -37,7 +37,7 @@ namespace goakt::admin {
   X(state_unreadable, "state-unreadable",                                                          \
     "run a version of the application that reads or upgrades that type, or repair the state")      \
   X(activities_failing, "activities-failing",                                                      \
-    "check the service that the activity calls; goaktctl state messages shows its attempts")       \
+    "check the service that the activity calls; goaktctl state activities --failed shows why")     \
   X(index_incomplete, "index-incomplete",                                                          \
     "repair the named grain, or remove the cause; the backfill then continues")                    \
   X(application, "application", "fix the cause that the readiness check reports")                  \

@@ -67,7 +67,7 @@ void HostNames::begin_lookup(const std::string& name) {
   lookups_.insert(name);
   try {
     std::thread([name, on_result = on_result_] {
-      name_thread("goakt-resolve", ThreadRole::application);
+      name_thread("goakt-lookup", ThreadRole::application);
       on_result(name, look_up_addresses(name));
     }).detach();
   } catch (const std::system_error& error) {

@@ -24,6 +24,8 @@ struct Origin {
   std::string scheme;
   std::string host;
   std::string port;
+
+  std::string text() const { return scheme + "://" + host + ":" + port; }
 };
 
 bool is_visible_ascii(char c) {
@@ -102,7 +104,7 @@ bool is_header_value(std::string_view text) {
 std::string label_of(const HttpRequest& request) {
   const auto origin = origin_of_url(request.url);
   if (!origin) return request.method;
-  return request.method + " " + origin->scheme + "://" + origin->host + ":" + origin->port;
+  return request.method + " " + origin->text();
 }
 
 Result<std::unique_ptr<Transfer>> Transfer::prepare(HttpRequest request,
@@ -111,7 +113,8 @@ Result<std::unique_ptr<Transfer>> Transfer::prepare(HttpRequest request,
   GOAKT_CHECK(check_method_and_headers(request));
   GOAKT_TRY(const Origin origin, origin_of_url(request.url));
   std::unique_ptr<Transfer> transfer(new Transfer);
-  transfer->label_ = label_of(request);
+  transfer->method_ = request.method;
+  transfer->server_ = origin.text();
   if (!origin.host.starts_with('[') && !net::Endpoint::parse(origin.host, 0))
     transfer->host_name_ = origin.host;
   transfer->port_ = origin.port;
@@ -143,6 +146,8 @@ void Transfer::set_policy(const TransferOptions& options) {
   max_body_ = options.max_body;
   set(CURLOPT_PRIVATE, this);
   set(CURLOPT_ERRORBUFFER, detail_.data());
+  set(CURLOPT_PREREQFUNCTION, &before_sending);
+  set(CURLOPT_PREREQDATA, this);
   set(CURLOPT_HEADERFUNCTION, &on_header);
   set(CURLOPT_HEADERDATA, this);
   set(CURLOPT_WRITEFUNCTION, &on_body);
@@ -184,6 +189,13 @@ void Transfer::use_addresses(const std::string& addresses) {
   append(addresses_, "+" + host_name_ + ":" + port_ + ":" + addresses);
   set(CURLOPT_RESOLVE, addresses_.get());
   set(CURLOPT_RESOLVER_START_FUNCTION, &refuse_own_lookup);
+}
+
+// If a reused connection ends without a response, libcurl would send the request up to five more
+// times, although the server may have acted on it.
+int Transfer::before_sending(void* self, char*, char*, int, int) {
+  const bool was_sent = std::exchange(static_cast<Transfer*>(self)->was_sent_, true);
+  return was_sent ? CURL_PREREQFUNC_ABORT : CURL_PREREQFUNC_OK;
 }
 
 std::size_t Transfer::on_header(char* data, std::size_t, std::size_t size, void* self) {
@@ -231,6 +243,8 @@ Error Transfer::error_of(CURLcode code) const {
     case CURLE_OPERATION_TIMEDOUT:
     case CURLE_SSL_CONNECT_ERROR:
       return {ErrorCode::unreachable, detail};
+    case CURLE_ABORTED_BY_CALLBACK:  // before_sending
+      return {ErrorCode::connection_lost, "the connection has ended without a response"};
     case CURLE_UNSUPPORTED_PROTOCOL:
     case CURLE_WEIRD_SERVER_REPLY:
       return {ErrorCode::invalid_response, "the response is not valid HTTP"};
@@ -250,7 +264,7 @@ void Transfer::finish(CURLcode code) {
 }
 
 void Transfer::fail(Error error) {
-  done_(unexpected(std::move(error).while_doing(label_)));
+  done_(unexpected(std::move(error).while_doing(method_ + " " + server_)));
 }
 
 }  // namespace goakt::outbound

@@ -33,6 +33,9 @@ class Transfer {
 
   CURL* handle() const { return handle_.get(); }
 
+  // As "https://pay.example:443".
+  const std::string& server() const { return server_; }
+
   // The name that must be resolved, or an empty text if the URL has an address.
   const std::string& host_name() const { return host_name_; }
 
@@ -60,16 +63,19 @@ class Transfer {
   void set_policy(const TransferOptions& options);
   void set_request(const HttpRequest& request);
 
+  static int before_sending(void* self, char*, char*, int, int);
   static std::size_t on_header(char* data, std::size_t, std::size_t size, void* self);
   static std::size_t on_body(char* data, std::size_t, std::size_t size, void* self);
   Error error_of(CURLcode code) const;
 
-  std::string label_;
+  std::string method_;
+  std::string server_;
   std::string host_name_;
   std::string port_;
   std::string request_body_;
   Callback<HttpResponse> done_;
 
+  bool was_sent_ = false;
   HttpResponse response_;
   std::size_t max_body_ = 0;
   std::size_t header_bytes_ = 0;

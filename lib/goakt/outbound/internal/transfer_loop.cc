@@ -158,13 +158,17 @@ int TransferLoop::watch(CURL*, curl_socket_t socket, int interest, void* self, v
   return 0;
 }
 
+// A server gets at most four fifths of what the others leave, so a slow one cannot shut them out.
 void TransferLoop::admit(Transfer& transfer) {
-  if (!at_limit(Limit::outgoing_requests, unresolved_.size() + running_.size() >= max_transfers_))
-    return connect(transfer);
-  transfer.fail({ErrorCode::overloaded,
-                 "the node is already sending " + std::to_string(max_transfers_) +
-                     " requests; lower the concurrency of its activities, or raise its limit on "
-                     "open files"});
+  std::unordered_set<Transfer*>& of_server = admitted_[transfer.server()];
+  const std::size_t open = unresolved_.size() + running_.size();
+  if (at_limit(Limit::outgoing_requests, of_server.size() >= 4 * (max_transfers_ - open)))
+    return transfer.fail({ErrorCode::overloaded,
+                          "the node is already sending " + std::to_string(open) +
+                              " requests; lower the concurrency of its activities, or raise its "
+                              "limit on open files"});
+  of_server.insert(&transfer);
+  connect(transfer);
 }
 
 void TransferLoop::connect(Transfer& transfer) {
@@ -193,6 +197,9 @@ void TransferLoop::remove(Transfer& transfer) {
     curl_multi_remove_handle(multi_, transfer.handle());
   else
     std::erase(unresolved_, &transfer);
+  std::unordered_set<Transfer*>& of_server = admitted_[transfer.server()];
+  of_server.erase(&transfer);
+  if (of_server.empty()) admitted_.erase(transfer.server());
 }
 
 }  // namespace goakt::outbound

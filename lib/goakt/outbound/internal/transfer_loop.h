@@ -9,6 +9,7 @@
 #include <memory>
 #include <string>
 #include <thread>
+#include <unordered_map>
 #include <unordered_set>
 #include <vector>
 
@@ -52,6 +53,7 @@ class TransferLoop {
   HostNames names_;
   std::vector<Transfer*> unresolved_;  // in the order of their arrival
   std::unordered_set<Transfer*> running_;
+  std::unordered_map<std::string, std::unordered_set<Transfer*>> admitted_;  // by server
   bool is_stopped_ = false;
   std::thread thread_;
 };

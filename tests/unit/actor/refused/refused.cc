@@ -98,6 +98,7 @@ class Generic final : public Actor {
 
 struct Buzz {
   static constexpr std::string_view kind = "buzz";
+
   Status run(const google::protobuf::Int32Value&, ActivityContext&) { return {}; }
 };
 

@@ -1,0 +1,14 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+
+namespace goakt::internal {
+
+// Marks an error as a lack of room on this node, which says nothing about the service. An attempt
+// that ends with it is repeated, and counts neither as a failure nor for the circuit breaker.
+GOAKT_API Error postponement(Error error);
+// Returns true if the error has that mark, and is not final.
+bool is_postponement(const Error& error);
+
+}  // namespace goakt::internal
