@@ -7,6 +7,7 @@
 #include "goakt/state/message_body.h"
 #include "stores.h"
 
+#include <algorithm>
 #include <atomic>
 #include <future>
 #include <set>
@@ -642,6 +643,67 @@ void check_blocked_kind_delays_no_other(engine_test::TestStore& store) {
   eventually([&] { return engine_test::value_of(database->list_messages({})).empty(); });
   CHECK(mails == 10);
   CHECK(system->stop());
+}
+
+// Its request is the number of the first attempt that succeeds. With "never", the attempt hangs.
+struct Flaky {
+  static constexpr std::string_view kind = Charge::kind;
+
+  Task<Result<StringValue>> run(const StringValue& request, ActivityContext& ctx) const {
+    if (request.value() == std::to_string(ctx.attempt())) co_return request;
+    if (request.value() == "never" || (ctx.name() == "moved" && ctx.attempt() == 1)) {
+      ++*hanging;
+      const Status slept = co_await ctx.sleep(1h);
+      static_cast<void>(slept);
+    }
+    co_return fail("pay.Down", "try later");
+  }
+
+  std::atomic<int>* hanging;
+};
+
+void check_retry_cancellation_and_move(engine_test::TestStore& store) {
+  Buyer::on_result = nullptr;
+  std::atomic<int> hanging = 0;
+  SystemOptions options;
+  options.state = {.engine = store.open(engine_test::kPatient), .timeout = 60s};
+  const auto system = engine_test::value_of(ActorSystem::create("shop", std::move(options)));
+  REQUIRE(system->start());
+  REQUIRE(system->register_activity<Flaky>({.timeout = 10min, .attempts = 2, .backoff = {1ms, 1ms}},
+                                           &hanging));
+  REQUIRE(system->register_grain<Buyer>());
+
+  const GrainOf<Buyer> buyer("a");
+  const auto start_all = [](Buyer& self) {
+    self.charge("retried", "2");
+    self.charge("failed", "3");
+    self.charge("cancelled", "never");
+    self.charge("moved", "2");
+  };
+  const auto text = [&] { return engine_test::value_of(system->ask(buyer, Read{}, 60s)).text; };
+  REQUIRE(system->ask(buyer, order_of(start_all), 60s));
+  eventually([&] { return hanging == 2 && std::ranges::count(text(), ';') == 2; });
+  REQUIRE(
+      system->ask(buyer, order_of([](Buyer& self) { self.cancel_activity("cancelled"); }), 60s));
+  GrainAccess(*system).deactivate(buyer, 60s);
+  const auto database = store.connect();
+  eventually([&] { return engine_test::value_of(database->list_messages({})).empty(); });
+  const std::string outcomes = text();
+  CHECK(std::ranges::count(outcomes, ';') == 3);
+  for (const char* const each : {"retried=2;", "failed!charge|3|pay.Down|try later|2;", "moved=2;"})
+    CHECK(outcomes.find(each) != std::string::npos);
+  CHECK(system->stop());
+}
+
+TEST_CASE("activities are retried, cancelled and moved: SQLite") {
+  engine_test::SqliteStore store;
+  check_retry_cancellation_and_move(store);
+}
+
+TEST_CASE("activities are retried, cancelled and moved: PostgreSQL") {
+  if (!engine_test::PostgresStore::is_installed()) return;
+  engine_test::PostgresStore store;
+  check_retry_cancellation_and_move(store);
 }
 
 TEST_CASE("a blocking activity that outlasts the stop of its system is named") {
