@@ -302,7 +302,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "An index of {{ $labels.kind }} in {{ $labels.job }} has been incomplete for 30 minutes."
-          description: Run goaktctl operation list --type index.backfill, and finish any update that is in progress.
+          description: Run goaktctl op list --type index.backfill, and finish any update that is in progress.
           runbook_url: docs/operations/troubleshooting.md#index-incomplete
 
       - alert: GoaktProjectionStopped

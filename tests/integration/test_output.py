@@ -40,8 +40,8 @@ SHOWN_BY = {
 OWN = {"Context", "Count", "Condition"}
 # These objects need crashes; test_crashing_actors.py checks their columns.
 AFTER_CRASHES = {"QuarantinedActor"}
-# These objects need durable actors; test_state_commands.py checks their columns.
-DURABLE = {"StateStore", "StoredState", "StoredMessage", "StoredEvent"}
+# These objects need durable actors; test_state_commands.py and cli/projection.txt check their columns.
+DURABLE = {"StateStore", "StoredState", "StoredMessage", "StoredEvent", "Projection"}
 # These objects need a kind of grain; test_grain_commands.py checks their columns.
 OF_GRAINS = {"Grain"}
 # Columns that this node cannot fill.

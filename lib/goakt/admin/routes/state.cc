@@ -293,7 +293,7 @@ Json stored_message_json(const state::MessageRow& row, std::optional<state::Valu
 }
 
 // To the database, an activity is a reminder, and its failed attempts are part of its message.
-bool is_listed(const Request& request, const Json& item) {
+bool is_selected_message(const Request& request, const Json& item) {
   const bool is_activity = item.text("reminder").starts_with(goakt::internal::kActivityPrefix);
   if (query_flag(request, "activities"))
     return is_activity && (!query_flag(request, "failed") || item.find("error") != nullptr);
@@ -331,7 +331,8 @@ HandlerResult list_stored_messages(const Request& request, const StateStore& sto
       Converter(store.node, store.types.get()).await_all(contents, {.is_lossless = true});
   for (std::size_t i = 0; i < shown.size(); ++i)
     items[shown[i]].set_raw("message", texts ? (*texts)[i] : schema::raw_json(contents[i]));
-  return page->respond(std::move(items), "id", std::bind_front(is_listed, std::cref(request)));
+  return page->respond(std::move(items), "id",
+                       std::bind_front(is_selected_message, std::cref(request)));
 }
 
 Prepared retry_stored_message(const Request& request, const StateStore& store) {
