@@ -45,6 +45,8 @@ def wait_for_failure(node, position):
 def test_a_projection_starts_by_itself_and_counts_each_event_once_across_a_drain_and_a_kill(folder, database_flags):
     with three_nodes(cluster_of(folder, 3, *database_flags)) as started:
         nodes, events = list(started), 0
+        code, problem = request(nodes[0], "POST", f"/v1/grains/{NAME}/other/ask", {"type": "google.protobuf.Empty", "message": {}})
+        assert code == 400 and f"{NAME}/main" in problem["detail"], problem
         for fault in (lambda node: node.ctl("drain", "self", "-y"), lambda node: node.kill()):
             host = host_among(nodes)
             nodes.remove(host)

@@ -95,6 +95,7 @@ int run(Session& session, const ParsedArguments& arguments) {
   const SimpleCommand& command = arguments.command;
   std::string path = command.path;
   std::string first_id;
+  std::string operands;  // the numbers among the arguments
   Query query("");
   Json body = Json::object();
   goakt::admin::Call call;
@@ -112,6 +113,8 @@ int run(Session& session, const ParsedArguments& arguments) {
       if (!value.text.empty()) call.headers.push_back({"If-Match", '"' + value.text + '"'});
     } else {
       add_member(body, part, value);
+      if (part.flag[0] != '-' && part.as == As::number)
+        operands += " " + std::to_string(value.number);
     }
   }
   call.method = command.method;
@@ -123,9 +126,9 @@ int run(Session& session, const ParsedArguments& arguments) {
   }
   call.target = path + query.target();
   if (first_id.empty()) first_id = "actors";
+  const std::string action = std::string(command.verb) + " " + first_id + operands;
   if (command.confirms)
-    if (const auto exit = session.confirm(std::string(command.verb) + " " + first_id, first_id))
-      return *exit;
+    if (const auto exit = session.confirm(action, first_id)) return *exit;
   int exit = Exit::ok;
   const auto response = session.send(std::move(call), exit);
   return response ? print_response(session, command, *response) : exit;

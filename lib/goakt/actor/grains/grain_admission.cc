@@ -4,6 +4,7 @@
 #include "goakt/actor/handlers.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/projection.h"
 #include "goakt/actor/quarantine/screening.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/limits.h"
@@ -20,6 +21,13 @@ namespace {
 
 tl::unexpected<Error> overloaded(const std::string& why) {
   return fail(ErrorCode::overloaded, std::string(error_text(ErrorCode::overloaded)) + ": " + why);
+}
+
+Status check_name(const GrainKind& kind, const GrainId& id) {
+  if (!kind.durable || kind.durable->followed_types == nullptr || id.name() == kProjectionName)
+    return {};
+  return fail(ErrorCode::invalid_argument, "the kind is a projection, whose only grain is " +
+                                               GrainId(id.kind(), kProjectionName).to_string());
 }
 
 Status check_type_is_handled(const GrainKind& kind, std::string_view type) {
@@ -69,6 +77,7 @@ bool kind_handles(const GrainKind& kind, std::string_view type) {
 
 Status admit_activation(const GrainKind& kind, const GrainId& id, const ActivationCause& cause) {
   // Reasons that hold on all members come first, so that the others are not asked in vain.
+  GOAKT_CHECK(check_name(kind, id));
   GOAKT_CHECK(check_type_is_handled(kind, cause.message_type));
   GOAKT_CHECK(check_quarantine(kind, id, cause.message_type));
   Status capacity = check_node_capacity(*PidAccess::cell(kind.parent)->system);

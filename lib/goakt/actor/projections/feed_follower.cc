@@ -16,9 +16,6 @@ using state::ProjectionPosition;
 // -- Start
 
 Result<std::shared_ptr<FeedFollower>> FeedFollower::start(Host host, const state::Loaded& row) {
-  if (const GrainId id = grain_id_of(host.cell); id.name() != kProjectionName)
-    return fail(ErrorCode::invalid_argument, "the kind is a projection, whose only grain is " +
-                                                 GrainId(id.kind(), kProjectionName).to_string());
   ProjectionPosition position;
   const auto stored =
       std::ranges::find_if(row.reminders, [](const state::StoredReminder& reminder) {

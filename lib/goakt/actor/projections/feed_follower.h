@@ -45,8 +45,7 @@ class FeedFollower : public std::enable_shared_from_this<FeedFollower> {
     std::function<Result<Message>(const state::Value&)> upgrade;  // Durable::upgrade_message
   };
 
-  // Continues at the position that the row has. Errors: state_unreadable; invalid_argument if the
-  // grain does not have the name of a projection.
+  // Continues at the position that the row has. Error: state_unreadable.
   static Result<std::shared_ptr<FeedFollower>> start(Host host, const state::Loaded& row);
 
   FeedFollower(Host host, state::ProjectionPosition position);

@@ -78,8 +78,10 @@ Executor grain_executor(const RemoteAccess& runtime) {
   return Executor(post).inlined(ThreadRole::control);
 }
 
-bool follows_crash(const Error& error) {
-  return error.code() == ErrorCode::held_off || error.code() == ErrorCode::quarantined;
+// Returns true if the grain is refused after a crash, or for its name.
+bool is_refused_everywhere(const Error& error) {
+  return error.code() == ErrorCode::held_off || error.code() == ErrorCode::quarantined ||
+         error.code() == ErrorCode::invalid_argument;
 }
 
 bool lacks_kind(const Error& error) {
@@ -252,7 +254,8 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
       co_return Owner();
     }
     // Other members would refuse it for the same reason.
-    if ((is_unhandled && !cause.needs_newer) || (!admitted && follows_crash(admitted.error())))
+    if ((is_unhandled && !cause.needs_newer) ||
+        (!admitted && is_refused_everywhere(admitted.error())))
       co_return unexpected(std::move(admitted).error());
     if (known) {
       GOAKT_CO_TRY(std::string removed, co_await remove_go_grain(store_, *known));
