@@ -78,7 +78,7 @@ def test_a_projection_stops_at_an_event_until_an_operator_skips_it_and_a_reset_r
             code, problem = request(node, "POST", f"/v1/grains/{NAME}/main/ask", {"type": message_type, "message": 100})
             return code, problem["code"]
         assert refusal("google.protobuf.Int32Value") == (424, "unhandled-message")
-        assert refusal("Recorded<google.protobuf.Int32Value>") == (400, "unknown-message-type")
+        assert refusal("Recorded<google.protobuf.Int32Value>") == (400, "invalid-message")
 
         # The position is a reminder that can be retried, but not removed. Each retry gives it a new number.
         def change_position(method, suffix=""):
