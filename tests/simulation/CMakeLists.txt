@@ -121,7 +121,9 @@ goakt_faulty_core(dmap FOLDERS dmap dmap/internal
 goakt_faulty_core(gossip FOLDERS gossip LINK OpenSSL::Crypto)
 # The linker takes the rest of the runtime from its library.
 goakt_faulty_core(state FOLDERS state SOURCES actor/activities/grain_activities.cc
-                  actor/durability/durability.cc actor/projections/feed_follower.cc LINK goakt_actor)
+                  actor/activities/activity_kind.cc actor/durability/durability.cc
+                  actor/durability/request_id.cc actor/projections/feed_follower.cc
+                  LINK goakt_actor OpenSSL::Crypto)
 goakt_faulty_core(nodes SOURCES actor/internal/pause.cc cluster/members/member_health.cc
                   remoting/internal/handlers/message_requests.cc remoting/internal/system_messages.cc
                   LINK goakt_testkit_cluster)
