@@ -9,5 +9,6 @@ set_target_properties(goakt_actor PROPERTIES UNITY_BUILD_MODE GROUP)
 set_source_files_properties(${sources} PROPERTIES UNITY_GROUP features)
 set_source_files_properties(${core} PROPERTIES UNITY_GROUP core)
 # Object files of their own, which the planted faults of tests/simulation/state can replace.
-set_source_files_properties(activities/grain_activities.cc durability/durability.cc projections/feed_follower.cc
+set_source_files_properties(activities/activity_kind.cc activities/grain_activities.cc durability/durability.cc
+                            durability/request_id.cc projections/feed_follower.cc
                             PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
