@@ -93,13 +93,20 @@ TEST_CASE_FIXTURE(Update, "a backfill starts by itself, and fences and activates
 
   // The old node writes behind the backfill.
   put(old.kit, "0", item_of("text: 'y'"));
-  next.kit.advance(5s);
+  next.kit.advance(3s);
   CHECK(next.kit.system().count<Shelf>(query).value_or(0) == 599);
   CHECK(names_of(next.kit, where("text", "y")) == "0");
+
+  // As long as it goes on writing, the operation is the same.
+  for (int i = 1; i <= 10; ++i) {
+    put(old.kit, std::to_string(i), item_of("text: 'z'"));
+    next.kit.advance(2s);
+  }
+  next.kit.advance(10s);
   CHECK(console.plans.size() == 1);
   CHECK(console.finished == 1);
   CHECK(console.estimate == 600);
-  CHECK(console.written == 601);
+  CHECK(console.written == 611);
   CHECK(next.status().is_complete);
   CHECK(!next.kit.is_active(GrainOf<Shelf>("1")));
 }

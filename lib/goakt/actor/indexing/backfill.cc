@@ -106,6 +106,9 @@ coro::Task<Duration> Backfill::pursue(Goal goal) {
   for (std::int64_t before = -1; outcome && !run.is_abandoned && run.written != before;) {
     before = run.written;
     outcome = co_await pass(run);
+    // The next pass waits for such rows, so that a rolling update is one operation and not many.
+    const bool goes_on = outcome && !run.is_abandoned && run.written != before;
+    if (goes_on) co_await has_work_.wait_for(2 * kCheckInterval);
   }
   if (run.operation && run.operation->is_cancelled()) {
     status_.obstacle = "an operator has cancelled the backfill, which resumes after 10 minutes";
