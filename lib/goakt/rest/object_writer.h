@@ -85,6 +85,7 @@ class ObjectWriter {
   Clock::time_point last_ = Clock::now();
   std::optional<Clock::time_point> end_;
   Validity validity_;
+  bool is_for_end_user_ = false;
   Quota::Share share_;
 };
 

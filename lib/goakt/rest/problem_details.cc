@@ -52,6 +52,11 @@ ProblemDetails ProblemDetails::with_allow(std::string methods) && {
   return std::move(*this);
 }
 
+ProblemDetails ProblemDetails::for_end_user() const {
+  if (code_ != Problem::state_unavailable && code_ != Problem::state_outcome_unknown) return *this;
+  return {code_, "the stored state cannot be read or written now"};
+}
+
 Json ProblemDetails::to_json() const {
   Json json;
   json.set("code", problem_code(code_)).set("status", http_status(code_));
@@ -87,7 +92,8 @@ Response ProblemDetails::to_response(const Request& request) const {
   Response response;
   response.status = http_status(code_);
   response.content_type = kProblemType;
-  response.body = to_json(request.path, request.request_id).dump() + "\n";
+  const ProblemDetails shown = request.identity.is_user() ? for_end_user() : *this;
+  response.body = shown.to_json(request.path, request.request_id).dump() + "\n";
   if (!retry_after_.empty() || response.status == 429)
     response.set_header("Retry-After", retry_after_.empty() ? "1" : retry_after_);
   else if (code_ == Problem::held_off)

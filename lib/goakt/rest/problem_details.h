@@ -37,6 +37,9 @@ class ProblemDetails {
 
   const std::string& hint() const { return hint_; }
 
+  // Returns what an end user may read. An error of the database names its host, port and user.
+  ProblemDetails for_end_user() const;
+
   Json to_json(std::string_view instance, std::string_view request_id) const;
   // The short form, for a part of a response: code, status, detail and hint.
   Json to_json() const;

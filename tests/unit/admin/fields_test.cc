@@ -63,4 +63,14 @@ TEST_CASE("errors of the runtime are mapped to problem codes") {
   CHECK(other.to_json("/v1", "r1").dump().find("errorType") == std::string::npos);
 }
 
+TEST_CASE("an end user does not learn the address of the database") {
+  const ProblemDetails down(Problem::state_unavailable, "db.internal:5432 refuses connections");
+  rest::Request request;
+  request.identity = Caller::service("billing");
+  CHECK(down.to_response(request).body.find("db.internal") != std::string::npos);
+  request.identity = Caller::user("ann");
+  CHECK(down.to_response(request).body.find("db.internal") == std::string::npos);
+  CHECK(down.to_response(request).status == 503);
+}
+
 }  // namespace fields_test
