@@ -64,6 +64,7 @@ def test_each_failure_is_retried_or_final_and_has_a_clear_error_without_secrets(
     [unused] = free_ports(1)
     retried = {**{f"{base}/status/{code}": f"the response has status {code}" for code in (408, 429, 500, 503)},
                f"{base}/garbage": "not valid HTTP", f"{base}/not-json": "it is not JSON", f"{base}/truncated": "bytes remaining",
+               f"{base}/two-lengths": "two different lengths",
                f"{base}/closed": f"POST {service.url}: ", f"{base}/endless-body": "longer than 1048576 bytes; raise http-client.max-body",
                **{f"{base}/endless-{part}": "longer than 64 KiB" for part in ("headers", "line", "interim")},
                f"http://127.0.0.1:{unused}/": "Failed to connect", f"http://{'x' * 70}.invalid/": "the host name was not resolved"}

@@ -28,7 +28,8 @@ def response(status, body, header="Content-Type: application/json"):
 
 OK = response(200, b'"ok"')
 # The connection is closed after these.
-BROKEN = {"garbage": bytes(range(255, 0, -1)), "truncated": OK[:-2], "closed": b""}
+BROKEN = {"garbage": bytes(range(255, 0, -1)), "truncated": OK[:-2], "closed": b"",
+          "two-lengths": b'HTTP/1.1 200 X\r\nContent-Length: 2\r\nContent-Length: 4\r\n\r\n"ok"'}
 # A beginning, and what follows it for ever.
 ENDLESS = {"endless-body": (b"HTTP/1.1 200 X\r\n\r\n", b" " * 10_000),
            "endless-headers": (b"HTTP/1.1 200 X\r\n", b"A: b\r\n" * 1000),

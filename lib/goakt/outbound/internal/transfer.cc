@@ -86,6 +86,17 @@ std::string_view without_blanks(std::string_view text) {
   return text.substr(0, text.find_last_not_of(kBlanks) + 1);
 }
 
+// libcurl would believe the last one. RFC 9112, section 6.3.
+bool has_conflicting_lengths(const HttpHeaders& headers) {
+  const std::string* length = nullptr;
+  for (const auto& [name, value] : headers) {
+    if (!equal_ignoring_case(name, "Content-Length")) continue;
+    if (length != nullptr && *length != value) return true;
+    length = &value;
+  }
+  return false;
+}
+
 curl_socket_t open_private_socket(void*, curlsocktype, curl_sockaddr* address) {
   return ::socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
 }
@@ -202,8 +213,8 @@ std::size_t Transfer::on_header(char* data, std::size_t, std::size_t size, void*
   Transfer& transfer = *static_cast<Transfer*>(self);
   transfer.header_bytes_ += size;
   if (transfer.header_bytes_ > kMaxResponseHeaders) {
-    transfer.excess_.emplace(ErrorCode::invalid_response,
-                             "the headers of the response are longer than 64 KiB");
+    transfer.refusal_.emplace(ErrorCode::invalid_response,
+                              "the headers of the response are longer than 64 KiB");
     return CURL_WRITEFUNC_ERROR;
   }
   HttpHeaders& headers = transfer.response_.headers;
@@ -212,16 +223,19 @@ std::size_t Transfer::on_header(char* data, std::size_t, std::size_t size, void*
     headers.clear();  // of an interim response
   else if (const auto colon = line.find(':'); colon != std::string_view::npos)
     headers.emplace_back(line.substr(0, colon), without_blanks(line.substr(colon + 1)));
-  return size;
+  else if (without_blanks(line).empty() && has_conflicting_lengths(headers))
+    transfer.refusal_.emplace(ErrorCode::invalid_response,
+                              "the response has two different lengths");
+  return transfer.refusal_ ? CURL_WRITEFUNC_ERROR : size;
 }
 
 std::size_t Transfer::on_body(char* data, std::size_t, std::size_t size, void* self) {
   Transfer& transfer = *static_cast<Transfer*>(self);
   if (transfer.response_.body.size() + size > transfer.max_body_) {
-    transfer.excess_.emplace(ErrorCode::invalid_response,
-                             "the body of the response is longer than " +
-                                 std::to_string(transfer.max_body_) +
-                                 " bytes; raise http-client.max-body if that is expected");
+    transfer.refusal_.emplace(ErrorCode::invalid_response,
+                              "the body of the response is longer than " +
+                                  std::to_string(transfer.max_body_) +
+                                  " bytes; raise http-client.max-body if that is expected");
     return CURL_WRITEFUNC_ERROR;
   }
   transfer.response_.body.append(data, size);
@@ -256,7 +270,7 @@ Error Transfer::error_of(CURLcode code) const {
 }
 
 void Transfer::finish(CURLcode code) {
-  if (code != CURLE_OK) return fail(excess_ ? *std::move(excess_) : error_of(code));
+  if (code != CURLE_OK) return fail(refusal_ ? *std::move(refusal_) : error_of(code));
   long status = 0;
   curl_easy_getinfo(handle(), CURLINFO_RESPONSE_CODE, &status);
   response_.status = static_cast<int>(status);

@@ -79,7 +79,7 @@ class Transfer {
   HttpResponse response_;
   std::size_t max_body_ = 0;
   std::size_t header_bytes_ = 0;
-  std::optional<Error> excess_;  // the limit that has ended the transfer
+  std::optional<Error> refusal_;  // why a callback has ended the transfer
   std::array<char, CURL_ERROR_SIZE> detail_ = {};
 
   List headers_;
