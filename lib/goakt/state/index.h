@@ -142,16 +142,16 @@ struct StaleQuery {
 struct StaleRow {
   std::string id;            // KIND/NAME
   std::int64_t created = 0;  // see Loaded::created
-  std::int64_t version = 0;  // of the last save
+  std::int64_t version = 0;  // of the last save with a state
   std::string type = {};     // see Value
   std::string state = {};    // see Value::bytes
 };
 
-// Replaces the stamp and the entries of a StaleRow, unless it has been saved since.
+// Replaces the stamp and the entries of a StaleRow, unless its state has been saved since.
 struct Reindex {
   std::string id;            // of the row
   std::int64_t created = 0;  // of the row
-  std::int64_t version = 0;  // of the row
+  std::int64_t version = 0;  // see StaleRow::version
   Indexed indexed = {};      // of its state
 };
 
