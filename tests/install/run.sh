@@ -28,9 +28,8 @@ for file in share/man/man1/goaktctl.1 share/man/man1/goaktctl-actor.1 share/man/
   [ -s "$prefix/$file" ] || { echo "not installed: $file"; exit 1; }
 done
 # The runtime's interfaces to remoting, the cluster and the admin API are not public.
-for folder in "$prefix"/include/goakt/actor/*/; do
-  [ ! -e "$folder" ] || { echo "installed: $folder"; exit 1; }
-done
+public=$(cd "$prefix/include/goakt/actor" && echo */)
+[ "$public" = 'activities/ queries/ streaming/' ] || { echo "installed in goakt/actor: $public"; exit 1; }
 grep -qx "ExecStart=$prefix/bin/goaktd" "$prefix/lib/systemd/system/goaktd.service"
 for program in goaktd goaktctl; do
   bash -c ". '$prefix/share/bash-completion/completions/$program' && complete -p $program" >/dev/null
@@ -102,6 +101,10 @@ quietly "$cmake" -S "$folder/hello" -B "$folder/hello/build" -G Ninja -DCMAKE_CX
 quietly "$cmake" --build "$folder/hello/build"
 quietly "$folder/hello/build/greeter_test"
 (cd "$folder/hello" && quietly "$prefix/bin/goaktd" -c goaktd.toml config check)
+
+# The installed headers suffice for the examples of the guides.
+python3 "$here/../../scripts/checks/compile_docs.py" "$here"/../../docs/guides/{calling-a-service,querying,projections,streams}.md \
+  -- "$compiler" -std=c++20 -I"$prefix/include"
 
 # The examples of the documentation for installed libraries.
 CXX=$compiler python3 "$here/../docs/run.py" --prefix "$prefix" "$here"/../../docs/{using-the-library,shopping-cart}.md
