@@ -81,5 +81,9 @@ foreach(component IN LISTS CPACK_COMPONENTS_ALL)
   install(FILES debian/changelog DESTINATION share/doc/${component} RENAME changelog.Debian
           COMPONENT ${component} EXCLUDE_FROM_ALL)
 endforeach()
+foreach(component IN ITEMS libgoakt1 goaktd-dbg)
+  install(FILES debian/${component}.lintian-overrides DESTINATION share/lintian/overrides RENAME ${component}
+          COMPONENT ${component} EXCLUDE_FROM_ALL)
+endforeach()
 
 include(CPack)
