@@ -5,6 +5,9 @@ if(NOT GOAKT_SANITIZE)
     ${CMAKE_CURRENT_SOURCE_DIR}/run.sh ${CMAKE_COMMAND} ${PROJECT_BINARY_DIR} ${CMAKE_CXX_COMPILER})
 endif()
 
+goakt_command_test(NAME install.sandbox COMMAND
+  ${CMAKE_CURRENT_SOURCE_DIR}/sandbox.sh ${PROJECT_SOURCE_DIR}/packaging/goaktd/goaktd.service)
+
 if(PROJECT_BINARY_DIR STREQUAL ${PROJECT_SOURCE_DIR}/build/release)
   goakt_command_test(NAME install.packages LONG TIMEOUT 1800 COMMAND ${PROJECT_SOURCE_DIR}/scripts/test-packages)
   # It links the programs of this build again.
