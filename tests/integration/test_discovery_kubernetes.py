@@ -1,5 +1,4 @@
 """Tests discovery with a real API server of Kubernetes."""
-from support import build
 from support.certificates import make_loopback_certificate
 from support.discovery import ListedCluster, check_changes_are_found_at_once, check_three_nodes, fails, finds, one_node
 from support.kubernetes import PODS, KubeServer
@@ -84,12 +83,3 @@ def test_kubernetes_changes_the_rights_the_token_and_the_authority_while_the_nod
         fails(node, "certificate")
         server.write_authority()
         finds(node, f"127.0.0.1:{node.port}")
-
-
-def test_kubernetes_accepts_the_manifests_of_the_documentation(folder, etcd):
-    with KubeServer(folder, etcd) as server:
-        for manifest in (build.SOURCE / "docs/kubernetes/cluster.yaml").read_text(encoding="utf-8").split("\n---\n"):
-            server.create(manifest)
-        server.write_token("goaktd")
-        with one_node(folder, *server.flags, "--cluster.bootstrap-timeout=1s") as node:
-            check_changes_are_found_at_once(node, server)

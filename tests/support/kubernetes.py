@@ -1,6 +1,5 @@
 """A real API server of Kubernetes. There is no kubelet, so tests set the status of pods themselves."""
 import json
-import re
 import shutil
 import ssl
 import urllib.request
@@ -44,17 +43,8 @@ class KubeServer(Server):
         return self
 
     def call(self, method, path, body=None):
-        return self.send(method, path, body and json.dumps(body).encode(), "merge-patch+json" if method == "PATCH" else "json")
-
-    def create(self, manifest):
-        """Creates the object of a YAML document. Unknown fields are errors."""
-        version, kind = (re.search(f"^{key}: (.*)", manifest, re.MULTILINE)[1] for key in ("apiVersion", "kind"))
-        api = "/api/v1" if version == "v1" else f"/apis/{version}"
-        plural = re.sub("y$", "ie", kind.lower()) + "s"
-        self.send("POST", f"{api}/namespaces/shop/{plural}?fieldValidation=Strict", manifest.encode(), "yaml")
-
-    def send(self, method, path, body, form):
-        request = urllib.request.Request(self.url + path, body, method=method, headers={
+        form = "merge-patch+json" if method == "PATCH" else "json"
+        request = urllib.request.Request(self.url + path, body and json.dumps(body).encode(), method=method, headers={
             "Authorization": "Bearer admin", "Content-Type": f"application/{form}"})
         with urllib.request.urlopen(request, timeout=DEADLINE, context=ssl.create_default_context(cafile=self.certificate)) as answer:
             return answer.read()

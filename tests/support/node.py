@@ -14,17 +14,21 @@ def run_goaktd(*words, **process):
 
 
 class Node:
-    """A goaktd process with its socket and its log in a folder of its own."""
+    """A goaktd process with its socket and its log in a folder of its own.
 
-    def __init__(self, folder, *flags, environment=None, stderr=None, program=None, **process):
+    Without `admin_flags`, its configuration determines where the admin API listens.
+    """
+
+    def __init__(self, folder, *flags, environment=None, stderr=None, program=None, admin_flags=True, **process):
         folder.mkdir(parents=True, exist_ok=True)
         self.folder = folder
         self.log_path = folder / "node.log"
         self.environment = {**os.environ, "GOAKTCTL_ENDPOINTS": f"unix://{folder}/admin.sock",
                             "HOME": str(folder), "STATE_DIRECTORY": str(folder / "data"), **(environment or {})}
+        admin = ("--admin.listen=", f"--admin.socket={folder}/admin.sock") if admin_flags else ()
         with open(folder / "stderr", "w", encoding="utf-8") as file:
             self.process = subprocess.Popen(
-                [program or build.goaktd(), "--admin.listen=", f"--admin.socket={folder}/admin.sock", f"--log.file={self.log_path}", *flags],
+                [program or build.goaktd(), *admin, f"--log.file={self.log_path}", *flags],
                 cwd=folder, env=self.environment, stdout=subprocess.DEVNULL, stderr=file if stderr is None else stderr, **process)
 
     def __enter__(self):

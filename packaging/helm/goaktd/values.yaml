@@ -1,0 +1,84 @@
+# docs/kubernetes/README.md shows how to build the image and to create the Secrets.
+
+# Required. An image with goaktd, such as registry.example.com/bank:1.0.0.
+image: ""
+imagePullSecrets: []
+# Required. The version of your application (cluster.app-version). Raise it with every build.
+appVersion: ""
+# The name of the actor system, to which the database belongs. By default, the name of the release.
+systemName: ""
+
+plugins:
+  # Names of plugins in /usr/lib/goaktd/plugins, such as [bank].
+  load: []
+  # If the plugins are not in `image`: an image that has them in /plugins, and the program cp.
+  image: ""
+
+replicas: 3
+# The number of members that a node needs to be ready (cluster.minimum-peers-quorum). Use a majority of `replicas`.
+quorum: 2
+
+database:
+  # A Secret whose key `url` is the URL of PostgreSQL. Durable actors need it.
+  # It is mounted at /etc/goaktd/database, so the URL can name its other keys, for example as sslrootcert.
+  secret: ""
+
+tls:
+  # Required. A Secret with tls.crt, tls.key and ca.crt, for mutual TLS between the nodes.
+  # Every certificate of that authority gives full control of the cluster, so it must sign nothing else.
+  nodesSecret: ""
+  # Required. A Secret with tls.crt and tls.key for both HTTP ports, valid for RELEASE.NAMESPACE.svc.
+  # The PodMonitor also needs its ca.crt.
+  apiSecret: ""
+
+# Required. A Secret whose key `tokens` is a file that `goaktd token new` has written.
+tokensSecret: ""
+
+# The Service of the API for applications.
+service:
+  type: ClusterIP
+  port: 443
+  annotations: {}
+
+# The lists contain peers, as in `from` of a NetworkPolicy. An empty list admits nobody.
+networkPolicy:
+  enabled: true
+  # Who may connect to the API for applications. By default, the pods of the release's namespace.
+  callers:
+    - podSelector: {}
+  # Who may connect to the admin API, which serves the metrics.
+  prometheus: []
+
+# These objects need the Prometheus Operator.
+monitoring:
+  podMonitor: false
+  # A Secret whose key `token` is a token with the role viewer. The PodMonitor needs it.
+  tokenSecret: ""
+  # A PrometheusRule. The rules cover all clusters of a Prometheus, so enable them in only one release.
+  alerts: false
+  # The labels by which your Prometheus selects these objects.
+  labels: {}
+
+# The grace period of a pod is computed from these times.
+shutdown:
+  # For moving the actors to other nodes (shutdown.drain-timeout).
+  drainSeconds: 60
+  # For passing on calls until the Service has dropped the pod (shutdown.linger).
+  lingerSeconds: 5
+  # For stopping the remaining actors (system.shutdown-timeout).
+  stopSeconds: 60
+
+# Further settings in TOML; see docs/configuration.md. They override those of the chart's file.
+config: ""
+# Further environment variables, as in a container. Use them for secret settings.
+env: []
+
+resources:
+  requests: {cpu: 250m, memory: 1Gi}
+  limits: {memory: 1Gi}
+
+# If the pods cannot be spread evenly over machines: ScheduleAnyway or DoNotSchedule.
+spread: ScheduleAnyway
+nodeSelector: {}
+tolerations: []
+podAnnotations: {}

@@ -1,0 +1,111 @@
+"""The Helm chart, and a stand-in for the kubelet that runs its pods as processes."""
+import base64
+import json
+import os
+import pathlib
+import re
+import shutil
+import ssl
+import subprocess
+
+import yaml
+
+from support import build
+from support.api import Api
+from support.kubernetes import PODS
+from support.node import Node
+from support.ports import free_ports
+from support.server import requires
+from support.waiting import DEADLINE
+
+CHART = build.SOURCE / "packaging/helm/goaktd"
+
+
+class Helm:
+    """Works in the namespace `shop`, of a KubeServer if there is one."""
+
+    def __init__(self, folder, server=None):
+        requires("helm", "`scripts/test conda` installs it, and needs micromamba")
+        self.folder = folder
+        self.environment = {"PATH": os.environ["PATH"], "HOME": str(folder), "HELM_NAMESPACE": "shop"}
+        if server:
+            self.environment.update(HELM_KUBEAPISERVER=server.url, HELM_KUBETOKEN="admin", HELM_KUBECAFILE=str(server.certificate))
+
+    def run(self, *words, code=0):
+        """Returns the standard output, or after the expected failure the error."""
+        result = subprocess.run(["helm", *words], cwd=self.folder, env=self.environment, capture_output=True, text=True,
+                                timeout=3 * DEADLINE, check=False)
+        assert result.returncode == code, result.stdout + result.stderr
+        return result.stderr if code else result.stdout
+
+    def render(self, *flags, chart=CHART):
+        """Returns the first object of each kind."""
+        objects = [each for each in yaml.safe_load_all(self.run("template", "bank", chart, *flags)) if each]
+        return {each["kind"]: each for each in reversed(objects)}
+
+
+class Pod:
+    """Creates a pod of a StatefulSet in the API server, and starts its node on 127.0.0.1 with free ports.
+
+    The folder is the root of the containers. The image of the init container has the bank's plugin.
+    """
+
+    def __init__(self, folder, server, name, template):
+        self.folder, self.server, self.name = folder, server, name
+        spec = json.loads(json.dumps(template["spec"]))
+        (self.container,) = spec["containers"]
+        declared = self.container["ports"]
+        self.moved = dict(zip((port["containerPort"] for port in declared), free_ports(len(declared))))
+        for port in declared:
+            port["containerPort"] = self.moved[port["containerPort"]]
+        self.ports = {port["name"]: port["containerPort"] for port in declared}
+        server.call("POST", PODS, {"metadata": {**template["metadata"], "name": name}, "spec": spec})
+        server.call("PATCH", f"{PODS}/{name}/status", {"status": {"phase": "Running", "podIP": "127.0.0.1"}})
+
+        volumes = {volume["name"]: volume for volume in spec["volumes"]}
+        for mount in self.container["volumeMounts"]:
+            self.mount(volumes[mount["name"]], pathlib.Path(self.mapped(mount["mountPath"])))
+        (folder / "plugins").mkdir()
+        shutil.copy(build.plugin("bank"), folder / "plugins")
+        for container in spec["initContainers"]:
+            subprocess.run([self.mapped(word) for word in container["command"]], check=True, timeout=DEADLINE)
+
+        fields = {"status.podIP": "127.0.0.1"}
+        variables = {each["name"]: self.mapped(each.get("value") or fields[each["valueFrom"]["fieldRef"]["fieldPath"]])
+                     for each in self.container["env"]}
+        (folder / "etc/goaktd/goaktd.toml").touch()
+        self.node = Node(folder, f"--config={folder}/etc/goaktd/goaktd.toml", f"--plugins.dir={folder}/usr/lib/goaktd/plugins",
+                         f"--discovery.kubernetes.account-folder={server.account}", admin_flags=False, environment={
+                             **variables, "KUBERNETES_SERVICE_HOST": "127.0.0.1", "KUBERNETES_SERVICE_PORT": str(server.port),
+                             "GOAKTCTL_ENDPOINTS": f"unix://{folder}/run/goaktd/admin.sock"})
+
+    def mapped(self, text):
+        text = re.sub(r'(^|")(/(etc|run|usr|var|plugins)/)', rf"\1{self.folder}\2", text).replace("0.0.0.0:", "127.0.0.1:")
+        return re.sub(r"(?<=port = )\d+|(?<=127\.0\.0\.1:)\d+", lambda port: str(self.moved[int(port[0])]), text)
+
+    def mount(self, volume, path):
+        path.mkdir(parents=True)
+        if source := volume.get("configMap"):
+            for name, text in self.data_of(f"configmaps/{source['name']}"):
+                (path / name).write_text(self.mapped(text), encoding="utf-8")
+        if source := volume.get("secret"):
+            for name, text in self.data_of(f"secrets/{source['secretName']}"):
+                (path / name).write_bytes(base64.b64decode(text))
+                (path / name).chmod(source["defaultMode"])
+
+    def data_of(self, path):
+        return json.loads(self.server.call("GET", f"/api/v1/namespaces/shop/{path}"))["data"].items()
+
+    def probe(self, name):
+        """Returns whether the probe succeeds. Like the kubelet, it has no token and does not verify the certificate."""
+        request = self.container[name]["httpGet"]
+        tls = ssl._create_unverified_context() if request["scheme"] == "HTTPS" else None
+        try:
+            return Api(self.ports[request["port"]], tls=tls).get(request["path"]).status == 200
+        except OSError:
+            assert self.node.process.poll() is None, self.node.stderr()
+            return False
+
+    def delete(self):
+        self.server.call("DELETE", f"{PODS}/{self.name}")
+        self.node.stop()
