@@ -219,14 +219,18 @@ class GOAKT_API StreamBase {
   StreamBase* next_input_ = nullptr;  // of the stream whose parameter this is; does not move
 };
 
-inline internal::StreamFrame* internal::frame_of(const StreamBase& stream) {
+namespace internal {
+
+inline StreamFrame* frame_of(const StreamBase& stream) {
   return stream.frame_;
 }
 
 template <class Visit>
-void internal::StreamFrame::visit_inputs(const Visit& visit) const {
+void StreamFrame::visit_inputs(const Visit& visit) const {
   if (pacer.is_bound()) return;
   for (StreamBase* input = inputs; input != nullptr; input = input->next_input_) visit(*input);
 }
+
+}  // namespace internal
 
 }  // namespace goakt
