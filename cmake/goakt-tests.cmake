@@ -3,7 +3,7 @@
 # Options of all tests:
 #   CONCURRENT       also runs under ThreadSanitizer (label `concurrent`)
 #   LONG             runs only in `scripts/test full` (label `long`)
-#   TIMEOUT seconds  default: 300
+#   TIMEOUT seconds  default: 300; three times as long with a sanitizer
 include_guard(GLOBAL)
 
 find_package(doctest CONFIG QUIET)
@@ -39,6 +39,9 @@ function(goakt_command_test)
   endif()
   if(NOT arg_TIMEOUT)
     set(arg_TIMEOUT 300)
+  endif()
+  if(GOAKT_SANITIZE)  # Tests take up to ten times as long, and the limit is only for those that hang.
+    math(EXPR arg_TIMEOUT "3 * ${arg_TIMEOUT}")
   endif()
   set(environment
       "UBSAN_OPTIONS=print_stacktrace=1"
