@@ -18,6 +18,7 @@ class Cart final : public goakt::Durable<CartState> {
   goakt::Result<Items> add(const Add& m) {
     const auto price = kPrices.find(m.article());
     if (price == kPrices.end()) return goakt::fail("shop.UnknownArticle", "we do not sell that");
+    if (state().items().articles_size() >= 20) return goakt::fail("shop.Full", "the cart is full");
     Items& items = *change().mutable_items();
     items.add_articles(m.article());
     items.set_cents(items.cents() + price->second);
@@ -65,7 +66,7 @@ class Cart final : public goakt::Durable<CartState> {
   static constexpr auto exposes = goakt::messages<Add, GetCart, ListOrders, CheckOut>();
 
   static bool authorize(const goakt::Caller& caller, std::string_view name) {
-    return !caller.is_user() || caller.subject() == name;
+    return caller.is_service() || caller.subject() == name;
   }
 };
 

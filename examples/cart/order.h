@@ -59,7 +59,7 @@ class Order final : public goakt::Durable<OrderState> {
   static constexpr auto indexes = goakt::indexes("customer", "status", "items.cents");
 
   static bool authorize(const goakt::Caller& caller, std::string_view name) {
-    return !caller.is_user() || caller.subject() == name.substr(0, name.rfind('-'));
+    return caller.is_service() || caller.subject() == name.substr(0, name.rfind('-'));
   }
 };
 

@@ -14,11 +14,11 @@ using goakt::ReceiveContext;
 using Seconds = goakt::data::Register<std::int64_t>;
 using LastSeen = goakt::data::Map<std::string, Seconds>;
 
-// Each open page, in any room and on any node, renews the entry of its user. Entries expire, so
+// Each open page, on any node, renews the entry of its user in its room. Entries expire, so
 // nothing has to run when the last page of a user closes, or when a node is killed.
-goakt::Stream<Activity> stay_online(std::string user) {
+goakt::Stream<Activity> stay_online(std::string room, std::string user) {
   ReceiveContext& ctx = co_await goakt::current_context;
-  const goakt::data::Replicated<LastSeen> online(ctx.system(), "online");
+  const goakt::data::Replicated<LastSeen> online(ctx.system(), "online-" + room);
   for (;;) {
     const std::int64_t now = std::chrono::system_clock::to_time_t(ctx.clock().wall());
     GOAKT_CO_CHECK(online.update([&](LastSeen& seen) {
@@ -56,7 +56,7 @@ class Room final : public goakt::Durable<Totals> {
   goakt::Stream<Activity> watch(const Watch&, ReceiveContext& ctx) const {
     return goakt::stream::merge(
         goakt::stream::topic<Activity>(topic(ctx), 16, goakt::Overflow::drop_old),
-        stay_online(std::string(ctx.caller().subject())));
+        stay_online(ctx.grain().name(), std::string(ctx.caller().subject())));
   }
 
   static std::string topic(const ReceiveContext& ctx) { return ctx.grain().to_string(); }

@@ -36,7 +36,8 @@ const goakt::metrics::Counter responses("quota_responses_total", "Responses by s
 // The quota of one user. It is full again when the grain has been idle for a minute.
 class Quota final : public goakt::Actor {
   goakt::Result<Usage> hit(const Hit& m) {
-    if (used_ + m.cost > settings_->limit) return goakt::fail("quota.Exceeded", "try again later");
+    if (m.cost < 0) return goakt::fail("quota.Invalid", "the cost is negative");
+    if (m.cost > settings_->limit - used_) return goakt::fail("quota.Exceeded", "try again later");
     return Usage{used_ += m.cost};
   }
 
@@ -66,6 +67,7 @@ class Server {
   goakt::Status start(goakt::ActorSystem& system, const Settings& settings) {
     http_.Post("/hits/([^/]+)",
                [&system](const auto& in, auto& out) { serve_hit(system, in, out); });
+    http_.set_payload_max_length(1024);
     // By default, a second server could listen on the same port.
     http_.set_socket_options([](int socket) {
       const int yes = 1;

@@ -21,6 +21,7 @@ class Sales final : public goakt::Projection<Totals> {
  public:
   static constexpr std::string_view kind = "sales";
   static constexpr auto handles = goakt::handlers(&Sales::ended, &Sales::get);
+  static constexpr auto exposes = goakt::messages<GetTotals>();
 };
 
 }  // namespace trip

@@ -11,7 +11,9 @@ namespace trip {
 // The saga. It reserves its orders one after the other. If one fails, it cancels them backwards,
 // beginning with the failed one, which may have taken effect although no response has arrived.
 class Trip final : public goakt::Durable<Booking> {
-  Booking book(const Book& m, goakt::ReceiveContext& ctx) {
+  goakt::Result<Booking> book(const Book& m, goakt::ReceiveContext& ctx) {
+    if (m.price() < 0 || m.ByteSizeLong() > 1024)
+      return goakt::fail("trip.Invalid", "the price is negative, or the booking exceeds 1 KiB");
     if (state().status() != NEW) return state();
     change() = plan(std::string(ctx.grain().name()), m);
     start<Reserve>(this, "step", order());
@@ -56,13 +58,9 @@ class Trip final : public goakt::Durable<Booking> {
   static constexpr std::string_view kind = "trip";
   static constexpr auto handles =
       goakt::handlers(&Trip::book, &Trip::reserved, &Trip::failed, &Trip::cancelled, &Trip::get);
+  // Only services may call, because Book names the customer and the price.
   static constexpr auto exposes = goakt::messages<Book, GetBooking>();
   static constexpr auto indexes = goakt::indexes("status", "customer", "departure");
-
-  // A booking has the number of a card, so an end user reaches only the trips in her token.
-  static bool authorize(const goakt::Caller& caller, std::string_view name) {
-    return !caller || caller.is_service() || caller.has_claim("trips", name);
-  }
 };
 
 inline Booking Trip::plan(const std::string& name, const Book& m) {

@@ -104,6 +104,18 @@ TEST_CASE("a trip whose cancellation is refused is left to a person") {
   CHECK(settled(kit, book(kit, "rome", "full")).status() == trip::STUCK);
 }
 
+TEST_CASE("a trip refuses end users and oversized bookings") {
+  Service service;
+  TestKit kit;
+  service.replace_activities(kit);
+  const TripId id("rome");
+  trip::Book m;
+  const auto user = goakt::Caller::user("mallory", {{"trips", "rome"}});
+  CHECK(kit.ask_error(id, goakt::sent_by(user, m)).is(goakt::ErrorCode::permission_denied));
+  m.set_hotel(std::string(2000, 'x'));
+  CHECK(kit.ask_error(id, m).type_name() == "trip.Invalid");
+}
+
 TEST_CASE("queries and the projection agree with the trips") {
   Service service;
   TestKit kit;

@@ -107,7 +107,7 @@ def watch(port, token):
 
 def last_seen(node, user):
     """Returns 0 if the user is not online."""
-    return next((one["value"] for one in json.loads(get(node, "/v1/data/online")[1]).get("value", []) if one["key"] == user), 0)
+    return next((one["value"] for one in json.loads(get(node, "/v1/data/online-lobby")[1]).get("value", []) if one["key"] == user), 0)
 
 
 def drains(node):

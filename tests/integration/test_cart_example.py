@@ -29,6 +29,10 @@ def test_carts_reminders_and_payments_survive_a_crash(folder):
         for grain, message in (("cart/bob", "ListOrders"), ("order/bob-1", "GetOrder"), ("order/alice-2-1", "GetOrder"),
                                ("order/alice-1", "Receipt")):
             assert shop.ask(grain, message, shop.alice) == 403
+        # Behind a proxy on the same machine, the requests of a stranger look like these.
+        assert shop.ask("cart/alice", "GetCart", "") == 401
+        assert shop.request("cart/alice/events", token="") == 401
+        assert shop.request("order?status=PAID", token="") == 401
 
 
 def test_the_tutorial_ends_with_the_files_of_the_example(folder):

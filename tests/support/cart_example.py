@@ -30,14 +30,18 @@ class Shop:
         self.folder, (self.port,) = folder, free_ports(1)
         self.payments = PythonServer(folder / "payments.log", EXAMPLE / "payments.py")
         self.alice = subprocess.check_output([sys.executable, EXAMPLE / "login.py", "alice"], cwd=folder, text=True).strip()
+        self.token_file = f"--admin.token-file={folder}/tokens"
+        self.service = subprocess.check_output([build.goaktd(), self.token_file, "token", "new", "--role=caller", "--name=backend"],
+                                               text=True).strip()
 
     def node(self, name, *flags):
         return Node(self.folder / name, "-c", EXAMPLE / "goaktd.toml", f"--plugin={build.plugin('shop')}",
                     f"--data.dir={self.folder}/data", f"--api.listen=127.0.0.1:{self.port}", f"--api.jwt.jwks={self.folder}/jwks.json",
-                    f"--shop.payments=http://127.0.0.1:{self.payments.port}", *flags).ready()
+                    f"--shop.payments=http://127.0.0.1:{self.payments.port}", self.token_file, *flags).ready()
 
     def request(self, path, body=None, token=None):
-        """Returns the document of the response, or the status of an error."""
+        """Returns the document of the response, or the status of an error. The default token is a service's, and "" sends none."""
+        token = self.service if token is None else token
         headers = {"Request-Timeout": str(1000 * DEADLINE), **({"Authorization": f"Bearer {token}"} if token else {})}
         request = urllib.request.Request(f"http://127.0.0.1:{self.port}/v1/grains/{path}", body, headers)
         try:
