@@ -46,6 +46,11 @@ class Receiver final : public Actor {
     ++in_sequence;
   }
 
+  std::uint64_t received_ = 0;
+
+ public:
+  static constexpr auto handles = handlers(&Receiver::count);
+
   std::optional<std::string> save_snapshot() const override {
     return std::to_string(received_) + " " +
            std::to_string(Clock::now().time_since_epoch().count());
@@ -57,11 +62,6 @@ class Receiver final : public Actor {
     pauses.at(moved++) = 1e3 * seconds_since(Clock::time_point(Clock::duration(saved)));
     return {};
   }
-
-  std::uint64_t received_ = 0;
-
- public:
-  static constexpr auto handles = handlers(&Receiver::count);
 };
 
 class Sender final : public Actor {

@@ -37,6 +37,7 @@ class Echo final : public goakt::Actor {
 
  public:
   static constexpr auto handles = goakt::handlers(&Echo::text, &Echo::structure, &Echo::other);
+  static constexpr auto exposes = goakt::messages<StringValue, Struct>();
 };
 
 class Counter final : public goakt::Actor {
@@ -49,6 +50,12 @@ class Counter final : public goakt::Actor {
 
   Int64Value get(const Empty&) { return number(sum_); }
 
+  std::int64_t sum_ = 0;
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Counter::add, &Counter::get);
+  static constexpr auto exposes = goakt::messages<Int64Value, Empty>();
+
   std::optional<std::string> save_snapshot() const override {
     return number(sum_).SerializeAsString();
   }
@@ -60,11 +67,6 @@ class Counter final : public goakt::Actor {
     sum_ = saved.value();
     return {};
   }
-
-  std::int64_t sum_ = 0;
-
- public:
-  static constexpr auto handles = goakt::handlers(&Counter::add, &Counter::get);
 };
 
 class Sleeper final : public goakt::Actor {
@@ -78,6 +80,7 @@ class Sleeper final : public goakt::Actor {
 
  public:
   static constexpr auto handles = goakt::handlers(&Sleeper::sleep);
+  static constexpr auto exposes = goakt::messages<Duration>();
 };
 
 class Crasher final : public goakt::Actor {
@@ -89,6 +92,7 @@ class Crasher final : public goakt::Actor {
 
  public:
   static constexpr auto handles = goakt::handlers(&Crasher::crash, &Crasher::survived);
+  static constexpr auto exposes = goakt::messages<StringValue, Empty>();
 };
 
 class Pinger final : public goakt::Actor {

@@ -7,6 +7,7 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
+#include "goakt/message/caller.h"
 #include "goakt/message/exposure.h"
 #include "goakt/message/pool.h"
 
@@ -71,7 +72,8 @@ class GOAKT_API Context {
 //   };
 //
 // An actor without `handles` overrides receive() instead. To keep state in a database, derive from
-// Durable.
+// Durable. The members that a class redeclares or overrides must be public, so that the compiler
+// can check their signatures.
 //
 // The runtime owns the object and calls it from one thread at a time, so its members need no locks.
 // Handlers share the worker threads and must not block: wait with co_await, or use
@@ -101,21 +103,30 @@ class GOAKT_API Actor {
     ::operator delete(memory, size, alignment);
   }
 
-  // The messages that callers may send through the HTTP API for applications. Redeclare this member
-  // to make all other messages private:
+  // The message handlers. Redeclare this member with the result of goakt::handlers().
+  static constexpr internal::NotDeclared handles = {};
+
+  // The messages that callers may send through the HTTP API for applications. By default there are
+  // none. Redeclare this member to list them:
   //
   //   static constexpr auto exposes = goakt::messages<Say, GetHistory>();
   //
-  // Without this declaration, services may send every message, and end users none.
+  // That opens them to services. End users also need `authorize` or `is_public`.
   static constexpr internal::NotDeclared exposes = {};
 
-  // Authorizes a caller of the HTTP API: returns true if the caller may call the actor of this name
-  // and read its events. Redeclare this function in your class to restrict access. Without that
-  // declaration, end users cannot read events.
+  // Authorizes a caller of the HTTP API. Redeclare this function to return true if the service or
+  // end user may call the actor of this name and read its events. A class that does so refuses all
+  // anonymous callers. By default, only end users are refused.
   //
   // It runs before the activation, on any node and thread, and must not block. An exception denies
   // access.
-  static bool authorize(const Caller& /*caller*/, std::string_view /*name*/) { return true; }
+  static bool authorize(const Caller& caller, std::string_view /*name*/) {
+    return !caller.is_user();
+  }
+
+  // Redeclare this member as true, instead of `authorize`, to let every signed-in end user send the
+  // exposed messages to every actor of the class. It does not let them read events.
+  static constexpr bool is_public = false;
 
   // Called before the first message and at each restart. After an error it is retried, up to
   // SystemOptions::actor_init_max_retries calls in total.

@@ -128,12 +128,38 @@ const std::vector<FollowedType>* followed_types_of() {
     return nullptr;
 }
 
+// True for the address of a static data member that converts to T.
+template <class Pointer, class T>
+concept PointsTo =
+    std::is_pointer_v<Pointer> && std::is_convertible_v < std::remove_pointer_t<Pointer>
+&, T > ;
+
 template <class A>
 std::optional<DurableKind> durable_kind_of() {
   if constexpr (std::is_base_of_v<DurableActor, A>) {
     static_assert(
         requires { std::string_view(A::kind); },
         "a durable grain must declare a public member `static constexpr std::string_view kind`");
+    static_assert(
+        requires {
+          { &A::reads } -> PointsTo<Reads>;
+        },
+        "`reads` must be a public `static constexpr goakt::Reads`");
+    static_assert(
+        requires {
+          { &A::key_retention } -> PointsTo<Duration>;
+        },
+        "`key_retention` must be a public `static constexpr goakt::Duration`");
+    static_assert(
+        requires {
+          { &A::time_to_live } -> PointsTo<Duration>;
+        },
+        "`time_to_live` must be a public `static constexpr goakt::Duration`");
+    static_assert(
+        requires {
+          { &A::indexes } -> PointsTo<decltype(DurableKind::indexes)>;
+        },
+        "`indexes` must be a public `static constexpr auto indexes = goakt::indexes(...)`");
     return DurableKind{A::kind,
                        A::reads,
                        &message_type<typename A::DurableState>(),
@@ -195,6 +221,21 @@ class Durable : public internal::DurableActor {
   //
   //   static constexpr auto indexes = goakt::indexes("status", "customer");
   static constexpr auto indexes = goakt::indexes();
+
+  // Override this to migrate a state that was stored as another protobuf type. `type` is the full
+  // name of the stored type, and `bytes` is its encoding. The result is saved with the next change.
+  // If it returns an error, the activation fails. Queries and the backfill of indexes also call it,
+  // on an object whose pre_start has not run.
+  virtual Result<State> upgrade(std::string_view /*type*/, std::string_view /*bytes*/) {
+    return fail(ErrorCode::state_unreadable, "the class does not override upgrade() to convert it");
+  }
+
+  // Override this to migrate a stored durable message or reminder that the class no longer handles
+  // or cannot parse. Return a message that the class handles: `return Message::of(converted)`. It
+  // may be called more than once for the same message. An error counts as a failed attempt.
+  virtual Result<Message> upgrade_message(std::string_view /*type*/, std::string_view /*bytes*/) {
+    return fail(ErrorCode::unhandled);
+  }
 
  protected:
   // Returns the state. It is empty for a new grain.
@@ -327,21 +368,6 @@ class Durable : public internal::DurableActor {
   void erase() {
     mark_erased();
     state_.Clear();
-  }
-
-  // Override this to migrate a state that was stored as another protobuf type. `type` is the full
-  // name of the stored type, and `bytes` is its encoding. The result is saved with the next change.
-  // If it returns an error, the activation fails. Queries and the backfill of indexes also call it,
-  // on an object whose pre_start has not run.
-  virtual Result<State> upgrade(std::string_view /*type*/, std::string_view /*bytes*/) {
-    return fail(ErrorCode::state_unreadable, "the class does not override upgrade() to convert it");
-  }
-
-  // Override this to migrate a stored durable message or reminder that the class no longer handles
-  // or cannot parse. Return a message that the class handles: `return Message::of(converted)`. It
-  // may be called more than once for the same message. An error counts as a failed attempt.
-  virtual Result<Message> upgrade_message(std::string_view /*type*/, std::string_view /*bytes*/) {
-    return fail(ErrorCode::unhandled);
   }
 
  private:

@@ -4,6 +4,7 @@
 #include "goakt/actor/durable.h"
 #include "goakt/actor/grain.h"
 #include "goakt/actor/handlers.h"
+#include "goakt/actor/optional_members.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/spawn_options.h"
 #include "goakt/base/export.h"
@@ -113,56 +114,6 @@ ActorFactoryPtr make_factory(const Args&... args) {
   }
 }
 
-template <class A, class... M>
-std::vector<const MessageType*> exposed_types(MessageList<M...>) {
-  static_assert((ProtobufMessage<M> && ...), "`exposes` may list only protobuf messages");
-  static_assert((takes<A, M>() && ...), "`exposes` lists a message that `handles` does not");
-  return {&message_type<M>()...};
-}
-
-template <class A>
-concept HasPublicExposes = requires {
-  A::exposes;
-};
-
-template <class A>
-concept HasExposes =
-    HasPublicExposes<A> && !std::same_as<std::remove_cvref_t<decltype(A::exposes)>, NotDeclared>;
-
-template <class A>
-concept HasPublicAuthorize = requires(Exposure::Authorize& function) {
-  function = &A::authorize;
-};
-
-template <Exposure::Authorize>
-struct AuthorizeTag {};
-
-template <class A>
-concept InheritsAuthorize =
-    std::same_as<AuthorizeTag<&A::authorize>, AuthorizeTag<&Actor::authorize>>;
-
-// Returns null if the class declares neither `exposes` nor `authorize`. Actor has both, so one that
-// is private or misdeclared is noticed here, instead of leaving the class open.
-template <class A>
-const Exposure* exposure_of_class() {
-  static_assert(!std::is_base_of_v<Actor, A> || HasPublicExposes<A>, "`exposes` must be public");
-  static_assert(!HasExposes<A> || HasPublicAuthorize<A>,
-                "`authorize` must be public, and have the form "
-                "static bool authorize(const goakt::Caller&, std::string_view name)");
-  if constexpr (!std::same_as<typename GuardedAs<A>::Class, A>) {
-    return exposure_of_class<typename GuardedAs<A>::Class>();
-  } else if constexpr (HasExposes<A> && HasPublicAuthorize<A>) {
-    static const Exposure exposure{exposed_types<A>(A::exposes),
-                                   InheritsAuthorize<A> ? nullptr : &A::authorize};
-    return &exposure;
-  } else if constexpr (HasPublicAuthorize<A> && !InheritsAuthorize<A>) {
-    static const Exposure exposure{std::nullopt, &A::authorize};
-    return &exposure;
-  } else {
-    return nullptr;
-  }
-}
-
 // What a spawn needs besides the options that users choose.
 struct ActorRecipe {
   std::unique_ptr<Actor> object;
@@ -183,9 +134,7 @@ struct ActorRecipe {
 template <class A>
 ActorRecipe recipe_of_class() {
   static_assert(std::is_base_of_v<Actor, A>, "an actor must derive from goakt::Actor");
-  static_assert(!std::is_base_of_v<Actor, A> || HasHandles<A> || overrides_receive<A>(),
-                "this actor handles no messages: declare a public member `static constexpr auto "
-                "handles = goakt::handlers(...)`, or override receive()");
+  check_actor_members<A>();
   ActorRecipe recipe;
   recipe.behaviour = &behaviour_of<A>();
   static constexpr std::string_view kName = pretty_name<A>();  // computed at compile time

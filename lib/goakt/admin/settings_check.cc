@@ -43,6 +43,7 @@ class Checks {
                  ", or the unix socket through ssh");
     const bool has_end_users = check_issuer(kEndUserIssuer);
     check_listen("api.listen", is_secure || (has_tls && has_end_users), "");
+    if (has_end_users) check_no_anonymous_callers();
     check_origins();
     return std::move(findings_);
   }
@@ -74,6 +75,14 @@ class Checks {
     if (const Status valid = rest::Issuer::check(settings_, names); !valid)
       report(names.jwks, valid.error().message());
     return true;
+  }
+
+  void check_no_anonymous_callers() {
+    constexpr std::string_view kKey = "api.loopback-role";
+    if (!settings_.is_default(kKey) && settings_.text(kKey) != "none")
+      report(kKey,
+             "must be none with api.jwt.jwks, because end users behind a proxy could omit their "
+             "tokens; give services a token with `goaktd token new --role caller`");
   }
 
   void check_origins() {

@@ -61,8 +61,7 @@ Result<std::unique_ptr<Authenticator>> Authenticator::open(const config::Setting
 
 // End users who come through a proxy on this machine must not gain by omitting their token.
 bool Authenticator::trusts_loopback(const config::Settings& settings) const {
-  if (issuer_ && settings.is_default("api.loopback-role")) return false;
-  return settings.text("api.loopback-role") == "caller";
+  return !issuer_ && settings.text("api.loopback-role") == "caller";
 }
 
 void Authenticator::set_loopback(bool is_trusted) {
@@ -166,11 +165,10 @@ rest::OrProblem<rest::Credential> Authenticator::identify(const httpd::Request& 
     if (const auto warrant = loopback_.get())
       credential = rest::Credential{rest::Grant{rest::Role::caller}, Caller(), {warrant}};
   if (!credential || credential->grant.role == rest::Role::none)
-    return problem(
-        ProblemDetails(Problem::unauthenticated, "credentials are missing or invalid")
-            .with_hint(issuer_ ? "send Authorization: Bearer TOKEN"
-                               : "send Authorization: Bearer TOKEN, with a token of the role "
-                                 "caller; see goaktd token new"));
+    return problem(rest::missing_credentials(request).with_hint(
+        issuer_ ? "send Authorization: Bearer TOKEN"
+                : "send Authorization: Bearer TOKEN, with a token of the role "
+                  "caller; see goaktd token new"));
   // A web page can use the address and the certificate of a browser, but it has no token.
   if (authorization.empty())
     if (auto refusal = rest::check_site(head, is_tls_, names_)) return problem(*std::move(refusal));

@@ -155,7 +155,9 @@ struct Calls::Call final : rest::MessageCall {
     if (to.grain() == nullptr || kind == nullptr)
       GOAKT_CHECK(goakt::internal::check_caller(exposure_of(kind), request.identity,
                                                 request.param("name")));
-    return goakt::internal::check_exposed(exposure_of(kind), body.type);
+    // Only the receiver knows what a class that this node lacks exposes. No end user gets here.
+    if (kind == nullptr) return {};
+    return goakt::internal::check_exposed(kind->exposure, body.type);
   }
 
   // Returns true if a newer version may have the kind or the handler that this node lacks.

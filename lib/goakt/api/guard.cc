@@ -57,7 +57,7 @@ rest::OrProblem<void> check_any_actor(const Caller& caller, const manage::LocalN
     return !kind->grain && goakt::internal::is_open_to(kind->exposure, caller);
   };
   if (!caller.is_user() || std::ranges::any_of(node.kinds().all(), is_open)) return {};
-  return problem(Problem::forbidden, "no kind of actor with a name declares exposes");
+  return problem(Problem::forbidden, "no kind of actor with a name is open to end users");
 }
 
 rest::OrProblem<void> check_query(const rest::Request& request, const manage::LocalNode& node) {

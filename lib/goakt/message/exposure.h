@@ -24,7 +24,8 @@ class Caller;
 template <class... M>
 struct MessageList {};
 
-// Lists the messages that an actor exposes. With an empty list, all its handlers are private.
+// Lists the messages that an actor exposes. Its other handlers are private. An empty list
+// lets `authorize` open only the events to end users.
 template <class... M>
 constexpr MessageList<M...> messages() {
   return {};
@@ -32,15 +33,16 @@ constexpr MessageList<M...> messages() {
 
 namespace internal {
 
-// The type of `exposes` in a class that does not declare it.
+// The type of `handles` or `exposes` in a class that does not declare it.
 struct NotDeclared {};
 
-// The members `exposes` and `authorize` of a class, without its static type.
+// The members `exposes`, `authorize` and `is_public` of a class, without its static type.
 struct Exposure {
   using Authorize = bool (*)(const Caller&, std::string_view name);
 
   std::optional<std::vector<const MessageType*>> messages;  // if `exposes` is declared
   Authorize authorize = nullptr;                            // if it is declared
+  bool is_public = false;
 };
 
 // The class whose `exposes` and `authorize` apply to actors of class A.
@@ -49,8 +51,10 @@ struct GuardedAs {
   using Class = A;
 };
 
-// In these functions, null stands for a class that declares neither member, or is not known.
+// In these functions, null stands for a class that declares nothing, and so exposes nothing.
 
+// Returns who may call actors of the class: "none", "services", "authorized" or "public".
+GOAKT_API std::string_view audience_of(const Exposure* exposure);
 // Returns false if the caller reaches no actor of the class.
 GOAKT_API bool is_open_to(const Exposure* exposure, const Caller& caller);
 // Tells whether the caller may call the actor of that name. It runs code of the application. Error:

@@ -103,6 +103,7 @@ class GOAKT_API Plugin {
   void dependency() {
     static_assert(std::is_base_of_v<Dependency, D> && std::is_default_constructible_v<D>,
                   "a dependency must be default-constructible, so that it can be deserialized");
+    internal::check_dependency_members<D>();
     const D example;
     check(
         kinds_.add_dependency({example.type_name(), name_, [] { return std::make_shared<D>(); }}));
@@ -156,7 +157,7 @@ class GOAKT_API Plugin {
     entry.read = [members, current](const config::Settings& all) -> Result<std::function<void()>> {
       S values{};
       for (const Setting<S>& member : members) member.read(all, member.name, values);
-      if constexpr (requires { values.check(); }) GOAKT_CHECK(values.check());
+      GOAKT_CHECK(internal::check_values(values));
       return [current, values] { current.replace(values); };
     };
     check(kinds_.add_settings(std::move(entry), keys));
@@ -169,9 +170,7 @@ class GOAKT_API Plugin {
   // not start. Extensions are destroyed after all actors have stopped, in reverse order.
   template <class Make>
   void extension(Make make) {
-    kinds_.extensions.push_back({name_, [make]() -> Result<std::shared_ptr<Extension>> {
-                                   return Result<std::shared_ptr<Extension>>(make());
-                                 }});
+    kinds_.extensions.push_back({name_, [make] { return internal::as_extension(make()); }});
   }
 
   // Adds metrics (observe/metrics.h) to those of the node.

@@ -27,6 +27,7 @@ enum class ListenerKind : std::uint8_t {
   socket,    // the unix socket: the mode of its file controls access
   loopback,  // TCP on 127.0.0.1 or ::1
   network,   // TCP on any other address, always with TLS
+  proxy,     // any of these, if the request shows that a proxy has passed it on
 };
 
 // A parsed request together with the caller's identity and role.

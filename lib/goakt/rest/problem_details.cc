@@ -120,4 +120,12 @@ Response ProblemDetails::to_response(const Request& request) const {
   return response;
 }
 
+ProblemDetails missing_credentials(const Request& request) {
+  if (request.listener == ListenerKind::proxy && request.header("authorization").empty())
+    return {Problem::unauthenticated,
+            "credentials are missing; a request with the headers of a proxy, or in HTTP/1.0, "
+            "always needs them"};
+  return {Problem::unauthenticated, "credentials are missing or invalid"};
+}
+
 }  // namespace goakt::rest

@@ -79,4 +79,7 @@ inline tl::unexpected<ProblemDetails> problem(const Error& error) {
   return problem(ProblemDetails::from_error(error));
 }
 
+// Returns the problem of a request that has no role.
+ProblemDetails missing_credentials(const Request& request);
+
 }  // namespace goakt::rest

@@ -223,8 +223,8 @@ Response run_route(const Request& request, const Handler& handler) {
 std::optional<ProblemDetails> check_role(const Request& request, Role required) {
   if (request.role >= required) return std::nullopt;
   if (request.role == Role::none)
-    return ProblemDetails(Problem::unauthenticated, "credentials are missing or invalid")
-        .with_hint("use a token, with --token-file FILE, or the node's unix socket");
+    return missing_credentials(request).with_hint(
+        "use a token, with --token-file FILE, or the node's unix socket");
   return ProblemDetails(Problem::forbidden,
                         "this needs the role " + std::string(role_name(required)) +
                             ", the caller has " + std::string(role_name(request.role)))

@@ -19,13 +19,25 @@ constexpr std::string_view kHeadersRead[] = {
     "if-match",     "if-none-match", "last-event-id",   "request-timeout",
     "content-type", "traceparent",   "tracestate"};
 
-void read_headers(std::string_view fields, StringMap& headers) {
+// The beginnings of the names of headers that proxies, tunnels and CDNs add.
+constexpr std::string_view kProxyHeaders[] = {
+    "forwarded",   "via",      "x-forwarded", "x-real-ip",        "x-client-ip",
+    "x-original-", "x-envoy-", "cdn-loop",    "cf-connecting-ip", "true-client-ip"};
+
+bool is_proxy_header(std::string_view name) {
+  return std::ranges::any_of(kProxyHeaders,
+                             [name](std::string_view known) { return name.starts_with(known); });
+}
+
+void read_headers(std::string_view fields, Request& request) {
   while (!fields.empty()) {
     const std::string_view line = fields.substr(0, fields.find('\n'));
     fields.remove_prefix(std::min(line.size() + 1, fields.size()));
     const std::string_view name = line.substr(0, line.find(':'));
     if (std::ranges::find(kHeadersRead, name) != std::end(kHeadersRead))
-      headers.emplace(name, line.substr(name.size() + 1));
+      request.headers.emplace(name, line.substr(name.size() + 1));
+    else if (is_proxy_header(name))
+      request.listener = ListenerKind::proxy;
   }
 }
 
@@ -177,11 +189,12 @@ Request HttpServer::request_of(const httpd::Request& received) const {
     if (SystemClock::instance().wall() < request.certificate_expiry)
       request.certificate = received.certificate;
   }
-  request.listener = kind_;
   request.role = options_.role;
   request.request_id = received.header("x-request-id").substr(0, 128);
   if (request.request_id.empty()) request.request_id = make_ulid();
-  read_headers(received.fields, request.headers);
+  // Unless it is told otherwise, nginx adds no header, but uses HTTP/1.0.
+  request.listener = received.is_http_1_0 ? ListenerKind::proxy : kind_;
+  read_headers(received.fields, request);
   return request;
 }
 

@@ -155,7 +155,7 @@ class GOAKT_API RouterBase : public Actor {
 // It routes every message except GetRoutees, AdjustRouterPoolSize and those of the runtime. A
 // routee that stops leaves the pool, and the router stops after its last routee. The router fails
 // if a routee escalates a failure, or if one of its initial routees cannot start. It has the
-// `exposes` and `authorize` of Worker.
+// `exposes`, `authorize` and `is_public` of Worker.
 template <class Worker>
 class Router final : public RouterBase {
  public:

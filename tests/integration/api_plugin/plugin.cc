@@ -60,6 +60,7 @@ class Tally final : public goakt::Actor {
   static constexpr std::string_view kind = "tally";
   static constexpr auto handles =
       goakt::handlers(&Tally::add, &Tally::bump, &Tally::fail, &Tally::wait, &Tally::echo);
+  static constexpr auto exposes = goakt::messages<Add, Bump, Fail, Wait, Sample>();
 };
 
 // Has no list of handlers, so it takes messages of all types.
@@ -107,6 +108,7 @@ class Fountain final : public goakt::Actor {
   static constexpr std::string_view kind = "fountain";
   static constexpr auto handles = goakt::handlers(&Fountain::list, &Fountain::sources);
   static constexpr auto exposes = goakt::messages<List, GetSources>();
+  static constexpr bool is_public = true;
 };
 
 class Ledger final : public goakt::Durable<Count> {
@@ -137,6 +139,7 @@ class Ledger final : public goakt::Durable<Count> {
   static constexpr std::string_view kind = "ledger";
   static constexpr auto handles =
       goakt::handlers(&Ledger::add, &Ledger::bump, &Ledger::fail, &Ledger::wait);
+  static constexpr auto exposes = goakt::messages<Add, Bump, Fail, Wait>();
 };
 
 // End users reach the rooms that their claim `rooms` lists.

@@ -70,17 +70,17 @@ class Sink final : public goakt::Actor {
     return reply;
   }
 
+  std::int64_t count_ = 0;
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Sink::take, &Sink::count);
+
   std::optional<std::string> save_snapshot() const override { return std::to_string(count_); }
 
   goakt::Status restore_snapshot(std::string_view snapshot) override {
     count_ = std::stoll(std::string(snapshot));
     return {};
   }
-
-  std::int64_t count_ = 0;
-
- public:
-  static constexpr auto handles = goakt::handlers(&Sink::take, &Sink::count);
 };
 
 // Sends so many numbers to the name "sink".

@@ -83,6 +83,25 @@ class Basket final : public goakt::Durable<CartState> {
   void share_label(const shop::ShareLabel& order) {
     send<Basket>(order.cart(), get_label({}));
   }
+#endif
+
+ public:
+  static constexpr std::string_view kind = kIsWishlist ? "shop.wishlist" : "shop.cart";
+#if SHOP_VERSION == 1
+  static constexpr auto handles =
+      goakt::handlers(&Basket::add, &Basket::get, &Basket::remind_again);
+  static constexpr auto exposes = goakt::messages<shop::Add, shop::Get, shop::Remind>();
+#else
+  static constexpr auto handles =
+      goakt::handlers(&Basket::add, &Basket::get, &Basket::remind_again, &Basket::set_label,
+                      &Basket::get_label, &Basket::share_label);
+  static constexpr auto exposes =
+      goakt::messages<shop::Add, shop::Get, shop::Remind, shop::SetLabel, shop::GetLabel,
+                      shop::ShareLabel>();
+
+  static bool authorize(const goakt::Caller&, std::string_view name) {
+    return name != "closed";
+  }
 
   goakt::Result<CartState> upgrade(std::string_view type, std::string_view bytes) override {
     shop::Cart old;
@@ -93,21 +112,6 @@ class Basket final : public goakt::Durable<CartState> {
     return upgraded;
   }
 #endif
-
- public:
-  static constexpr std::string_view kind = kIsWishlist ? "shop.wishlist" : "shop.cart";
-#if SHOP_VERSION == 1
-  static constexpr auto handles =
-      goakt::handlers(&Basket::add, &Basket::get, &Basket::remind_again);
-#else
-  static constexpr auto handles =
-      goakt::handlers(&Basket::add, &Basket::get, &Basket::remind_again, &Basket::set_label,
-                      &Basket::get_label, &Basket::share_label);
-
-  static bool authorize(const goakt::Caller&, std::string_view name) {
-    return name != "closed";
-  }
-#endif
 };
 
 class Parcel final : public goakt::Durable<shop::Parcel> {
@@ -116,6 +120,7 @@ class Parcel final : public goakt::Durable<shop::Parcel> {
  public:
   static constexpr std::string_view kind = "shop.parcel";
   static constexpr auto handles = goakt::handlers(&Parcel::replace);
+  static constexpr auto exposes = goakt::messages<shop::Parcel>();
   static constexpr auto indexes =
       goakt::indexes("status", "grams", SHOP_VERSION == 1 ? "carrier" : "city");
 };

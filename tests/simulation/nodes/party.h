@@ -41,7 +41,6 @@ class Party final : public goakt::Actor {
   Party(Ledger* ledger, const Paces* paces, Machine node)
       : ledger_(*ledger), paces_(*paces), node_(node) {}
 
- private:
   goakt::Status pre_start(goakt::Context& ctx) override {
     name_ = ctx.self().name();
     incarnation_ = ledger_.on_start(name_, node_);
@@ -54,6 +53,7 @@ class Party final : public goakt::Actor {
     return {};
   }
 
+ private:
   goakt::Task<> on_tell(const Tell& tell, goakt::ReceiveContext& ctx) {
     ledger_.on_handle(tell.id, incarnation_);
     const TimePoint now = ctx.clock().now();

@@ -114,7 +114,6 @@ class Ledger final : public Actor {
 
   static constexpr auto handles = handlers(&Ledger::add, &Ledger::begin_stashing, &Ledger::count);
 
- private:
   std::optional<std::string> save_snapshot() const override {
     if (script_.fails_to_save) throw std::runtime_error("cannot save");
     return std::string(reinterpret_cast<const char*>(next_.data()), sizeof next_);
@@ -137,6 +136,7 @@ class Ledger final : public Actor {
     return {};
   }
 
+ private:
   Script& script_;
   std::array<std::int64_t, kSenders> next_{};
   bool is_stashing_ = false;

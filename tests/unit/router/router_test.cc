@@ -49,12 +49,6 @@ struct Script {
 };
 
 class Worker final : public Actor {
-  Status pre_start(Context& ctx) override {
-    number_ = std::stoi(std::string(ctx.actor_name().substr(sizeof "poolRoutee" - 1)));
-    if (script_.unable_to_start.contains(number_)) return fail("test.NoStart", "cannot start");
-    return {};
-  }
-
   void start(const PostStart&, ReceiveContext& ctx) {
     if (script_.has_timer) ctx.schedule(Tick{}, 100ms, "tick");
   }
@@ -90,6 +84,12 @@ class Worker final : public Actor {
 
   static constexpr auto handles =
       handlers(&Worker::start, &Worker::work, &Worker::crash, &Worker::tick, &Worker::unwrap);
+
+  Status pre_start(Context& ctx) override {
+    number_ = std::stoi(std::string(ctx.actor_name().substr(sizeof "poolRoutee" - 1)));
+    if (script_.unable_to_start.contains(number_)) return fail("test.NoStart", "cannot start");
+    return {};
+  }
 };
 
 using Numbers = std::vector<int>;

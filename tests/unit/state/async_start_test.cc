@@ -21,14 +21,6 @@ struct Config {
 class Configured final : public Actor {
   Config get(const GetConfig&) const { return config_; }
 
-  Task<Status> pre_start_async(ReceiveContext& ctx) override {
-    const GetConfig request;
-    Result<Config> config = co_await ctx.ask<Config>(source_, request, 1min);
-    if (!config) co_return unexpected(std::move(config).error());
-    config_ = *config;
-    co_return Status();
-  }
-
   const Pid source_;
   Config config_;
 
@@ -36,6 +28,14 @@ class Configured final : public Actor {
   explicit Configured(Pid source) : source_(source) {}
 
   static constexpr auto handles = handlers(&Configured::get);
+
+  Task<Status> pre_start_async(ReceiveContext& ctx) override {
+    const GetConfig request;
+    Result<Config> config = co_await ctx.ask<Config>(source_, request, 1min);
+    if (!config) co_return unexpected(std::move(config).error());
+    config_ = *config;
+    co_return Status();
+  }
 };
 
 // Replies with the number of the request. Rejects or ignores it if the test says so.

@@ -35,17 +35,17 @@ class Digest final : public Projection<StringValue> {
     return {};
   }
 
-  Result<Message> upgrade_message(std::string_view type, std::string_view) override {
-    if (type != "google.protobuf.BytesValue") return fail(ErrorCode::unhandled);
-    return Message::of(text_of("upgraded"));
-  }
-
  public:
   static inline bool refuses = true;
   static inline EventInfo last;
   static inline std::string last_id;
   static constexpr std::string_view kind = "digest";
   static constexpr auto handles = handlers(&Digest::add, &Digest::read, &Digest::clear);
+
+  Result<Message> upgrade_message(std::string_view type, std::string_view) override {
+    if (type != "google.protobuf.BytesValue") return fail(ErrorCode::unhandled);
+    return Message::of(text_of("upgraded"));
+  }
 };
 
 struct Following {

@@ -28,6 +28,10 @@ class Shelf : public goakt::Durable<Item> {
     return {};
   }
 
+ public:
+  static constexpr std::string_view kind = "Shelf";
+  static constexpr auto handles = goakt::handlers(&Shelf::put, &Shelf::remove);
+
   goakt::Result<Item> upgrade(std::string_view type, std::string_view bytes) override {
     google::protobuf::StringValue old;
     if (type != old.GetTypeName() || !old.ParseFromString(std::string(bytes)))
@@ -36,10 +40,6 @@ class Shelf : public goakt::Durable<Item> {
     item.set_text(old.value());
     return item;
   }
-
- public:
-  static constexpr std::string_view kind = "Shelf";
-  static constexpr auto handles = goakt::handlers(&Shelf::put, &Shelf::remove);
 };
 
 struct IndexedShelf : Shelf {

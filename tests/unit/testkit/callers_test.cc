@@ -82,8 +82,8 @@ class Room final : public goakt::Durable<Count> {
   }
 };
 
-// Has no `authorize`.
-class Clerk final : public goakt::Actor {
+// Is open to services only.
+class Clerk : public goakt::Actor {
   Who who(const Who&, ReceiveContext& ctx) { return describe(ctx.caller()); }
 
   Who wipe(const Wipe&) const { return {}; }
@@ -91,6 +91,17 @@ class Clerk final : public goakt::Actor {
  public:
   static constexpr auto handles = goakt::handlers(&Clerk::who, &Clerk::wipe);
   static constexpr auto exposes = goakt::messages<Who>();
+};
+
+struct PublicClerk final : Clerk {
+  static constexpr bool is_public = true;
+};
+
+// Its rule overlooks anonymous callers.
+struct CarelessClerk final : Clerk {
+  static bool authorize(const Caller& caller, std::string_view) noexcept {
+    return !caller.is_user();
+  }
 };
 
 void application(goakt::Plugin& plugin) {
@@ -158,26 +169,36 @@ TEST_CASE("a refused call activates nothing") {
   CHECK(is_forbidden(kit, kLobby, kAlice, Wipe()));
   CHECK(is_forbidden(kit, kLobby, kShop, Wipe()));
   CHECK(is_forbidden(kit, kPorter, kAlice, Who()));
+  CHECK(is_forbidden(kit, kPorter, kShop, Who()));
   kit.run();
   CHECK(!(kit.is_active(attic) || kit.is_active(trap) || kit.is_active(kLobby) ||
           kit.is_active(kPorter)));
 
   CHECK(kit.ask(kLobby, sent_by(kAlice, Who())).value() == "alice:the lobby");
-  CHECK(kit.ask(kPorter, sent_by(kShop, Who())).value() == "token:shop:");
+  CHECK(kit.ask(kLobby, sent_by(kShop, Who())).value() == "token:shop:");
   CHECK(kit.ask(attic, Wipe()).value() == 0);  // Actors and operators are not restricted.
 }
 
 TEST_CASE("an actor with a name checks the calls that reach it") {
   TestKit kit;
   const auto porter = kit.spawn<Porter>("porter");
-  CHECK(is_forbidden(kit, porter, kAlice, Who()));
+  for (const Caller& caller : {kAlice, kShop, Caller()})
+    CHECK(is_forbidden(kit, porter, caller, Who()));
   CHECK(kit.ask(porter, Wipe()).value().empty());
-  CHECK(kit.ask(porter, sent_by(Caller(), Who())).value() == ":");
+
+  const auto clerk = kit.spawn<Clerk>("clerk");
+  CHECK(is_forbidden(kit, clerk, kAlice, Who()));
+  CHECK(kit.ask(clerk, sent_by(Caller(), Who())).value() == ":");
+
+  const auto careless = kit.spawn<CarelessClerk>("careless");
+  CHECK(is_forbidden(kit, careless, Caller(), Who()));
+  CHECK(kit.ask(careless, sent_by(kShop, Who())).value() == "token:shop:");
 }
 
 TEST_CASE("a router exposes what its routees do") {
   TestKit kit;
-  const auto pool = kit.spawn<goakt::Router<Clerk>>("pool", {}, goakt::RouterOptions{.size = 2});
+  const auto pool =
+      kit.spawn<goakt::Router<PublicClerk>>("pool", {}, goakt::RouterOptions{.size = 2});
   CHECK(is_forbidden(kit, pool, kShop, Wipe()));
   CHECK(kit.ask<Who>(pool, sent_by(kAlice, Who())).value() == "alice:the lobby");
 }
@@ -187,7 +208,7 @@ TEST_CASE("only authorize opens the events of a kind to end users") {
   using goakt::internal::exposure_of_class;
   CHECK(check_reader(exposure_of_class<Room>(), kAlice, "the lobby").has_value());
   CHECK(!check_reader(exposure_of_class<Room>(), kAlice, "attic").has_value());
-  CHECK(!check_reader(exposure_of_class<Clerk>(), kAlice, "the lobby").has_value());
+  CHECK(!check_reader(exposure_of_class<PublicClerk>(), kAlice, "the lobby").has_value());
   CHECK(check_reader(exposure_of_class<Clerk>(), kShop, "the lobby").has_value());
 }
 

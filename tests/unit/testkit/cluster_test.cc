@@ -448,15 +448,15 @@ class SeatPlan final : public goakt::Durable<Text> {
     return number(std::ssize(state().value()));
   }
 
+ public:
+  static constexpr std::string_view kind = "seats";
+  static constexpr auto handles = goakt::handlers(&SeatPlan::book);
+
   Result<Text> upgrade(std::string_view, std::string_view bytes) override {
     Number old;
     old.ParseFromString(std::string(bytes));
     return text(std::string(static_cast<std::size_t>(old.value()), 'x'));
   }
-
- public:
-  static constexpr std::string_view kind = "seats";
-  static constexpr auto handles = goakt::handlers(&SeatPlan::book);
 };
 
 TEST_CASE("the nodes of a test cluster are replaced by another version without a failed call") {

@@ -37,17 +37,17 @@ class Sequence final : public goakt::Actor {
 
   Number count(const Count&) { return number(count_); }
 
+  std::int64_t count_ = 0;
+
+ public:
+  static constexpr auto handles = goakt::handlers(&Sequence::take, &Sequence::count);
+
   std::optional<std::string> save_snapshot() const override { return std::to_string(count_); }
 
   Status restore_snapshot(std::string_view snapshot) override {
     count_ = std::stoll(std::string(snapshot));
     return {};
   }
-
-  std::int64_t count_ = 0;
-
- public:
-  static constexpr auto handles = goakt::handlers(&Sequence::take, &Sequence::count);
 };
 
 // The actor "sequence" begins on node 1.

@@ -30,15 +30,15 @@ class Sum final : public Durable<Int64Value> {
     return state();
   }
 
+ public:
+  static constexpr std::string_view kind = "Sum";
+  static constexpr auto handles = handlers(&Sum::add);
+
   Result<Int64Value> upgrade(std::string_view, std::string_view bytes) override {
     StringValue old;
     old.ParseFromString(std::string(bytes));
     return number(std::stoll(old.value()));
   }
-
- public:
-  static constexpr std::string_view kind = "Sum";
-  static constexpr auto handles = handlers(&Sum::add);
 };
 
 void check_database(TestKit& kit, TestKit& caller) {

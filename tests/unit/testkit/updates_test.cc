@@ -63,6 +63,11 @@ class NewDiary final : public goakt::Durable<google::protobuf::BytesValue> {
 
   void write_to(const Address& m) { send<NewDiary>(m.value(), wrap<Digit>(7)); }
 
+ public:
+  static constexpr std::string_view kind = "diary";
+  static constexpr auto handles =
+      goakt::handlers(&NewDiary::word, &NewDiary::digit, &NewDiary::write_to);
+
   Result<DurableState> upgrade(std::string_view, std::string_view bytes) override {
     DurableState converted;  // Both types have the same encoding.
     if (!converted.ParseFromString(std::string(bytes))) return goakt::fail("test.Bad", "corrupt");
@@ -73,11 +78,6 @@ class NewDiary final : public goakt::Durable<google::protobuf::BytesValue> {
     if (type != "google.protobuf.BoolValue") return goakt::fail("test.Bad", "unknown type");
     return goakt::Message::of(wrap<Word>("?"));
   }
-
- public:
-  static constexpr std::string_view kind = "diary";
-  static constexpr auto handles =
-      goakt::handlers(&NewDiary::word, &NewDiary::digit, &NewDiary::write_to);
 };
 
 // These two are not durable.

@@ -62,6 +62,7 @@ Json kind_json(const Kind& kind, const manage::LocalNode& node) {
   json.set("accepts", names_of_types(kind.accepts));
   if (kind.exposure != nullptr && kind.exposure->messages)
     json.set("exposes", names_of_types(*kind.exposure->messages));
+  json.set("audience", goakt::internal::audience_of(kind.exposure));
   if (kind.durable) json.set("durable", durable_kind_json(kind, node));
   json.set("nodes", std::move(nodes));
   return json;

@@ -99,6 +99,7 @@ void Access::identify(Request& request) const {
       request.validity = {rules->of_loopback};
       break;
     case ListenerKind::network:
+    case ListenerKind::proxy:
       request.caller = request.peer;
       request.role = Role::none;
       break;

@@ -279,7 +279,8 @@ Result<AdminResponse> Converter::serve_parse(const AdminRequest& request) const 
   if (request.query.contains("receiver")) {
     GOAKT_TRY(const Caller caller, Caller::decode(value("caller")));
     GOAKT_CHECK(goakt::internal::check_caller(exposure_of(kind), caller, value("receiver")));
-    GOAKT_CHECK(goakt::internal::check_exposed(exposure_of(kind), value("type")));
+    // The receiver checks again, which is all that can be done for a class without a kind.
+    if (kind != nullptr) GOAKT_CHECK(goakt::internal::check_exposed(kind->exposure, value("type")));
   }
   MessageBody body;
   body.type = value("type");

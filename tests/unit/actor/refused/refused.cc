@@ -1,6 +1,7 @@
 // Code that the library rejects at compile time. refused.py compiles this file once per CASE and
 // expects an error with the text behind `expect:`, or with `expect only:` just that error. CASE 0
-// must compile.
+// must compile. With `expect each:`, every `refused:` below must have a static assertion of its
+// own.
 
 #include "goakt/actor/durable.h"
 #include "goakt/actor/system.h"
@@ -47,7 +48,7 @@ class Wrong final : public Actor {
 #if CASE < 8 || CASE > 12
  public:
   static constexpr auto handles = handlers(&Wrong::text);
-#elif CASE == 8   // expect only: this actor handles no messages
+#elif CASE == 8   // expect only: `handles` must be public
   static constexpr auto handles = handlers(&Wrong::text);  // private
 #elif CASE == 9   // expect only: this actor handles no messages
  public:
@@ -64,17 +65,8 @@ class Wrong final : public Actor {
 #endif
 };
 
-// A mistake must not leave the kind open to all end users.
 class Guarded final : public Actor {
   void text(const google::protobuf::StringValue&) {}
-
-#if CASE != 60
- public:
-#elif CASE == 60  // expect only: `authorize` must be public
-#endif
-  static bool authorize(const Caller&, std::string_view) {
-    return false;
-  }
 
  public:
   static constexpr auto handles = handlers(&Guarded::text);
@@ -89,8 +81,130 @@ class Guarded final : public Actor {
   plugin.actor<Guarded>("guarded");
 }
 
+// No optional member is ignored because of its form. One run of the compiler checks them all.
+#if CASE != 80
+#elif CASE == 80  // expect each: optional members
+struct Base : Durable<google::protobuf::BoolValue> {
+  static constexpr std::string_view kind = "base";
+
+  void receive(ReceiveContext&) override {}
+};
+
+struct NotStatic final : Base {  // refused: `authorize` must be
+  bool authorize(const Caller&, std::string_view) const;
+};
+
+struct PrivateRule final : Base {  // refused: `authorize` must be
+ private:
+  static bool authorize(const Caller&, std::string_view);
+};
+
+struct NoName final : Base {  // refused: `authorize` must be
+  static bool authorize(const Caller&);
+};
+
+struct TwoRules final : Base {  // refused: `authorize` must be
+  static bool authorize(const Caller&, std::string_view);
+  static bool authorize(const Caller&, Text);
+};
+
+struct PrivateList final : Base {  // refused: `exposes` must be
+ private:
+  static constexpr auto exposes = messages<>();
+};
+
+struct ListOfObject final : Base {  // refused: `exposes` must be
+  MessageList<> exposes;
+};
+
+struct PublicFunction final : Base {  // refused: `is_public` must be
+  static bool is_public();
+};
+
+struct PublicAndGuarded final : Base {  // refused: cannot have both
+  static constexpr auto exposes = messages<>();
+  static constexpr bool is_public = true;
+
+  static bool authorize(const Caller&, std::string_view) { return false; }
+};
+
+struct PublicNothing final : Base {  // refused: requires `exposes`
+  static constexpr bool is_public = true;
+};
+
+struct PrivateHandles final : Base {  // refused: `handles` must be
+ private:
+  static constexpr auto handles = handlers();
+};
+
+struct ConstReceive final : Base {  // refused: `receive` must be
+  void receive(ReceiveContext&) const;
+};
+
+struct NoContext final : Base {  // refused: `pre_start` must be
+  Status pre_start();
+};
+
+struct OtherContext final : Base {  // refused: `pre_start_async` must be
+  Task<Status> pre_start_async(Context&);
+};
+
+struct Template final : Base {  // refused: `post_stop` must be
+  Status post_stop(auto&);
+};
+
+struct NotConst final : Base {  // refused: `save_snapshot` must be
+ private:
+  std::optional<std::string> save_snapshot();
+};
+
+struct OwnString final : Base {  // refused: `restore_snapshot` must be
+  Status restore_snapshot(const std::string&);
+};
+
+struct ConstUpgrade final : Base {  // refused: `upgrade` must be
+  Result<DurableState> upgrade(std::string_view, std::string_view) const;
+};
+
+struct NoType final : Base {  // refused: `upgrade_message` must be
+  Result<Message> upgrade_message(std::string_view);
+};
+
+struct PrivateIndexes final : Base {  // refused: `indexes` must be
+ private:
+  static constexpr auto indexes = goakt::indexes("value");
+};
+
+struct NoUnit final : Base {  // refused: `time_to_live` must be
+  static constexpr int time_to_live = 60;
+};
+
+class PrivateCheck {  // refused: `check` must be
+  Status check() const;
+};
+
+struct Pool final : Extension {  // refused: `id` must be
+  std::string id();
+};
+
+template <class... A>
+void register_all(Plugin& plugin) {
+  (plugin.grain<A>(), ...);
+}
+
+void register_misdeclared(Plugin& plugin) {
+  register_all<NotStatic, PrivateRule, NoName, TwoRules, PrivateList, ListOfObject, PublicFunction,
+               PublicAndGuarded, PublicNothing, PrivateHandles, ConstReceive, NoContext,
+               OtherContext, Template, NotConst, OwnString, ConstUpgrade, NoType, PrivateIndexes,
+               NoUnit>(plugin);
+  plugin.settings<PrivateCheck>("section", {});
+  plugin.extension([] { return std::make_shared<Pool>(); });
+}
+#endif
+
 // All messages in one function, as in GoAkt.
 class Generic final : public Actor {
+ public:
   void receive(ReceiveContext&) override {}
 };
 
@@ -131,6 +245,7 @@ class Alarm final : public Durable<google::protobuf::BoolValue> {
                                 [[maybe_unused]] Plugin& plugin) {
 #if CASE == 0
   plugin.grain<Alarm>();
+  plugin.settings<Number>("unchecked", {});
 #elif CASE == 40  // expect only: register it with plugin.grain<A>()
   static_cast<void>(system.spawn<Alarm>("alarm"));
 #elif CASE == 41  // expect only: register it with plugin.grain<A>()
@@ -171,9 +286,9 @@ class Alarm final : public Durable<google::protobuf::BoolValue> {
   auto done = co_await ctx.offload([text] { return Number{1}; });  // await-ok: refused
 #elif CASE == 7   // expect: an actor must derive from goakt::Actor
   auto child = ctx.spawn<NoActor>("child");
-#elif CASE == 8   // expect: store these options in a variable first
+#elif CASE == 18  // expect: store these options in a variable first
   auto placed = co_await ctx.spawn_on("name", "kind", SpawnOnOptions());  // await-ok: refused
-#elif CASE == 9   // expect quoted: in a coroutine, use GOAKT_CO_TRY
+#elif CASE == 19  // expect quoted: in a coroutine, use GOAKT_CO_TRY
   GOAKT_TRY(auto child, ctx.child("name"));
 #elif CASE == 20  // expect: this actor does not list that message in its `handles`
   ctx.request(RefOf<Account>(account), Number());

@@ -3,6 +3,7 @@
 
 usage: refused.py SOURCE COMPILER FLAG...
 """
+import collections
 import pathlib
 import re
 import subprocess
@@ -26,7 +27,7 @@ def main(folder):
     source, *compiler = sys.argv[1:]
     code = pathlib.Path(source).read_text(encoding="utf-8")
     compiler = precompile(compiler, code, folder)
-    cases = re.findall(r"#elif CASE == (\d+)  // expect( only| quoted)?: (.*)", code)
+    cases = re.findall(r"#elif CASE == (\d+) +// expect( only| quoted| each)?: (.*)", code)
     if not cases:
         sys.exit("no cases found")
     failures = 0
@@ -40,6 +41,11 @@ def main(folder):
         if result.returncode == 0:
             failures += 1
             print(f"case {case} compiles, but must not: {text}")
+        elif how == " each":
+            for wanted, count in collections.Counter(re.findall(r"// refused: (.*)", code)).items():
+                if sum(wanted in line for line in errors) != count:
+                    failures += 1
+                    print(f"case {case} does not say '{wanted}' {count} times:\n" + "\n".join(errors))
         elif text not in (result.stderr if how == " quoted" else "\n".join(errors)):
             failures += 1
             print(f"case {case} is refused without saying '{text}':\n" + "\n".join(errors))
