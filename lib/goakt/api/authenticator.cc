@@ -16,7 +16,7 @@ using rest::ProblemDetails;
 
 namespace {
 
-rest::RateLimit rate_limit_of(const config::Settings& settings, std::string_view key) {
+RateLimit rate_limit_of(const config::Settings& settings, std::string_view key) {
   const auto rate = static_cast<double>(settings.number(key));
   return {rate, rate, SystemClock::instance()};
 }

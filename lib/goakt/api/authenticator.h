@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/api/user_quota.h"
+#include "goakt/base/async/rate_limit.h"
 #include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
@@ -9,7 +10,6 @@
 #include "goakt/rest/jwt/issuer.h"
 #include "goakt/rest/message.h"
 #include "goakt/rest/problem_details.h"
-#include "goakt/rest/rate_limit.h"
 
 #include <functional>
 #include <memory>
@@ -78,11 +78,11 @@ class Authenticator {
   Guarded<std::vector<std::string>> origins_;
   // The warrant of the callers without credentials, or null if they are refused.
   Guarded<std::shared_ptr<const void>> loopback_{nullptr};
-  rest::RateLimit service_rate_;
-  rest::RateLimit user_rate_;
+  RateLimit service_rate_;
+  RateLimit user_rate_;
   UserQuota user_places_;
   // One line in two seconds for each caller, so that one of them cannot hide the others.
-  rest::RateLimit warnings_{0.5, 0.5, SystemClock::instance()};
+  RateLimit warnings_{0.5, 0.5, SystemClock::instance()};
   std::unique_ptr<rest::Access> access_;
   std::unique_ptr<rest::Issuer> issuer_;  // null without api.jwt.jwks
 };

@@ -3,6 +3,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/names.h"
+#include "goakt/config/settings.h"
 #include "goakt/manage/local_node.h"
 #include "goakt/message/exposure.h"
 #include "goakt/plugin/kinds.h"
@@ -46,16 +47,26 @@ class InFlight {
     counters_.call_bytes -= bytes_;
   }
 
+  void resize(std::size_t bytes) {
+    counters_.call_bytes -= std::exchange(bytes_, bytes);
+    all_bytes_ = counters_.call_bytes += bytes;
+  }
+
   bool fits(std::size_t max_calls) const {
     return all_calls_ <= max_calls && all_bytes_ <= Calls::kMaxBytes;
   }
 
  private:
   Counters& counters_;
-  const std::size_t bytes_;
+  std::size_t bytes_;
   const std::size_t all_calls_;
-  const std::size_t all_bytes_;
+  std::size_t all_bytes_;
 };
+
+ProblemDetails too_many_calls() {
+  return ProblemDetails(Problem::rate_limited, "too many calls are in flight on this node")
+      .with_hint("api.max-calls sets the limit");
+}
 
 void begin_span(Exchange& exchange, const ActorSystem& system) {
   const rest::Request& request = exchange.request;
@@ -172,12 +183,19 @@ struct Calls::Call final : rest::MessageCall {
 };
 
 Calls::Calls(const manage::LocalNode& node, const schema::CurrentTypes& types,
-             std::size_t max_calls)
+             const config::Settings& settings)
     : node_(node),
       types_(types),
       runtime_(node.system()),
-      max_calls_(max_calls),
+      max_calls_(static_cast<std::size_t>(settings.number("api.max-calls"))),
+      max_body_(static_cast<std::size_t>(settings.number("api.max-body"))),
+      max_user_body_(
+          std::min(max_body_, static_cast<std::size_t>(settings.number("api.jwt.max-body")))),
       remote_kinds_(std::make_shared<rest::KindCache>(node)) {}
+
+std::size_t Calls::max_body_of(const rest::Request& request) const {
+  return request.identity.is_user() ? max_user_body_ : max_body_;
+}
 
 template <class Step>
 void Calls::continue_parsing(std::unique_ptr<Call> call, Step step) {
@@ -195,10 +213,14 @@ void Calls::start(Exchange&& exchange) {
   begin_span(exchange, node_.system());
   auto call = std::make_unique<Call>(std::move(exchange), node_);
   if (at_limit(Limit::api_calls, !call->in_flight->fits(max_calls_)))
-    return call->finish(
-        problem(ProblemDetails(Problem::rate_limited, "too many calls are in flight on this node")
-                    .with_hint("api.max-calls sets the limit")));
+    return call->finish(problem(too_many_calls()));
   const rest::Request& request = call->exchange.request;
+  // The server has applied api.max-body already.
+  if (const std::size_t limit = max_body_of(request); request.body.size() > limit)
+    return call->finish(
+        problem(ProblemDetails(Problem::body_too_large,
+                               "the body is larger than " + std::to_string(limit) + " bytes")
+                    .with_hint("api.jwt.max-body sets the limit")));
   auto to = receiver_of(request);
   if (!to) return call->finish(problem(std::move(to).error()));
   const auto timeout =
@@ -216,7 +238,9 @@ void Calls::start(Exchange&& exchange) {
 }
 
 void Calls::read_body(std::unique_ptr<Call> call) {
-  auto body = MessageBody::of_caller(call->exchange.request, types_.get());
+  const std::size_t max_parsed =
+      std::min(kMaxExpansion * max_body_of(call->exchange.request), kMaxBytes);
+  auto body = MessageBody::of_caller(call->exchange.request, types_.get(), max_parsed);
   if (!body) return call->finish(problem(std::move(body).error()));
   call->body = *std::move(body);
   call->body.context = call->exchange.span.context();
@@ -288,6 +312,9 @@ void Calls::send(std::unique_ptr<Call> call, const Kind* kind) {
     return send_after_conversion(std::move(call), kind);
   if (!prepared) return call->finish(problem(std::move(prepared).error()));
   std::string().swap(call->exchange.request.body);
+  call->in_flight->resize(call->body.parsed_size);
+  if (at_limit(Limit::api_calls, !call->in_flight->fits(max_calls_)))
+    return call->finish(problem(too_many_calls()));
   // A call without a reply also lasts until its message is handled, so callers cannot outrun it.
   Call::send(std::move(call), node_.system());
 }
@@ -296,7 +323,7 @@ void Calls::send(std::unique_ptr<Call> call, const Kind* kind) {
 void Calls::send_after_conversion(std::unique_ptr<Call> call, const Kind* kind) {
   const Call& unparsed = *call;
   const auto waiting = std::make_shared<std::unique_ptr<Call>>(std::move(call));
-  const auto resume = [this, waiting, kind](rest::OrProblem<UnknownMessage> converted) {
+  const auto resume = [this, waiting, kind](rest::OrProblem<MessageBody::Converted> converted) {
     if (!converted) return (*waiting)->finish(problem(std::move(converted).error()));
     (*waiting)->body.converted = *std::move(converted);
     send_with_kind(std::move(*waiting), kind);
@@ -304,8 +331,8 @@ void Calls::send_after_conversion(std::unique_ptr<Call> call, const Kind* kind) 
   rest::Converter(node_, unparsed.body.types)
       .parse_elsewhere(
           unparsed.body, unparsed.kind_name(kind), unparsed.deadline - runtime_.clock().now(),
-          [resume,
-           loop = unparsed.exchange.responder().loop()](rest::OrProblem<UnknownMessage> converted) {
+          [resume, loop = unparsed.exchange.responder().loop()](
+              rest::OrProblem<MessageBody::Converted> converted) {
             loop.post(
                 [resume, result = std::move(converted)]() mutable { resume(std::move(result)); });
           },

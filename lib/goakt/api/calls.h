@@ -21,12 +21,15 @@ namespace goakt::api {
 class Calls {
  public:
   static constexpr std::chrono::milliseconds kMaxTimeout{60'000};
-  // For the bodies of all calls in flight.
+  // For all calls in flight. Each counts with its body, and then with its parsed message.
   static constexpr std::size_t kMaxBytes = 256 << 20;
+  // A parsed message may take this many times the limit of its body.
+  static constexpr std::size_t kMaxExpansion = 16;
   // A larger body is parsed on a separate thread, so that it does not delay other connections.
   static constexpr std::size_t kMaxSmallBody = 16 << 10;
 
-  Calls(const manage::LocalNode& node, const schema::CurrentTypes& types, std::size_t max_calls);
+  Calls(const manage::LocalNode& node, const schema::CurrentTypes& types,
+        const config::Settings& settings);
 
   // The route's parameters are {name}, {kind} for a grain, and possibly {type}. Never blocks.
   void start(Exchange&& exchange);
@@ -37,6 +40,7 @@ class Calls {
   // Calls `step` with the call, on the thread that may parse its body.
   template <class Step>
   void continue_parsing(std::unique_ptr<Call> call, Step step);
+  std::size_t max_body_of(const rest::Request& request) const;
   void read_body(std::unique_ptr<Call> call);
   void send_after_lookup(std::unique_ptr<Call> call);
   void send_to_found(std::unique_ptr<Call> call, const Result<rest::FoundActor>& found);
@@ -48,6 +52,8 @@ class Calls {
   const schema::CurrentTypes& types_;
   const RemoteAccess runtime_;
   const std::size_t max_calls_;
+  const std::size_t max_body_;
+  const std::size_t max_user_body_;
   const std::shared_ptr<rest::KindCache> remote_kinds_;
   net::LoopThread large_bodies_{{.name = "goakt-api-large"}};
 };

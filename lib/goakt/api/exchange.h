@@ -20,7 +20,7 @@ struct Counters {
   Quota streams;  // of events and of replies
   rest::RequestMetrics requests;
   std::atomic<std::size_t> calls = 0;       // in flight
-  std::atomic<std::size_t> call_bytes = 0;  // of their bodies
+  std::atomic<std::size_t> call_bytes = 0;  // of their bodies or messages
 };
 
 // A request that occupies no thread, and the duty to answer it once. Move-only, for any thread.

@@ -55,8 +55,7 @@ rest::Response healthy_response() {
 Service::Service(const config::Settings& settings, node::Node& node)
     : node_(node),
       counters_(std::make_shared<Counters>(max_streams(settings))),
-      calls_(node.local(), node.types(),
-             static_cast<std::size_t>(settings.number("api.max-calls"))),
+      calls_(node.local(), node.types(), settings),
       queries_(node.local(), node.types()),
       feed_(node.local(), node.types(), counters_->streams,
             std::bind_front(&check_has_kind, std::cref(node.local()))) {

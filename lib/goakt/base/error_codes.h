@@ -165,6 +165,7 @@ namespace goakt {
   X(state_outcome_unknown, "the outcome of the commit is unknown", state_outcome_unknown)          \
   X(state_too_large, "durable state is too large", state_too_large)                                \
   X(state_unreadable, "durable state is unreadable", state_unreadable)                             \
+  X(budget_exhausted, "the caller has stored too much data recently", rate_limited)                \
   X(cursor_expired, "the events cannot be read from this cursor", page_expired)                    \
   X(index_incomplete, "the index is incomplete", index_incomplete)                                 \
   X(data_deleted, "the key is deleted", wrong_state)                                               \

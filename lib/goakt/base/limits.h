@@ -98,6 +98,7 @@
   X(http_stream_backlog, refused) \
   X(api_calls, refused) \
   X(user_requests, refused) \
+  X(user_budget, refused) \
   X(verified_tokens, evicted) \
   X(api_large_bodies, refused) \
   X(api_queries, refused) \

@@ -27,10 +27,14 @@ struct MessageAttributes {
   bool is_unchecked = false;
   // The ask came in over HTTP, and the response reports whether it replays a stored reply.
   bool reports_replay = false;
+  // The key is stored even if the handler only reads, because a duplicate may arrive after later
+  // messages of the same sender, and must not take effect then.
+  bool always_stores_key = false;
 
   // Returns true if a member differs from its default.
   bool has_attributes() const {
-    return !idempotency_key.empty() || caller || is_unchecked || reports_replay;
+    return !idempotency_key.empty() || caller || is_unchecked || reports_replay ||
+           always_stores_key;
   }
 };
 

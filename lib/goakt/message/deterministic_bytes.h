@@ -17,4 +17,8 @@ std::optional<std::string> deterministic_bytes(const Envelope& message);
 // The same for a protobuf message.
 std::string deterministic_bytes(const google::protobuf::Message& message);
 
+// Like deterministic_bytes(), for which the content of an Any is a string of bytes. This function
+// also encodes that content again, at any depth, if its type is compiled in. It copies the message.
+std::optional<std::string> canonical_bytes(const Envelope& message);
+
 }  // namespace goakt::internal

@@ -260,7 +260,8 @@ class Keyed : public Message {
 
 // Adds an idempotency key to a protobuf message, so that a tell or an ask is safe to retry. A
 // durable grain applies the message once, and answers duplicates with the first reply for as long
-// as it keeps the key (Durable::key_retention). Other actors ignore the key.
+// as it keeps the key (Durable::key_retention). The duplicate of a read reads again. Other actors
+// ignore the key.
 //
 //   auto reply = system.ask(cart, goakt::with_key(request_id, add), 2s);
 template <class M>

@@ -85,6 +85,7 @@ Result<SystemOptions> system_options(const config::Settings& settings) {
   options.state.timeout = settings.duration("state.timeout");
   options.state.max_size = static_cast<std::size_t>(settings.number("state.max-size"));
   options.state.key_retention = settings.duration("state.key-retention");
+  options.state.user_budget = static_cast<std::size_t>(settings.number("state.user-budget"));
   return options;
 }
 

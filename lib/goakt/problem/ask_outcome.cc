@@ -25,6 +25,7 @@ AskOutcome outcome_of(const Error& error) {
     case suspended:
     case quarantined:
     case held_off:
+    case budget_exhausted:
     case mailbox_full:
     case remote_send_backpressure:
     case relocation_in_progress:

@@ -6,6 +6,7 @@
 #include "goakt/message/type.h"
 #include "goakt/plugin/kinds.h"
 #include "goakt/schema/internal/json_mapping.h"
+#include "goakt/schema/internal/validation.h"
 
 #include <google/protobuf/descriptor.h>
 #include <google/protobuf/io/tokenizer.h>
@@ -206,6 +207,20 @@ Result<Message> message_from_bytes(std::string_view type, std::string_view bytes
   GOAKT_CHECK(check_type_name(type));
   GOAKT_CHECK(check_handled(type, receiver));
   return Message::parse(type, bytes);
+}
+
+Result<Validated> validated_message(const MessageTypes& types, std::string_view type,
+                                    std::string_view content, Encoding encoding,
+                                    std::size_t max_size, const Kind* receiver) {
+  GOAKT_TRY(const auto* const known, type_to_parse(types, type, receiver));
+  std::string converted;
+  if (encoding == Encoding::json) {
+    GOAKT_TRY(converted, json_to_wire(types, *known, content, JsonSource::caller));
+    content = converted;
+  }
+  GOAKT_TRY(const std::size_t size, validate_wire(types, *known, content, max_size));
+  GOAKT_TRY(Message message, Message::parse(type, content));
+  return Validated{std::move(message), size};
 }
 
 std::string json_from_message(const MessageTypes& types, const Message& message,

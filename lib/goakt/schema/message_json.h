@@ -5,6 +5,7 @@
 #include "goakt/message/envelope.h"
 #include "goakt/schema/message_types.h"
 
+#include <cstddef>
 #include <cstdint>
 #include <string>
 #include <string_view>
@@ -34,6 +35,24 @@ namespace goakt::schema {
 [[nodiscard]] GOAKT_API Result<Message> message_from_bytes(std::string_view type,
                                                            std::string_view bytes,
                                                            const Kind* receiver = nullptr);
+
+// How an application has encoded a message.
+enum class Encoding : std::uint8_t { json, binary };
+
+// A message of an application, and an estimate of the memory that it takes.
+struct Validated {
+  Message message;
+  std::size_t size;
+};
+
+// Like message_from_json(), for a sender that is not trusted. Both encodings pass the same
+// validation before the message is created: it has no unknown field, enumerator or type at any
+// depth, has a JSON form, and takes at most `max_size` bytes of memory.
+[[nodiscard]] GOAKT_API Result<Validated> validated_message(const MessageTypes& types,
+                                                            std::string_view type,
+                                                            std::string_view content,
+                                                            Encoding encoding, std::size_t max_size,
+                                                            const Kind* receiver = nullptr);
 
 // Error: unhandled, which the functions above report, if the kind has no handler for the type.
 [[nodiscard]] GOAKT_API Status check_handled(std::string_view type, const Kind* receiver);

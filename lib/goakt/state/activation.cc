@@ -29,7 +29,7 @@ Activation::Step Activation::add_step(Transaction changes) {
     if (effect.op == Effect::Op::forget) forget_reminders(effect);
     unsent_.effects.push_back(std::move(effect));
   }
-  if (!verifies_reads_ && unsent_.empty())
+  if (!verifies_reads_ && unsent_.empty() && confirmed_ >= must_verify_)
     (in_flight_ && in_flight_->is_save ? in_flight_->covers : confirmed_) = step;
   return step;
 }

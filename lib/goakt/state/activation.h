@@ -48,6 +48,9 @@ class Activation {
 
   Step add_step(Transaction changes);
 
+  // Makes the next step wait for a request, as if `verifies_reads` were set.
+  void verify_next_step() { must_verify_ = last_step_ + 1; }
+
   Step last_step() const { return last_step_; }
 
   Step confirmed() const { return confirmed_; }
@@ -123,6 +126,7 @@ class Activation {
 
   Step last_step_ = 0;
   Step confirmed_ = 0;
+  Step must_verify_ = 0;  // the last step for which verify_next_step() was called
   Transaction unsent_;
   std::size_t effect_bytes_ = 0;  // of `unsent_`
   Step first_unsent_ = 0;         // the first step with changes in `unsent_`

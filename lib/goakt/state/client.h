@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/async/executor.h"
+#include "goakt/base/async/rate_limit.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/histogram.h"
@@ -67,6 +68,9 @@ class GOAKT_API Client {
   Waker& waker() { return waker_; }
 
   const Waker& waker() const { return waker_; }
+
+  // Applies Options::user_budget. A token is a byte.
+  RateLimit& user_budgets() { return user_budgets_; }
 
   EventWatchers& watchers() { return watchers_; }
 
@@ -150,6 +154,8 @@ class GOAKT_API Client {
   EventWatchers watchers_;
   ProjectionMonitor projections_;
   IndexRequests index_requests_{options_, host_.clock};
+  RateLimit user_budgets_{static_cast<double>(options_.user_budget) / 3600, 0, host_.clock,
+                          std::chrono::hours(1)};
   std::atomic<bool> is_polling_{false};
   std::atomic<std::ptrdiff_t> pending_bytes_{0};
   // Since when requests have been sent without a success. Only written with the mutex.

@@ -28,6 +28,9 @@ struct Options {
   std::size_t max_size = 1 << 20;
   // How long an idempotency key is kept, unless the kind has its own Durable::key_retention.
   Duration key_retention = std::chrono::hours(1);
+  // The bytes per hour that the calls of one end user may add to the database through the grains of
+  // this system. Further asks fail with budget_exhausted. Zero means no limit.
+  std::size_t user_budget = 16 << 20;
   // Called before each request, on the thread of its connection. An error fails the request.
   std::function<Status(Connection&)> admit = {};
   // For simulations: runs the requests, in place of `engine` and the threads.

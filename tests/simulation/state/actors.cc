@@ -192,14 +192,19 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
       const Status slept = co_await ctx.sleep(takes);
       static_cast<void>(slept);
     } else if (how == 0) {
+      ledger_.on_side_effect(letter);
       const auto reply = co_await ctx.ask(observer_, output, 2s);
       static_cast<void>(reply);
     } else if (how == 1) {
+      ledger_.on_side_effect(letter);
       const auto task = [&ledger = ledger_, output] { ledger.check_output(output.run); };
       const auto result = co_await ctx.offload(task);
       static_cast<void>(result);
     } else {
-      if (scene_.chance(0.5)) ctx.tell(observer_, output);
+      if (scene_.chance(0.5)) {
+        ledger_.on_side_effect(letter);
+        ctx.tell(observer_, output);
+      }
       const Duration delay = scene_.world.up_to(scene_.is_calm ? 2ms : 100ms);
       const Status slept = co_await ctx.sleep(delay);
       static_cast<void>(slept);
@@ -273,9 +278,9 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
   Id act(const Run& run, ReceiveContext& ctx) {
     const Id id = ledger_.add(run);
     const bool shows_first = scene_.chance(0.5);
-    if (shows_first) show(id, ctx);
+    if (shows_first) show(id, run.letter, ctx);
     make_changes(run, id);
-    if (!shows_first) show(id, ctx);
+    if (!shows_first) show(id, run.letter, ctx);
     if (run.refusal == ErrorCode::panic) throw std::runtime_error("planned");
     if (run.refusal == ErrorCode::invalid_message)
       ctx.reject(rejection_by(id, *run.refusal));
@@ -314,8 +319,9 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
                   wrap<Number>(letter));
   }
 
-  void show(Id run, ReceiveContext& ctx) {
+  void show(Id run, Id letter, ReceiveContext& ctx) {
     const std::size_t how = scene_.below(8);
+    if (how <= 3) ledger_.on_side_effect(letter);
     if (how == 0) ctx.tell(observer_, Output{run});
     if (how == 1) ctx.tell(kObserver, Output{run});
     if (how == 2) static_cast<void>(observer_.tell(Output{run}));

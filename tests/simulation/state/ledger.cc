@@ -106,14 +106,24 @@ void Ledger::on_result(Id id, const Status& result, Id author) {
   check_output(ask.run);
 }
 
+bool Ledger::is_read(Id id) const {
+  const RunRecord& run = runs_[id - 1];
+  const Letter& handled = letter(run.letter);
+  return handled.kind == Letter::Kind::ask && !handled.has_side_effect && !run.has_changes() &&
+         !run.refusal;
+}
+
 void Ledger::use_key(Id key, Id run) {
   require(letter(runs_[run - 1].letter).key == key, "keys", "another key has the result of run",
           run);
+  if (const Id user = keys_[key].used_by; is_read(run))
+    return require(user == 0 || user > run, "keys", "a used key is ignored by run", run);
   const Id earlier = std::exchange(keys_[key].used_by, run);
   require(earlier == 0 || earlier == run, "keys", "a key is used again by run", run);
 }
 
 void Ledger::check_replay(Id id, const Status& result, Id author) {
+  require(author == 0 || !is_read(author), "keys", "a read is replayed to ask", id);
   const Id first = keys_[letter(id).key].used_by;
   if (first == 0) return require(false, "keys", "no run has used the key of ask", id);
   const RunRecord& run = runs_[first - 1];

@@ -92,6 +92,7 @@ struct Letter {
   bool is_applied = false;
   bool is_never_applied = false;  // its asker was told so
   bool has_output = false;        // of its handler before a wait, which has arrived
+  bool has_side_effect = false;   // its handler has sent more than the reply
   bool has_failed = false;
   bool has_expired = false;
   bool is_dead_letter = false;
@@ -160,7 +161,7 @@ Id run_in(const db::Value& state);
 //                  never earlier. The life that has written it handles nothing after that time.
 //   punctual       Without faults, both take effect within a second, unless they are a backlog.
 //   keys           Of the letters with one idempotency key, at most one takes effect, and all get
-//                  the reply or rejection of the same run.
+//                  the reply or rejection of the same run. Until then, reads leave the key unused.
 //   feed           The positions of events have no gaps.
 //   start          An actor starts with the state that is stored, and only if that is readable.
 //   batches        The ids of a batch are distinct and ascending.
@@ -182,6 +183,9 @@ class Ledger {
   // `author` is the run that the reply or rejection names, or 0.
   void on_result(Id letter, const Status& result, Id author);
   void on_expiry(Id letter);
+
+  void on_side_effect(Id letter) { letters_[letter - 1].has_side_effect = true; }
+
   void on_dead_letter(Id letter);
   // A tell or a publication has arrived.
   void on_output(Id run);
@@ -273,6 +277,7 @@ class Ledger {
   void commit(Id id);
   void cancel_reminders(ActorIndex actor, const std::string& name);
   void expire(ActorIndex actor);
+  bool is_read(Id run) const;
   void use_key(Id key, Id run);
   void check_replay(Id letter, const Status& result, Id author);
   void consume(Id letter, const RunRecord& run);

@@ -307,4 +307,21 @@ TEST_CASE("a field whose number is reserved is not missing from the JSON") {
   CHECK(lacks_fields("\xf8\x01\x01"));        // number 31
 }
 
+TEST_CASE("validation accepts each sort of field, and refuses the bytes that JSON cannot express") {
+  const auto accepts = [](std::string_view type, const std::string& bytes) {
+    return validated_message(types(), type, bytes, Encoding::binary, 1 << 20).has_value();
+  };
+  CHECK(validated_message(types(), "t.New", types().describe("t.New")->skeleton, Encoding::json,
+                          1 << 20));
+  CHECK(accepts("t.Old", "\x08\x01\x13\x18\x03\x14"));
+  CHECK(!accepts("t.Old", "\x08\x01\x13\x14"));  // The group lacks a required field.
+  CHECK(accepts("t.Open", "\x50\x02"));
+  CHECK(!accepts("t.Open", "\x58\x02"));  // an unknown extension
+  CHECK(accepts("t.New", "\x8a\x01\x02\x01\x02"));
+  CHECK(!accepts("t.New", "\x8a\x01\x02\x01\x80"));  // a packed list that is cut off
+  CHECK(!accepts("t.New", "\xf0\x01\x01"));          // a reserved number
+  CHECK(accepts("google.protobuf.FieldMask", "\x0a\x01x"));
+  CHECK(!accepts("google.protobuf.FieldMask", "\x0a\x01,"));
+}
+
 }  // namespace json_mapping_test

@@ -1,9 +1,11 @@
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/durability/stored_reply.h"
+#include "goakt/base/hash.h"
 #include "goakt/state/known_keys.h"
 #include "tests/unit/state/durable_fixture.h"
 
 #include <doctest/doctest.h>
+#include <google/protobuf/any.pb.h>
 #include <google/protobuf/struct.pb.h>
 
 #include <cstdint>
@@ -49,6 +51,11 @@ struct BriefRegister final : Register {
   static constexpr Duration key_retention = 10s;
 };
 
+struct CachedRegister final : Register {
+  static constexpr std::string_view kind = "cached-register";
+  static constexpr Reads reads = Reads::cached;
+};
+
 static_assert(internal::takes<Journal, Keyed<StringValue>>());
 static_assert(!internal::takes<Journal, Keyed<Int64Value>>());
 static_assert(std::is_same_v<internal::SentMessage<Keyed<StringValue>>::type, StringValue>);
@@ -83,14 +90,82 @@ TEST_CASE_FIXTURE(KeyFixture, "a repetition gets the first reply, also from a la
   CHECK(ask("k1", "a") == "a");
   crash();
   CHECK(ask("k2", "b") == "ab");
-  CHECK(ask("k3", "read") == "ab");
-  CHECK(ask("k4", "a") == "aba");
-  CHECK(ask("k3", "read") == "ab");
+  CHECK(ask("k3", "c") == "abc");
+  CHECK(ask("k4", "a") == "abca");
+  CHECK(ask("k3", "c") == "abc");
   CHECK(Register::runs == 4);
   CHECK(actor.processed_count() == 7);
 
   actor = start<Register>("another");
   CHECK(ask("k1", "z") == "z");
+}
+
+TEST_CASE_FIXTURE(KeyFixture, "a read stores nothing, and its retry reads again") {
+  CHECK(ask("k", "read") == "");
+  CHECK(database->connection->status()->keys == 0);
+  ask("other", "a");
+  CHECK(ask("k", "read") == "a");
+}
+
+TEST_CASE_FIXTURE(KeyFixture,
+                  "a message that does more than read runs once, even without a change") {
+  MessageAttributes attributes{.idempotency_key = "k"};
+  std::function<void(ReceiveContext&)> act = [](ReceiveContext&) {};
+  SUBCASE("a tell") {
+    act = [](ReceiveContext& ctx) { ctx.tell(ctx.self(), Read{}); };
+  }
+  SUBCASE("a timer") {
+    act = [](ReceiveContext& ctx) { ctx.schedule_once(Read{}, 1h, "later"); };
+  }
+  SUBCASE("a rejection") {
+    act = [](ReceiveContext& ctx) { ctx.reject(Error::user("test.No", "no")); };
+  }
+  SUBCASE("an acknowledgement") {
+    act = [](ReceiveContext& ctx) { ctx.response(Ack()); };
+  }
+  SUBCASE("a message of a flow") {
+    attributes.always_stores_key = true;
+  }
+  Register::then = [&](ReceiveContext& ctx) {
+    act(ctx);
+    ctx.response(text_of("data"));
+  };
+  for (int i = 0; i < 2; ++i) {
+    auto asked = kit.begin_ask<StringValue>(
+        actor, Message::of(text_of("read")).with_attributes(attributes), 1min);
+    kit.run();
+    REQUIRE(asked.is_done());
+  }
+  CHECK(Register::runs == 1);
+}
+
+TEST_CASE_FIXTURE(KeyFixture, "a fenced activation does not answer a retry from its cache") {
+  actor = start<CachedRegister>("c");
+  ask("other", "a");
+  const std::string_view id = "cached-register/c";
+  REQUIRE(database->connection->load({&id, 1}));
+  CHECK(error("k", "read").is(ErrorCode::state_conflict));
+}
+
+TEST_CASE_FIXTURE(KeyFixture, "stored replies use up the budget of their end user, which refills") {
+  const auto call = [&](const Caller& caller, const std::string& key, const std::string& text) {
+    return kit.begin_ask<StringValue>(
+        actor, Message::of(text_of(text)).with_idempotency_key(key).with_caller(caller), 1min);
+  };
+  const Caller alice = Caller::user("alice");
+  ask("", std::string(1'000'000, 'x'));
+  // Neither reading a large state nor writing it again adds to the database.
+  for (int i = 0; i < 17; ++i) call(alice, "", "a").get();
+  for (int i = 0; i < 17; ++i) call(alice, std::to_string(i), "read").get();
+  for (int i = 0; i < 17; ++i) call(alice, std::to_string(i), "a").get();
+  const int runs = Register::runs;
+  CHECK(call(alice, "new", "a").error().is(ErrorCode::budget_exhausted));
+  call(alice, "16", "a").get();
+  CHECK(Register::runs == runs);
+  call(Caller::user("bob"), "new", "a").get();
+  kit.advance(1min);
+  call(alice, "new", "a").get();
+  CHECK(call(alice, "next", "a").error().is(ErrorCode::budget_exhausted));
 }
 
 TEST_CASE_FIXTURE(KeyFixture, "another message with the same key is refused") {
@@ -324,9 +399,20 @@ TEST_CASE("the digest of a message does not depend on the order of its maps") {
     google::protobuf::Struct message;
     for (int i = 0; i < 64; ++i)
       (*message.mutable_fields())[std::to_string((first + i) % 64)].set_bool_value(true);
-    digests.insert(*internal::digest_of_keyed(with_key("k", message)));
+    digests.insert(internal::digest_of_keyed(with_key("k", message))->canonical);
   }
   CHECK(digests.size() == 1);
+}
+
+TEST_CASE("a key that release 2.0 has stored for an Any still matches") {
+  google::protobuf::Any any;
+  any.PackFrom(Int64Value());
+  any.set_value("\x08\x01\x08\x02");
+  const std::uint64_t old = stable_hash("google.protobuf.Any " + any.SerializeAsString());
+  const internal::RequestDigest digest = *internal::digest_of_keyed(with_key("k", any));
+  REQUIRE(digest.canonical != old);
+  CHECK(
+      internal::decode_reply(digest, internal::encode_reply(old, Message::of(text_of("a")), 100)));
 }
 
 TEST_CASE("a stored result that is cut off is an error") {
@@ -334,7 +420,7 @@ TEST_CASE("a stored result that is cut off is an error") {
        {internal::encode_reply(7, Message::of(text_of("reply")), 100),
         internal::encode_reply(7, unexpected(Error::user("test.No", "no")), 100)})
     for (std::size_t size = 0; size < stored.size(); ++size)
-      CHECK(internal::decode_reply(7, stored.substr(0, size))
+      CHECK(internal::decode_reply({7, 7}, stored.substr(0, size))
                 .error()
                 .is(ErrorCode::invalid_response));
 }

@@ -11,6 +11,7 @@
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/messages.h"
 #include "goakt/base/assert.h"
 #include "goakt/base/backoff.h"
 #include "goakt/base/checked_time.h"
@@ -34,6 +35,8 @@ using state::Effect;
 // Two owners of a name fence each other until the registry stops one. The delay lets each work.
 constexpr RetryBackoff kLoadBackoff{std::chrono::milliseconds(5), std::chrono::seconds(2)};
 constexpr auto kAbortWindow = std::chrono::seconds(10);
+// Roughly what a database needs for a row and its indexes, besides the content.
+constexpr std::size_t kRowOverhead = 128;
 
 Error state_error(ErrorCode code, const std::string& reason) {
   return Error(code, std::string(error_text(code)) + ": " + reason);
@@ -110,6 +113,7 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
   }
   GOAKT_CO_CHECK(follow_feed(row));
   object().durability_ = this;
+  stored_size_ = row.state.type.empty() ? 0 : size_of_rows(1, encoded_.size());
   return_stash(cell_);
   activation_.emplace(id_, row, kind_.reads == Reads::verified);
   keys_ = state::KnownKeys(row, key_retention(), cell_.system->clock.now());
@@ -289,7 +293,22 @@ Envelope* Durability::begin_message(Envelope* envelope) {
   }
   if (!keys_.empty()) keys_.expire(cell_.system->clock.now());
   if (!message.idempotency_key().empty()) return begin_keyed(std::move(message));
-  handling_ = Handling{.origin = envelope->origin};
+  return begin_handler(std::move(message), std::nullopt);
+}
+
+// The budget is checked before the handler, because a rollback could not undo all its effects. A
+// tell is never refused, because nobody would retry it.
+Envelope* Durability::begin_handler(Message message, std::optional<Key> key) {
+  const std::uint64_t origin = message.get()->origin;
+  const Caller& caller = message.attributes().caller;
+  if (caller.is_user() && origin_kind(origin) == OriginKind::slot &&
+      at_limit(Limit::user_budget,
+               client_->user_budgets().take(caller.id(), false) > Duration::zero())) {
+    fail_ask(*message.get(),
+             Error(ErrorCode::budget_exhausted).with_hint("state.user-budget sets the limit"));
+    return nullptr;
+  }
+  handling_ = Handling{.origin = origin, .caller = caller, .key = std::move(key)};
   return message.release();
 }
 
@@ -315,6 +334,9 @@ void Durability::check_database() {
 }
 
 void Durability::hold(Output output) {
+  if (const Reply* const reply = std::get_if<Reply>(&output);
+      handling_ && (reply == nullptr || reply->origin != handling_->origin))
+    handling_->has_side_effect = true;
   std::visit(
       [this]<class Kind>(Kind& kind) {
         if constexpr (std::is_same_v<Kind, Outgoing>)
@@ -351,6 +373,7 @@ void Durability::before_wait() {
   }
   if (!gate_.has_staged()) return;
   note_effect_on_release(handling_->origin);
+  charge(handling_->caller, changes);
   end_step(std::move(changes));
 }
 
@@ -443,6 +466,12 @@ bool Durability::end_message(ReceiveContext& ctx) {
   // A handler that only forwards its message leaves the key to the next actor.
   bool is_final = !failure && (rejection ? uses_up_key(*rejection) : has_changes || !forwards);
 
+  if (handling.key && is_read(handling, message)) {
+    handling.key.reset();
+    // If this activation is fenced, its successor may have applied a message with that key.
+    if (activation_) activation_->verify_next_step();
+  }
+
   state::Transaction changes;
   if (!failure && !rejection) {
     if (auto committed = commit(handling)) {
@@ -494,6 +523,7 @@ bool Durability::end_message(ReceiveContext& ctx) {
     gate_.hold(OutputGate::Handled{std::move(message),
                                    rejection ? std::optional(rejection->message()) : std::nullopt});
   }
+  charge(handling.caller, changes);
   end_step(std::move(changes));
   if (handling.due_message) rest_after_slice();
   return true;
@@ -515,6 +545,28 @@ void Durability::add_step(state::Transaction changes) {
   advance();
 }
 
+// -- Budgets of end users
+
+// A state replaces the previous one, so only its growth counts. Nothing is refunded, because a user
+// could otherwise gain by removing the data of others.
+void Durability::charge(const Caller& caller, const state::Transaction& changes) {
+  const std::size_t before = stored_size_;
+  if (changes.state)
+    stored_size_ = changes.state->type.empty()
+                       ? 0
+                       : size_of_rows(1 + changes.indexed.entries.size(),
+                                      changes.state->bytes.size() + changes.indexed.size());
+  if (changes.empty() || !caller.is_user()) return;
+  const std::size_t growth = stored_size_ > before ? stored_size_ - before : 0;
+  const std::size_t effects =
+      size_of_rows(changes.effects.size(), state::size_of(std::nullopt, changes.effects));
+  client_->user_budgets().charge(caller.id(), static_cast<double>(growth + effects));
+}
+
+std::size_t Durability::size_of_rows(std::size_t rows, std::size_t content) const {
+  return rows * (kRowOverhead + id_.size()) + content;
+}
+
 // -- Idempotency keys
 
 Duration Durability::key_retention() const {
@@ -523,7 +575,7 @@ Duration Durability::key_retention() const {
 
 // Like begin_message(). A message whose key may be stored comes here again after the lookup.
 Envelope* Durability::begin_keyed(Message message) {
-  Result<std::uint64_t> digest = digest_of_keyed(message);
+  Result<RequestDigest> digest = digest_of_keyed(message);
   if (!digest) {
     replay(std::move(message), unexpected(std::move(digest).error()));
     return nullptr;
@@ -540,8 +592,17 @@ Envelope* Durability::begin_keyed(Message message) {
     set_aside(std::move(message));
     return nullptr;
   }
-  handling_ = Handling{.origin = message.get()->origin, .key = Key{std::move(key), *digest}};
-  return message.release();
+  return begin_handler(std::move(message), Key{std::move(key), digest->canonical});
+}
+
+// Returns true if the handler has done nothing but reply to an ask with data. A rejection and an
+// acknowledgement are no reads: they settle a command, which a late duplicate must not apply.
+bool Durability::is_read(const Handling& handling, const Message& message) const {
+  if (handling.has_changes() || handling.has_side_effect ||
+      origin_kind(handling.origin) != OriginKind::slot || message.attributes().always_stores_key)
+    return false;
+  const Result<Message>* const reply = gate_.staged_reply(handling.origin);
+  return reply != nullptr && reply->has_value() && !(*reply)->is<Ack>();
 }
 
 // Gives a message its result without a handler, in the order of all output.

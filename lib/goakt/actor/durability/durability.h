@@ -80,6 +80,10 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
     handling_->context = ContextRef::share(context);
   }
 
+  void on_timer_change() override {
+    if (handling_) handling_->has_side_effect = true;
+  }
+
   // Ends a step. Throws if the handler has made a change.
   void before_wait() override;
   bool end_message(ReceiveContext& ctx) override;
@@ -128,8 +132,10 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
     ContextRef context = {};
     std::optional<state::DueMessage> due_message = {};  // if the message is a durable one
     std::uint64_t origin = 0;                           // of the message
+    Caller caller = {};                                 // of the message
     std::optional<Key> key = {};                        // until it is stored
     bool has_replied = false;                           // before a wait
+    bool has_side_effect = false;                       // a timer, or output other than its reply
     Write write = Write::none;
     std::vector<state::Effect> effects = {};
 
@@ -158,6 +164,10 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   void reload();
   void deactivate_if_unused();
   Envelope* begin_keyed(Message message);
+  Envelope* begin_handler(Message message, std::optional<Key> key);
+  bool is_read(const Handling& handling, const Message& message) const;
+  void charge(const Caller& caller, const state::Transaction& changes);
+  std::size_t size_of_rows(std::size_t rows, std::size_t content) const;
   void set_aside(Message message);
   void replay(Message message, Result<Message> result);
   void store_key(Handling& handling, const Result<Message>& result, state::Transaction& changes);
@@ -195,7 +205,8 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   OutputGate gate_;
 
   std::optional<state::Activation> activation_;
-  std::string encoded_;  // the state after the last message that was accepted
+  std::string encoded_;          // the state after the last message that was accepted
+  std::size_t stored_size_ = 0;  // of that state and its index entries; see charge()
   StateAudit audit_;
   std::optional<Handling> handling_;
   state::KnownKeys keys_;

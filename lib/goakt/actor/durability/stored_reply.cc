@@ -94,9 +94,10 @@ Result<std::uint64_t> read_digest(msgpack::Reader& reader) {
   return digest.number;
 }
 
-Status check_digest(msgpack::Reader& reader, std::uint64_t expected) {
+Status check_digest(msgpack::Reader& reader, RequestDigest expected) {
   GOAKT_TRY(const std::uint64_t digest, read_digest(reader));
-  if (digest != expected) return fail(ErrorCode::idempotency_mismatch);
+  if (digest != expected.canonical && digest != expected.literal)
+    return fail(ErrorCode::idempotency_mismatch);
   return {};
 }
 
@@ -130,7 +131,7 @@ Status check_caller_id(std::string_view id) {
 
 }  // namespace
 
-Result<std::uint64_t> digest_of_keyed(const Message& request) {
+Result<RequestDigest> digest_of_keyed(const Message& request) {
   GOAKT_CHECK(check_idempotency_key(request.idempotency_key()));
   GOAKT_CHECK(check_caller_id(request.attributes().caller.id()));
   auto known = deterministic_bytes(*request.get());
@@ -138,7 +139,14 @@ Result<std::uint64_t> digest_of_keyed(const Message& request) {
   if (!bytes)
     return fail(ErrorCode::invalid_message,
                 "invalid message: only protobuf messages have idempotency keys");
-  return stable_hash(std::string(request.type_name()).append(" ").append(*bytes));
+  const auto hash = [&](const std::string& encoded) {
+    return stable_hash(std::string(request.type_name()).append(" ").append(encoded));
+  };
+  const std::uint64_t literal = hash(*bytes);
+  // The URL of an Any has a slash, so most messages need no second encoding.
+  const auto canonical =
+      bytes->find('/') != std::string::npos ? canonical_bytes(*request.get()) : std::nullopt;
+  return RequestDigest{canonical ? hash(*canonical) : literal, literal};
 }
 
 std::string stored_key_of(const Message& request) {
@@ -168,13 +176,13 @@ std::string encode_reply(std::uint64_t digest, const Result<Message>& result,
                                     : encode_lost("was too large to be stored");
 }
 
-Result<Message> decode_reply(std::uint64_t digest, std::string_view stored) {
+Result<Message> decode_reply(RequestDigest digest, std::string_view stored) {
   msgpack::Reader reader(stored);
   GOAKT_CHECK(check_digest(reader, digest));
   return read_result(reader);
 }
 
-Result<Message> wrap_replay(std::uint64_t digest, std::string_view stored) {
+Result<Message> wrap_replay(RequestDigest digest, std::string_view stored) {
   msgpack::Reader reader(stored);
   GOAKT_CHECK(check_digest(reader, digest));
   return Message::make<UnknownMessage>(std::string(kReplayType), std::string(stored));

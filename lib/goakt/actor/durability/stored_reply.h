@@ -12,10 +12,17 @@
 // What a durable actor stores under an idempotency key: a digest of the request, and its result.
 namespace goakt::internal {
 
-// Returns the digest of a message that has a key. Equal messages have the same one on all nodes.
+// Identifies a request. A stored result belongs to it if it has either number.
+struct RequestDigest {
+  std::uint64_t canonical;  // the same for equal messages, on all nodes
+  // With the content of each Any as it was sent. Release 2.0 has stored this one.
+  std::uint64_t literal;
+};
+
+// Returns the digest of a message that has a key.
 // Errors: invalid_argument for a key that is not allowed, invalid_message unless the message is of
 // a protobuf type.
-Result<std::uint64_t> digest_of_keyed(const Message& request);
+Result<RequestDigest> digest_of_keyed(const Message& request);
 
 // Returns the text under which the result of a message is stored: its key, after the id of its
 // caller if it has one. A key has no tab, so it cannot name that of another caller.
@@ -33,13 +40,13 @@ std::string encode_reply(std::uint64_t digest, const Result<Message>& result, st
 
 // Returns the stored result. Further errors: idempotency_mismatch if the digest differs, and
 // invalid_response if the result is corrupt.
-Result<Message> decode_reply(std::uint64_t digest, std::string_view stored);
+Result<Message> decode_reply(RequestDigest digest, std::string_view stored);
 
 // An asker that sets MessageAttributes::reports_replay gets a stored result in its stored form, as
 // a reply of a type of its own. That marks replies and errors alike, on any way between nodes.
 
 // As decode_reply(), for such an asker.
-Result<Message> wrap_replay(std::uint64_t digest, std::string_view stored);
+Result<Message> wrap_replay(RequestDigest digest, std::string_view stored);
 // Returns true for a reply from wrap_replay().
 GOAKT_API bool is_replay(const Result<Message>& result);
 // Returns the result that such a reply contains, and any other result as it is.

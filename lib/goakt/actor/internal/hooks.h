@@ -193,6 +193,8 @@ class Transactions {
   virtual Envelope* begin_message(Envelope* message) = 0;
   // The handler is about to run. What it stores inherits this context, which may be null.
   virtual void set_context(const MessageContext* context) = 0;
+  // The actor sets or cancels a timer, which is no output, but is more than a read.
+  virtual void on_timer_change() = 0;
   // A coroutine of the actor is going to wait. Throws if it must not.
   virtual void before_wait() = 0;
   // Takes the place of conclude() (runner.h). Returns false if no transaction is open.

@@ -37,6 +37,7 @@ void OwnTimers::set(Cell& cell, OwnTimer timer) {
 }
 
 void OwnTimers::cancel(Cell& cell, std::string_view reference) {
+  if (Transactions* const transactions = transactions_of(cell)) transactions->on_timer_change();
   const auto it = by_reference_.find(reference);
   if (it == by_reference_.end()) return;
   const auto timer = by_id_.find(it->second);

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/admin/rest.h"
+#include "goakt/base/async/rate_limit.h"
 #include "goakt/base/clock.h"
-#include "goakt/rest/rate_limit.h"
 
 #include <atomic>
 #include <cstddef>
@@ -51,7 +51,7 @@ class RequestAudit {
   const observe::AuditLog& log_;
   std::atomic<std::uint64_t>& suppressed_;
   std::atomic<std::uint64_t> unreported_ = 0;
-  rest::RateLimit refusals_;
+  RateLimit refusals_;
 };
 
 }  // namespace goakt::admin

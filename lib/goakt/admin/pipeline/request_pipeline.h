@@ -6,10 +6,10 @@
 #include "goakt/admin/pipeline/identity_provider.h"
 #include "goakt/admin/pipeline/request_audit.h"
 #include "goakt/admin/rest.h"
+#include "goakt/base/async/rate_limit.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 #include "goakt/rest/auth/access.h"
-#include "goakt/rest/rate_limit.h"
 
 #include <atomic>
 #include <functional>
@@ -96,7 +96,7 @@ class RequestPipeline {
   std::atomic<bool> is_open_{false};
   std::unique_ptr<Access> access_;
   const IdentityProvider* const provider_;
-  rest::RateLimit rate_limit_;
+  RateLimit rate_limit_;
   IdempotencyStore idempotency_;
   RequestAudit audit_;
 };

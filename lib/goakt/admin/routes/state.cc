@@ -179,7 +179,7 @@ OrProblem<state::Value> encode_state(const StateStore& store, std::string type,
       return problem(std::move(refusal));
     if (auto parsed = converter.await_parse(body, {}); !parsed)
       return problem(std::move(parsed).error());
-    bytes = std::move(body.converted->bytes);
+    bytes = std::move(body.converted->message.bytes);
   }
   if (const auto limit = state_client(store.node.system())->options().max_size;
       bytes->size() > limit)

@@ -52,6 +52,13 @@ constexpr Key kStateKeys[] = {
      .default_value = "1h",
      .doc = "how long a durable grain remembers an idempotency key, and so recognizes a retry; a "
             "kind can override it"},
+    {.name = "state.user-budget",
+     .type = KeyType::size,
+     .default_value = "16MiB",
+     .min = 0,
+     .max = 1'099'511'627'776,
+     .doc = "bytes per hour that the calls of one end user may add to the database through the "
+            "grains of this node; 0: unlimited"},
     {.name = "state.event-retention",
      .type = KeyType::duration,
      .default_value = "unlimited",

@@ -11,6 +11,7 @@
 #include "goakt/remoting/client.h"
 
 #include <algorithm>
+#include <charconv>
 #include <cstddef>
 #include <future>
 #include <memory>
@@ -111,6 +112,13 @@ std::pair<std::string_view, const char*> content_of(const MessageBody& body) {
   return {body.content, body.format == MessageBody::Format::protobuf ? "protobuf" : "json"};
 }
 
+std::optional<std::size_t> size_in(const StringMap& values, std::string_view name) {
+  const std::string_view text = Request::value_of(values, name);
+  std::size_t size = 0;
+  if (std::from_chars(text.data(), text.data() + text.size(), size).ec != std::errc()) return {};
+  return size;
+}
+
 // A member refuses a conversion with one of three problems, which differ in their statuses.
 Problem refusal_of(const Error& error) {
   if (error.code() == ErrorCode::permission_denied) return Problem::forbidden;
@@ -151,7 +159,7 @@ bool Converter::may_parse_elsewhere(const MessageBody& body, const ProblemDetail
 }
 
 void Converter::parse_elsewhere(const MessageBody& body, std::string_view kind, Duration timeout,
-                                Done<UnknownMessage> done,
+                                Done<MessageBody::Converted> done,
                                 const std::optional<Applicant>& applicant) const {
   const auto [content, form] = content_of(body);
   AdminRequest request{.method = "POST",
@@ -161,14 +169,16 @@ void Converter::parse_elsewhere(const MessageBody& body, std::string_view kind, 
                                  {"form", form},
                                  {"descriptors", body.descriptors}},
                        .body = std::string(content)};
+  if (body.max_parsed) request.query["max-parsed"] = std::to_string(*body.max_parsed);
   if (applicant) {
     request.query["caller"] = applicant->caller.encode();
     request.query["receiver"] = applicant->receiver;
   }
-  const auto read = [](AdminResponse response) -> OrProblem<UnknownMessage> {
+  const auto read = [](AdminResponse response) -> OrProblem<MessageBody::Converted> {
     std::string type(Request::value_of(response.headers, "type"));
     if (response.status == 200 && is_protobuf_name(type))
-      return UnknownMessage{std::move(type), std::move(response.body)};
+      return MessageBody::Converted{{std::move(type), std::move(response.body)},
+                                    size_in(response.headers, "parsed-size").value_or(0)};
     return problem(ProblemDetails(refusal_with_status(response.status), std::move(response.body))
                        .with_hint(std::string(Request::value_of(response.headers, "hint"))));
   };
@@ -179,7 +189,7 @@ void Converter::parse_elsewhere(const MessageBody& body, std::string_view kind, 
 }
 
 OrProblem<void> Converter::await_parse(MessageBody& body, std::string_view kind) const {
-  AwaitedConversion<UnknownMessage> conversion;
+  AwaitedConversion<MessageBody::Converted> conversion;
   parse_elsewhere(body, kind, kTimeout, conversion.done());
   auto converted = conversion.get();
   if (!converted) return problem(std::move(converted).error());
@@ -285,6 +295,7 @@ Result<AdminResponse> Converter::serve_parse(const AdminRequest& request) const 
   MessageBody body;
   body.type = value("type");
   body.types = types_;
+  body.max_parsed = size_in(request.query, "max-parsed");
   if (!value("descriptors").empty()) {
     GOAKT_TRY(body.types, schema::MessageTypes::with(types_, value("descriptors")));
   }
@@ -297,7 +308,10 @@ Result<AdminResponse> Converter::serve_parse(const AdminRequest& request) const 
   if (value("form") == "protobuf") body.format = MessageBody::Format::protobuf;
   GOAKT_TRY(const Message message, body.parse_for(kind));
   GOAKT_TRY(std::string bytes, message.serialize());
-  return AdminResponse{.status = 200, .body = std::move(bytes), .headers = {{"type", body.type}}};
+  return AdminResponse{
+      .status = 200,
+      .body = std::move(bytes),
+      .headers = {{"type", body.type}, {"parsed-size", std::to_string(body.parsed_size)}}};
 }
 
 }  // namespace goakt::rest

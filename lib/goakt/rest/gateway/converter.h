@@ -71,7 +71,7 @@ class Converter {
   // applicant, the member first applies `exposes` and `authorize` of its version. Problems:
   // invalid_message, unhandled_message and forbidden from the member; cluster_unavailable.
   void parse_elsewhere(const MessageBody& body, std::string_view kind, Duration timeout,
-                       Done<UnknownMessage> done,
+                       Done<MessageBody::Converted> done,
                        const std::optional<Applicant>& applicant = {}) const;
   // The same, but it stores the result in the body.
   OrProblem<void> await_parse(MessageBody& body, std::string_view kind) const;

@@ -139,13 +139,15 @@ std::string wrapped_json(std::string_view type, std::string_view json) {
   return std::string(R"({"type":")").append(type).append(R"(","message":)").append(json) + "}";
 }
 
-OrProblem<MessageBody> MessageBody::of_caller(const Request& request, Types types) {
+OrProblem<MessageBody> MessageBody::of_caller(const Request& request, Types types,
+                                              std::size_t max_parsed) {
   const std::string_view content_type = request.header("content-type");
   const std::string_view media = trimmed(content_type.substr(0, content_type.find(';')));
   const auto is = [media](std::string_view name) { return equal_ignoring_case(media, name); };
   MessageBody body;
   body.types = std::move(types);
   body.type = request.param("type");
+  body.max_parsed = max_parsed;
   if (is(kProtobufType) || is("application/protobuf")) {
     body.format = Format::protobuf;
     body.content = request.body;
@@ -219,12 +221,21 @@ Result<Message> MessageBody::parse_for(const Kind* receiver) {
 
 Result<Message> MessageBody::parse_content(const Kind* receiver) {
   if (converted) {
-    type = converted->type_name;
-    if (auto known = Message::parse(type, converted->bytes)) return known;
-    return Message::make<UnknownMessage>(*converted);
+    type = converted->message.type_name;
+    parsed_size = converted->parsed_size;
+    if (auto known = Message::parse(type, converted->message.bytes)) return known;
+    return Message::make<UnknownMessage>(converted->message);
   }
-  if (format == Format::protobuf) return schema::message_from_bytes(type, content, receiver);
   std::string_view json = content.empty() ? "{}" : content;
+  if (max_parsed) {
+    const bool is_binary = format == Format::protobuf;
+    const auto encoding = is_binary ? schema::Encoding::binary : schema::Encoding::json;
+    GOAKT_TRY(schema::Validated valid,
+              schema::validated_message(*types, type, is_binary ? content : json, encoding,
+                                        *max_parsed, receiver));
+    parsed_size = valid.size;
+    return std::move(valid.message);
+  }
   std::string untyped;
   if (type.empty() && json.find(R"("@type")") != std::string_view::npos) {
     GOAKT_TRY(untyped, take_embedded_type(json, type));

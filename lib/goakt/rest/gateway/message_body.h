@@ -39,9 +39,16 @@ struct MessageBody {
     protobuf,      // the type is in the path, or is a parameter of Content-Type
   };
 
+  // A message that another member has parsed, and its `parsed_size` there.
+  struct Converted {
+    UnknownMessage message;
+    std::size_t parsed_size;
+  };
+
   // Reads what an application may send: a protobuf message with its type, in any format. Problems:
   // unsupported_media, invalid_argument, invalid_message.
-  static OrProblem<MessageBody> of_caller(const Request& request, Types types);
+  static OrProblem<MessageBody> of_caller(const Request& request, Types types,
+                                          std::size_t max_parsed);
   // Reads what an operator may send: wrapped JSON, in which "type" is optional, "raw" or "text" may
   // replace "message", and "meta" and "descriptors" may be added. `read_others` reads the members
   // that belong to the route. Problems: invalid_argument, invalid_message.
@@ -61,8 +68,12 @@ struct MessageBody {
   ContextRef context;               // the metadata
   Types types;                      // those of the node and of the body's descriptors
   std::string descriptors;          // a serialized descriptor set, or empty
+  // The memory that the message of an application may take. That of an operator has no limit and is
+  // not validated, because an operator must be able to send any bytes.
+  std::optional<std::size_t> max_parsed;
+  std::size_t parsed_size = 0;  // what it takes; set by parse_for() if there is a limit
   // What a newer member has made of the body (converter.h). It replaces the type and the content.
-  std::optional<UnknownMessage> converted;
+  std::optional<Converted> converted;
 
  private:
   Result<Message> parse_content(const Kind* receiver);

@@ -3,7 +3,9 @@
 #include "goakt/schema/message_types.h"
 
 #include <google/protobuf/descriptor.h>
+#include <google/protobuf/util/time_util.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <string_view>
 
@@ -49,6 +51,30 @@ inline JsonForm json_form_of(const google::protobuf::Descriptor& type) {
 inline bool is_null_value(const google::protobuf::FieldDescriptor& field) {
   return field.enum_type() != nullptr &&
          field.enum_type()->full_name() == "google.protobuf.NullValue";
+}
+
+inline constexpr std::int32_t kMaxNanos = 999'999'999;
+
+// Returns true for a time in the years 1 to 9999.
+inline bool is_valid_timestamp(std::int64_t seconds, std::int32_t nanos) {
+  using google::protobuf::util::TimeUtil;
+  return seconds >= TimeUtil::kTimestampMinSeconds && seconds <= TimeUtil::kTimestampMaxSeconds &&
+         nanos >= 0 && nanos <= kMaxNanos;
+}
+
+// Returns true for a duration of at most 10,000 years whose parts have the same sign.
+inline bool is_valid_duration(std::int64_t seconds, std::int32_t nanos) {
+  using google::protobuf::util::TimeUtil;
+  const bool has_one_sign = (seconds >= 0 && nanos >= 0) || (seconds <= 0 && nanos <= 0);
+  return seconds >= TimeUtil::kDurationMinSeconds && seconds <= TimeUtil::kDurationMaxSeconds &&
+         nanos >= -kMaxNanos && nanos <= kMaxNanos && has_one_sign;
+}
+
+// Returns false for a path of a FieldMask whose JSON would be read as another path, or not at all.
+inline bool is_valid_path(std::string_view path) {
+  return !path.empty() && std::ranges::none_of(path, [](char c) {
+    return (c >= 'A' && c <= 'Z') || c == ',' || c == '(' || c == ')';
+  });
 }
 
 // Returns the type that the URL of an Any names, or null if it is unknown.

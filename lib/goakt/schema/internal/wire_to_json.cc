@@ -2,14 +2,12 @@
 #include "goakt/base/text.h"
 #include "goakt/schema/internal/json_mapping.h"
 #include "goakt/schema/internal/well_known_types.h"
-#include "goakt/schema/internal/wire_type.h"
+#include "goakt/schema/internal/wire_reader.h"
 
 #include <climits>
 #include <google/protobuf/descriptor.h>
-#include <google/protobuf/io/coded_stream.h>
 #include <google/protobuf/stubs/common.h>
 #include <google/protobuf/util/time_util.h>
-#include <google/protobuf/wire_format_lite.h>
 
 #include <algorithm>
 #include <bit>
@@ -28,82 +26,23 @@ namespace {
 
 using google::protobuf::Descriptor;
 using google::protobuf::FieldDescriptor;
-using google::protobuf::internal::WireFormatLite;
-using google::protobuf::io::CodedInputStream;
 using google::protobuf::util::TimeUtil;
 
-// One occurrence of a field on the wire. It refers to the input, so nested messages are not copied.
-struct WireRecord {
-  const FieldDescriptor* field = nullptr;
-  std::uint64_t bits = 0;       // of a number, a boolean or an enumerator
-  std::string_view bytes = {};  // of a string, a message or a packed list
-  bool is_packed = false;
-};
-
 using WireRecords = std::span<const WireRecord>;
-
-CodedInputStream stream_of(std::string_view bytes) {
-  return CodedInputStream(reinterpret_cast<const std::uint8_t*>(bytes.data()),
-                          static_cast<int>(bytes.size()));
-}
-
-std::size_t position_of(const CodedInputStream& in) {
-  return static_cast<std::size_t>(in.CurrentPosition());
-}
-
-bool read_bits(CodedInputStream& in, WireRecord& record) {
-  const FieldDescriptor& field = *record.field;
-  if (wire_type_of(field) == WireFormatLite::WIRETYPE_FIXED64)
-    return in.ReadLittleEndian64(&record.bits);
-  if (wire_type_of(field) == WireFormatLite::WIRETYPE_FIXED32) {
-    std::uint32_t bits = 0;
-    if (!in.ReadLittleEndian32(&bits)) return false;
-    record.bits = bits;
-    return true;
-  }
-  if (!in.ReadVarint64(&record.bits)) return false;
-  if (field.type() == FieldDescriptor::TYPE_SINT32) record.bits &= UINT32_MAX;
-  if (field.type() == FieldDescriptor::TYPE_SINT32 || field.type() == FieldDescriptor::TYPE_SINT64)
-    record.bits = static_cast<std::uint64_t>(WireFormatLite::ZigZagDecode64(record.bits));
-  return true;
-}
 
 // Appends the records of the known fields. Returns false if the bytes are invalid, or may have an
 // extension that is unknown to the pool of the type.
 bool scan_records(const Descriptor& type, std::string_view bytes, std::vector<WireRecord>& records,
                   UnknownParts& unknown) {
-  CodedInputStream in = stream_of(bytes);
-  while (position_of(in) < bytes.size()) {
-    const std::uint32_t tag = in.ReadTag();
-    const auto wire_type = WireFormatLite::GetTagWireType(tag);
-    const bool is_delimited = wire_type == WireFormatLite::WIRETYPE_LENGTH_DELIMITED;
-    const int number = WireFormatLite::GetTagFieldNumber(tag);
-    WireRecord record{type.FindFieldByNumber(number)};
-    if (record.field == nullptr && type.extension_range_count() > 0) {
-      record.field = type.file()->pool()->FindExtensionByNumber(&type, number);
-      if (record.field == nullptr) return false;
-    }
-    record.is_packed = record.field != nullptr && record.field->is_packable() && is_delimited;
-    if (record.field == nullptr ||
-        (wire_type != wire_type_of(*record.field) && !record.is_packed)) {
-      if (!WireFormatLite::SkipField(&in, tag)) return false;
-      if (!type.IsReservedNumber(number)) unknown.has_fields = true;
-      continue;
-    }
-    if (is_delimited) {
-      int size = 0;
-      if (!in.ReadVarintSizeAsInt(&size)) return false;
-      record.bytes = bytes.substr(position_of(in), static_cast<std::size_t>(size));
-      if (!in.Skip(size)) return false;
-    } else if (wire_type == WireFormatLite::WIRETYPE_START_GROUP) {
-      const std::size_t begin = position_of(in);
-      if (!WireFormatLite::SkipField(&in, tag)) return false;
-      const std::size_t end_tag = google::protobuf::io::CodedOutputStream::VarintSize32(tag);
-      record.bytes = bytes.substr(begin, position_of(in) - end_tag - begin);
-    } else if (!read_bits(in, record)) {
+  for (WireReader in(bytes); !in.is_at_end();) {
+    WireRecord record;
+    if (!in.read_field(type, record)) return false;
+    if (record.field != nullptr)
+      records.push_back(record);
+    else if (type.extension_range_count() > 0)
       return false;
-    }
-    records.push_back(record);
+    else if (!type.IsReservedNumber(in.number()))
+      unknown.has_fields = true;
   }
   return true;
 }
@@ -253,9 +192,9 @@ class JsonPrinter {
   }
 
   bool packed(const WireRecord& list) {
-    CodedInputStream in = stream_of(list.bytes);
-    for (WireRecord item{list.field}; position_of(in) < list.bytes.size(); out_ += ',')
-      if (!read_bits(in, item) || !scalar(item)) return false;
+    WireReader in(list.bytes);
+    for (WireRecord item{list.field}; !in.is_at_end(); out_ += ',')
+      if (!in.read_bits(item) || !scalar(item)) return false;
     return true;
   }
 
@@ -353,11 +292,7 @@ class JsonPrinter {
   bool field_mask(WireRecords paths) {
     std::string text;
     for (const WireRecord& path : paths) {
-      // Such a path would be read as another one, or not at all.
-      const auto is_ambiguous = [](char c) {
-        return (c >= 'A' && c <= 'Z') || c == ',' || c == '(' || c == ')';
-      };
-      if (path.bytes.empty() || std::ranges::any_of(path.bytes, is_ambiguous)) return false;
+      if (!is_valid_path(path.bytes)) return false;
       if (!text.empty()) text += ',';
       for (const char c : path.bytes) {
         if (c >= 'a' && c <= 'z' && text.ends_with('_'))
@@ -370,7 +305,6 @@ class JsonPrinter {
   }
 
   bool put_time(const Descriptor& type, WireRecords records) {
-    constexpr std::int32_t kSecond = 1'000'000'000;
     const auto seconds = static_cast<std::int64_t>(last_record(*type.field(0), records).bits);
     const auto nanos = static_cast<std::int32_t>(last_record(*type.field(1), records).bits);
     const auto print = [&](auto value) {
@@ -379,13 +313,8 @@ class JsonPrinter {
       return put_string(TimeUtil::ToString(value));
     };
     if (json_form_of(type) == JsonForm::timestamp)
-      return seconds >= TimeUtil::kTimestampMinSeconds &&
-             seconds <= TimeUtil::kTimestampMaxSeconds && nanos >= 0 && nanos < kSecond &&
-             print(google::protobuf::Timestamp());
-    const bool has_one_sign = (seconds >= 0 && nanos >= 0) || (seconds <= 0 && nanos <= 0);
-    return seconds >= TimeUtil::kDurationMinSeconds && seconds <= TimeUtil::kDurationMaxSeconds &&
-           nanos > -kSecond && nanos < kSecond && has_one_sign &&
-           print(google::protobuf::Duration());
+      return is_valid_timestamp(seconds, nanos) && print(google::protobuf::Timestamp());
+    return is_valid_duration(seconds, nanos) && print(google::protobuf::Duration());
   }
 
   bool put_string(std::string_view text) {

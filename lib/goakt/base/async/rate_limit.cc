@@ -1,15 +1,16 @@
-#include "goakt/rest/rate_limit.h"
+#include "goakt/base/async/rate_limit.h"
 
 #include "goakt/base/limits.h"
 
 #include <algorithm>
 #include <chrono>
 
-namespace goakt::rest {
+namespace goakt {
 
-Duration RateLimit::Bucket::wait_for_one(double rate, TimePoint now) {
+Duration RateLimit::refill(Bucket& bucket, double rate, TimePoint now) const {
+  auto& [left, at] = bucket;
   const double passed = std::chrono::duration<double>(now - at).count();
-  left = std::min(2 * rate, left + passed * rate);
+  left = std::min(burst_.count() * rate, left + passed * rate);
   at = now;
   if (left >= 1) return {};
   return std::chrono::duration_cast<Duration>(std::chrono::duration<double>((1 - left) / rate));
@@ -20,14 +21,15 @@ RateLimit::Entry& RateLimit::entry_of(std::string_view caller, TimePoint now) {
     entries_.splice(entries_.end(), entries_, found->second);
     return entries_.back();
   }
-  // After two seconds, the buckets of a caller are as full as new ones.
-  if (!entries_.empty() && (now - entries_.front().all.at >= std::chrono::seconds(2) ||
+  // After the time of a burst, the buckets of a caller are as full as new ones.
+  if (!entries_.empty() && (now - entries_.front().all.at >= burst_ ||
                             at_limit(Limit::limited_callers, entries_.size() >= kCallers))) {
     by_caller_.erase(entries_.front().caller);
     entries_.pop_front();
   }
   const auto added = entries_.insert(
-      entries_.end(), Entry{std::string(caller), {2 * rate_, now}, {2 * writes_, now}});
+      entries_.end(),
+      Entry{std::string(caller), {burst_.count() * rate_, now}, {burst_.count() * writes_, now}});
   by_caller_.emplace(added->caller, added);
   return *added;
 }
@@ -44,12 +46,22 @@ Duration RateLimit::take(std::string_view caller, bool is_write) {
   if (rate_ <= 0) return {};  // It has changed meanwhile.
   const TimePoint now = clock_.now();
   Entry& buckets = entry_of(caller, now);
-  Duration wait = buckets.all.wait_for_one(rate_, now);
-  if (is_write) wait = std::max(wait, buckets.writes.wait_for_one(writes_, now));
+  Duration wait = refill(buckets.all, rate_, now);
+  if (is_write) wait = std::max(wait, refill(buckets.writes, writes_, now));
   if (wait.count() > 0) return wait;
   buckets.all.left -= 1;
   if (is_write) buckets.writes.left -= 1;
   return {};
 }
 
-}  // namespace goakt::rest
+void RateLimit::charge(std::string_view caller, double tokens) {
+  if (rate_ <= 0) return;
+  MutexLock lock(mutex_);
+  if (rate_ <= 0) return;  // It has changed meanwhile.
+  const TimePoint now = clock_.now();
+  Bucket& bucket = entry_of(caller, now).all;
+  refill(bucket, rate_, now);
+  bucket.left -= tokens;
+}
+
+}  // namespace goakt

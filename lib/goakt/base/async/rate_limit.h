@@ -1,38 +1,42 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 
 #include <atomic>
+#include <chrono>
 #include <cstddef>
 #include <list>
 #include <map>
 #include <string>
 #include <string_view>
 
-namespace goakt::rest {
+namespace goakt {
 
-// Limits the requests per second of each caller, with bursts of twice as many (a token bucket).
+// Limits the tokens that each caller spends per second (a token bucket). A request costs one token.
 // Writes have an additional, lower limit. Thread-safe.
-class RateLimit {
+class GOAKT_API RateLimit {
  public:
-  // `rate` and `writes` are requests per second. A `rate` of 0 disables the limit.
-  RateLimit(double rate, double writes, const Clock& clock)
-      : rate_(rate), writes_(writes), clock_(clock) {}
+  // `rate` and `writes` are tokens per second, which a caller can save up for the time `burst`. A
+  // `rate` of 0 disables the limit.
+  RateLimit(double rate, double writes, const Clock& clock,
+            Duration burst = std::chrono::seconds(2))
+      : rate_(rate), writes_(writes), burst_(burst), clock_(clock) {}
 
   // Changes both limits. It also shortens the bursts that callers have left.
   void set_rates(double rate, double writes);
 
   // Returns zero and counts the request if it is allowed, otherwise the time until it would be.
   Duration take(std::string_view caller, bool is_write);
+  // Adds a cost that is known only after a request. take() refuses a caller who is in debt.
+  void charge(std::string_view caller, double tokens);
 
  private:
   // A bucket that refills over time.
   struct Bucket {
     double left = 0;
     TimePoint at{};  // of the last update
-
-    Duration wait_for_one(double rate, TimePoint now);
   };
 
   struct Entry {
@@ -47,14 +51,17 @@ class RateLimit {
   // because a client can use many addresses.
   static constexpr std::size_t kCallers = 65'536;
 
+  // Returns the time until the bucket has a token.
+  Duration refill(Bucket& bucket, double rate, TimePoint now) const;
   Entry& entry_of(std::string_view caller, TimePoint now) GOAKT_REQUIRES(mutex_);
 
   std::atomic<double> rate_;  // changes only under the mutex
   double writes_ GOAKT_GUARDED_BY(mutex_);
+  const std::chrono::duration<double> burst_;
   const Clock& clock_;
   Mutex mutex_;
   Entries entries_ GOAKT_GUARDED_BY(mutex_);  // in the order of their last requests
   std::map<std::string_view, Entries::iterator> by_caller_ GOAKT_GUARDED_BY(mutex_);
 };
 
-}  // namespace goakt::rest
+}  // namespace goakt
