@@ -317,6 +317,24 @@ def test_the_password_of_a_database_that_fails_is_never_shown(folder, url):
     assert "postgres" in shown and "hunter2" not in shown
 
 
+def test_a_malformed_connection_string_gets_the_reason_of_libpq_without_any_part_of_the_password(folder):
+    environment = {**os.environ, "GOAKTD_STATE_ENGINE": "postgres", "GOAKTD_STATE_POSTGRES_URL_FILE": str(folder / "url")}
+    for url, reason in {"postgres://h/d?pgbouncer=true": 'invalid URI query parameter: "pgbouncer"',
+                        "postgres://u:hunter2@h/d?pgbouncer=true": 'invalid URI query parameter: "pgbouncer"',
+                        "hots=h password=hunter2": 'invalid connection option "hots"',
+                        "postgres://h/d?password=a&hunter2=b": 'invalid URI query parameter: "..."',
+                        "postgres://u:a/b?hunter2=c@h/d": 'invalid URI query parameter: "..."',
+                        'postgres://u:="hunter2"%zz@h/d': 'invalid percent-encoded token: "..."',
+                        "postgres://u:hunter2@[::1/d": 'matching "]" in IPv6 host address in URI: "..."',
+                        "postgres://u:a@hunter2@h/d": "must be percent-encoded",
+                        "postgresql+asyncpg://u:hunter2@h/d?a=b": 'invalid connection option "..."',
+                        "password = a@b hunter2=c": 'invalid connection option "..."',
+                        "password=a hunter2": 'missing "=" after "..."'}.items():
+        (folder / "url").write_text(url)
+        check = run_goaktd("config", "check", "--connect", env=environment)
+        assert reason in check.stderr and "hunter2" not in check.stdout + check.stderr, url
+
+
 def test_durable_messages_and_errors_reach_other_nodes(folder):
     make_certificate(folder, "nodes")
     cluster = cluster_of(folder, 3, *tls_flags(folder, "nodes", authority="nodes"), "--state.max-size=1KiB")
