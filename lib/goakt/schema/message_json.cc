@@ -249,6 +249,7 @@ Status parse_json_response(std::string_view json, google::protobuf::Message& rep
   const auto invalid = [](const std::string& what) {
     return fail(ErrorCode::invalid_response, "the response is " + what);
   };
+  if (json.empty()) return invalid("empty");
   const auto bytes =
       json_to_wire(compiled_in_types(), *reply.GetDescriptor(), json, JsonSource::service);
   if (!bytes) return invalid(bytes.error().message());

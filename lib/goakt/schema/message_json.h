@@ -88,8 +88,8 @@ struct Printed {
 
 // Returns the body of a request to another service. Error: invalid_argument.
 [[nodiscard]] Result<std::string> print_json_request(const google::protobuf::Message& request);
-// Reads the body of its response, and ignores unknown fields and enumerators. Error:
-// invalid_response, which quotes no value.
+// Reads the body of its response, and ignores unknown fields. Error: invalid_response, which quotes
+// no value.
 [[nodiscard]] Status parse_json_response(std::string_view json, google::protobuf::Message& reply);
 
 }  // namespace goakt::schema

@@ -48,7 +48,7 @@ TEST_CASE("printing reports the fields, types and enumerators that the node does
 
 TEST_CASE("the response of a service may have unknown parts, and its errors quote no value") {
   google::protobuf::Field reply;
-  REQUIRE(parse_json_response(R"({"name":"a","kind":"NEW","more":{"x":[1]},"number":7})", reply));
+  REQUIRE(parse_json_response(R"({"name":"a","more":{"x":[1]},"number":7})", reply));
   CHECK(*print_json_request(reply) == R"({"number":7,"name":"a"})");
   const auto error_of = [&](std::string_view json) {
     const Status parsed = parse_json_response(json, reply);
@@ -57,6 +57,25 @@ TEST_CASE("the response of a service may have unknown parts, and its errors quot
   const std::string invalid = "the response is not a valid google.protobuf.Field: ";
   CHECK(error_of(R"({"number":"secret"})") == invalid + "number: expected a value of int32");
   CHECK(error_of(R"({"name":"secret)") == invalid + "it is not JSON");
+  CHECK(error_of(R"({"kind":"secret"})") ==
+        invalid + "kind: expected a value of google.protobuf.Field.Kind");
+  CHECK(error_of("") == "the response is empty");
+}
+
+TEST_CASE("a service may spell an enumerator in its own way, and an unknown one is never 0") {
+  google::protobuf::Field reply;
+  for (const std::string name :
+       {"repeated", "Repeated", "REPEATED", "cardinality_repeated", "cardinality-repeated",
+        "cardinalityRepeated", "cardinality.repeated"}) {
+    REQUIRE(parse_json_response(R"({"cardinality":")" + name + R"("})", reply));
+    CHECK(reply.cardinality() == google::protobuf::Field::CARDINALITY_REPEATED);
+  }
+  for (const std::string name : {"", "peated", "repeated-", "often"})
+    CHECK_FALSE(parse_json_response(R"({"cardinality":")" + name + R"("})", reply));
+  CHECK_FALSE(parse_json_response(R"({"kind":"bool"})", reply));  // TYPE_ is not the enum's name.
+  REQUIRE(parse_json_response(R"({"kind":99})", reply));
+  CHECK(static_cast<int>(reply.kind()) == 99);
+  CHECK_FALSE(message_from_json(types(), "google.protobuf.Field", R"({"cardinality":"repeated"})"));
 }
 
 TEST_CASE("JSON becomes a message of its registered type and back") {

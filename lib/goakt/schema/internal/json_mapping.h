@@ -23,7 +23,8 @@ namespace goakt::schema {
 inline constexpr int kMaxMessageDepth = 100;
 
 // Where JSON comes from. A caller must know the type, and gets its mistakes quoted. A service may
-// send more fields and enumerators than the type has, and secrets, which no error may quote.
+// send more fields than the type has, enumerators in its own spelling, and secrets, which no error
+// may quote.
 enum class JsonSource : std::uint8_t { caller, service };
 
 // Returns the serialized message that `json` describes. Error: invalid_message with the path of the

@@ -69,10 +69,34 @@ std::optional<double> real_of_json(const Json& json) {
   return real && std::isfinite(*real) ? real : std::nullopt;
 }
 
-std::optional<std::int32_t> enum_of_json(const FieldDescriptor& field, const Json& json) {
+// Returns IN_TRANSIT for "in-transit", "in transit", "in.transit" and "inTransit".
+std::string upper_snake_case(std::string_view text) {
+  std::string words;
+  bool follows_lower_case = false;
+  for (const char c : text) {
+    if (follows_lower_case && c >= 'A' && c <= 'Z') words += '_';
+    words += c == '-' || c == ' ' || c == '.' ? '_' : c;
+    follows_lower_case = c >= 'a' && c <= 'z';
+  }
+  return upper_case(words);
+}
+
+// The only prefix that a service may omit is the name of the enum. With any other, "paid" could
+// match NOT_PAID.
+const google::protobuf::EnumValueDescriptor* find_enumerator(
+    const google::protobuf::EnumDescriptor& type, const std::string& text, JsonSource source) {
+  const auto* const exact = type.FindValueByName(text);
+  if (exact != nullptr || source == JsonSource::caller) return exact;
+  const std::string name = upper_snake_case(text);
+  if (const auto* const found = type.FindValueByName(name)) return found;
+  return type.FindValueByName(upper_snake_case(type.name()) + "_" + name);
+}
+
+std::optional<std::int32_t> enum_of_json(const FieldDescriptor& field, const Json& json,
+                                         JsonSource source) {
   if (json.is_null()) return is_null_value(field) ? std::optional(0) : std::nullopt;
   const auto& type = *field.enum_type();
-  if (const auto* named = json.is_string() ? type.FindValueByName(json.text()) : nullptr)
+  if (const auto* named = json.is_string() ? find_enumerator(type, json.text(), source) : nullptr)
     return named->number();
   const auto number = integer_of_json<std::int32_t>(json);
   const bool is_open = field.file()->syntax() == google::protobuf::FileDescriptor::SYNTAX_PROTO3;
@@ -80,7 +104,8 @@ std::optional<std::int32_t> enum_of_json(const FieldDescriptor& field, const Jso
 }
 
 // Returns what the wire has for a number, a boolean or an enumerator.
-std::optional<std::uint64_t> wire_bits(const FieldDescriptor& field, const Json& json) {
+std::optional<std::uint64_t> wire_bits(const FieldDescriptor& field, const Json& json,
+                                       JsonSource source) {
   const auto of_signed = [&](std::optional<std::int64_t> value) -> std::optional<std::uint64_t> {
     if (!value) return std::nullopt;
     const bool is_zigzag = field.type() == FieldDescriptor::TYPE_SINT32 ||
@@ -97,7 +122,7 @@ std::optional<std::uint64_t> wire_bits(const FieldDescriptor& field, const Json&
     case FieldDescriptor::CPPTYPE_UINT64:
       return integer_of_json<std::uint64_t>(json);
     case FieldDescriptor::CPPTYPE_ENUM:
-      return of_signed(enum_of_json(field, json));
+      return of_signed(enum_of_json(field, json, source));
     case FieldDescriptor::CPPTYPE_BOOL: {
       // The keys of a map are strings.
       const std::string text = json.is_bool() || json.is_string() ? json.text() : "";
@@ -303,10 +328,9 @@ class WireWriter {
   }
 
   bool scalar(const FieldDescriptor& field, const Json& json) {
-    const auto bits = wire_bits(field, json);
+    const auto bits = wire_bits(field, json, source_);
     if (!bits) {
       const auto* const named = field.enum_type();
-      if (named != nullptr && json.is_string() && source_ == JsonSource::service) return true;
       return expected("a value of " + (named != nullptr ? named->full_name() : field.type_name()),
                       json);
     }
