@@ -28,7 +28,7 @@ endfunction()
 
 # Plugins include these headers. The build id depends on them alone.
 set(plugin_api goakt/goakt.h goakt/activities.h goakt/streams.h goakt/data.h goakt/router/router.h
-               goakt/discovery/cancellation.h goakt/state/delivery_failed.h goakt/state/event_cursor.h
+               goakt/discovery/cancellation.h goakt/state/delivery_failed.h
                goakt/delivery/outbox.h)
 # Tests of actors and programs with a node of their own also include these.
 set(embedding_api goakt/run_node.h goakt/testkit/testkit.h

@@ -32,10 +32,10 @@ inline std::string name_of_event_type(std::string_view protobuf_name) {
 
 // The metadata of an event in the feed.
 struct EventInfo {
-  GrainId source;             // the grain that has recorded it
-  std::int64_t position = 0;  // in the feed, from 1
-  std::int64_t number = 0;    // in the history of the source, from 1
-  WallTime time{};            // of its commit, by the clock of the database
+  std::string id;           // 32 hexadecimal digits; unique, and the same in every replay
+  GrainId source;           // the grain that has recorded it
+  std::int64_t number = 0;  // in the history of the source, from 1
+  WallTime time{};          // of its commit, by the clock of the database
 };
 
 // The message with which a projection receives an event of the protobuf type M. It is not a

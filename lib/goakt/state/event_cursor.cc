@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <cstdio>
 
-namespace goakt {
+namespace goakt::state {
 
 namespace {
 
@@ -38,4 +38,4 @@ std::string EventCursor::text() const {
   return std::to_string(position) + suffix;
 }
 
-}  // namespace goakt
+}  // namespace goakt::state

@@ -9,11 +9,10 @@
 #include <string>
 #include <string_view>
 
-namespace goakt {
+namespace goakt::state {
 
-// The position of a reader in the events of durable grains. Store the cursor of the last event that
-// you have processed, and pass it as EventOptions::after to resume. The default cursor is before
-// the first event ever recorded. Value type.
+// The position of a reader in the events of durable grains. Applications get only its text. The
+// default cursor is before the first event ever recorded. Value type.
 struct GOAKT_API EventCursor {
   // The position of that event in the feed or, in the history of one grain, its number.
   std::int64_t position = 0;
@@ -30,4 +29,4 @@ struct GOAKT_API EventCursor {
   friend auto operator<=>(const EventCursor&, const EventCursor&) = default;
 };
 
-}  // namespace goakt
+}  // namespace goakt::state

@@ -5,6 +5,7 @@
 #include "goakt/actor/task.h"
 #include "goakt/state/client.h"
 #include "goakt/state/feed.h"
+#include "goakt/state/stable_id.h"
 
 #include <algorithm>
 #include <chrono>
@@ -61,8 +62,11 @@ Stream<StoredEvent> stored_events(std::string id, std::vector<std::string> kinds
   if (database == nullptr)
     co_return fail(ErrorCode::invalid_argument, "events need an engine in SystemOptions::state");
   if (!id.empty()) GOAKT_CO_CHECK(GrainId(id).validate());
-  state::EventQuery query{std::move(id), std::move(kinds), options.after, options.last,
+  state::EventQuery query{std::move(id), std::move(kinds), std::nullopt, options.last,
                           kStreamCapacity};
+  if (!options.after.empty()) {
+    GOAKT_CO_TRY(query.after, state::EventCursor::parse(options.after));
+  }
   for (;;) {
     auto reading = options.follows ? await_event_page(ctx, *database, query)
                                    : read_event_page(ctx, *database, query);
@@ -72,8 +76,9 @@ Stream<StoredEvent> stored_events(std::string id, std::vector<std::string> kinds
       if (!message)
         co_return unexpected(std::move(message).error().while_doing("reading the event " +
                                                                     query.cursor_of(row).text()));
-      StoredEvent event{query.cursor_of(row), GrainId(row.id), row.number, row.at,
-                        *std::move(message)};
+      StoredEvent event{
+          state::event_id(row), query.cursor_of(row).text(), GrainId(row.id), row.number, row.at,
+          *std::move(message)};
       co_yield event;
     }
     if (!options.follows && !page.has_more) co_return Status();

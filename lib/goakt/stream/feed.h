@@ -4,7 +4,6 @@
 #include "goakt/base/export.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/message/envelope.h"
-#include "goakt/state/event_cursor.h"
 #include "goakt/stream/stream.h"
 
 #include <cstdint>
@@ -18,7 +17,8 @@ namespace goakt {
 
 // An event that a durable grain has recorded.
 struct StoredEvent {
-  EventCursor cursor;       // pass it as EventOptions::after to resume after this event
+  std::string id;           // the same in the feed, in the history and in EventInfo
+  std::string cursor;       // opaque; pass it as EventOptions::after to resume after this event
   GrainId grain;            // that has recorded it
   std::int64_t number = 0;  // in the history of that grain, from 1
   WallTime time{};          // of its commit, by the clock of the database
@@ -27,8 +27,8 @@ struct StoredEvent {
 
 // Where a stream of events begins and ends. By default it begins with the oldest stored event.
 struct EventOptions {
-  // Begins after the event with this cursor.
-  std::optional<EventCursor> after = {};
+  // Begins after the event with this cursor, unless it is empty.
+  std::string after = {};
   // Without a cursor, begins this many events before the end, counting those of all kinds.
   std::optional<std::int64_t> last = {};
   // Waits for new events, and for a database that is unavailable. Otherwise the stream ends after
@@ -51,7 +51,8 @@ namespace goakt::stream {
 // Yields the committed events of all durable grains, or of those of the given kinds, in the order
 // of the feed. It skips none. Errors: cursor_expired if the next event has expired, or if the
 // database does not have the event of the cursor; invalid_message for an event that cannot be
-// parsed; state_unavailable; invalid_argument if the system has no database.
+// parsed; state_unavailable; invalid_argument if the cursor is malformed or the system has no
+// database.
 inline Stream<StoredEvent> feed(EventOptions options = {}, std::vector<std::string> kinds = {}) {
   return internal::stored_events({}, std::move(kinds), std::move(options));
 }

@@ -22,8 +22,8 @@ namespace {
 using google::protobuf::UInt64Value;
 
 // The result depends on the order, and shows a repetition.
-std::uint64_t fold(std::uint64_t before, std::int64_t position, std::uint64_t value) {
-  return (before * 31 + static_cast<std::uint64_t>(position)) * 31 + value;
+std::uint64_t fold(std::uint64_t before, std::int64_t number, std::uint64_t value) {
+  return (before * 31 + static_cast<std::uint64_t>(number)) * 31 + value;
 }
 
 std::uint64_t value_in(const db::Value& stored) {
@@ -42,7 +42,7 @@ class Folder final : public goakt::Projection<UInt64Value> {
       const Status slept = co_await ctx.sleep(delay);
       static_cast<void>(slept);
     }
-    change().set_value(fold(state().value(), event.position, event->value()));
+    change().set_value(fold(state().value(), event.number, event->value()));
     if (!scene_.trouble(scene_.failed_handlers)) co_return;
     if (scene_.chance(0.5)) throw std::runtime_error("planned");
     ctx.reject(goakt::Error(ErrorCode::invalid_message));
@@ -69,7 +69,7 @@ void ProjectionAudit::check() {
   std::uint64_t expected = 0;
   for (const db::EventRow& event : events.rows)
     if (!skipped_.contains(event.position))
-      expected = fold(expected, event.position, value_in(event.event));
+      expected = fold(expected, event.number, value_in(event.event));
   const auto row = *connection_->get_actor(kProjectionId);
   ledger_.require((row ? value_in(row->state) : 0) == expected, "projection",
                   "the state does not have the events up to position", passed);

@@ -37,7 +37,7 @@ class Room final : public Durable<StringValue> {
 
 struct Seen {
   std::string events;  // each as its number and its letter
-  EventCursor cursor;
+  std::string cursor;
   std::string end;  // the name of the error, or "end"
 };
 
@@ -99,7 +99,7 @@ TEST_CASE("a history arrives without a poll, and goes on counting after its grai
 TEST_CASE("a stream of the feed continues after its cursor, over several pages") {
   Chat chat;
   chat.say("a", "x");
-  const EventCursor cursor = chat.read([] { return stream::feed({.follows = false}); }).cursor;
+  const std::string cursor = chat.read([] { return stream::feed({.follows = false}); }).cursor;
   CHECK(chat.seen.end == "end");
   chat.say("b", std::string(2 * kStreamCapacity, 'y'));
   CHECK(chat.read([] { return stream::feed({.follows = false}, {"other"}); }).events == "");
@@ -113,9 +113,10 @@ TEST_CASE("a stream of the feed continues after its cursor, over several pages")
 TEST_CASE("a stream of events fails at a cursor of another store, and for an invalid name") {
   Chat chat;
   chat.say("a", "xy");
-  EventCursor cursor = chat.read([] { return stream::feed({.last = 1, .follows = false}); }).cursor;
+  std::string cursor = chat.read([] { return stream::feed({.last = 1, .follows = false}); }).cursor;
   CHECK(chat.seen.events == "2y");
-  ++*cursor.tag;
+  CHECK(chat.read([] { return stream::feed({.after = "?"}); }).end == "invalid_argument");
+  cursor.back() = cursor.back() == '0' ? '1' : '0';
   CHECK(chat.read([=] { return stream::feed({.after = cursor}); }).end == "cursor_expired");
   CHECK(chat.read([] { return stream::history<Room>(""); }).end == "invalid_grain_identity");
 }

@@ -9,6 +9,7 @@
 #include <optional>
 #include <stdexcept>
 #include <string>
+#include <utility>
 
 namespace projections_test {
 
@@ -102,9 +103,22 @@ TEST_CASE_FIXTURE(Following, "a projection starts by itself, and gets its events
   kit.catch_up<Digest>();
   CHECK(text() == "abc");
   CHECK(Digest::last.source == GrainId("journal/a"));
-  CHECK(Digest::last.position == 4);
   CHECK(Digest::last.number == 4);
   CHECK(Digest::last.time == clock->wall());
+}
+
+TEST_CASE_FIXTURE(Following, "an event keeps its id in a replay, and a reused number has another") {
+  record_texts({"a"});
+  kit.catch_up<Digest>();
+  const EventInfo first = std::exchange(Digest::last, {});
+  repair(state::delete_state(id));
+  CHECK(Digest::last.id == first.id);
+
+  REQUIRE(database->delete_events("journal/a"));
+  record_texts({"a"});
+  kit.catch_up<Digest>();
+  CHECK(Digest::last.number == first.number);
+  CHECK(Digest::last.id != first.id);
 }
 
 TEST_CASE("another event at the same position, as after a restore, has another request id") {
@@ -113,7 +127,7 @@ TEST_CASE("another event at the same position, as after a restore, has another r
     following.kit.ask(GrainOf<Journal>(source),
                       script([](Journal& self, ReceiveContext&) { self.record(text_of("x")); }));
     following.kit.catch_up<Digest>();
-    CHECK(Digest::last.position == 1);
+    CHECK(following.status().next() == 2);
     return Digest::last_id;
   };
   CHECK(id_of_first_event("a") != id_of_first_event("b"));
@@ -148,9 +162,9 @@ TEST_CASE_FIXTURE(Following, "events without a handler cost one write for each p
 
 TEST_CASE_FIXTURE(Following, "each event takes effect once, wherever the projection crashes") {
   record(text_of("x"), 1'500);
-  for (const std::int64_t position : {1, 300, 513, 1'400}) {
+  for (const std::int64_t number : {1, 300, 513, 1'400}) {
     Digest::last = {};
-    kit.run_until([&] { return Digest::last.position >= position; });
+    kit.run_until([&] { return Digest::last.number >= number; });
     kit.crash(projection_of<Digest>());
   }
   kit.catch_up<Digest>();

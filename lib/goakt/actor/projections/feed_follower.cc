@@ -5,6 +5,7 @@
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/base/grain_id.h"
+#include "goakt/state/stable_id.h"
 
 #include <algorithm>
 #include <utility>
@@ -88,7 +89,7 @@ Message FeedFollower::next_event(state::Transaction& changes) {
       return {};
     }
     if (const FollowedType* const followed = *value ? find_type(value->type().name) : nullptr)
-      return followed->make_event({GrainId(row.id), row.position, row.number, row.at},
+      return followed->make_event({state::event_id(row), GrainId(row.id), row.number, row.at},
                                   std::move(*value));
   }
   end_page(changes);

@@ -125,7 +125,7 @@ OrProblem<state::EventQuery> event_query_of(const manage::LocalNode& node, const
   std::string_view after = request.header("last-event-id");
   if (after.empty()) after = request.query_value("after");
   if (!after.empty()) {
-    const auto cursor = EventCursor::parse(after);
+    const auto cursor = state::EventCursor::parse(after);
     if (!cursor) return problem(cursor.error());
     query.after = *cursor;
   } else if (*last >= 0) {

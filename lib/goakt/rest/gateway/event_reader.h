@@ -26,7 +26,7 @@ namespace goakt::rest {
 OrProblem<state::EventQuery> event_query_of(const manage::LocalNode& node, const Request& request);
 
 struct PrintedEvent {
-  EventCursor cursor;
+  state::EventCursor cursor;
   std::string actor;  // the stored id, KIND/NAME
   std::string json;   // a StoredEvent, on one line
 };
@@ -34,7 +34,7 @@ struct PrintedEvent {
 // A state::EventPage in JSON.
 struct PrintedPage {
   std::vector<PrintedEvent> events = {};
-  EventCursor next = {};
+  state::EventCursor next = {};
   bool has_more = false;
   // It has waited for a newer member, so events may have been committed since it was read.
   bool is_late = false;

@@ -108,8 +108,8 @@ class Followers {
   std::vector<Place> failed_;
 
   bool is_polling_ = false;
-  std::optional<EventCursor> polled_;       // of the feed; empty if the poll has to begin anew
-  std::optional<TimePoint> failing_since_;  // of the poll
+  std::optional<state::EventCursor> polled_;  // of the feed; empty if the poll has to begin anew
+  std::optional<TimePoint> failing_since_;    // of the poll
   net::Timer next_poll_{loop_};
 };
 
