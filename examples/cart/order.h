@@ -40,6 +40,9 @@ class Order final : public goakt::Durable<OrderState> {
     set_status(PAID);
   }
 
+  // The service has taken the payment on, but has sent no receipt that can be read.
+  void accepted(const goakt::ActivityAccepted&) { set_status(ACCEPTED); }
+
   void failed(const goakt::ActivityFailed& failure) {
     set_status(failure.error_type() == "http.402" ? DECLINED : NEEDS_REVIEW);
   }
@@ -54,7 +57,7 @@ class Order final : public goakt::Durable<OrderState> {
  public:
   static constexpr std::string_view kind = "order";
   static constexpr auto handles =
-      goakt::handlers(&Order::place, &Order::paid, &Order::failed, &Order::get);
+      goakt::handlers(&Order::place, &Order::paid, &Order::accepted, &Order::failed, &Order::get);
   static constexpr auto exposes = goakt::messages<GetOrder>();
   static constexpr auto indexes = goakt::indexes("customer", "status", "items.cents");
 

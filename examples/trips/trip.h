@@ -27,6 +27,12 @@ class Trip final : public goakt::Durable<Booking> {
     start<Reserve>(this, "step", order());
   }
 
+  // The service has carried out the step, and only its response could not be read.
+  void accepted(const goakt::ActivityAccepted&) {
+    if (state().status() == CANCELLING) return cancelled(Cancellation());
+    reserved(Confirmation());
+  }
+
   void failed(const goakt::ActivityFailed& m) {
     change().set_reason(order().step() + ": " + m.error());
     if (state().status() == CANCELLING) return change().set_status(STUCK);
@@ -56,8 +62,8 @@ class Trip final : public goakt::Durable<Booking> {
 
  public:
   static constexpr std::string_view kind = "trip";
-  static constexpr auto handles =
-      goakt::handlers(&Trip::book, &Trip::reserved, &Trip::failed, &Trip::cancelled, &Trip::get);
+  static constexpr auto handles = goakt::handlers(&Trip::book, &Trip::reserved, &Trip::accepted,
+                                                  &Trip::failed, &Trip::cancelled, &Trip::get);
   // Only services may call, because Book names the customer and the price.
   static constexpr auto exposes = goakt::messages<Book, GetBooking>();
   static constexpr auto indexes = goakt::indexes("status", "customer", "departure");

@@ -22,6 +22,7 @@ using TripId = goakt::GrainOf<trip::Trip>;
 using Calls = std::vector<std::string>;
 
 // Each call takes a second. The item "full" is refused, and "down" fails in every attempt.
+// "terse" is reserved without a confirmation.
 struct Service {
   Calls calls;
   std::map<std::string, std::set<std::string>> ids;  // by call
@@ -37,6 +38,9 @@ struct Service {
       note("reserve " + order.step(), ctx);
       if (order.item() == "full") return refusal();
       if (order.item() == "down") return goakt::fail("http.503", "down");
+      if (order.item() == "terse")
+        return goakt::unexpected(
+            goakt::accepted_error(goakt::Error(goakt::ErrorCode::invalid_response), 202));
       return trip::Confirmation();
     };
     const auto cancel = [this](const trip::Order& order,
@@ -94,6 +98,14 @@ TEST_CASE("a step that is refused or never succeeds is cancelled, and so are tho
     CHECK(service.calls ==
           Calls{"reserve flight", "reserve hotel", "cancel hotel", "cancel flight"});
   }
+}
+
+TEST_CASE("a step that is accepted without a confirmation is not cancelled") {
+  Service service;
+  TestKit kit;
+  service.replace_activities(kit);
+  CHECK(settled(kit, book(kit, "rome", "terse")).status() == trip::BOOKED);
+  CHECK(service.calls == Calls{"reserve flight", "reserve hotel", "reserve payment"});
 }
 
 TEST_CASE("a trip whose cancellation is refused is left to a person") {

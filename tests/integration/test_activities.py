@@ -19,6 +19,10 @@ from support.waiting import eventually
 PLUGIN = f"--plugin={build.plugin('neighbour_plugin')}"
 # The limit of the kind "patient".
 ATTEMPTS = 3
+# Responses that go wrong after the status 200, and their errors.
+BROKEN_SUCCESSES = {"truncated": "bytes remaining", "two-lengths": "two different lengths",
+                    "endless-body": "longer than 1048576 bytes; raise http-client.max-body",
+                    "endless-headers": "longer than 64 KiB", "endless-line": "longer than 64 KiB"}
 
 
 @pytest.fixture(name="service")
@@ -63,15 +67,13 @@ def test_each_failure_is_retried_or_final_and_has_a_clear_error_without_secrets(
     base = service.url.replace("://", "://user:hunter2@")
     [unused] = free_ports(1)
     retried = {**{f"{base}/status/{code}": f"the response has status {code}" for code in (408, 429, 500, 503)},
-               f"{base}/garbage": "not valid HTTP", f"{base}/not-json": "it is not JSON", f"{base}/truncated": "bytes remaining",
-               f"{base}/two-lengths": "two different lengths",
-               f"{base}/closed": f"POST {service.url}: ", f"{base}/endless-body": "longer than 1048576 bytes; raise http-client.max-body",
-               **{f"{base}/endless-{part}": "longer than 64 KiB" for part in ("headers", "line", "interim")},
+               f"{base}/garbage": "not valid HTTP", f"{base}/closed": f"POST {service.url}: ", f"{base}/endless-interim": "longer than 64 KiB",
                f"http://127.0.0.1:{unused}/": "Failed to connect", f"http://{'x' * 70}.invalid/": "the host name was not resolved"}
     final = {**{f"{base}/status/{code}": f"POST {service.url}: the response has status {code}" for code in (302, 402, 404)},
              "file:///etc/passwd": "it must begin with http:// or https://", "127.0.0.1/": "the URL of the request is not valid",
              f"{base}/ok HTTP/1.1\r\n": "must be percent-encoded"}
     cases = [(url, {}, text, attempts) for group, attempts in ((retried, ATTEMPTS), (final, 1)) for url, text in group.items()]
+    cases += [(f"{base}/{path}", {"method": "GET"}, text, ATTEMPTS) for path, text in BROKEN_SUCCESSES.items()]
     cases += [(f"{base}/ok", order, text, 1) for order, text in (
         ({"value": "hunter2\r\nX-Admin: 1"}, "the header Authorization has a control character"),
         ({"header": "A: hunter2\r\nB"}, "the name of a header is not valid"),
@@ -85,6 +87,22 @@ def test_each_failure_is_retried_or_final_and_has_a_clear_error_without_secrets(
         assert text in failure["error"] and "hunter2" not in failure["error"] and failure["attempts"] == attempts, (url, order, failure)
         assert "/status/" not in url or failure["type"] == f"http.{url[-3:]}"
     assert not any(each.path.startswith("/ok") for each in service.requests), "a redirect or an invalid request was sent"
+    node.stop()
+    assert "hunter2" not in node.log()
+
+
+def test_an_accepted_request_is_sent_once_and_its_grain_gets_the_status_and_the_body(node, service):
+    bodies = {"truncated": '"o', "endless-body": " " * 65536}
+    cases = [("empty/202", {}, 202, "", "the response is empty"), ("empty/204", {}, 204, "", "the response is empty"),
+             ("number/201", {"wants": "string"}, 201, "7", "expected a string"), ("not-json", {}, 200, "<html>hunter2", "it is not JSON")]
+    cases += [(path, order, 200, bodies.get(path, ""), reason)
+              for path, reason in BROKEN_SUCCESSES.items() for order in ({}, {"method": "PATCH"})]
+    for number, (path, order, status, body, reason) in enumerate(cases):
+        notice = call(node, number, f"{service.url}/{path}", **order)
+        assert len(service.requests) == number + 1, path
+        assert (notice["status"], notice["body"]) == (status, body), path
+        assert reason in notice["reason"] and "hunter2" not in notice["reason"]
+    assert metric(node, 'goakt_activity_attempts_total{kind="patient",outcome="accepted"}') == len(cases)
     node.stop()
     assert "hunter2" not in node.log()
 

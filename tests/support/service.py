@@ -40,7 +40,8 @@ ENDLESS = {"endless-body": (b"HTTP/1.1 200 X\r\n\r\n", b" " * 10_000),
 class Service:
     """Serves on a thread of its own. Besides the paths above, it has these, which may be followed by further segments:
 
-    /ok, /echo, /not-json, /status/CODE, /flaky (503 for the first two requests with a key), /slow/SECONDS, /held (until release())
+    /ok, /echo, /not-json, /status/CODE, /empty/CODE, /number/CODE,
+    /flaky (503 for the first two requests with a key), /slow/SECONDS, /held (until release())
     """
 
     def __init__(self, address="127.0.0.1", make_socket=socket.socket, tls=None):
@@ -108,6 +109,8 @@ class Service:
             await asyncio.sleep(float(argument))
         if what == "status":
             writer.write(response(argument, b'"hunter2"', "Location: /ok/redirected"))
+        elif what in ("empty", "number"):
+            writer.write(response(argument, b"7" if what == "number" else b""))
         elif what == "flaky" and sum(each.key == request.key for each in self.requests) <= 2:
             writer.write(response(503, b""))
         elif what == "echo":

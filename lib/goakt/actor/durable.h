@@ -37,8 +37,9 @@ struct ReminderInfo {
   bool is_dead_letter = false;  // It has used up its attempts, and waits for an operator.
 };
 
-class ActivityFailed;  // goakt/activities.h
-class DeliveryFailed;  // goakt/state/delivery_failed.h
+class ActivityAccepted;  // goakt/activities.h
+class ActivityFailed;    // goakt/activities.h
+class DeliveryFailed;    // goakt/state/delivery_failed.h
 
 template <class State>
 class Durable;
@@ -329,10 +330,10 @@ class Durable : public internal::DurableActor {
   //
   //   start<Charge>(this, "payment", request);
   //
-  // The grain later gets exactly one durable message: the result or an ActivityFailed. If the
-  // result type is Status, a success sends no message. Replaces the activity of that name. Pass
-  // `this` as the first argument, so that the compiler can check that the class handles these
-  // messages.
+  // The grain later gets exactly one durable message: the result, an ActivityAccepted if the
+  // service has accepted the request but there is no result, or an ActivityFailed. If the result
+  // type is Status, a success sends no message. Replaces the activity of that name. Pass `this` as
+  // the first argument, so that the compiler can check that the class handles these messages.
   template <class A, class Self>
   void start(Self* /*self*/, std::string_view name,
              const typename internal::ActivityTraits<A>::Request& request) {
@@ -342,8 +343,10 @@ class Durable : public internal::DurableActor {
       if constexpr (!std::is_void_v<Reply>)
         static_assert(internal::ListedReply<Self, Reply>::listed,
                       "start() requires a handler for the result of the activity in `handles`");
-      static_assert(internal::ListedReply<Self, ActivityFailed>::listed,
-                    "start() requires a handler for goakt::ActivityFailed in `handles`");
+      static_assert(internal::ListedReply<Self, ActivityAccepted>::listed &&
+                        internal::ListedReply<Self, ActivityFailed>::listed,
+                    "start() requires a handler for goakt::ActivityAccepted and one for "
+                    "goakt::ActivityFailed in `handles`");
     }
     add_activity(name, A::kind, Message::of(request));
   }

@@ -1,7 +1,7 @@
 #include "goakt/outbound/http_client.h"
 
 #include "goakt/actor/activities/activity.h"
-#include "goakt/actor/activities/postponement.h"
+#include "goakt/actor/activities/error_marks.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/text.h"
 #include "goakt/message/trace_parent.h"
@@ -58,7 +58,7 @@ Task<Result<HttpResponse>> exchange_with_server(ActivityContext& ctx, HttpReques
 
 Status read_json_response(const HttpResponse& response, google::protobuf::Message& reply) {
   GOAKT_CHECK(response.check_status());
-  if (response.status == 204 || reply.GetDescriptor()->field_count() == 0) return {};
+  if (reply.GetDescriptor()->field_count() == 0) return {};
   return schema::parse_json_response(response.body, reply);
 }
 
@@ -85,7 +85,8 @@ Task<Status> HttpClient::exchange_json(ActivityContext& ctx, const HttpRequest& 
   GOAKT_CO_TRY(const HttpResponse response, co_await exchange_with_server(ctx, request));
   Status status = read_json_response(response, reply);
   if (status) co_return status;
-  co_return unexpected(std::move(status).error().while_doing(outbound::label_of(request)));
+  Error error = std::move(status).error().while_doing(outbound::label_of(request));
+  co_return unexpected(outbound::mark_if_accepted(std::move(error), request.method, response));
 }
 
 }  // namespace goakt

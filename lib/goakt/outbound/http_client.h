@@ -34,6 +34,9 @@ class ActivityContext;
 //   overloaded        this node has too many open requests
 //   invalid_argument  final: the request is invalid, or was made in a test kit
 //
+// After a status from 200 to 299, every error is an accepted_error(), so the request is not sent
+// again. GET and HEAD are exempt, because they change nothing.
+//
 // Error messages name the method and the server, but never the path, the headers or a body.
 class GOAKT_API HttpClient {
  public:
@@ -43,8 +46,10 @@ class GOAKT_API HttpClient {
   // Returns the response, whatever its status. Pass the request as a variable, not as a temporary.
   Task<Result<HttpResponse>> send(internal::Named<HttpRequest> request) const;
 
-  // Reads the JSON response into a protobuf message. Fields and enumerators that `Reply` lacks are
-  // ignored. Further errors: those of HttpResponse::check_status().
+  // Reads the JSON response into a protobuf message. Fields that `Reply` lacks are ignored, and
+  // a `Reply` without fields accepts any body. "in-transit" matches the enumerator IN_TRANSIT or,
+  // in the enum Status, STATUS_IN_TRANSIT. Further errors: those of HttpResponse::check_status();
+  // invalid_response if the body is empty, does not fit `Reply`, or has an unknown enumerator.
   template <class Reply>
   Task<Result<Reply>> get(const std::string& url, const HttpHeaders& headers = {}) const {
     return receive<Reply>(*ctx_, json_request("GET", url, nullptr, headers));

@@ -27,6 +27,7 @@ inline std::string text(const Struct& order, const std::string& key) {
 
 // Posts the order to its `url`, with the `header` and its `value` if it has them. With a `method`,
 // it sends the `body` instead, and its result is the status, the header X-Method and the body.
+// With `wants`, the response must be a string.
 inline goakt::Task<goakt::Result<Value>> call(const Struct& order, goakt::ActivityContext& ctx) {
   goakt::HttpRequest request{
       .method = text(order, "method"),
@@ -35,6 +36,11 @@ inline goakt::Task<goakt::Result<Value>> call(const Struct& order, goakt::Activi
       .body = text(order, "body")};
   if (const std::string name = text(order, "header"); !name.empty())
     request.headers.emplace_back(name, text(order, "value"));
+  if (!text(order, "wants").empty()) {
+    using google::protobuf::StringValue;
+    GOAKT_CO_CHECK(co_await ctx.http().post<StringValue>(request.url, order, request.headers));
+    co_return order.fields().at("wants");
+  }
   if (request.method.empty())
     co_return co_await ctx.http().post<Value>(request.url, order, request.headers);
   GOAKT_CO_TRY(const goakt::HttpResponse response, co_await ctx.http().send(request));
@@ -74,6 +80,13 @@ class Caller final : public goakt::Durable<Struct> {
 
   void succeeded(const Value& result) { add_outcome() = result; }
 
+  void accepted(const goakt::ActivityAccepted& notice) {
+    auto& fields = *add_outcome().mutable_struct_value()->mutable_fields();
+    fields["reason"].set_string_value(notice.reason());
+    fields["status"].set_number_value(notice.status());
+    fields["body"].set_string_value(notice.body());
+  }
+
   void failed(const goakt::ActivityFailed& failure) {
     auto& fields = *add_outcome().mutable_struct_value()->mutable_fields();
     fields["error"].set_string_value(failure.error());
@@ -90,8 +103,9 @@ class Caller final : public goakt::Durable<Struct> {
 
  public:
   static constexpr std::string_view kind = "neighbour.caller";
-  static constexpr auto handles = goakt::handlers(
-      &Caller::begin, &Caller::cancel, &Caller::succeeded, &Caller::failed, &Caller::outcomes);
+  static constexpr auto handles =
+      goakt::handlers(&Caller::begin, &Caller::cancel, &Caller::succeeded, &Caller::accepted,
+                      &Caller::failed, &Caller::outcomes);
 };
 
 inline void add_to(goakt::Plugin& plugin) {

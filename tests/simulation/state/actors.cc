@@ -138,6 +138,10 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
     act(plan(failed.notice, false), ctx);
   }
 
+  void handle_acceptance(const goakt::ActivityAccepted&) {
+    ledger_.require(false, "activities", "a result was not stored");
+  }
+
   void handle_failure(const goakt::ActivityFailed& failed, ReceiveContext& ctx) {
     Number letter;
     failed.request().UnpackTo(&letter);
@@ -147,8 +151,9 @@ class Subject : public goakt::Durable<google::protobuf::StringValue> {
   }
 
  public:
-  static constexpr auto handles = goakt::handlers(
-      &Subject::handle, &Subject::handle_slowly, &Subject::handle_notice, &Subject::handle_failure);
+  static constexpr auto handles =
+      goakt::handlers(&Subject::handle, &Subject::handle_slowly, &Subject::handle_notice,
+                      &Subject::handle_acceptance, &Subject::handle_failure);
 
   Subject(Scene* scene, Pid observer)
       : scene_(*scene), ledger_(scene->ledger), observer_(observer) {

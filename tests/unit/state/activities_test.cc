@@ -1,7 +1,7 @@
 #include "durable_fixture.h"
 #include "goakt/actor/activities/activity.h"
 #include "goakt/actor/activities/activity_metrics.h"
-#include "goakt/actor/activities/postponement.h"
+#include "goakt/actor/activities/error_marks.h"
 #include "goakt/actor/inspection/running_actor.h"
 #include "goakt/base/limits.h"
 #include "goakt/state/message_body.h"
@@ -61,6 +61,10 @@ class Buyer : public Durable<StringValue> {
     return on_result ? on_result(*this, ctx) : Status();
   }
 
+  void accepted(const ActivityAccepted& m) {
+    append(m.name() + "?" + m.reason() + "|" + std::to_string(m.status()) + "|" + m.body() + ";");
+  }
+
   void failed(const ActivityFailed& m) {
     StringValue request;
     CHECK(m.request().UnpackTo(&request));
@@ -92,8 +96,8 @@ class Buyer : public Durable<StringValue> {
   static inline std::function<Status(Buyer&, ReceiveContext&)> on_result;
   static inline std::vector<std::string> ids;
   static constexpr std::string_view kind = "buyer";
-  static constexpr auto handles =
-      handlers(&Buyer::paid, &Buyer::failed, &Buyer::read, &Buyer::identify, &Buyer::order);
+  static constexpr auto handles = handlers(&Buyer::paid, &Buyer::accepted, &Buyer::failed,
+                                           &Buyer::read, &Buyer::identify, &Buyer::order);
 };
 
 struct ShortLivedBuyer final : Buyer {
@@ -259,7 +263,7 @@ TEST_CASE_FIXTURE(Shop, "a final error is not retried") {
 }
 
 TEST_CASE_FIXTURE(Shop,
-                  "an exception is a failed attempt, and a result that is too large is final") {
+                  "an exception is a failed attempt, and a result that is too large is accepted") {
   open();
   kit.stub<Charge>([](const StringValue&, ActivityContext& ctx) -> Result<StringValue> {
     if (ctx.attempt() == 1) throw std::runtime_error("planned");
@@ -267,7 +271,19 @@ TEST_CASE_FIXTURE(Shop,
   });
   charge();
   kit.advance(5s);
-  CHECK(text().ends_with("and the limit is 1048576|2;"));
+  CHECK(text() == "pay?the result has 2097157 bytes, and the limit is 1048576|0|;");
+  CHECK(ended(AttemptEnd::failed) == 1);
+  CHECK(ended(AttemptEnd::accepted) == 1);
+}
+
+TEST_CASE_FIXTURE(Shop, "an accepted request is no failure, however its error is wrapped") {
+  open();
+  error =
+      final_error(accepted_error(Error::user("pay.Odd", "odd"), 201, "7")).while_doing("paying");
+  charge();
+  kit.advance(1min);
+  CHECK(calls.size() == 1);
+  CHECK(text() == "pay?paying: odd|201|7;");
 }
 
 TEST_CASE_FIXTURE(Shop, "an answer after the timeout is ignored") {

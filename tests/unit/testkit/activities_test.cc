@@ -33,11 +33,14 @@ class Trip final : public goakt::Durable<Count> {
 
   void reserved(const Count&) { change().set_value(state().value() + 1); }
 
+  void accepted(const goakt::ActivityAccepted&) { change().set_value(-2); }
+
   void failed(const goakt::ActivityFailed&) { change().set_value(-1); }
 
  public:
   static constexpr std::string_view kind = "trip";
-  static constexpr auto handles = goakt::handlers(&Trip::book, &Trip::reserved, &Trip::failed);
+  static constexpr auto handles =
+      goakt::handlers(&Trip::book, &Trip::reserved, &Trip::accepted, &Trip::failed);
 };
 
 void without_activity(goakt::Plugin& plugin) {

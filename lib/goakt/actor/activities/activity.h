@@ -19,6 +19,13 @@
 //   error       the error message of the last attempt
 //   error_type  the type name of that error, such as "pay.Declined"
 //   attempts    the number of attempts that have started
+//
+// If the service has accepted the request, but the result cannot be read or stored, the grain gets
+// goakt::ActivityAccepted. It has the same name, kind, id and request, and these fields:
+//
+//   reason      why there is no result
+//   status      the status of the HTTP response, such as 202, or 0
+//   body        the first 64 KiB of the body of that response
 
 #include "goakt/actor/activities/activity_context.h"
 #include "goakt/actor/activities/activity_recipe.h"

@@ -1,6 +1,7 @@
 #include "goakt/actor/activities/activity_context.h"
 
-#include "goakt/actor/activities/postponement.h"
+#include "goakt/actor/activities/activity.h"
+#include "goakt/actor/activities/error_marks.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/message/trace_parent.h"
@@ -16,9 +17,14 @@ namespace {
 // The types of wrapped errors, which each operation on an error preserves.
 constexpr const char* kFinalMark = "goakt.Final";
 constexpr const char* kPostponementMark = "goakt.Postponement";
+constexpr const char* kAcceptedMark = "goakt.Accepted";
 
-bool has_mark(const Error* error, std::string_view mark) {
-  return error != nullptr && (error->type_name() == mark || has_mark(error->cause(), mark));
+constexpr std::size_t kMaxAcceptedBody = 64 * 1024;
+
+const Error* find_mark(const Error& error, std::string_view mark) {
+  const Error* link = &error;
+  while (link != nullptr && link->type_name() != mark) link = link->cause();
+  return link;
 }
 
 }  // namespace
@@ -28,7 +34,26 @@ Error final_error(Error error) {
 }
 
 bool is_final_error(const Error& error) {
-  return has_mark(&error, kFinalMark);
+  return find_mark(error, kFinalMark) != nullptr;
+}
+
+// A body can contain secrets, so it travels as the hint of the mark, which no message or log shows.
+Error accepted_error(Error error, int status, std::string_view body) {
+  ActivityAccepted notice;
+  notice.set_status(status);
+  notice.set_body(std::string(body.substr(0, kMaxAcceptedBody)));
+  return std::move(error).and_also(
+      Error::user(kAcceptedMark, {}).with_hint(notice.SerializeAsString()));
+}
+
+bool is_accepted_error(const Error& error) {
+  return find_mark(error, kAcceptedMark) != nullptr;
+}
+
+ActivityAccepted internal::acceptance_in(const Error& error) {
+  ActivityAccepted notice;
+  notice.ParseFromString(std::string(find_mark(error, kAcceptedMark)->hint()));
+  return notice;
 }
 
 Error internal::postponement(Error error) {
@@ -36,7 +61,7 @@ Error internal::postponement(Error error) {
 }
 
 bool internal::is_postponement(const Error& error) {
-  return has_mark(&error, kPostponementMark) && !is_final_error(error);
+  return find_mark(error, kPostponementMark) != nullptr && !is_final_error(error);
 }
 
 void internal::finish_call(std::uint64_t origin, Result<Message> result) {

@@ -14,6 +14,7 @@
 #include <functional>
 #include <stop_token>
 #include <string>
+#include <string_view>
 #include <utility>
 
 namespace goakt {
@@ -27,6 +28,13 @@ class HttpClient;
 GOAKT_API Error final_error(Error error);
 // Returns true if final_error() has marked the error.
 GOAKT_API bool is_final_error(const Error& error);
+
+// Marks an error that has occurred after the service accepted the request, such as a response that
+// cannot be read. The grain then gets ActivityAccepted with `status` and `body`, without further
+// attempts. The HTTP client marks its own errors.
+GOAKT_API Error accepted_error(Error error, int status = 0, std::string_view body = {});
+// Returns true if accepted_error() has marked the error.
+GOAKT_API bool is_accepted_error(const Error& error);
 
 namespace internal {
 

@@ -19,7 +19,8 @@ ActivityKind::Slot::~Slot() {
 
 void ActivityKind::Slot::report(AttemptEnd end, Duration duration, std::string_view error) {
   // A service that refuses a request is working.
-  const bool has_responded = end == AttemptEnd::succeeded || end == AttemptEnd::refused;
+  const bool has_responded =
+      end == AttemptEnd::succeeded || end == AttemptEnd::accepted || end == AttemptEnd::refused;
   const bool has_failed = end == AttemptEnd::failed || end == AttemptEnd::timed_out;
   if (permit_ && has_responded) permit_->succeeded();
   if (permit_ && has_failed) permit_->failed();

@@ -20,10 +20,11 @@ enum class AttemptEnd : std::uint8_t {
   timed_out,
   canceled,
   postponed,  // The node had no room for its request.
+  accepted,   // by the service, but without a result
 };
 
-inline constexpr std::array<std::string_view, 6> kAttemptEndNames = {
-    "succeeded", "failed", "refused", "timed_out", "canceled", "postponed"};
+inline constexpr std::array<std::string_view, 7> kAttemptEndNames = {
+    "succeeded", "failed", "refused", "timed_out", "canceled", "postponed", "accepted"};
 
 // What one node has observed of one kind of activity.
 struct ActivityMetric {

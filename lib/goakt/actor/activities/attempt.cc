@@ -1,6 +1,6 @@
 #include "goakt/actor/activities/attempt.h"
 
-#include "goakt/actor/activities/postponement.h"
+#include "goakt/actor/activities/error_marks.h"
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/receive_access.h"
@@ -56,6 +56,7 @@ Error attempt_timeout(Duration timeout) {
 }
 
 AttemptEnd attempt_end_of(const Error& error) {
+  if (is_accepted_error(error)) return AttemptEnd::accepted;
   if (is_postponement(error)) return AttemptEnd::postponed;
   return is_final_error(error) ? AttemptEnd::refused : AttemptEnd::failed;
 }
@@ -121,7 +122,8 @@ Task<> Attempt::run(ReceiveContext* handler) {
   Result<state::Value> outcome = co_await task;
   if (outcome) {
     finish(AttemptEnd::succeeded, std::move(outcome));
-  } else if (system_.running()) {  // Otherwise the stop has caused the error.
+  } else if (system_.running() || is_accepted_error(outcome.error())) {
+    // During a stop, any other error may have been caused by that stop.
     const AttemptEnd end = attempt_end_of(outcome.error());
     finish(end, std::move(outcome));
   }
@@ -138,7 +140,9 @@ Task<Result<state::Value>> Attempt::call(ReceiveContext* handler) {
     const Task<Result<Message>> task = recipe_->run(*request, ctx);
     Result<Message> result = co_await task;
     if (!result) co_return unexpected(std::move(result).error());
-    co_return storable(*result).map_error(final_error);
+    Result<state::Value> value = storable(*result);
+    if (!value) co_return unexpected(accepted_error(std::move(value).error()));
+    co_return value;
   } catch (...) {
     co_return unexpected(current_exception_error("the activity " + recipe_->kind));
   }

@@ -4,7 +4,7 @@
 #include "goakt/actor/activities/activity_kinds.h"
 #include "goakt/actor/activities/activity_row.h"
 #include "goakt/actor/activities/attempt.h"
-#include "goakt/actor/activities/postponement.h"
+#include "goakt/actor/activities/error_marks.h"
 #include "goakt/actor/grains/newer_member.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/extension.h"
@@ -72,15 +72,26 @@ struct GrainActivities::Entry {
     return row(kWaitBackoff.after(waits, Rng::local()));
   }
 
-  state::Value notice_of(const Error& error) const {
+  state::Value failure_notice(const Error& error) const {
     ActivityFailed notice;
+    notice.set_error(state::short_utf8(error.message()));
+    notice.set_error_type(failure_type_of(error));
+    notice.set_attempts(stored.attempts());
+    return with_activity(std::move(notice));
+  }
+
+  state::Value acceptance_notice(const Error& error) const {
+    ActivityAccepted notice = acceptance_in(error);
+    notice.set_reason(state::short_utf8(error.message()));
+    return with_activity(std::move(notice));
+  }
+
+  template <class Notice>
+  state::Value with_activity(Notice notice) const {
     notice.set_name(std::string(activity_of_reminder(reminder)));
     notice.set_kind(stored.kind());
     notice.set_id(stored.id());
     *notice.mutable_request() = stored.request();
-    notice.set_error(state::short_utf8(error.message()));
-    notice.set_error_type(failure_type_of(error));
-    notice.set_attempts(stored.attempts());
     return {notice.GetTypeName(), notice.SerializeAsString()};
   }
 
@@ -170,7 +181,7 @@ Status GrainActivities::on_due(const state::DueMessage& due, state::MessageBody 
   const Error error =
       Error::user("interrupted", std::to_string(kMaxInterruptions) +
                                      " attempts in a row were interrupted, for example by a crash");
-  replace_row(due.reminder, conclude(**entry, (*entry)->notice_of(error)), &due);
+  replace_row(due.reminder, conclude(**entry, (*entry)->failure_notice(error)), &due);
   return {};
 }
 
@@ -250,6 +261,7 @@ std::optional<Effect> GrainActivities::end_attempt(Entry& entry, Outcome outcome
   if (outcome && outcome->type.empty()) return std::nullopt;
   if (outcome) return conclude(entry, *std::move(outcome));
   const Error& error = outcome.error();
+  if (is_accepted_error(error)) return conclude(entry, entry.acceptance_notice(error));
   const ActivityOptions& options = entry.kind->options();
   StoredActivity& stored = entry.stored;
   if (!is_postponement(error)) stored.set_failures(stored.failures() + 1);
@@ -257,7 +269,7 @@ std::optional<Effect> GrainActivities::end_attempt(Entry& entry, Outcome outcome
   stored.set_running(false);
   stored.set_interruptions(0);
   if (is_final_error(error) || (options.attempts != 0 && stored.failures() >= options.attempts))
-    return conclude(entry, entry.notice_of(error));
+    return conclude(entry, entry.failure_notice(error));
   const auto earlier = static_cast<unsigned>(stored.attempts() - 1);
   return entry.row(options.backoff.after(earlier, Rng::local()));
 }

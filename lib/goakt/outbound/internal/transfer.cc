@@ -1,5 +1,6 @@
 #include "goakt/outbound/internal/transfer.h"
 
+#include "goakt/actor/activities/activity_context.h"
 #include "goakt/base/assert.h"
 #include "goakt/base/text.h"
 #include "goakt/net/endpoint.h"
@@ -116,6 +117,11 @@ std::string label_of(const HttpRequest& request) {
   const auto origin = origin_of_url(request.url);
   if (!origin) return request.method;
   return request.method + " " + origin->text();
+}
+
+Error mark_if_accepted(Error error, std::string_view method, const HttpResponse& response) {
+  if (method == "GET" || method == "HEAD" || !response.check_status()) return error;
+  return accepted_error(std::move(error), response.status, response.body);
 }
 
 Result<std::unique_ptr<Transfer>> Transfer::prepare(HttpRequest request,
@@ -270,11 +276,11 @@ Error Transfer::error_of(CURLcode code) const {
 }
 
 void Transfer::finish(CURLcode code) {
-  if (code != CURLE_OK) return fail(refusal_ ? *std::move(refusal_) : error_of(code));
   long status = 0;
   curl_easy_getinfo(handle(), CURLINFO_RESPONSE_CODE, &status);
   response_.status = static_cast<int>(status);
-  done_(std::move(response_));
+  if (code == CURLE_OK) return done_(std::move(response_));
+  fail(mark_if_accepted(refusal_ ? *std::move(refusal_) : error_of(code), method_, response_));
 }
 
 void Transfer::fail(Error error) {

@@ -20,6 +20,10 @@ bool is_header_value(std::string_view text);
 // Returns "POST https://pay.example:443". The rest of a URL can contain secrets.
 std::string label_of(const HttpRequest& request);
 
+// Returns the error as an accepted_error() if the response, which may be incomplete, shows that the
+// server has accepted a request that changes something.
+Error mark_if_accepted(Error error, std::string_view method, const HttpResponse& response);
+
 // One request with its handle of libcurl, and what has arrived of its response. Any thread may
 // prepare it; afterwards it belongs to that of the TransferLoop.
 class Transfer {

@@ -3,6 +3,10 @@
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 
+namespace goakt {
+class ActivityAccepted;
+}
+
 namespace goakt::internal {
 
 // Marks an error as a lack of room on this node, which says nothing about the service. An attempt
@@ -10,5 +14,8 @@ namespace goakt::internal {
 GOAKT_API Error postponement(Error error);
 // Returns true if the error has that mark, and is not final.
 bool is_postponement(const Error& error);
+
+// Returns a notice with the status and the body of an error. Requires: is_accepted_error(error).
+ActivityAccepted acceptance_in(const Error& error);
 
 }  // namespace goakt::internal
