@@ -1,10 +1,13 @@
 #!/usr/bin/env python3
 """Compiles the ```cpp blocks of pages: compile_docs.py PAGE.md... -- COMPILER FLAG...
-With `-o FILE` instead of a compiler, writes them to a source file.
 
 Blocks are independent: each one becomes a namespace of one translation unit, its includes hoisted.
 Blocks with `file=` are parts of a project, which tests/install builds.
-With a compiler, a ```proto block with `package NAME;` provides the header NAME.pb.h.
+A ```proto block with `package NAME;` provides the header NAME.pb.h.
+
+With `-o FOLDER` instead of a compiler, writes the blocks that have an actor or a test to FOLDER/pages.h, and their messages to
+FOLDER/messages.cc. The second such block of a-page.md is the namespace a_page_2, and the macro DOCUMENTED_CLASSES lists all actors.
+The .h and .proto files of an example can be given beside the pages.
 """
 import pathlib
 import re
@@ -12,36 +15,55 @@ import subprocess
 import sys
 import tempfile
 
+ACTOR = re.compile(r"^(?:class|struct) (\w+)[^{;]*\b(?:Actor|Durable|Projection)\b", re.M)
+
 split = next(i for i, argument in enumerate(sys.argv) if argument in ("--", "-o"))
-pages, command = sys.argv[1:split], sys.argv[split + 1:]
-includes, bodies, protos = [], [], []
-for page in pages:
-    with open(page, encoding="utf-8") as file:
-        text = file.read()
-    protos += re.findall(r"^```proto\n(.*?^package (\w+);.*?)^```$", text, re.M | re.S)
-    for match in re.finditer(r"^```cpp\n(.*?)^```$", text, re.M | re.S):
+pages, command, is_for_tests = sys.argv[1:split], sys.argv[split + 1:], sys.argv[split] == "-o"
+includes, bodies, classes, protos = [], [], [], {}
+for page in map(pathlib.Path, pages):
+    text = page.read_text(encoding="utf-8")
+    if page.suffix == ".proto":
+        protos[page.stem] = text
+    elif page.suffix == ".h":
+        includes.append(f'#include "{page}"')
+        classes += [re.search(r"^namespace (\w+)", text, re.M)[1] + "::" + name for name in ACTOR.findall(text)]
+    protos |= {package: proto for proto, package in re.findall(r"^```proto\n(.*?^package (\w+);.*?)^```$", text, re.M | re.S)}
+    matches = [match for match in re.finditer(r"^```cpp\n(.*?)^```$", text, re.M | re.S)
+               if not is_for_tests or ACTOR.search(match[1]) or "TEST_CASE" in match[1]]
+    for number, match in enumerate(matches, 1):
         line = text.count("\n", 0, match.start(1)) + 1
         body = []
-        for offset, source in enumerate(match.group(1).splitlines()):
+        for offset, source in enumerate(match[1].splitlines()):
             if source.startswith("#include"):
                 includes.append(f'#line {line + offset} "{page}"\n{source}')
                 source = ""
             body.append(source)
         block = "\n".join(body)
-        bodies.append(f'namespace block_{len(bodies)} {{\n#line {line} "{page}"\n{block}\n}}\n')
+        namespace = f"{page.stem.replace('-', '_')}_{number}" if is_for_tests else f"block_{len(bodies)}"
+        bodies.append(f'namespace {namespace} {{\n#line {line} "{page}"\n{block}\n}}\n')
+        classes += [f"{namespace}::{name}" for name in ACTOR.findall(block)]
 if not bodies:
     sys.exit("no ```cpp block found")
-source = "\n".join(includes) + "\n" + "\n".join(bodies)
-if sys.argv[split] == "-o":
-    with open(command[0], "w", encoding="utf-8") as file:
-        file.write(source)
+
+
+def write_sources(folder):
+    folder.mkdir(exist_ok=True)
+    for name, proto in protos.items():
+        (folder / f"{name}.proto").write_text(proto + "option optimize_for = CODE_SIZE;\n", encoding="utf-8")
+    if protos:
+        subprocess.run(["protoc", "--cpp_out=.", *(f"{name}.proto" for name in protos)], cwd=folder, check=True)
+    # All files of protoc define the same two static names, which the first header uses too.
+    (folder / "messages.cc").write_text("#include <google/protobuf/generated_message_reflection.h>\n" + "".join(
+        f'#define schemas {name}_schemas\n#define file_default_instances {name}_instances\n#include "{name}.pb.cc"\n'
+        "#undef schemas\n#undef file_default_instances\n" for name in protos), encoding="utf-8")
+    (folder / "pages.h").write_text("\n".join([f"#define DOCUMENTED_CLASSES {', '.join(classes)}", *includes, *bodies]), encoding="utf-8")
+
+
+if is_for_tests:
+    write_sources(pathlib.Path(command[0]))
     sys.exit()
-with tempfile.TemporaryDirectory() as folder:
-    for proto, package in protos:
-        pathlib.Path(folder, f"{package}.proto").write_text(proto, encoding="utf-8")
-        subprocess.run(["protoc", "--cpp_out=.", f"{package}.proto"], cwd=folder, check=True)
-    unit = pathlib.Path(folder, "blocks.cc")
-    unit.write_text(source, encoding="utf-8")
-    done = subprocess.run([*command, "-isystem", folder, "-fsyntax-only", unit])
+with tempfile.TemporaryDirectory() as temporary:
+    write_sources(pathlib.Path(temporary))
+    done = subprocess.run([*command, "-isystem", temporary, "-fsyntax-only", "-x", "c++", f"{temporary}/pages.h"])
 print(f"{len(bodies)} blocks {'compile' if done.returncode == 0 else 'DO NOT COMPILE'}")
 sys.exit(done.returncode)

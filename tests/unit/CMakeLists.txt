@@ -14,16 +14,8 @@ endfunction()
 set(harness baseline benchmark budget child goal_table goals json machine options program results)
 list(TRANSFORM harness REPLACE ".+" "${PROJECT_SOURCE_DIR}/bench/harness/\\0.cc")
 
-# The examples of the documentation, as test cases.
-set(page ${PROJECT_SOURCE_DIR}/docs/guides/testing.md)
-set(compile_docs ${PROJECT_SOURCE_DIR}/scripts/checks/compile_docs.py)
-set(examples ${CMAKE_CURRENT_BINARY_DIR}/examples.cc)
-add_custom_command(OUTPUT ${examples} DEPENDS ${page} ${compile_docs}
-                   COMMAND Python3::Interpreter ${compile_docs} ${page} -o ${examples})
-
 unit_tests(test_unit FOLDERS base config datacenter dmap observe wire schema node testkit
-           SOURCES ${examples} LINK node router testkit/cluster protobuf::libprotobuf)
-goakt_doctest(NAME unit.testkit.examples PROGRAM test_unit FILES ${page})
+           LINK node router testkit/cluster protobuf::libprotobuf)
 if(GOAKT_JEMALLOC AND NOT GOAKT_SANITIZE)
   goakt_doctest(NAME unit.base.jemalloc PROGRAM test_unit FILES base/memory_test.cc)
   set_property(TEST unit.base.jemalloc APPEND PROPERTY ENVIRONMENT LD_PRELOAD=${GOAKT_JEMALLOC_LIBRARY})
@@ -58,6 +50,19 @@ unit_tests(test_unit_cluster CONCURRENT FOLDERS cluster
 # These use libgoakt, as goaktd does.
 unit_tests(test_unit_daemon CONCURRENT FOLDERS httpd admin daemon SOURCES net/raw_socket.cc
            LINK adapters daemon admin/client protobuf::libprotobuf PkgConfig::cpp-httplib OpenSSL::SSL)
+
+# The classes and test cases of the guides, and the classes with which the tutorial ends.
+set(compile_docs ${PROJECT_SOURCE_DIR}/scripts/checks/compile_docs.py)
+set(extracted ${CMAKE_CURRENT_BINARY_DIR}/guides)
+file(GLOB guides CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/docs/guides/*.md
+     ${PROJECT_SOURCE_DIR}/examples/cart/*.h ${PROJECT_SOURCE_DIR}/examples/cart/*.proto)
+add_custom_command(OUTPUT ${extracted}/pages.h ${extracted}/messages.cc DEPENDS ${guides} ${compile_docs}
+                   COMMAND Python3::Interpreter ${compile_docs} ${guides} -o ${extracted})
+set_source_files_properties(${extracted}/messages.cc PROPERTIES COMPILE_OPTIONS -w)
+goakt_test_program(NAME test_unit_guides SOURCES guides/*.cc ${extracted}/pages.h ${extracted}/messages.cc
+                   LINK goakt::goakt protobuf::libprotobuf)
+target_include_directories(test_unit_guides SYSTEM PRIVATE ${extracted})
+goakt_command_test(NAME unit.guides COMMAND test_unit_guides)
 
 # These tests only compile, with g++.
 if(NOT GOAKT_SANITIZE)
