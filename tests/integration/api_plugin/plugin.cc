@@ -173,7 +173,8 @@ class Desk final : public goakt::Durable<Count> {
 
   goakt::Status fail(const Fail& order) { return fail_as(order); }
 
-  Sample who(const Sample&, goakt::ReceiveContext& ctx) {
+  Sample who(const Sample& sample, goakt::ReceiveContext& ctx) {
+    if (sample.has_any()) record(sample);
     Sample reply;
     reply.set_first_name(
         std::string(ctx.caller().subject()).append(" ").append(ctx.caller().claim("desks")));
