@@ -12,7 +12,7 @@ info:
     unknown. Errors are problem documents (RFC 9457) with a stable `code`.
 
     Every POST supports an `Idempotency-Key`. The key of a message to an actor or grain goes with it, and only a durable
-    grain keeps it. Any other response is stored for ten minutes and returned again if the request is repeated. Every GET of a JSON document supports `fields=a,b.c`, which selects members.
+    grain accepts it; otherwise the status is 400. Any other response is stored for ten minutes and returned again if the request is repeated. Every GET of a JSON document supports `fields=a,b.c`, which selects members.
 
     Every member of a cluster responds for all of them. `node=ID` forwards a request to another member. `nodes=all`, or
     `nodes=ID,ID`, sends a GET to several members at the same time and returns their documents together (schema

@@ -224,7 +224,9 @@ def test_statuses_and_keys_are_the_same_on_any_node(folder):
                 assert (response.status, response.json()["retryable"]) == (424, is_temporary), error
                 assert api.ask("ledger/a", "api.Add", own).status == (200 if is_temporary else 422), error
         assert add(other, "ledger/a") == 6
-        assert [add(other, "tally/plain", 1, key) for _ in range(2)] == [1, 2]
+        for api in (other, owner):
+            assert api.ask("tally/plain", "api.Add", key, amount=1).problem() == (400, "invalid-argument")
+        assert add(other, "tally/plain") == 0
 
         create_actor(nodes[0], {"name": "sum", "kind": "demo.counter"})
         assert settled(lambda: other.post("/v1/actors/sum/ask/google.protobuf.Int64Value", 5)).json() == "5"
@@ -243,9 +245,13 @@ def test_statuses_and_keys_are_the_same_on_any_node(folder):
 def test_a_key_means_the_same_on_both_ports(folder):
     with serving(folder) as (node, api):
         body, key = {"type": "api.Add", "message": {"amount": 5}}, {"Idempotency-Key": "once"}
-        for grain, sums in (("ledger/a", [5, 5, 5]), ("tally/a", [5, 10, 15])):
-            by_operator = [request(node, "POST", f"/v1/grains/{grain}/ask", body, headers=key)[1]["message"]["value"] for _ in range(2)]
-            assert [*by_operator, add(api, grain, 5, key)] == sums
+        by_operator = [request(node, "POST", "/v1/grains/ledger/a/ask", body, headers=key)[1]["message"]["value"] for _ in range(2)]
+        assert [*by_operator, add(api, "ledger/a", 5, key)] == [5, 5, 5]
+        for path in ("/v1/grains/tally/a/ask", "/v1/grains/tally/a/messages"):
+            assert request(node, "POST", path, body, headers=key)[0] == api.post(path, body, key).status == 400
+        line = request(node, "POST", "/v1/messages", {"to": "grain/tally/a", **body}, headers=key)[1]
+        assert "not a durable grain" in line["problem"]["detail"]
+        assert add(api, "tally/a") == 0
         for age in ({}, {"Idempotency-Age": "1"}):
             line = request(node, "POST", "/v1/messages", {"to": "grain/ledger/b", **body}, headers={**key, **age})[1]
             assert line == {"line": 1, "status": "committed"}

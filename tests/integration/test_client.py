@@ -135,11 +135,13 @@ def test_a_call_whose_reply_is_lost_is_repeated_only_with_a_key_and_a_durable_gr
         with (LossyProxy(place, losses, aliases) as one, LossyProxy(place, losses, aliases) as two,
               client_of([one.place, two.place]) as run):
             for grain, key, lost, result in (("durable/a", "key", 3, "ok"), ("durable/b", "", 1, "connection_lost"),
-                                             ("counter/c", "key", 1, "connection_lost"), ("durable/d", "key", 1, "ok")):
+                                             ("counter/c", "", 1, "connection_lost"), ("durable/d", "key", 1, "ok")):
                 losses.release(lost)
                 assert run(f"ask grains.{grain} 1 {key}")[0] == result, grain
                 assert run(f"ask grains.{grain} 0")[:2] == ["ok", "1"], f"{grain} has got the amount once"
             assert not list(aliases)
+            assert run("ask grains.counter/c 1 key")[0] == "invalid_argument"
+            assert run("ask grains.counter/c 0")[:2] == ["ok", "1"]
 
 
 class Holder:

@@ -202,6 +202,8 @@ def test_a_node_without_the_kind_passes_calls_on_and_activations_wait_for_the_qu
             wait_for_members(node.ready(), [cluster.id(0), cluster.id(1)])
         here, there = Caller(owner), Caller(gateway)
         assert there.ask("counter/1", 0, tells=10)["value"] == 55
+        for verb in ("ask", "send"):  # Only the owner can tell that the grain would ignore a key.
+            assert "not a durable grain" in gateway.ctl(verb, "grain/grains.counter/1", "--type", "grains.Add", "--idempotency-key", "k", code=2)
         assert "backend" in here.call("backend/1")["detail"]
         owner.ctl("cordon", "self")
         assert "is cordoned" in there.call("counter/3")["detail"]

@@ -56,7 +56,7 @@ constexpr std::string_view kDocument = R"json({
   "parameters": {
     "Kind": {"name": "kind", "in": "path", "required": true, "schema": {"type": "string", "pattern": "^[A-Za-z0-9._-]+$"}},
     "Name": {"name": "name", "in": "path", "required": true, "schema": {"type": "string", "minLength": 1, "maxLength": 255}},
-    "Key": {"name": "Idempotency-Key", "in": "header", "description": "A durable receiver applies the calls of one caller with the same key at most once.", "schema": {"type": "string", "maxLength": 128}},
+    "Key": {"name": "Idempotency-Key", "in": "header", "description": "A durable receiver applies the calls of one caller with the same key at most once. Other receivers refuse a key.", "schema": {"type": "string", "maxLength": 128}},
     "Age": {"name": "Idempotency-Age", "in": "header", "description": "Milliseconds since the first attempt whose outcome is unknown. The call is refused if the receiver does not keep keys for that long.", "schema": {"type": "integer", "minimum": 0, "maximum": 4294967295}},
     "Timeout": {"name": "Request-Timeout", "in": "header", "description": "Milliseconds after which the call ends with status 504.", "schema": {"type": "integer", "minimum": 1, "maximum": 60000}}},
   "headers": {

@@ -25,6 +25,9 @@ struct MessageAttributes {
   // An ask from the API for applications, whose node could not be sure of the receiver's kind. The
   // runtime applies `exposes` and `authorize` before the handler.
   bool is_unchecked = false;
+  // The ask came in with a key at a node that does not have the receiver's kind. The receiver's
+  // runtime refuses it unless that kind is durable.
+  bool is_key_unchecked = false;
   // The ask came in over HTTP, and the response reports whether it replays a stored reply.
   bool reports_replay = false;
   // The key is stored even if the handler only reads, because a duplicate may arrive after later
@@ -33,8 +36,8 @@ struct MessageAttributes {
 
   // Returns true if a member differs from its default.
   bool has_attributes() const {
-    return !idempotency_key.empty() || caller || is_unchecked || reports_replay ||
-           always_stores_key;
+    return !idempotency_key.empty() || caller || is_unchecked || is_key_unchecked ||
+           reports_replay || always_stores_key;
   }
 };
 

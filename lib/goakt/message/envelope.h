@@ -227,7 +227,7 @@ class Message {
   // Sets what ReceiveContext::caller() returns, and to whom the idempotency key belongs.
   GOAKT_API Message with_caller(const Caller& caller) &&;
   // Sets the idempotency key, by which a durable grain recognizes a retry of this message: at most
-  // 128 printable ASCII characters. An empty key removes it. Other actors ignore it.
+  // 128 printable ASCII characters. An empty key removes it. See with_key().
   GOAKT_API Message with_idempotency_key(std::string key) &&;
   // Returns an empty string if the message has no key.
   GOAKT_API std::string_view idempotency_key() const;
@@ -261,7 +261,8 @@ class Keyed : public Message {
 // Adds an idempotency key to a protobuf message, so that a tell or an ask is safe to retry. A
 // durable grain applies the message once, and answers duplicates with the first reply for as long
 // as it keeps the key (Durable::key_retention). The duplicate of a read reads again. Other actors
-// ignore the key.
+// handle every duplicate, and the key only determines their ReceiveContext::request_id(). A
+// goakt::Client cannot send them a key.
 //
 //   auto reply = system.ask(cart, goakt::with_key(request_id, add), 2s);
 template <class M>

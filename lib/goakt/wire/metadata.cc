@@ -22,11 +22,12 @@ constexpr std::size_t kRemainingSize = 8;
 constexpr std::size_t kMinHeaderSize = 4;
 
 constexpr std::string_view kUncheckedHeader = "goaktd-unchecked";
+constexpr std::string_view kKeyUncheckedHeader = "goaktd-key-unchecked";
 constexpr std::string_view kReportsReplayHeader = "goaktd-reports-replay";
 constexpr std::string_view kAlwaysStoresKeyHeader = "goaktd-always-stores-key";
 constexpr std::string_view kAttributeHeaders[] = {kIdempotencyKeyHeader, kCallerHeader,
-                                                  kUncheckedHeader, kReportsReplayHeader,
-                                                  kAlwaysStoresKeyHeader};
+                                                  kUncheckedHeader,      kKeyUncheckedHeader,
+                                                  kReportsReplayHeader,  kAlwaysStoresKeyHeader};
 
 tl::unexpected<Error> corrupt_metadata(std::string what) {
   return fail(ErrorCode::invalid_remote_message,
@@ -76,6 +77,7 @@ std::vector<Header> headers_of(const MessageContext* context) {
     headers.push_back({kIdempotencyKeyHeader, context->idempotency_key});
   if (context->caller) headers.push_back({kCallerHeader, context->caller.encode()});
   if (context->is_unchecked) headers.push_back({kUncheckedHeader, "1"});
+  if (context->is_key_unchecked) headers.push_back({kKeyUncheckedHeader, "1"});
   if (context->reports_replay) headers.push_back({kReportsReplayHeader, "1"});
   if (context->always_stores_key) headers.push_back({kAlwaysStoresKeyHeader, "1"});
   return headers;
@@ -92,6 +94,7 @@ Result<MessageAttributes> attributes_of(std::span<const Header> headers) {
     if (equal_ignoring_case(header.key, kIdempotencyKeyHeader))
       attributes.idempotency_key = header.value;
     if (header.key == kUncheckedHeader) attributes.is_unchecked = true;
+    if (header.key == kKeyUncheckedHeader) attributes.is_key_unchecked = true;
     if (header.key == kReportsReplayHeader) attributes.reports_replay = true;
     if (header.key == kAlwaysStoresKeyHeader) attributes.always_stores_key = true;
     if (header.key == kCallerHeader) {

@@ -146,7 +146,8 @@ TEST_CASE("a call is not answered from the stored responses of changes") {
   };
   for (const std::string text : {"one", "one", "two"}) {
     const auto response = call(client, ask(text));
-    CHECK(contains(response.body, R"("message":")" + text));
+    CHECK(response.status == 400);
+    CHECK(contains(response.body, "not a durable grain"));
     CHECK(response.header("idempotency-replayed").empty());
   }
   // The actor does not keep keys, so it cannot take a repetition.

@@ -1,6 +1,8 @@
 #include "goakt/actor/internal/ask.h"
 
 #include "goakt/actor/actor.h"
+#include "goakt/actor/durability/durability.h"
+#include "goakt/actor/durability/stored_reply.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/delivery_steps.h"
@@ -269,6 +271,18 @@ bool closes_ask_cycle(const Cell& self, const Cell* target, std::string& names) 
     at = awaited_by(*at);
   }
   return true;
+}
+
+[[gnu::noinline]] bool drop_if_not_durable(Cell& cell, Envelope* envelope) {
+  Message message(envelope);
+  if (durability_of(cell) == nullptr) {
+    fail_ask(*envelope, key_needs_durable_grain());
+    return true;
+  }
+  MessageAttributes attributes = message.attributes();
+  attributes.is_key_unchecked = false;  // The handler may forward the message to any actor.
+  static_cast<void>(std::move(message).with_attributes(std::move(attributes)).release());
+  return false;
 }
 
 [[gnu::noinline]] bool drop_if_forbidden(Cell& cell, Envelope* envelope) {

@@ -59,5 +59,7 @@ bool closes_ask_cycle(const Cell& self, const Cell* target, std::string& names);
 // Applies `exposes` and `authorize` to an unchecked ask, in the turn of its receiver. Returns true
 // if that has failed and destroyed it.
 bool drop_if_forbidden(Cell& cell, Envelope* envelope);
+// The same for an ask with an unchecked idempotency key, which only a durable grain accepts.
+bool drop_if_not_durable(Cell& cell, Envelope* envelope);
 
 }  // namespace goakt::internal

@@ -353,7 +353,7 @@ class Batch {
     const auto receiver = find(name);
     if (!receiver) return problem(receiver.error());
     const GrainId* const grain = receiver->to.grain();
-    CallKey key = key_of(*body, number, grain != nullptr);
+    CallKey key = key_of(*body, number);
     if (const Status allowed = check_idempotency_key(key.text); !allowed)
       return problem(allowed.error());
     auto call = OperatorCall::prepare(receiver->to, receiver->kind, *std::move(body),
@@ -365,12 +365,11 @@ class Batch {
     return line;
   }
 
-  // A line has the key of its metadata. Otherwise one to a grain has the request's, with its
-  // number.
-  CallKey key_of(const MessageBody& body, std::int64_t number, bool is_grain) const {
+  // A line has the key of its metadata. Otherwise it has the request's, with its number.
+  CallKey key_of(const MessageBody& body, std::int64_t number) const {
     if (const std::string* own = body.context ? body.context->find(kIdempotencyKeyHeader) : nullptr)
       return {*own, key_.age, key_.owner};
-    if (key_.text.empty() || !is_grain) return {{}, key_.age, key_.owner};
+    if (key_.text.empty()) return {{}, key_.age, key_.owner};
     return {key_.text + "/" + std::to_string(number), key_.age, key_.owner};
   }
 

@@ -68,6 +68,11 @@ OrProblem<void> MessageCall::prepare(const Kind* kind, ActorSystem& system) {
     return problem(Problem::forbidden, "a reference to a stream cannot be sent over HTTP");
   MessageAttributes attributes = parsed->attributes();
   if (!key.text.empty()) attributes.idempotency_key = key.text;
+  if (!attributes.idempotency_key.empty()) {
+    if (to.grain() == nullptr || (kind != nullptr && !kind->durable))
+      return problem(goakt::internal::key_needs_durable_grain());
+    attributes.is_key_unchecked = kind == nullptr;
+  }
   attributes.caller = key.owner;
   attributes.is_unchecked = is_unchecked;
   attributes.reports_replay = !attributes.idempotency_key.empty();

@@ -15,7 +15,7 @@
 
 namespace goakt::rest {
 
-// The idempotency key of a call. It goes with the message, and only a durable grain keeps it.
+// The idempotency key of a call. It goes with the message, and only a durable grain accepts it.
 struct CallKey {
   std::string text;                    // empty if there is none
   std::chrono::milliseconds age = {};  // of a repetition: the time since the first attempt
@@ -37,8 +37,8 @@ class MessageCall : public RemoteAskHandler {
 
   // Checks the key and parses the message, after which the request's body is no longer used.
   // `kind` is that of the receiver, or null if it is unknown. Problems: idempotency_mismatch,
-  // invalid_message, unhandled_message. After the last two, a port lets a newer member parse the
-  // body (converter.h), and calls this again.
+  // invalid_argument, invalid_message, unhandled_message. After the last two, a port lets a newer
+  // member parse the body (converter.h), and calls this again.
   OrProblem<void> prepare(const Kind* kind, ActorSystem& system);
   // Returns the name of the receiver's kind, which only a newer member may have, or an empty text.
   std::string kind_name(const Kind* kind) const;

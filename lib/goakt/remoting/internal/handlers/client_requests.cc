@@ -1,4 +1,5 @@
 #include "goakt/actor/cluster/directory.h"
+#include "goakt/actor/durability/stored_reply.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/base/async/pending_call.h"
 #include "goakt/base/checked_time.h"
@@ -50,6 +51,20 @@ void acknowledge_call(const LocalNode& node, Responder& responder, const Status&
   responder.fail(wire::to_remote_whole(status.error()));
 }
 
+// Refuses a key that the receiver would not honour, or leaves that to the node that has its kind.
+Result<Message> with_checked_key(const LocalNode& node, const ClientMessageRequest& query,
+                                 Message message) {
+  if (message.idempotency_key().empty()) return message;
+  const GrainAccess grains(node.system);
+  const GrainId grain = GrainId::from_escaped(query.grain());
+  if (grains.is_durable(grain.kind())) return message;
+  if (query.grain().empty() || grains.options_of(grain.kind()))
+    return unexpected(goakt::internal::key_needs_durable_grain());
+  MessageAttributes attributes = message.attributes();
+  attributes.is_key_unchecked = query.ask_timeout() > 0;
+  return std::move(message).with_attributes(std::move(attributes));
+}
+
 Result<Message> read_client_message(const LocalNode& node, const ClientMessageRequest& query,
                                     const Request& request) {
   GOAKT_CHECK(check_client_payload(query.message()));
@@ -57,7 +72,7 @@ Result<Message> read_client_message(const LocalNode& node, const ClientMessageRe
   GOAKT_TRY(Message message, decode(node.serializers(), query.message(), wire::UnknownTypes::keep));
   auto context = node.context_of(request.metadata.headers, true);
   if (!context) return fail(ErrorCode::invalid_argument, context.error().message);
-  return std::move(message).with_whole_context(*std::move(context));
+  return with_checked_key(node, query, std::move(message).with_whole_context(*std::move(context)));
 }
 
 template <class Receiver>
