@@ -82,7 +82,7 @@ def one_command():
 
 
 def throughput(seconds):
-    result = json.loads(ctl("bench", "tell", "-y", "--for", f"{seconds}s", "-o", "json", "-q"))
+    result = json.loads(ctl("bench", "tell", "-y", "--duration", f"{seconds}s", "-o", "json", "-q"))
     return result["perSecond"]
 
 

@@ -3,7 +3,9 @@
 #include "command.h"
 #include "completion.h"
 #include "exit_codes.h"
+#include "flag_rules.h"
 #include "goakt/base/text.h"
+#include "guesses.h"
 #include "help_text.h"
 #include "node_flag.h"
 #include "output/text.h"
@@ -54,9 +56,6 @@ void add_flag(CLI::App& app, const Flag& flag) {
             ->type_name("DURATION");
   }
   if (flag.required) option->required();
-  // If a flag is repeated, the last value applies.
-  if (!std::holds_alternative<std::vector<std::string>*>(flag.target))
-    option->multi_option_policy(CLI::MultiOptionPolicy::TakeLast);
 }
 
 // Returns the first two words that are neither flags nor values of global flags: noun and verb, or
@@ -81,42 +80,39 @@ std::vector<std::string> leading_words(int argc, char** argv) {
   return words;
 }
 
-// Refuses flags from more than one of the command's alternatives.
-std::optional<int> check_alternatives(const CLI::App& parsed, const Command& command,
-                                      Session& session) {
-  std::vector<std::string> chosen;
-  for (const std::vector<std::string_view>& names : command.alternatives) {
-    const auto given = std::ranges::find_if(
-        names, [&](std::string_view name) { return parsed.count(std::string(name)) != 0; });
-    if (given != names.end()) chosen.emplace_back(*given);
-  }
-  if (chosen.size() < 2) return std::nullopt;
-  return session.usage(chosen[0] + " and " + chosen[1] + " exclude each other",
-                       "see: goaktctl " + command.path() + " --help");
+GivenNames given_names(const CLI::App& parsed, const Command& command) {
+  GivenNames given;
+  for (const Flag& flag : command.flags)
+    if (const std::string_view name = long_name(flag.names); parsed.count(std::string(name)) != 0)
+      given.insert(name);
+  return given;
 }
 
 class CommandLine {
  public:
-  CommandLine(int argc, char** argv) : commands_(all_commands()) {
+  CommandLine(int argc, char** argv)
+      : commands_(all_commands()), words_(leading_words(argc, argv)) {
     root_.fallthrough();  // accepts global flags anywhere; inherited by subcommands added later
     root_.set_help_flag("-h,--help");
     root_.allow_extras();  // unknown_word() reports them with a suggestion
     for (const SettingRow& row : setting_rows()) add_global(row);
     // Only commands that can match are added: adding all of them takes milliseconds, and CLI11
     // would mistake an actor name that equals a command for that command.
-    const std::vector<std::string> words = leading_words(argc, argv);
     const bool is_verb_known =
         std::any_of(commands_.begin(), commands_.end(), [&](const Command& command) {
-          return command.noun == words[0] && !command.verb.empty() && command.verb == words[1];
+          return command.noun == words_[0] && !command.verb.empty() && command.verb == words_[1];
         });
     for (const Command& command : commands_)
-      if (command.noun == words[0] && (!is_verb_known || command.verb == words[1])) add(command);
+      if (command.noun == words_[0] && (!is_verb_known || command.verb == words_[1])) add(command);
   }
 
   int run(int argc, char** argv) {
     try {
       root_.parse(argc, argv);
     } catch (const CLI::CallForHelp&) {
+      Session session(given_);
+      if (!leaves_.contains(innermost()))
+        if (const auto unknown = unknown_word(session)) return *unknown;
       return print_help();
     } catch (const CLI::ParseError& error) {
       Session session(given_);
@@ -133,8 +129,9 @@ class CommandLine {
                            "see: goaktctl " + path_of(chosen) + "--help");
     }
     if (const auto exit = session.prepare()) return *exit;
-    if (const auto exit = check_alternatives(*chosen, *leaf->second, session)) return *exit;
     if (const auto exit = apply_node_flag(*leaf->second, session)) return *exit;
+    const GivenNames given = given_names(*chosen, *leaf->second);
+    if (const auto exit = refuse_unused_flags(*leaf->second, given, session)) return *exit;
     if (const auto exit = resolve_receivers(*leaf->second, session)) return *exit;
     return finish(session, leaf->second->run(session));
   }
@@ -260,7 +257,9 @@ class CommandLine {
       known = known_flags(at);
     else if (!is_leaf)
       known = known_words(at);
-    const std::string near = goakt::nearest(word.substr(0, word.find('=')), known);
+    std::string near =
+        is_leaf || word.starts_with('-') ? "" : commands_meant_by(words_[0], words_[1], commands_);
+    if (near.empty()) near = goakt::nearest(word.substr(0, word.find('=')), known);
     const std::string hint =
         near.empty() ? "see: goaktctl " + path_of(at) + "--help" : "did you mean " + near + "?";
     const char* what = word.starts_with('-') ? "unknown flag "
@@ -272,6 +271,7 @@ class CommandLine {
   GivenFlags given_;
   CLI::App root_{"", "goaktctl"};
   std::vector<Command> commands_;
+  const std::vector<std::string> words_;
   std::map<std::string_view, CLI::App*> nouns_;
   std::map<const CLI::App*, const Command*> leaves_;
 };

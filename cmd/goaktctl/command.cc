@@ -1,5 +1,10 @@
 #include "command.h"
 
+#include "exit_codes.h"
+
+#include <algorithm>
+#include <utility>
+
 namespace goaktctl {
 
 std::vector<Command> all_commands() {
@@ -17,6 +22,43 @@ std::vector<Command> all_commands() {
     for (Command& command : list()) all.push_back(std::move(command));
   }
   return all;
+}
+
+Flag Flag::needing(std::vector<std::string_view> one_of) const {
+  Flag flag = *this;
+  flag.needs = std::move(one_of);
+  return flag;
+}
+
+Flag Flag::excluding(std::vector<std::string_view> others) const {
+  Flag flag = *this;
+  flag.excludes = std::move(others);
+  return flag;
+}
+
+std::string_view long_name(std::string_view names) {
+  return names.substr(names.rfind(',') + 1);
+}
+
+std::vector<std::string_view> long_names(const std::vector<Flag>& flags) {
+  std::vector<std::string_view> names;
+  for (const Flag& flag : flags) names.push_back(long_name(flag.names));
+  return names;
+}
+
+Uses Command::uses() const {
+  constexpr std::string_view kWriteMethods[] = {"POST ", "PUT ", "PATCH ", "DELETE ", "METHOD "};
+  const bool writes = std::ranges::any_of(kWriteMethods, [&](std::string_view method) {
+    return http.find(method) != std::string_view::npos;
+  });
+  const bool waits = std::ranges::count(exits, Exit::wait_timeout) != 0;
+  return {.prints = prints,
+          .sends_requests = !http.empty(),
+          .makes_changes = writes || writes_file,
+          .confirms = confirms,
+          .waits = waits,
+          .detaches = writes && waits,
+          .reads_contexts = noun == "context"};
 }
 
 std::string Command::path() const {

@@ -1,5 +1,7 @@
 #pragma once
 
+#include "uses.h"
+
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -27,9 +29,22 @@ struct Flag {
   // completion.cc).
   std::string_view completes = {};
   bool excludes_node = false;  // its value determines the node, so --node cannot be added
+  // Long names of flags, or names of arguments. The flag has an effect only together with one of
+  // `needs`, and without all of `excludes`.
+  std::vector<std::string_view> needs = {};
+  std::vector<std::string_view> excludes = {};
 
   bool is_argument() const { return !names.starts_with('-'); }
+
+  // Return a copy with these rules.
+  Flag needing(std::vector<std::string_view> one_of) const;
+  Flag excluding(std::vector<std::string_view> others) const;
 };
+
+// Returns "--output" for "-o,--output".
+std::string_view long_name(std::string_view names);
+// Returns the long names of the flags, for Command::alternatives.
+std::vector<std::string_view> long_names(const std::vector<Flag>& flags);
 
 // A command as data. Parsing, help, man pages, the reference and completion are derived from it.
 // Its texts are string literals, or are owned by what `run` has captured.
@@ -48,8 +63,14 @@ struct Command {
   bool hidden = false;       // omitted from help and completion
   bool confirms = false;     // may ask for confirmation, so that --yes applies to it
   bool writes_file = false;  // on this machine, so that --dry-run applies to it
+  Prints prints = Prints::table;
+  // Corrects uses() for the parsed flags, if it depends on them.
+  std::function<void(Uses&)> adjust = {};
+  std::string_view usage_hint = {};  // for a refused flag, instead of the reference to the help
 
   std::string path() const;  // "schedule list"
+  // What the command may do, as its other members declare it.
+  Uses uses() const;
 };
 
 // Each function is defined in the file of that name in commands/.

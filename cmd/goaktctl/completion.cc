@@ -2,6 +2,7 @@
 
 #include "command.h"
 #include "exit_codes.h"
+#include "flag_rules.h"
 #include "output/text.h"
 #include "requests/query.h"
 #include "session.h"
@@ -254,16 +255,12 @@ class Completer {
     }
   }
 
-  // Offers the long name of "-o,--output".
-  void add_flag_name(std::string_view names, std::string_view help) {
-    add(names.substr(names.rfind(',') + 1), help);
-  }
-
   void offer_flags() {
     if (command_)
       for (const Flag& flag : command_->flags)
-        if (!flag.is_argument()) add_flag_name(flag.names, flag.help);
-    for (const SettingRow& row : setting_rows()) add_flag_name(row.flags, row.help);
+        if (!flag.is_argument()) add(long_name(flag.names), flag.help);
+    for (const SettingRow& row : setting_rows())
+      if (!command_ || applies(row, command_->uses())) add(long_name(row.flags), row.help);
     add("--help", "show examples and flags");
   }
 

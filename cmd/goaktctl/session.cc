@@ -179,6 +179,12 @@ goakt::admin::Client Session::new_client(std::chrono::milliseconds timeout) cons
   return {endpoints_, std::move(options)};
 }
 
+bool Session::has_tls_endpoint() const {
+  return std::ranges::any_of(endpoints_.addresses, [](const auto& address) {
+    return address.to_string().starts_with("https://");
+  });
+}
+
 bool Session::shows_progress() const {
   return !quiet() && is_terminal(STDERR_FILENO);
 }

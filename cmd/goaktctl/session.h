@@ -31,6 +31,9 @@ class Session {
   // Creates another client for the same endpoints, with its own timeout and without retries.
   goakt::admin::Client new_client(std::chrono::milliseconds timeout) const;
 
+  // Returns true if one of the endpoints uses HTTPS.
+  bool has_tls_endpoint() const;
+
   Printer& out() { return *printer_; }
 
   const Settings& settings() const { return settings_; }

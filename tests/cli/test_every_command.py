@@ -107,7 +107,7 @@ def test_common_exit_codes(folder, path):
                 (6, "--retries 0", {"GOAKTCTL_ENDPOINTS": f"unix://{folder}/nobody.sock"}),
                 (7, "--retries 0 --timeout 50ms", {"GOAKTCTL_ENDPOINTS": f"http://127.0.0.1:{silent.getsockname()[1]}"})):
             if code in command.exits - OTHER_ENDS.get(path, set()):
-                line = example.split(" | ")[0].replace("goaktctl ", f"goaktctl {flags} -y ", 1)
+                line = example.split(" | ")[0].replace("goaktctl ", f"goaktctl {flags} ", 1)
                 result = shell.run(line, **variables)
                 assert result.returncode == code, f"{line}\n{result.stderr}"
                 assert "goaktctl: " in result.stderr or '"code":' in result.stderr, f"no error message: {line}"

@@ -11,6 +11,7 @@ class Command:
         self.calls = ""     # "GET /v1/actors"; empty if it sends no request
         self.exits = set()  # as documented in its help
         self.examples = []
+        self.flags = {}     # {"--limit": "N", "--all": ""}
 
     @property
     def example(self):
@@ -21,8 +22,10 @@ class Tree:
     def __init__(self, goaktctl):
         text = subprocess.run([goaktctl, "__docs"], check=True, capture_output=True, text=True).stdout
         self.commands, self.flags_with_values = {}, set()
-        command = None
+        self.flags, command = {}, None
         for line in text.splitlines():
+            if found := re.match(r"\| `(?:-\w, ?)?(-[\w-]+) ?(\w*)", line):
+                (command or self).flags[found[1]] = found[2]
             if line.startswith("### "):
                 command = self.commands.setdefault(line[4:], Command(line[4:]))
             elif command is None and (found := re.match(r"\| `(-[^ `]*) (TEXT|DURATION|N)`", line)):

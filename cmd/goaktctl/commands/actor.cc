@@ -23,6 +23,24 @@ const Schema& actor_schema() {
   return schema_of("actor");
 }
 
+// Most applications consist of grains, so a list of actors alone suggests that nothing runs. The
+// note is for people, and its request must not fail the command.
+void note_hidden_grains(Session& session, Query grains, const std::vector<std::string>& nodes) {
+  if (session.quiet() || !session.out().is_plain_table() || !session.out().options().headers)
+    return;
+  grains.add("limit", 1);
+  bool has_grains = false;
+  if (!nodes.empty()) {
+    const auto responses = try_nodes(session, std::move(grains), nodes);
+    has_grains = responses && !responses->items().empty();
+  } else {
+    const auto list = Session::parse(session.client().get(session.with_node(grains.target())));
+    has_grains = list && !list->items("items").empty();
+  }
+  if (has_grains && session.out().flush())
+    session.info("active grains are not shown; list them with: goaktctl ls --grains");
+}
+
 Command actor_list_command() {
   struct Options {
     std::string prefix, kind, state, parent, role, filter, sort;
@@ -63,11 +81,9 @@ Command actor_list_command() {
                        {"--state", "--parent", "--role", "--filter", "--sort", "--singleton",
                         "--system"}},
       .run = [o](Session& session) -> int {
-        if (o->grains) {
-          Query query("/v1/grains");
-          query.add("prefix", plain_grain_id(o->prefix)).add("kind", o->kind);
-          return print_cluster_pages(session, schema_of("grain"), query, o->paging);
-        }
+        Query grains("/v1/grains");
+        grains.add("prefix", plain_grain_id(o->prefix)).add("kind", o->kind);
+        if (o->grains) return print_cluster_pages(session, schema_of("grain"), grains, o->paging);
         if (o->singletons) o->filter += o->filter.empty() ? "singleton=true" : ",singleton=true";
         Query query("/v1/actors");
         query.add("prefix", plain_name(o->prefix)).add("kind", o->kind).add("state", o->state);
@@ -75,8 +91,15 @@ Command actor_list_command() {
         query.add("sort", o->sort).add_switch("system", o->system);
         o->paging.order = o->sort == "kind" ? "actorKind" : o->sort;
         // The endpoint finds the node of a parent, which has all of its children.
-        return o->parent.empty() ? print_cluster_pages(session, actor_schema(), query, o->paging)
-                                 : print_pages(session, actor_schema(), query, o->paging);
+        // The token of a page belongs to one node, too.
+        if (!o->parent.empty() || !o->paging.page.empty())
+          return print_pages(session, actor_schema(), query, o->paging);
+        if (const auto exit = default_to_all_nodes(session, o->paging.nodes)) return *exit;
+        const int exit = print_pages(session, actor_schema(), query, o->paging);
+        const bool asks_for_actors = !o->state.empty() || !o->role.empty() || !o->filter.empty();
+        if (exit == Exit::ok && !asks_for_actors)
+          note_hidden_grains(session, std::move(grains), o->paging.nodes);
+        return exit;
       },
       .exits = {Exit::partial},
   };
@@ -128,7 +151,8 @@ Command actor_get_command() {
                    "goaktctl get cart/4711"},
       .flags = {receiver_argument(o->name),
                 {"-w,--watch", &o->watch, "refresh until interrupted"},
-                {"--interval", &o->interval, "refresh interval of --watch"}},
+                Flag{"--interval", &o->interval, "refresh interval of --watch"}.needing(
+                    {"--watch"})},
       .run = [o](Session& session) -> int {
         if (is_grain_text(o->name)) {
           const std::string target = grain_target(o->name);
@@ -201,9 +225,13 @@ Command actor_spawn_command() {
             false, "", true},
            {"--singleton", &o->singleton, "spawn the actor as a cluster singleton", false, "",
             true},
-           {"--spawn-timeout", &o->spawn_timeout, "singleton: timeout of the whole spawn"},
-           {"--wait-interval", &o->wait_interval, "singleton: time between two attempts"},
-           {"--max-retries", &o->max_retries, "singleton: maximum number of attempts"}},
+           Flag{"--spawn-timeout", &o->spawn_timeout, "singleton: timeout of the whole spawn"}
+               .needing({"--singleton"}),
+           Flag{"--wait-interval", &o->wait_interval, "singleton: time between two attempts"}
+               .needing({"--singleton"}),
+           Flag{"--max-retries", &o->max_retries, "singleton: maximum number of attempts"}.needing(
+               {"--singleton"})},
+      .alternatives = {{"--long-lived"}, {"--passivate-after"}, {"--passivate-messages"}},
       .run = [o](Session& session) -> int {
         Json body = {{"name", o->name}, {"kind", o->kind}};
         if (!o->parent.empty()) body["parent"] = plain_name(o->parent);

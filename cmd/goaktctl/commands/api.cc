@@ -15,14 +15,19 @@ namespace {
 struct ApiOptions {
   std::string method, path, data;
   std::vector<std::string> headers;
+
+  // If there is only one argument, it is the path.
+  std::string http_method() const {
+    return !path.empty() ? goakt::upper_case(method) : data.empty() ? "GET" : "POST";
+  }
+
+  bool is_read() const { return http_method() == "GET" || http_method() == "HEAD"; }
 };
 
 int call_api(Session& session, const ApiOptions& o) {
   goakt::admin::Call call;
-  // If there is only one argument, it is the path.
-  const bool has_method = !o.path.empty();
-  call.method = has_method ? goakt::upper_case(o.method) : o.data.empty() ? "GET" : "POST";
-  call.target = has_method ? o.path : o.method;
+  call.method = o.http_method();
+  call.target = o.path.empty() ? o.method : o.path;
   if (!call.target.starts_with('/'))
     return session.usage("path " + in_quotes(call.target) +
                          " must start with a slash, for example /v1/actors");
@@ -49,10 +54,9 @@ int call_api(Session& session, const ApiOptions& o) {
       call.target.find("nodes=") != std::string::npos)
     if (const auto exit = session.refuse_node("with a path that names a node")) return *exit;
   call.target = session.with_node(call.target);
-  const bool is_read = call.method == "GET" || call.method == "HEAD";
   auto answer = session.client().call(std::move(call));
   if (!answer) return session.report(answer.error());
-  if (!is_read)
+  if (!o.is_read())
     if (const auto planned = session.print_plan(*answer)) return *planned;
   const auto document = Json::parse(answer->body);
   // The response is printed unchanged, unless the user chose a format.
@@ -83,6 +87,8 @@ std::vector<Command> api_commands() {
                 {"--header", &o->headers, "additional header NAME: VALUE; repeatable"}},
       .run = [o](Session& session) -> int { return call_api(session, *o); },
       .exits = {Exit::not_found, Exit::conflict},
+      .prints = Prints::document,
+      .adjust = [o](Uses& uses) { uses.makes_changes = !o->is_read(); },
   }};
 }
 

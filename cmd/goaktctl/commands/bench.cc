@@ -117,9 +117,10 @@ std::vector<Command> bench_commands() {
        "only)",
        false, "node|client"},
       {"--to", &o->target, "existing actor to send to, instead of a new one", false, "@actor"},
-      {"--kind", &o->kind, "kind of the actor to send to", false, "@kind"},
+      Flag{"--kind", &o->kind, "kind of the actor to send to", false, "@kind"}.excluding({"--to"}),
       {"--count", &o->messages, "number of messages"},
-      {"--duration", &o->time, "duration of the measurement, instead of --count"},
+      Flag{"--duration", &o->time, "duration of the measurement, instead of --count"}.excluding(
+          {"--count"}),
       {"--size", &o->size, "size of each message: bytes, or with a unit (B, KiB, MiB)"},
       {"--senders", &o->senders, "number of concurrent senders"},
       {"--in-flight", &o->in_flight, "maximum number of messages in flight per sender"}};
@@ -132,9 +133,22 @@ std::vector<Command> bench_commands() {
                    "goaktctl bench ask --kind demo.counter --int 1",
                    "goaktctl bench ask --from client --count 1000"},
       .flags = std::move(flags),
+      .alternatives = {{"--size"}, long_names(o->body.flags())},
       .run = [o](Session& session) -> int { return run_bench(session, *o); },
       .exits = {Exit::conflict, Exit::wait_timeout, Exit::impossible, Exit::unsupported},
       .confirms = true,
+      .adjust =
+          [o](Uses& uses) {
+            if (o->workload == "spawn") {
+              uses.unused_flags = long_names(o->body.flags());
+              uses.unused_flags.insert(uses.unused_flags.end(), {"--to", "--size"});
+            }
+            if (o->workload != "tell" || o->from == "client")
+              uses.unused_flags.emplace_back("--in-flight");
+            if (o->from != "client") return;
+            uses.prints = Prints::document;
+            uses.confirms = uses.waits = uses.detaches = false;
+          },
   }};
 }
 

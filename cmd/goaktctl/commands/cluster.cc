@@ -99,6 +99,7 @@ Command cluster_check_command() {
         return passes ? Exit::ok : Exit::unhealthy;
       },
       .exits = {Exit::unhealthy, Exit::unsupported},
+      .prints = Prints::document,
   };
 }
 
@@ -146,6 +147,7 @@ Command status_command() {
         return exit;
       },
       .exits = {Exit::unsupported},
+      .prints = Prints::document,
   };
 }
 
@@ -169,6 +171,7 @@ Command down_unreachable_command() {
       },
       .exits = {Exit::unsupported},
       .confirms = true,
+      .prints = Prints::document,
   };
 }
 

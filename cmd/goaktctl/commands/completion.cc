@@ -29,6 +29,7 @@ std::vector<Command> completion_commands() {
                                "supported shells: bash, zsh, fish");
         return Exit::ok;
       },
+      .prints = Prints::text,
   }};
 }
 

@@ -176,6 +176,10 @@ std::vector<Command> config_commands() {
             return reload_nodes(session, reload->nodes);
           },
           .exits = {Exit::conflict, Exit::partial},
+          .adjust =
+              [reload](Uses& uses) {
+                if (reload->nodes.empty()) uses.prints = Prints::document;
+              },
       },
       {
           .noun = "config",
@@ -192,6 +196,7 @@ std::vector<Command> config_commands() {
                      "this machine"}},
           .run = [check](Session& session) -> int { return check_files(session, *check); },
           .exits = {Exit::unhealthy},
+          .prints = Prints::document,
       }};
 }
 

@@ -242,6 +242,11 @@ std::vector<Command> context_commands() {
             return o->effective ? show_effective_settings(session) : show_context(session, o->name);
           },
           .exits = {Exit::not_found},
+          .adjust =
+              [o](Uses& uses) {
+                uses.selects_context = o->name.empty();
+                uses.shows_settings = o->effective;
+              },
       },
       {
           .noun = "context",
@@ -252,6 +257,7 @@ std::vector<Command> context_commands() {
           .run = [o](Session& session) -> int { return use_context(session, o->name); },
           .exits = {Exit::not_found},
           .writes_file = true,
+          .prints = Prints::names,
       },
       {
           .noun = "context",
@@ -263,6 +269,8 @@ std::vector<Command> context_commands() {
           .flags = {name, {"PAIR", &o->pairs, "setting KEY=VALUE; an empty value removes the key"}},
           .run = [o](Session& session) -> int { return set_context(session, o->name, o->pairs); },
           .writes_file = true,
+          .prints = Prints::names,
+          .usage_hint = "write the settings of a context as KEY=VALUE, for example endpoints=URL",
       },
       {
           .noun = "context",
@@ -273,6 +281,7 @@ std::vector<Command> context_commands() {
           .run = [o](Session& session) -> int { return rename_context(session, o->name, o->to); },
           .exits = {Exit::not_found, Exit::conflict},
           .writes_file = true,
+          .prints = Prints::names,
       },
       {
           .noun = "context",
@@ -284,6 +293,7 @@ std::vector<Command> context_commands() {
           .exits = {Exit::not_found},
           .confirms = true,
           .writes_file = true,
+          .prints = Prints::names,
       },
   };
 }

@@ -60,7 +60,8 @@ Command data_get_command() {
                    "goaktctl data get online -w"},
       .flags = {{"KEY", &o->key, "the key", true, "@data"},
                 {"-w,--watch", &o->watch, "refresh until interrupted"},
-                {"--interval", &o->interval, "refresh interval of --watch"}},
+                Flag{"--interval", &o->interval, "refresh interval of --watch"}.needing(
+                    {"--watch"})},
       .run = [o](Session& session) -> int {
         const Schema& schema = schema_of("data");
         const std::string target = data_target(o->key);

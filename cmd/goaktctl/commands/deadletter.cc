@@ -118,6 +118,7 @@ Command stats_command() {
         return exit;
       },
       .exits = {Exit::partial},
+      .prints = Prints::document,
   };
 }
 

@@ -237,6 +237,7 @@ std::vector<Command> debug_commands() {
           .exits = {Exit::partial},
           .confirms = true,
           .writes_file = true,
+          .prints = Prints::document,
       },
       {
           .noun = "debug",
@@ -254,6 +255,7 @@ std::vector<Command> debug_commands() {
             return Exit::ok;
           },
           .exits = {Exit::unsupported},
+          .prints = Prints::document,
       }};
 }
 

@@ -54,6 +54,7 @@ void add_cancel_flag(Command& drain) {
   drain.flags.push_back(
       {"--cancel", cancels.get(),
        "cancel the drain of the node; actors that have moved stay where they are"});
+  drain.adjust = [cancels](Uses& uses) { uses.detaches = !*cancels; };
   drain.examples.emplace_back("goaktctl drain n2 --cancel");
   drain.run = [cancels, node = std::get<std::string*>(drain.flags.front().target),
                start = std::move(drain.run)](Session& session) -> int {

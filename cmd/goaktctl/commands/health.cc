@@ -76,12 +76,14 @@ std::vector<Command> health_commands() {
                 {"--ready", &o->ready, "readiness: the node accepts work (default)"},
                 {"--startup", &o->startup, "startup: the node has finished starting"},
                 nodes_flag(o->nodes, DefaultNodes::endpoint)},
+      .alternatives = {{"--live"}, {"--ready"}, {"--startup"}},
       .run = [o](Session& session) -> int {
         const std::string probe = o->live ? "livez" : o->startup ? "startupz" : "readyz";
         return o->nodes.empty() ? print_health(session, probe)
                                 : print_health_of_nodes(session, probe, o->nodes);
       },
       .exits = {Exit::not_found, Exit::partial, Exit::unhealthy},
+      .prints = Prints::document,
   }};
 }
 

@@ -1,6 +1,7 @@
 #include "command.h"
 #include "exit_codes.h"
 #include "goakt/base/text.h"
+#include "guesses.h"
 #include "help_text.h"
 #include "output/table.h"
 #include "output/text.h"
@@ -125,7 +126,8 @@ int print_help(Session& session, const std::vector<std::string>& words) {
     session.out().raw(noun_help(words[0], commands));
     return Exit::ok;
   }
-  const std::string near = goakt::nearest(words[0], known);
+  std::string near = commands_meant_by(words[0], words.size() > 1 ? words[1] : "", commands);
+  if (near.empty()) near = goakt::nearest(words[0], known);
   return session.usage(
       "there is no command or help topic " + in_quotes(words[0]),
       near.empty() ? "help topics: flags, exit-codes, environment, jq, filters, json, contexts"
@@ -163,6 +165,7 @@ std::vector<Command> help_commands() {
       .summary = "Write the man pages",
       .flags = {{"DIR", folder.get(), "output directory"}},
       .run = [folder](Session& session) -> int { return write_man(session, *folder); },
+      .prints = Prints::text,
   };
   Command docs = {
       .noun = "__docs",
@@ -171,6 +174,7 @@ std::vector<Command> help_commands() {
         session.out().raw(reference_markdown(all_commands()));
         return Exit::ok;
       },
+      .prints = Prints::text,
   };
   man.hidden = docs.hidden = true;
   return {
@@ -183,6 +187,7 @@ std::vector<Command> help_commands() {
                 "a command, or one of flags, exit-codes, environment, jq, filters, json, contexts",
                 false, "flags|exit-codes|environment|jq|filters|json|contexts"}},
           .run = [words](Session& session) -> int { return print_help(session, *words); },
+          .prints = Prints::text,
       },
       std::move(man),
       std::move(docs)};

@@ -24,7 +24,7 @@ Command kinds_command() {
       .http = "GET /v1/kinds, GET /v1/kinds/{kind}",
       .examples = {"goaktctl kinds", "goaktctl kinds demo.echo -o wide"},
       .flags = with_list_flags({{"KIND", &o->name, "the kind to show", false, "@kind"}}, o->paging),
-      .alternatives = {{"KIND"}, {"--limit", "--watch"}},
+      .alternatives = {{"KIND"}, {"--limit", "--all", "--page", "--watch"}},
       .run = [o](Session& session) -> int {
         const Schema& schema = schema_of("kind");
         if (!o->name.empty())
@@ -65,7 +65,7 @@ Command types_command() {
                                 {"--prefix", &o->prefix,
                                  "only types whose name starts with this prefix", false, "@type"}},
                                o->paging),
-      .alternatives = {{"TYPE"}, {"--prefix", "--limit", "--watch"}},
+      .alternatives = {{"TYPE"}, {"--prefix", "--limit", "--all", "--page", "--watch"}},
       .run = [o](Session& session) -> int {
         if (!o->name.empty()) return print_type(session, o->name);
         Query query("/v1/types");

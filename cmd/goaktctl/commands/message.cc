@@ -44,7 +44,7 @@ struct AskOptions {
 
 constexpr std::string_view kKeyHelp =
     "makes retries safe: within state.key-retention, a durable grain applies the message once and "
-    "returns the first reply again; other receivers ignore the key";
+    "returns the first reply again; other receivers refuse a key";
 
 goakt::admin::Call message_call(std::string target, const Json& body, std::string key) {
   goakt::admin::Call call{"POST", std::move(target), body.dump(), "application/json", {}};
@@ -98,7 +98,8 @@ class ElementPrinter {
 
 std::vector<Flag> SendOptions::flags_after(std::vector<Flag> flags) {
   flags.push_back({"--count", &count, "number of times the message is sent"});
-  flags.push_back({"--rate", &rate, "maximum number of messages per second"});
+  flags.push_back(
+      Flag{"--rate", &rate, "maximum number of messages per second"}.needing({"--count"}));
   flags.push_back({"--idempotency-key", &key, kKeyHelp});
   for (Flag& flag : body.flags()) flags.push_back(std::move(flag));
   return flags;
@@ -204,21 +205,16 @@ Command send_command() {
                    R"(goaktctl send cart/4711 --json '{"amount": 1}')",
                    "goaktctl send -f transfers.ndjson > answers.ndjson"},
       .flags = o->message.flags_after(std::move(flags)),
+      .alternatives = {{"--file"},
+                       long_names(o->message.flags_after({receiver_argument(o->name)}))},
       .run = [o](Session& session) -> int {
-        if (!o->file.empty()) {
-          if (!o->name.empty())
-            return session.usage("NAME cannot be combined with -f; the file names the receivers");
-          if (!o->message.key.empty())
-            return session.usage("--idempotency-key cannot be combined with -f");
-          if (o->message.rate != 0 || o->message.count != 1)
-            return session.usage("--rate and --count cannot be combined with -f");
-          return send_file(session, o->file);
-        }
+        if (!o->file.empty()) return send_file(session, o->file);
         if (o->name.empty())
           return session.usage("NAME is required", "to send messages from a file, use -f FILE");
         return o->message.send(session, receiver_target(o->name, "/messages"));
       },
       .exits = {Exit::not_found, Exit::conflict, Exit::partial, Exit::actor_error},
+      .prints = Prints::document,
   };
 }
 
@@ -237,6 +233,7 @@ Command ask_command() {
         return o->ask(session, receiver_target(*name, "/ask"));
       },
       .exits = {Exit::not_found, Exit::conflict, Exit::actor_error, Exit::unsupported},
+      .prints = Prints::document,
   };
 }
 

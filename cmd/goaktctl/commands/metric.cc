@@ -102,11 +102,17 @@ std::vector<Command> metric_commands() {
       .flags = {{"NAME", &o->names, "only metrics whose name contains one of these texts", false},
                 {"--per-second", &o->rate,
                  "show the rate of counters per second, measured over --interval"},
-                {"--prometheus", &o->raw, "print the Prometheus text format unchanged"},
+                Flag{"--prometheus", &o->raw, "print the Prometheus text format unchanged"}
+                    .excluding({"NAME", "--per-second", "--watch"}),
                 {"-w,--watch", &o->watch, "refresh until interrupted"},
-                {"--interval", &o->interval,
-                 "refresh interval of --watch, measuring time of --per-second"}},
+                Flag{"--interval", &o->interval,
+                     "refresh interval of --watch, measuring time of --per-second"}
+                    .needing({"--watch", "--per-second"})},
       .run = [o](Session& session) -> int { return print_metrics(session, *o); },
+      .adjust =
+          [o](Uses& uses) {
+            if (o->raw) uses.prints = Prints::text;
+          },
   }};
 }
 

@@ -41,7 +41,7 @@ Command node_list_command() {
             "active|suspect|failed|left|stopping|cordoned|draining|drained|leaving"},
            {"--impl", &o->impl, "only nodes of this implementation: cpp or go", false, "cpp|go"}},
           o->paging),
-      .alternatives = {{"NODE"}, {"--role", "--state", "--impl", "--limit"}},
+      .alternatives = {{"NODE"}, {"--role", "--state", "--impl", "--limit", "--all", "--page"}},
       .run = [o](Session& session) -> int {
         if (!o->id.empty()) {
           const std::string target = node_target(o->id);
@@ -93,6 +93,7 @@ Command ping_command() {
         return exit;
       },
       .exits = {Exit::not_found, Exit::unsupported},
+      .prints = Prints::document,
   };
 }
 
@@ -116,12 +117,11 @@ Command node_set_command() {
       .flags = {{"NODE", &o->id, "name of the node, or self", true, "@node"},
                 {"--log-level", &o->level, "new level: debug, info, warn, error or fatal", false,
                  "debug|info|warn|error|fatal"},
-                {"--duration", &o->time, "return to the configured log level after this time"},
+                Flag{"--duration", &o->time, "return to the configured log level after this time"}
+                    .needing({"--log-level"}),
                 {"--weight", &o->weight,
                  "weight for the placement of new actors, from 0 to 1000; a node starts with 100"}},
       .run = [o](Session& session) -> int {
-        if (o->level.empty() && o->time.count() > 0)
-          return session.usage("--duration requires --log-level");
         if (o->level.empty() && o->weight == kUnchanged)
           return session.usage("--log-level or --weight is required");
         Json body = Json::object();

@@ -97,6 +97,7 @@ Command operation_get_command() {
         return get_object(session, schema_of("op"), operation_target(o->id));
       },
       .exits = {Exit::not_found, Exit::wait_timeout, Exit::impossible, Exit::partial},
+      .adjust = [o](Uses& uses) { uses.waits = o->wait; },
   };
 }
 

@@ -50,15 +50,19 @@ int print_columns(Session& session, const Schema& schema) {
   return Exit::ok;
 }
 
+void print_json_schema(Session& session, const Json& schema) {
+  if (session.out().is_table())
+    session.out().raw(schema.dump(2) + "\n");
+  else
+    session.out().document(schema);
+}
+
 int print_schema(Session& session, const std::string& kind, bool of_columns, bool of_server) {
-  if (kind.empty() || !of_server)
-    if (const auto exit = session.refuse_node("with schema, except with KIND and --server"))
-      return *exit;
   if (kind.empty()) return list_schemas(session);
   if (of_server) {
     int exit = Exit::ok;
     const auto answer = session.get(item_target("/v1/schemas", kind), exit);
-    if (answer) session.out().raw(answer->dump(2) + "\n");
+    if (answer) print_json_schema(session, *answer);
     return exit;
   }
   const Schema* schema = find_schema(kind);
@@ -71,10 +75,7 @@ int print_schema(Session& session, const std::string& kind, bool of_columns, boo
         near.empty() ? "list schemas with: goaktctl schema" : "did you mean " + near + "?");
   }
   if (of_columns) return print_columns(session, *schema);
-  if (session.out().is_table())
-    session.out().raw(json_schema(*schema).dump(2) + "\n");
-  else
-    session.out().document(json_schema(*schema));
+  print_json_schema(session, json_schema(*schema));
   return Exit::ok;
 }
 
@@ -95,12 +96,19 @@ std::vector<Command> schema_commands() {
       .examples = {"goaktctl schema Actor", "goaktctl schema actor --table",
                    "goaktctl schema Actor --server"},
       .flags = {{"KIND", &o->kind, "type of object: Actor, Node, Event, ...", false, "@schema"},
-                {"--table", &o->columns, "show the table columns instead"},
-                {"--server", &o->server, "show the complete schema from the node"}},
+                Flag{"--table", &o->columns, "show the table columns instead"}.needing({"KIND"}),
+                Flag{"--server", &o->server, "show the complete schema from the node"}
+                    .needing({"KIND"})
+                    .excluding({"--table"})},
       .run = [o](Session& session) -> int {
         return print_schema(session, o->kind, o->columns, o->server);
       },
       .exits = {Exit::not_found},
+      .adjust =
+          [o](Uses& uses) {
+            uses.sends_requests = o->server;
+            if (!o->kind.empty() && !o->columns) uses.prints = Prints::document;
+          },
   }};
 }
 

@@ -4,6 +4,7 @@
 #include "exit_codes.h"
 #include "interrupt.h"
 #include "output/text.h"
+#include "requests/stream.h"
 
 #include <cerrno>
 #include <condition_variable>
@@ -184,6 +185,16 @@ void count_results(std::string_view lines, SendProgress& progress) {
   }
 }
 
+// The lines of a response are JSON already, so only other formats have to parse them.
+void print_results(Printer& out, std::string_view lines) {
+  if (out.is_table() || out.format() == Format::json || out.format() == Format::ndjson)
+    return out.raw(lines);
+  split_objects([&](const Json& result) {
+    out.document_line(result);
+    return true;
+  })(lines);
+}
+
 int open_input(const std::string& file) {
   return file == "-" ? ::dup(STDIN_FILENO) : ::open(file.c_str(), O_RDONLY | O_CLOEXEC);
 }
@@ -222,7 +233,7 @@ int send_file(Session& session, const std::string& file) {
         ::close(input);
         return exit;
       }
-      session.out().raw(result->body);
+      print_results(session.out(), result->body);
       if (!session.out().flush()) {
         ::close(input);
         return Exit::broken_pipe;

@@ -170,6 +170,7 @@ Command state_prune_command() {
         return change_store(session, "/v1/state/prune", "deleted rows: ", "deletedRows");
       },
       .confirms = true,
+      .prints = Prints::document,
   };
 }
 
@@ -187,6 +188,7 @@ Command state_reassign_command() {
         return change_store(session, "/v1/state/reassign", "the store belongs to ", "system");
       },
       .confirms = true,
+      .prints = Prints::document,
   };
 }
 
@@ -204,6 +206,7 @@ Command state_acknowledge_loss_command() {
                             "acknowledged actors: ", "lostActors");
       },
       .confirms = true,
+      .prints = Prints::document,
   };
 }
 
@@ -292,14 +295,15 @@ Command state_history_command() {
                  "@grain-kind"},
                 {"--after", &o->after,
                  "begin after this cursor; exit with 3 if the next events have expired"},
-                {"--last", &o->last, "without --after, begin this many events before the end"},
+                Flag{"--last", &o->last, "without --after, begin this many events before the end"}
+                    .excluding({"--after"}),
                 {"-f,--follow", &o->follow, "print new events until interrupted"},
-                {"--limit", &o->paging.limit,
-                 "maximum number of events, without --follow; 0 for all"},
-                {"--all", &o->paging.all, "show all rows; tables stop at 10 000 rows otherwise"}},
+                Flag{"--limit", &o->paging.limit,
+                     "maximum number of events, without --follow; 0 for all"}
+                    .excluding({"--follow"}),
+                Flag{"--all", &o->paging.all, "show all rows; tables stop at 10 000 rows otherwise"}
+                    .excluding({"--limit", "--follow"})},
       .run = [o](Session& session) -> int {
-        if (o->follow && o->paging.limit != 0)
-          return session.usage("--limit cannot be used with --follow");
         Query query("/v1/state/events");
         query.add("actor", state_id(o->actor)).add("kind", o->kinds).add("last", o->last);
         const Schema& schema = schema_of("StoredEvent");

@@ -47,11 +47,7 @@ std::optional<std::pair<std::string, std::string>> where_parameter(std::string_v
   return std::nullopt;
 }
 
-int print_state_count(Session& session, Query query, const StateListOptions& o) {
-  const Paging& paging = o.paging;
-  if (o.states || !o.order.empty() || paging.limit != 0 || !paging.page.empty() || paging.watch)
-    return session.usage(
-        "--total cannot be used with --states, --sort, --limit, --page or --watch");
+int print_state_count(Session& session, Query query) {
   int exit = Exit::ok;
   const auto result = session.get(query.add_switch("count", true).target(), exit);
   if (!result) return exit;
@@ -82,7 +78,7 @@ int run_state_query(Session& session, const StateListOptions& o) {
   for (const auto& [name, value] : conditions)
     target += "&" + goakt::http::encode(name) + "=" + goakt::http::encode(value);
   Query query(std::move(target));
-  if (o.count) return print_state_count(session, std::move(query), o);
+  if (o.count) return print_state_count(session, std::move(query));
 
   // Without states, the node reads only the index.
   Schema schema = without_column(without_column(schema_of("state"), "type"), "size");
@@ -114,7 +110,8 @@ Command state_list_command() {
             "a condition: FIELD=VALUE, the same with <, <=, > or >=, or !FIELD if it is not set"},
            {"--sort", &o->order, "order by this indexed field; -FIELD reverses the order"},
            {"--states", &o->states, "also show the states"},
-           {"--total", &o->count, "print only the number of grains"}},
+           Flag{"--total", &o->count, "print only the number of grains"}.excluding(
+               {"--states", "--sort", "--limit", "--all", "--page", "--watch"})},
           o->paging),
       .run = [o](Session& session) -> int {
         if (o->is_query()) return run_state_query(session, *o);
@@ -123,6 +120,10 @@ Command state_list_command() {
                            o->paging);
       },
       .exits = {Exit::not_found},
+      .adjust =
+          [o](Uses& uses) {
+            if (o->count) uses.prints = Prints::document;
+          },
   };
 }
 

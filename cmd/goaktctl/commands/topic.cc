@@ -91,6 +91,7 @@ Command topic_publish_command() {
         return exit;
       },
       .takes_node = false,
+      .prints = Prints::document,
   };
 }
 

@@ -185,17 +185,17 @@ std::vector<Command> tree_commands() {
       .http = "GET /v1/tree",
       .examples = {"goaktctl tree", "goaktctl tree orders --depth 1 --max-children 100",
                    "goaktctl tree --node self", "goaktctl tree -w"},
-      .flags = {{"ROOT", &o->root,
-                 "actor, grain or grain/KIND at the root of the tree (default: all actors)", false,
-                 "@receiver"},
-                nodes_flag(o->nodes),
-                {"--depth", &o->depth, "number of levels to show"},
-                {"--max-children", &o->max_children,
-                 "maximum number of children to show per actor"},
-                {"--descendants", &o->counts, "show the number of descendants of each actor"},
-                {"--system", &o->system, "include the runtime's own actors"},
-                {"-w,--watch", &o->watch, "refresh until interrupted"},
-                {"--interval", &o->interval, "refresh interval of --watch"}},
+      .flags =
+          {{"ROOT", &o->root,
+            "actor, grain or grain/KIND at the root of the tree (default: all actors)", false,
+            "@receiver"},
+           nodes_flag(o->nodes),
+           {"--depth", &o->depth, "number of levels to show"},
+           {"--max-children", &o->max_children, "maximum number of children to show per actor"},
+           {"--descendants", &o->counts, "show the number of descendants of each actor"},
+           {"--system", &o->system, "include the runtime's own actors"},
+           {"-w,--watch", &o->watch, "refresh until interrupted"},
+           Flag{"--interval", &o->interval, "refresh interval of --watch"}.needing({"--watch"})},
       .run = [o](Session& session) -> int {
         // The endpoint finds the node of a root, which has all of its descendants. The grains of a
         // kind are on all nodes.
@@ -206,6 +206,7 @@ std::vector<Command> tree_commands() {
         return o->watch ? watch_trees(session, *o) : print_trees(session, *o);
       },
       .exits = {Exit::not_found, Exit::partial},
+      .prints = Prints::tree,
   }};
 }
 

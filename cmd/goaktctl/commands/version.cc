@@ -73,6 +73,11 @@ std::vector<Command> version_commands() {
                                 : print_versions_of(session, o->nodes);
       },
       .exits = {Exit::partial},
+      .adjust =
+          [o](Uses& uses) {
+            uses.sends_requests = !o->client_only;
+            if (o->nodes.empty()) uses.prints = Prints::document;
+          },
   }};
 }
 

@@ -322,22 +322,22 @@ std::vector<Command> wait_commands() {
                    "goaktctl wait actor/order-7 --for running --fail-if suspended",
                    "goaktctl wait actor/queue --for 'metrics.mailbox=0' --stable 2s",
                    "goaktctl wait op/op-3f2a-01J9ZK4T7"},
-      .flags = {{"TARGET", &o->target,
-                 "object to observe: actor/NAME, grain/KIND/NAME, node/ID, nodes, op/ID, cluster, "
-                 "dc/ID or endpoint",
-                 true, "@target"},
-                {"--for", &o->wanted, for_help, false,
-                 "answers|ready|exists|gone|running|paused|suspended|drained|left|settled|leader|"
-                 "succeeded|active"},
-                {"--any", &o->any, "succeed when one of several conditions is met, instead of all"},
-                {"--fail-if", &o->fatal,
-                 "exit with 9 as soon as this condition is met; repeatable"},
-                {"--while", &o->lasting,
-                 "exit with 9 as soon as this condition is no longer met; repeatable"},
-                {"--stable", &o->stable,
-                 "time for which the conditions must hold without interruption"},
-                {"--tolerate-unreachable", &o->tolerate_unreachable,
-                 "keep waiting while no endpoint is reachable"}},
+      .flags =
+          {{"TARGET", &o->target,
+            "object to observe: actor/NAME, grain/KIND/NAME, node/ID, nodes, op/ID, cluster, "
+            "dc/ID or endpoint",
+            true, "@target"},
+           {"--for", &o->wanted, for_help, false,
+            "answers|ready|exists|gone|running|paused|suspended|drained|left|settled|leader|"
+            "succeeded|active"},
+           Flag{"--any", &o->any, "succeed when one of several conditions is met, instead of all"}
+               .needing({"--for"}),
+           {"--fail-if", &o->fatal, "exit with 9 as soon as this condition is met; repeatable"},
+           {"--while", &o->lasting,
+            "exit with 9 as soon as this condition is no longer met; repeatable"},
+           {"--stable", &o->stable, "time for which the conditions must hold without interruption"},
+           {"--tolerate-unreachable", &o->tolerate_unreachable,
+            "keep waiting while no endpoint is reachable"}},
       .run = [o](Session& session) -> int {
         WaitLoop loop(session, *o);
         if (const auto exit = loop.parse()) return *exit;

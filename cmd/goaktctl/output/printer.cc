@@ -189,6 +189,8 @@ void Printer::document_line(const Json& document) {
     filter(document);
   else if (options_.format == Format::yaml)
     raw("---\n" + to_yaml(document));
+  else if (options_.format == Format::template_)
+    raw(template_->fill(document));
   else
     compact(document);
 }

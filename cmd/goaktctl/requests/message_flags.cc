@@ -7,18 +7,26 @@
 namespace goaktctl {
 
 std::vector<Flag> MessageFlags::flags() {
-  return {{"--type", &type, "full name of the message type", false, "@type"},
-          {"--json", &json, "message as JSON, @FILE, or - for stdin", false, "@file"},
-          {"--text", &text, "message in protobuf text format; requires --type"},
-          {"--string", &string_value, "send a google.protobuf.StringValue"},
-          {"--int", &int_value, "send a google.protobuf.Int64Value"},
-          {"--bytes", &bytes_file, "send the content of @FILE as a google.protobuf.BytesValue",
-           false, "@file"},
-          {"--hex", &hex, "serialized message in hexadecimal; requires --type"},
-          {"--raw", &raw_file, "serialized message from @FILE; requires --type", false, "@file"},
-          {"--proto", &proto_file,
-           "FileDescriptorSet with message types that the node does not know", false, "@file"},
-          {"--meta", &meta, "metadata KEY=VALUE sent with the message; repeatable"}};
+  const std::vector<Flag> forms = {
+      {"--json", &json, "message as JSON, @FILE, or - for stdin", false, "@file"},
+      {"--text", &text, "message in protobuf text format; requires --type"},
+      {"--string", &string_value, "send a google.protobuf.StringValue"},
+      {"--int", &int_value, "send a google.protobuf.Int64Value"},
+      {"--bytes", &bytes_file, "send the content of @FILE as a google.protobuf.BytesValue", false,
+       "@file"},
+      {"--hex", &hex, "serialized message in hexadecimal; requires --type"},
+      {"--raw", &raw_file, "serialized message from @FILE; requires --type", false, "@file"}};
+  std::vector<Flag> all = {{"--type", &type, "full name of the message type", false, "@type"}};
+  std::vector<std::string_view> earlier_forms;
+  for (const Flag& form : forms) {
+    all.push_back(form.excluding(earlier_forms));
+    earlier_forms.push_back(form.names);
+  }
+  all.push_back({"--proto", &proto_file,
+                 "FileDescriptorSet with message types that the node does not know", false,
+                 "@file"});
+  all.push_back({"--meta", &meta, "metadata KEY=VALUE sent with the message; repeatable"});
+  return all;
 }
 
 bool MessageFlags::given() const {

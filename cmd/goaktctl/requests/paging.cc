@@ -179,12 +179,16 @@ int print_by_page(Session& session, const Schema& schema, PageFetcher& pages) {
 
 std::vector<Flag> with_list_flags(std::vector<Flag> flags, Paging& paging) {
   flags.push_back({"--limit", &paging.limit, "maximum number of rows"});
-  flags.push_back({"--all", &paging.all, "show all rows; tables stop at 10 000 rows otherwise"});
   flags.push_back(
-      {"--page", &paging.page, "start at this page: the value of `next` in an earlier response"});
+      Flag{"--all", &paging.all, "show all rows; tables stop at 10 000 rows otherwise"}.excluding(
+          {"--limit", "--watch"}));
+  if (paging.page_size != kWholeList)
+    flags.push_back(
+        {"--page", &paging.page, "start at this page: the value of `next` in an earlier response"});
   flags.push_back({"-w,--watch", &paging.watch,
                    "refresh until interrupted; with -o ndjson, print the changes"});
-  flags.push_back({"--interval", &paging.interval, "refresh interval of --watch"});
+  flags.push_back(
+      Flag{"--interval", &paging.interval, "refresh interval of --watch"}.needing({"--watch"}));
   return flags;
 }
 

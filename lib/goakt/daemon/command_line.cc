@@ -175,7 +175,7 @@ void add_commands(CLI::App& app, CommandLine& line) {
       at->add_flag("--origin", line.origin, "with the location of each value");
       at->add_flag("--changed", line.omit_defaults,
                    "only settings that differ from their defaults");
-      at->add_flag("--json", line.json, "as JSON");
+      at->add_flag("--json", line.json, "as JSON")->excludes("--origin", "--changed");
     }
     if (command == "config check")
       at->add_flag("--connect", line.connect,
@@ -214,6 +214,31 @@ std::vector<std::string> arguments_of(int argc, char** argv) {
   return words;
 }
 
+// Returns true if the command reads a flag that is not one of its own.
+bool reads_flag(const CommandLine& line, std::string_view flag) {
+  const std::string& command = line.command;
+  if (flag == "--version") return command == "version";
+  if (flag == "--dry-run") return command == "config check";
+  if (command.empty() || command == "config show" || command == "kinds") return true;
+  if (command == "config check") return flag != "--config" || line.arguments.empty();
+  if (command.starts_with("token ")) return flag == "--config" || flag == "--admin.token-file";
+  if (!command.starts_with("config ")) return false;
+  // The other commands need only the plugins, which add settings.
+  return flag.starts_with("--plugin") ||
+         flag == (command == "config convert" ? "--config-permissive" : "--config");
+}
+
+// Returns an error for each flag or argument that would have no effect.
+std::string describe_unused(const CLI::App& app, const CommandLine& line) {
+  std::string text;
+  for (const CLI::Option* option : app.get_options())
+    if (option->count() != 0 && !reads_flag(line, option->get_name()))
+      text += "goaktd: " + option->get_name() + " cannot be used with " + line.command +
+              (line.arguments.empty() ? "" : " " + line.arguments.front()) + "\n";
+  if (line.arguments.size() > 1) text += "goaktd: " + line.command + " takes only one argument\n";
+  return text;
+}
+
 // Sets `output` to the help or to the errors.
 CommandLine parse_words(std::vector<std::string> words, const config::KeyTable& keys,
                         std::string& output) {
@@ -222,6 +247,7 @@ CommandLine parse_words(std::vector<std::string> words, const config::KeyTable& 
   app.set_help_flag("-h,--help", "print this help");
   app.allow_extras();
   app.fallthrough();
+  app.require_subcommand(0, 1);  // inherited by the commands
   bool version = false;
   bool dry_run = false;
   int dev = 0;
@@ -261,7 +287,7 @@ CommandLine parse_words(std::vector<std::string> words, const config::KeyTable& 
   if ((line.command == "config check" || line.command == "config convert") &&
       !line.arguments.empty())
     line.config_file = line.arguments.front();
-  if (version) line.command = "version";
+  if (version && line.command.empty()) line.command = "version";
   if (dev != 0) add_dev_node(dev, line);
   const auto extras = app.remaining(true);
   if (!extras.empty()) {
@@ -270,6 +296,8 @@ CommandLine parse_words(std::vector<std::string> words, const config::KeyTable& 
   } else if (line.command.empty() && !app.get_subcommands().empty()) {
     const std::string name = app.get_subcommands().front()->get_name();
     output = "goaktd: " + name + " requires a subcommand; see goaktd " + name + " --help\n";
+    line.exit = kUsage;
+  } else if (output = describe_unused(app, line); !output.empty()) {
     line.exit = kUsage;
   }
   return line;

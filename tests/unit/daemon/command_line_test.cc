@@ -35,7 +35,7 @@ TEST_CASE("a value may follow a space or an equals sign, and may be empty in bot
 
 TEST_CASE("a dry run of the start checks the configuration") {
   CHECK(parse({"--dry-run", "--system.name=x"}).command == "config check");
-  CHECK(parse({"kinds", "--dry-run"}).command == "kinds");
+  CHECK(parse({"kinds", "--dry-run"}).exit == 64);
 }
 
 TEST_CASE("arguments and flags of the token commands are parsed") {

@@ -1,0 +1,155 @@
+"""Checks that no flag is ignored, and that a guessed command names the right one.
+
+The commands and flags are taken from the program. A flag must be refused, or change the requests or the output of a command.
+"""
+import http.server
+import json
+import re
+import shlex
+import shutil
+import subprocess
+import threading
+
+import pytest
+
+from support import build
+from support.cli_help import Tree
+from support.node import run_goaktd
+from support.shell import Shell
+from support.waiting import DEADLINE
+
+TREE = Tree(build.goaktctl())
+VALUES = {"TEXT": "7", "N": "7", "DURATION": "7ms", "FILE": "goaktd.toml"}
+# Other tests show the effects of the remaining global flags. Here, each must be refused together with the one that stands for it.
+GLOBAL_FLAGS = {
+    "--request-id=7": ["--endpoint=http://127.0.0.1:1", "--endpoint-order=random", "--token=7", "--token-file=goaktd.toml", "--cacert=goaktd.toml",
+                       "--cert=goaktd.toml", "--key=goaktd.toml", "--server-name=7", "--insecure-skip-verify", "--node=7", "--timeout=7s",
+                       "--retries=7", "-v"],
+    "--output=yaml": ["--require-match", "--color=always", "--no-trunc"],
+    "--jq=7": [], "--columns=other": ["--no-headers"], "--dry-run": [], "--detach": [], "--wait-timeout=1ms": [], "--yes": [],
+}
+# They concern the contexts file, which every command reads.
+OF_CONTEXTS = {"--config", "--context", "--quiet"}
+# Flags whose effect needs another situation than the first example with this server.
+UNOBSERVED = {
+}
+# For commands whose first example does not suit.
+LINES = {"reinstate": "reinstate a", "completion": "completion bash", "debug bundle": "debug bundle -f goaktd.toml",
+         "move": "move --from n2", "wait": "wait op/a", "context use": "context use test"}
+CONTEXTS = 'current-context = "prod"\n[context.prod]\n[context.test]\n'
+
+
+class AnyNode(http.server.BaseHTTPRequestHandler):
+    """Records requests, and answers with a document that passes for any object or list. An operation ends at the third poll."""
+
+    def respond(self):
+        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        chosen = sorted((name, value) for name, value in self.headers.items() if value in ("7", '"7"'))
+        self.server.requests.append((self.command, self.path, body, chosen))
+        polls = sum("/operations/" in path for _, path, *_ in self.server.requests)
+        item = {"id": "a", "name": "a", "state": "succeeded" if polls > 2 else "running"}
+        if self.server.has_operations:
+            item["kind"] = "Operation"
+        status, document = 200, {**item, "items": [item]}
+        if self.path == "/v1/cluster?fields=node" or "follow=" in self.path:
+            status, document = 501, {"code": "not-clustered"}
+        self.send_response(status)
+        self.end_headers()
+        self.wfile.write(json.dumps(document).encode() + b"\n")
+
+    do_GET = do_POST = do_PUT = do_PATCH = do_DELETE = respond
+
+    def log_message(self, *_):
+        pass
+
+
+@pytest.fixture(name="server", scope="module")
+def any_node():
+    with http.server.HTTPServer(("127.0.0.1", 0), AnyNode) as server:
+        server.has_operations = False
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        yield server
+        server.shutdown()
+
+
+def observe(folder, server, words, confirmed=True):
+    """Runs the command in a fresh home. Returns its exit code, its output, its errors and its requests."""
+    home = folder / "home"
+    shutil.rmtree(home, ignore_errors=True)
+    home.mkdir()
+    (home / "goaktd.toml").write_text("\n")
+    (home / "contexts.toml").write_text(CONTEXTS)
+    shell = Shell(home, GOAKTCTL_ENDPOINTS=f"http://127.0.0.1:{server.server_port}", GOAKTCTL_CONFIG="contexts.toml",
+                  GOAKTCTL_YES=str(confirmed))
+    server.requests = []
+    result = subprocess.run([build.goaktctl(), *words], cwd=home, env=shell.environment, text=True, stdin=subprocess.DEVNULL,
+                            capture_output=True, timeout=DEADLINE, check=False)
+    return result.returncode, result.stdout, re.sub(r"after \S+", "", result.stderr), server.requests
+
+
+def test_all_global_flags_are_covered():
+    assert {flag.split("=")[0] for one, others in GLOBAL_FLAGS.items() for flag in (one, *others)} | OF_CONTEXTS == set(TREE.flags)
+
+
+@pytest.mark.parametrize("path", TREE.commands)
+def test_each_flag_is_refused_or_has_an_effect(folder, server, path):
+    command = TREE.commands[path]
+    words = [word for word in shlex.split(LINES.get(path) or command.example.removeprefix("goaktctl ")) if word != "-y"]
+    server.has_operations = 8 in command.exits
+    usual = observe(folder, server, words)
+    assert usual[0] != 2, usual
+    assert observe(folder, server, words) == usual, "otherwise, every flag would seem to have an effect"
+    # With --watch, a command does not end.
+    own = [f"{flag}={VALUES[value]}" if value else flag for flag, value in command.flags.items() if flag not in (*words, "--watch")]
+    ignored = []
+    for flag in (*own, *GLOBAL_FLAGS):
+        confirmed = flag != "--yes"
+        code, out, _, requests = seen = observe(folder, server, [*words, flag], confirmed)
+        if code == 2:
+            assert not requests, f"{flag} is refused too late"
+            ignored += [other for other in GLOBAL_FLAGS.get(flag, []) if observe(folder, server, [*words, other])[0] != 2]
+        elif seen == (usual if confirmed else observe(folder, server, words, confirmed)) or (flag == "--columns=other" and "{" in out):
+            ignored.append(flag)
+    assert {flag.split("=")[0] for flag in ignored} == UNOBSERVED.get(path, set())
+
+
+@pytest.mark.parametrize("line", [
+    "context set prod --context test", "help --config contexts.toml", "version --client --timeout 1s", "api /v1 --dry-run",
+    "ls --jq . --output yaml", "ls -o json --no-headers", "ls --kind a --kind b", "ls --kind ''", "ls --limit 1 --all",
+    "ls --cacert goaktd.toml", "ls --token a --token-file goaktd.toml", "ask a --int 1 --output name",
+    "ask a --int 1 --idempotency-key ''", "send -f - --string a", "health --live --startup", "move --from a --limit -1",
+    "spawn a --kind b --max-retries 1", "spawn a --kind b --long-lived --passivate-after 1s", "metrics a --prometheus",
+    "metrics --prometheus --output json", "drain a --cancel --detach", "drain a --detach --wait-timeout 1s", "members a --page 1",
+    "bench ask --in-flight 1", "bench spawn --to a", "bench tell --int 1 --size 1", "bench tell --duration 1s --count 1",
+    "schema --server", "state history --after 1 --last 1"])
+def test_a_flag_that_others_leave_without_effect_is_refused(folder, server, line):
+    code, _, error, requests = observe(folder, server, shlex.split(line))
+    assert (code, requests) == (2, []) and re.findall(r"--[\w-]+", line)[-1] in error, error
+
+
+def test_context_set_says_how_to_store_an_endpoint(folder, server):
+    code, _, error, _ = observe(folder, server, ["context", "set", "new", "--endpoint", "https://n1:4258"])
+    assert code == 2 and "endpoints=URL" in error
+    assert (folder / "home/contexts.toml").read_text() == CONTEXTS
+
+
+@pytest.mark.parametrize("line", [
+    "--admin.token-file=tokens token new --role=admin --name=a --dry-run", "--admin.token-file=tokens token list --dev=1",
+    "version --node.name=a", "docs bash --cluster", "kinds --version", "kinds version", "config defaults --node.name=a",
+    "config schema --dev=1", "config convert a.toml --node.name=a", "config check a.toml b.toml", "config check a.toml --config=b.toml",
+    "config show --json --changed"])
+def test_goaktd_refuses_what_a_command_would_ignore(folder, line):
+    (folder / "a.toml").touch()
+    assert run_goaktd(*line.split(), cwd=folder).returncode == 64
+    assert not (folder / "tokens").exists()
+
+
+@pytest.mark.parametrize("guess, command", {
+    "node drain n2": "drain", "node drain --help": "drain", "help nodes": "members", "grain list": "ls --grains",
+    "grains": "ls --grains", "status": "cluster status", "node list": "members", "cluster members": "members", "actor list": "ls",
+    "actor spawn a --kind b": "spawn", "kill a": "stop", "tell a": "send", "describe a": "get", "topics": "topic list",
+    "list schedules": "schedule list", "context delete a": "context remove", "rebalance": "placement rebalance",
+    "-o json datacenter drain a": "dc drain"}.items())
+def test_a_guessed_command_names_the_right_one(folder, server, guess, command):
+    code, _, error, requests = observe(folder, server, guess.split())
+    assert (code, requests) == (2, []) and f"did you mean goaktctl {command}?" in error, error
