@@ -101,6 +101,17 @@ def test_an_old_node_accepts_new_messages_fields_and_kinds(folder):
                 total = ask(grain, message_type, **message)
                 assert total["value"] == 7 and total["version"] == 2 and message.items() <= total.items(), total
 
+        def add_in_binary(body):
+            def send(headers):
+                response = old.api.post("/v1/grains/shop.cart/binary/ask/shop.Add", body, {**headers, "Content-Type": "application/x-protobuf"})
+                return response.status, response.body.decode("latin-1")
+            return converted(send)
+
+        # Field 2 is the new coupon, and no version has field 15.
+        status, total = add_in_binary(b"\x12\x04gift")
+        assert status == 200 and "gift" in total
+        assert add_in_binary(b"\x12\x04gift\x78\x01")[0] == 400
+
         # What no version accepts is refused for good, and moves nothing.
         assert old.ask("shop.cart/stays", "Add", amount=1)["version"] == 1
         assert old.refusal("shop.cart/stays", "Nothing") == (400, "invalid-message")

@@ -99,6 +99,7 @@ class Counter final : public Actor {
 class Recorder final : public Actor {
   void record(const Number& number, ReceiveContext& ctx) {
     ledger_->keys.push_back(ctx.context()->idempotency_key);
+    CHECK(ctx.context()->always_stores_key);
     ledger_->consumer_controller = ctx.sender();
     if (number.value() == ledger_->throws_at) throw std::runtime_error("poison");
     if (number.value() >= ledger_->rejects_from) return ctx.reject(Error::user("test.No", "no"));
