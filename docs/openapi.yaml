@@ -1038,14 +1038,17 @@ components:
     Tree: {type: object, required: [kind, system, node, root], properties: {kind: {const: Tree}, dc: {type: string, description: the id of the datacenter}, system: {type: string}, node: {type: string}, root: {$ref: "#/components/schemas/TreeNode"}}}
     Kind:
       type: object
-      required: [kind, name, type, from, accepts, nodes]
+      required: [kind, name, type, from, accepts, audience, nodes]
       properties:
         kind: {const: Kind}
         name: {type: string}
         type: {enum: [actor, grain]}
         from: {type: string}
         accepts: {type: array, items: {type: string}, description: the handled message types; empty if the kind accepts any}
-        exposes: {type: array, items: {type: string}, description: the types that the API for applications admits; absent if the kind does not declare them}
+        exposes: {type: array, items: {type: string}, description: the types that the API for applications admits; absent if the kind declares none}
+        audience:
+          enum: [none, services, authorized, public]
+          description: who may send those types; `authorized` stands for the services and end users that the kind's `authorize` admits
         durable:
           type: object
           description: absent unless the kind stores its state

@@ -68,8 +68,8 @@ def test_an_operator_inspects_a_member_and_forgets_a_failed_one(folder, page, po
     with three_nodes(cluster, ["--node.name=ash", f"--admin.listen=127.0.0.1:{port}"], ["--node.name=birch", f"--api.listen=127.0.0.1:{api}"],
                      ["--node.name=cedar"]) as (_, second, third):
         def call():
-            Api(api).ask("bank.account/alice", "bank.GetBalance")
-            Api(api).ask("missing/a", "bank.GetBalance")
+            Api(api, TOKEN).ask("bank.account/alice", "bank.GetBalance")
+            Api(api, TOKEN).ask("missing/a", "bank.GetBalance")
             return all(maximum(page, title) for title in ("Calls", "Errors", "Latency", "Messages"))
 
         sign_in(page, port)

@@ -21,6 +21,7 @@ from support.connections import Connections
 from support.ledger import Call, Outcome
 from support.ports import free_ports
 from support.postgres import Postgres
+from support.tokens import SERVICE_TOKEN, service_flag
 from support.waiting import DEADLINE, eventually
 
 # Each slot is a port of api.listen, which a node takes over from its predecessor.
@@ -51,7 +52,7 @@ class Service:
         # The flags of the nodes that start from now on.
         self.flags = flags
         self.database, self.ports = database, free_ports(len(SLOTS))
-        self.cluster = Cluster(folder, 2 * len(SLOTS), *LONG_TIMEOUTS, "--cluster.minimum-peers-quorum=2")
+        self.cluster = Cluster(folder, 2 * len(SLOTS), *LONG_TIMEOUTS, service_flag(folder), "--cluster.minimum-peers-quorum=2")
         self.numbers = itertools.count()
         # The slot whose node has got SIGTERM in this phase.
         self.stopping = None
@@ -99,12 +100,13 @@ class Phase:
         self.calls, self.durations, self.retries = [], [], collections.Counter()
 
     async def was_applied(self, key):
-        return key and await asyncio.to_thread(self.service.database.sql, f"SELECT 1 FROM goakt.replies WHERE key = '{key}'")
+        return key and await asyncio.to_thread(self.service.database.sql, f"SELECT 1 FROM goakt.replies WHERE key LIKE '%\t{key}'")
 
     async def ask(self, grain, message, key=None):
         """Retries as the guide advises. Returns the status and the document of the final response."""
         path, body = grain_path(grain) + "/ask", json.dumps(message).encode()
-        headers = {"Request-Timeout": 1000 * DEADLINE // 2, **({"Idempotency-Key": key} if key else {})}
+        headers = {"Authorization": f"Bearer {SERVICE_TOKEN}", "Request-Timeout": 1000 * DEADLINE // 2,
+                   **({"Idempotency-Key": key} if key else {})}
         begin = time.monotonic()
         for slot in self.slots:
             status, document = await self.connections[slot].post(path, headers, body)

@@ -46,6 +46,8 @@ class Mirror final : public goakt::Actor {
   static constexpr auto handles = goakt::handlers(
       &Mirror::reflect<pb::StringValue>, &Mirror::reflect<pb::FieldMask>, &Mirror::reflect<pb::Any>,
       &Mirror::reflect<pb::Struct>, &Mirror::reflect<pb::Value>, &Mirror::reflect<pb::Type>);
+  static constexpr auto exposes =
+      goakt::messages<pb::StringValue, pb::FieldMask, pb::Any, pb::Struct, pb::Value, pb::Type>();
 };
 
 template <class T>

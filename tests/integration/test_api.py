@@ -129,7 +129,7 @@ def test_bad_input(folder):
         text = json.dumps(good).encode()
         for body in (*(text[:size] for size in range(len(text))), text + b"x", b"[]", b"{}", b'{"type": 1}', b"\xff" * 9,
                      b'{"type": "api.Add", "type": "api.Add"}', b'{"type": "api.Add", "other": 1}',
-                     b'{"type": "api.Add", "message":}', b'{"type": "api.Nothing"}', b'{"type": "goakt::PoisonPill"}',
+                     b'{"type": "api.Add", "message":}', b'{"type": "goakt::PoisonPill"}',
                      b'{"type": "api.Add", "message": {"amount": "x"}}', b'{"type": "api.Add", "message": [}}',
                      b'{"type": "api.Sample", "message": ' + b'{"parts":[' * 300 + b"]}" * 300 + b"}"):
             assert api.post(path, body).problem()[0] == 400, body
@@ -139,7 +139,8 @@ def test_bad_input(folder):
             ({"Content-Type": PROTOBUF}, b"", (400, "invalid-message")),
             ({"Content-Type": f"{PROTOBUF}; type=api.Add"}, b"\x08", (400, "invalid-message")),
             ({"Content-Type": f"{PROTOBUF}; type=goakt::internal::WakeUp"}, b"", (400, "invalid-message")),
-            ({"Content-Type": f"{PROTOBUF}; type=api.Nothing"}, b"", (424, "unhandled-message")),
+            ({"Content-Type": f"{PROTOBUF}; type=api.Nothing"}, b"", (403, "forbidden")),
+            ({}, b'{"type": "api.Nothing"}', (403, "forbidden")),
             ({"Idempotency-Key": "k" * 129}, text, (400, "invalid-argument")),
             ({"Idempotency-Key": ""}, text, (400, "invalid-argument")),
             ({"Request-Timeout": "60001"}, text, (400, "invalid-argument")),
@@ -181,16 +182,16 @@ def test_limits_and_timeouts(folder):
 
 
 def test_a_named_actor_refuses_the_same_types_on_any_node(folder):
-    # Parsing would find that 7 is no FieldMask.
-    unparsable = {"type": "google.protobuf.FieldMask", "message": 7}
+    # Parsing would find that 7 is no Struct.
+    unparsable = {"type": "google.protobuf.Struct", "message": 7}
     with two_nodes(folder) as (nodes, apis):
         # The second actor takes the name while the other node has the first one's kind in its cache.
-        for kind, refusal in (("demo.counter", (424, "unhandled-message")), ("demo.echo", (400, "invalid-message"))):
+        for kind, refusal in (("demo.counter", (403, "forbidden")), ("demo.echo", (400, "invalid-message"))):
             nodes[0].ctl("spawn", "named", "--kind", kind)
             for api in apis * 2:
                 assert settled(lambda: api.post("/v1/actors/named/ask", unparsable)).problem() == refusal
             nodes[0].ctl("stop", "named", "--yes")
-        assert settled(lambda: apis[1].post("/v1/actors/nobody/ask", {**unparsable, "message": "a"})).problem()[0] == 404
+        assert settled(lambda: apis[1].post("/v1/actors/nobody/ask", {**unparsable, "message": {}})).problem()[0] == 404
 
 
 def test_statuses_and_keys_are_the_same_on_any_node(folder):

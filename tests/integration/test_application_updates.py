@@ -10,6 +10,7 @@ from support.api import Api, grain_path
 from support.cluster import PATIENT_MAP, Cluster, members, wait_for_members, wait_for_partitions
 from support.findings import check_says, findings
 from support.ports import free_ports
+from support.tokens import SERVICE_TOKEN, service_flag
 from support.waiting import eventually
 
 
@@ -26,7 +27,7 @@ def converted(call):
 
 class Member:
     def __init__(self, node, port):
-        self.node, self.api = node, Api(port)
+        self.node, self.api = node, Api(port, SERVICE_TOKEN)
 
     def call(self, grain, message_type, **message):
         """Asks on the port for applications. Returns the status and the document."""
@@ -59,7 +60,7 @@ class Member:
 @contextlib.contextmanager
 def old_and_new(folder, before_update=lambda old: None):
     cluster = Cluster(folder, 2, f"--state.sqlite.path={folder}/state.db", "--state.timeout=60s", *PATIENT_MAP,
-                      "--cluster.grain-rebalance-rate=0")
+                      "--cluster.grain-rebalance-rate=0", service_flag(folder))
     cluster.seeds = cluster.gossip[:1]
     ports = free_ports(2)
 
@@ -114,9 +115,9 @@ def test_an_old_node_accepts_new_messages_fields_and_kinds(folder):
 
         # What no version accepts is refused for good, and moves nothing.
         assert old.ask("shop.cart/stays", "Add", amount=1)["version"] == 1
-        assert old.refusal("shop.cart/stays", "Nothing") == (400, "invalid-message")
+        assert old.refusal("shop.cart/stays", "Nothing") == (403, "forbidden")
         assert old.refusal("shop.cart/stays", "Add", nothing=1) == (400, "invalid-message")
-        assert old.refusal("shop.cart/stays", "LabeledCart") == (424, "unhandled-message")
+        assert old.refusal("shop.cart/stays", "LabeledCart") == (403, "forbidden")
         assert old.ask("shop.cart/stays", "Get")["version"] == 1
 
         # The authorize of the new version decides, whether or not the old node can parse the message.

@@ -53,10 +53,11 @@ def check_refusals(setting):
     alice, shop = setting.user(0, "alice", "a"), setting.service(0)
     for api, grain, message in ((alice, "desk/b", "api.Add"), (alice, "desk/a", "api.Bump"), (shop, "desk/a", "api.Bump"),
                                 (alice, "desk/a", "api.Nothing"), (alice, "ledger/a", "api.Add"), (alice, "nothing/a", "api.Add"),
-                                (setting.service(0, "audit"), "desk/a", "api.Add")):
+                                (alice, "vault/a", "api.Add"), (shop, "vault/a", "api.Add"), (setting.service(0, "audit"), "desk/a", "api.Add")):
         assert api.ask(grain, message).problem() == FORBIDDEN, (grain, message)
         assert api.post(f"/v1/grains/{grain}/messages", {"type": message}).problem() == FORBIDDEN
         assert api.post(f"/v1/grains/{grain}/ask/{message}", b"", {"Content-Type": "application/x-protobuf"}).problem() == FORBIDDEN
+    assert "exposes = goakt::messages" in shop.ask("vault/a", "api.Add").json()["hint"]
     assert "misspelled" in alice.ask("desk/a", "api.Ad").json()["detail"]
     for path in ("/v1/state/events", "/v1/state/events?actor=desk/a", "/v1/grains/desk/b/events", "/v1/grains/ledger/a/events",
                  "/v1/grains/fountain/a/events?limit=1", "/v1/grains/nothing/a/events"):
@@ -74,6 +75,9 @@ def check_the_description(setting):
     for path in ("/v1/grains/ledger/{name}/ask/api.Add", "/v1/state/events"):
         assert path in by_service and path not in by_user
     assert request(setting.nodes[0], "GET", "/v1/kinds/desk")[1]["exposes"] == ["api.Add", "api.Fail", "api.Sample"]
+    assert "/v1/grains/fountain/{name}/ask/api.List" in by_user and not any("vault" in path for path in by_service)
+    audiences = dict(line.split() for line in setting.nodes[0].ctl("kinds", "--columns", "NAME,AUDIENCE").splitlines())
+    assert audiences.items() >= {"vault": "none", "ledger": "services", "desk": "authorized", "fountain": "public"}.items()
 
 
 def check_identities_and_keys(setting):

@@ -296,7 +296,7 @@ def test_pages_of_allowed_origins_can_call_with_a_token(folder):
     issuer, shop, evil = Issuer(folder), "https://shop.example", "https://shop.example.evil"
     config = folder / "node.toml"
     config.write_text(f'[api]\nallowed-origins = ["{shop}"]\n', encoding="utf-8")
-    with serving(folder, *issuer.flags, f"--config={config}", "--api.loopback-role=caller") as (node, port):
+    with serving(folder, *issuer.flags, f"--config={config}") as (node, port):
         def preflight(origin):
             return Api(port).request("OPTIONS", f"/v1/grains/{ROOM}/ask", None, {
                 "Origin": origin, "Access-Control-Request-Method": "POST", "Access-Control-Request-Headers": "authorization,content-type"})
@@ -317,8 +317,6 @@ def test_pages_of_allowed_origins_can_call_with_a_token(folder):
         assert outcome(user.post(f"/v1/grains/{ROOM}/ask", b"", {**too_large, "Origin": shop})) == (413, shop)
         assert outcome(user.post(f"/v1/grains/{ROOM}/ask", b"", {**too_large, "Origin": evil})) == (413, None)
         assert outcome(user.ask(ROOM, "api.Add", {"Padding": "x" * 9000, "Origin": shop})) == (431, "*")
-        # A page does not get the rights of the browser's address.
-        assert (Api(port).ask("tally/a", "api.Add").status, Api(port).ask("tally/a", "api.Add", {"Origin": shop}).status) == (200, 403)
 
         config.write_text('[api]\nallowed-origins = ["*"]\n', encoding="utf-8")
         node.ctl("config", "reload")

@@ -7,10 +7,11 @@ import socket
 import pytest
 
 from support import build
-from support.admin import metric
+from support.admin import metric, request
 from support.api import Api
-from support.node import Node
+from support.node import Node, run_goaktd
 from support.ports import free_ports
+from support.tokens import SERVICE_TOKEN, Issuer, service_flag
 from support.waiting import DEADLINE
 
 
@@ -34,6 +35,34 @@ def test_a_request_is_refused_before_its_body_is_sent(folder, role, status):
         # A client that reads only after it has sent everything gets the response, too.
         keys = {f"key-{number}": 0 for number in range(800_000)}
         assert admin.post("/v1/actors", keys).status == status
+
+
+def test_only_direct_local_requests_are_served_without_credentials(folder):
+    def status_behind_nginx(port, path):
+        """Sends what a bare proxy_pass of nginx 1.22 sends."""
+        with socket.create_connection(("127.0.0.1", port), DEADLINE) as client:
+            client.sendall(f"GET {path} HTTP/1.0\r\nHost: 127.0.0.1:{port}\r\nConnection: close\r\n\r\n".encode())
+            return int(client.recv(12, socket.MSG_WAITALL)[-3:])
+
+    shop = "https://shop.example"
+    with both_ports(folder, service_flag(folder), f"--api.allowed-origins={shop}") as (node, admin, api):
+        for client, path in ((api, "/v1/state/events"), (admin, "/v1/actors")):
+            assert client.get(path).status == 200
+            assert [status_behind_nginx(client.port, one) for one in (path, "/livez")] == [401, 200]
+            for sign in ("Forwarded", "X-Forwarded-For", "x-forwarded-proto", "X-Real-IP", "Via"):
+                refusal = client.request("GET", path, None, {"Host": "localhost", sign: ""})
+                assert refusal.status == 401 and "proxy" in refusal.json()["detail"], sign
+        assert request(node, "GET", "/v1/actors", headers={"Via": "1.1 proxy"})[0] == 401, "on the unix socket"
+        assert Api(api.port, SERVICE_TOKEN).ask("room/a", "api.Add", {"Via": "1.1 proxy"}).status == 200
+        # The rule of a room admits everybody who is no end user.
+        assert (api.ask("room/a", "api.Add").status, api.get("/v1/grains/room/a/events?limit=1").status) == (403, 403)
+        # A page does not get the rights of the browser's address.
+        assert (api.ask("tally/a", "api.Add").status, api.ask("tally/a", "api.Add", {"Origin": shop}).status) == (200, 403)
+
+
+def test_a_node_with_end_users_cannot_trust_loopback(folder):
+    refused = run_goaktd("--api.listen=127.0.0.1:4259", *Issuer(folder).flags, "--api.loopback-role=caller", "config", "check")
+    assert refused.returncode == 78 and "api.loopback-role: must be none" in refused.stderr
 
 
 def test_strangers_cannot_fill_the_audit_log(folder):

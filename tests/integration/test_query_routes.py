@@ -11,7 +11,7 @@ from support.api import Api, response_on
 from support.node import Node, run_goaktd
 from support.ports import free_ports
 from support.postgres import Postgres
-from support.tokens import Issuer
+from support.tokens import SERVICE_TOKEN, Issuer, service_flag
 from support.waiting import eventually
 
 MAX_OPEN = 512
@@ -50,6 +50,8 @@ REFUSED = {
 
 @contextlib.contextmanager
 def serving(folder, *flags, token=""):
+    if not token:
+        token, flags = SERVICE_TOKEN, (*flags, service_flag(folder))
     (port,) = free_ports(1)
     with Node(folder, f"--plugin={build.plugin('api_plugin')}", f"--api.listen=127.0.0.1:{port}", f"--state.sqlite.path={folder}/state.db",
               "--state.timeout=60s", "--system.ask-timeout=60s", *flags) as node:

@@ -71,11 +71,12 @@ def test_an_application_gets_the_elements_and_then_the_status(folder):
 
 
 def test_a_caller_cannot_supply_the_reference_that_the_port_follows(folder):
-    with serving(folder) as (node, api):
-        node.ctl("spawn", "sink", "--kind", "api.sink")
-        path = "/v1/actors/sink/ask/goaktd.v1.StreamRef"
-        assert api.post(path, {"name": "src-ref-0123abcd", "host": "127.0.0.1", "port": 9}).problem() == (403, "forbidden")
-        assert api.post(path, b"", {"Content-Type": "application/x-protobuf"}).problem() == (403, "forbidden")
+    with serving(folder) as (_, api):
+        # No list of exposed types applies, because the node knows no kind for this name.
+        path = "/v1/actors/unknown/ask/goaktd.v1.StreamRef"
+        for response in (api.post(path, {"name": "src-ref-0123abcd", "host": "127.0.0.1", "port": 9}),
+                         api.post(path, b"", {"Content-Type": "application/x-protobuf"})):
+            assert response.problem() == (403, "forbidden") and "a reference to a stream" in response.json()["detail"]
 
 
 def test_a_slow_client_slows_the_source_and_its_disconnection_cancels_it(folder):

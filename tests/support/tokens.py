@@ -1,4 +1,5 @@
 """An issuer of JSON Web Tokens for end users and operators. PyJWT makes them, so they share no code with the node."""
+import hashlib
 import http.server
 import json
 import secrets
@@ -10,6 +11,7 @@ from cryptography.hazmat.primitives.asymmetric import ec, rsa
 
 NAME, AUDIENCE, ADMIN_AUDIENCE = "https://login.example", "shop", "goakt-admin"
 CURVES = {"ES256": ec.SECP256R1, "ES384": ec.SECP384R1, "ES512": ec.SECP521R1}
+SERVICE_TOKEN = "token-of-a-service"
 
 
 class Key:
@@ -32,6 +34,14 @@ class Key:
         usual = {"iss": NAME, "aud": AUDIENCE, "sub": subject, "exp": int(time.time()) + 3600}
         return jwt.encode(present({**usual, **claims}), self.private, algorithm or self.algorithm,
                           present({"kid": self.kid, **(header or {})}))
+
+
+def service_flag(folder):
+    """Returns the flag with which a node accepts SERVICE_TOKEN."""
+    file = folder / "service.tokens"
+    file.write_text(f"caller:service:{hashlib.sha256(SERVICE_TOKEN.encode()).hexdigest()}\n", encoding="ascii")
+    file.chmod(0o600)
+    return f"--admin.token-file={file}"
 
 
 def issuer_flags(jwks):

@@ -58,6 +58,7 @@ class Account final : public goakt::Durable<ledger::Balance> {
   static constexpr std::string_view kind = "ledger.account";
   static constexpr auto handles =
       goakt::handlers(&Account::transfer, &Account::credit, &Account::read);
+  static constexpr auto exposes = goakt::messages<ledger::Transfer, ledger::Read>();
 };
 
 // Causes large transactions and backlogs beside the accounts. It has sent `amount` credits, and

@@ -71,6 +71,7 @@ class Witness final : public goakt::Actor {
  public:
   static constexpr auto handles =
       goakt::handlers(&Witness::begin, &Witness::tick, &Witness::identify);
+  static constexpr auto exposes = goakt::messages<google::protobuf::Empty>();
 };
 
 }  // namespace

@@ -69,6 +69,17 @@ class Sink final : public goakt::Actor {
   void receive(goakt::ReceiveContext& ctx) override {
     if (ctx.is_ask()) ctx.response(Count());
   }
+
+  static constexpr auto exposes = goakt::messages<Add, Bump, Sample>();
+};
+
+// Declares nothing about callers.
+class Vault final : public goakt::Actor {
+  void add(const Add&) {}
+
+ public:
+  static constexpr std::string_view kind = "vault";
+  static constexpr auto handles = goakt::handlers(&Vault::add);
 };
 
 std::atomic<std::int32_t> open_sources = 0;
@@ -228,6 +239,7 @@ GOAKT_PLUGIN("api", plugin) {
   plugin.grain<Room>();
   plugin.grain<Fountain>();
   plugin.actor<Sink>("api.sink");
+  plugin.grain<Vault>();
   plugin.grain<Desk>();
   plugin.grain<Shipment>();
   plugin.actor<Teller>("api.teller");

@@ -134,6 +134,7 @@ class Clerk final : public goakt::Actor {
   }
 
   static constexpr auto handles = goakt::handlers(&Clerk::order, &Clerk::annotate, &Clerk::command);
+  static constexpr auto exposes = goakt::messages<StringValue>();
 };
 
 class Back final : public goakt::Durable<Int64Value> {
@@ -158,6 +159,7 @@ class Front final : public goakt::Actor {
  public:
   static constexpr std::string_view kind = "front";
   static constexpr auto handles = goakt::handlers(&Front::add);
+  static constexpr auto exposes = goakt::messages<Int64Value>();
 };
 
 // Asks the clerk until it is stopped. It would end the process if it were not joined.

@@ -55,6 +55,7 @@ class Counter final : public goakt::Actor {
 
  public:
   static constexpr auto handles = goakt::handlers(&Counter::add);
+  static constexpr auto exposes = goakt::messages<Add>();
 
   goakt::Status pre_start(goakt::Context& context) override {
     if (context.grain().name().starts_with("broken"))

@@ -106,6 +106,7 @@ class Caller final : public goakt::Durable<Struct> {
   static constexpr auto handles =
       goakt::handlers(&Caller::begin, &Caller::cancel, &Caller::succeeded, &Caller::accepted,
                       &Caller::failed, &Caller::outcomes);
+  static constexpr auto exposes = goakt::messages<Struct>();
 };
 
 inline void add_to(goakt::Plugin& plugin) {

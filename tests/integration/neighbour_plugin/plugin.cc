@@ -91,6 +91,7 @@ class PlainWitness final : public goakt::Actor {
  public:
   static constexpr auto handles =
       goakt::handlers(&PlainWitness::identify, &PlainWitness::note, &PlainWitness::confirm);
+  static constexpr auto exposes = goakt::messages<Empty, Int64Value, UInt64Value>();
 };
 
 class DurableWitness final : public goakt::Durable<Int64Value> {
@@ -104,6 +105,7 @@ class DurableWitness final : public goakt::Durable<Int64Value> {
  public:
   static constexpr std::string_view kind = "bystander.durable";
   static constexpr auto handles = goakt::handlers(&DurableWitness::identify);
+  static constexpr auto exposes = goakt::messages<Empty>();
 };
 
 // Tells a PlainWitness a token, and asks whether it has arrived. The HTTP API sends only asks.
@@ -121,6 +123,7 @@ class Relay final : public goakt::Actor {
 
  public:
   static constexpr auto handles = goakt::handlers(&Relay::relay);
+  static constexpr auto exposes = goakt::messages<Struct>();
 };
 
 // -- The neighbours
@@ -145,6 +148,7 @@ class Producer final : public goakt::Actor {
 
  public:
   static constexpr auto handles = goakt::handlers(&Producer::produce);
+  static constexpr auto exposes = goakt::messages<Struct>();
 };
 
 // Starts `calls` blocking calls of an hour, and replies with the number of those that are running.
@@ -162,6 +166,7 @@ class Blocker final : public goakt::Actor {
 
  public:
   static constexpr auto handles = goakt::handlers(&Blocker::block);
+  static constexpr auto exposes = goakt::messages<Struct>();
 };
 
 // Creates `schedules` shared schedules with the expression `cron`, and replies with the number of
@@ -183,6 +188,7 @@ class Planner final : public goakt::Actor {
 
  public:
   static constexpr auto handles = goakt::handlers(&Planner::plan, &Planner::run);
+  static constexpr auto exposes = goakt::messages<Struct>();
 };
 
 // A durable grain that is hostile on request.
@@ -217,6 +223,7 @@ class Ledger final : public goakt::Durable<Int64Value> {
   static constexpr std::string_view kind = "neighbour.ledger";
   static constexpr auto handles =
       goakt::handlers(&Ledger::work, &Ledger::spread, &Ledger::announce, &Ledger::remind_tomorrow);
+  static constexpr auto exposes = goakt::messages<Int32Value, Struct, StringValue, Empty>();
 };
 
 // A durable grain with indexes, whose state is the last message.
@@ -230,6 +237,7 @@ class Listed final : public goakt::Durable<google::protobuf::Field> {
   static constexpr std::string_view kind = "neighbour.listed";
   static constexpr auto indexes = goakt::indexes("name", "number");
   static constexpr auto handles = goakt::handlers(&Listed::put);
+  static constexpr auto exposes = goakt::messages<google::protobuf::Field>();
 };
 
 // A grain that keeps that many bytes on the heap.
@@ -257,6 +265,7 @@ class Namer final : public goakt::Actor {
 
  public:
   static constexpr auto handles = goakt::handlers(&Namer::invent);
+  static constexpr auto exposes = goakt::messages<Struct>();
 };
 
 // Keeps that many mebibytes resident. It maps them itself, because the allocators of sanitizers do
@@ -298,6 +307,7 @@ class Staller final : public goakt::Actor {
 
  public:
   static constexpr auto handles = goakt::handlers(&Staller::block, &Staller::await);
+  static constexpr auto exposes = goakt::messages<StringValue>();
 };
 
 }  // namespace

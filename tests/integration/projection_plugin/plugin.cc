@@ -49,6 +49,7 @@ class Source final : public goakt::Durable<Empty> {
   static constexpr std::string_view kind = "source";
   static constexpr auto handles = goakt::handlers(&Source::record_number, &Source::record_text,
                                                   &Source::record_ones, &Source::record_until);
+  static constexpr auto exposes = goakt::messages<UInt32Value>();
 };
 
 class Sum : public goakt::Projection<Int64Value> {
