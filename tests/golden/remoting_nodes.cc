@@ -74,7 +74,7 @@ class Echo final : public Actor {
     if (text == "sender") {
       answer.set_value(ctx.sender().path());
     } else if (text == "header") {
-      const auto* header = ctx.context() == nullptr ? nullptr : ctx.context()->find("x-trace-id");
+      const auto* header = !ctx.context() ? nullptr : ctx.context()->find("x-trace-id");
       answer.set_value(header == nullptr ? "" : *header);
     } else {
       return false;

@@ -35,7 +35,7 @@ class GOAKT_API Context {
   Pid self() const { return self_; }
 
   // Returns the actor's own name, without that of its parent.
-  std::string_view actor_name() const { return self_.name(); }
+  std::string actor_name() const { return self_.name(); }
 
   // Returns the id of the actor if it is a grain, and otherwise an invalid one.
   GrainId grain() const;

@@ -19,6 +19,10 @@
 #include <utility>
 #include <vector>
 
+namespace google::protobuf {
+class Timestamp;
+}
+
 namespace goakt {
 
 // The consistency of reads: whether the reply of a handler that changes nothing waits for the
@@ -75,8 +79,8 @@ struct DurableKind {
   std::string_view name;
   Reads reads;
   const MessageType* state;
-  Duration key_retention;
-  Duration time_to_live;
+  Timespan key_retention;
+  Timespan time_to_live;
   std::span<const std::string_view> indexes;
   const std::vector<FollowedType>* followed_types = nullptr;  // only of a projection
 };
@@ -101,6 +105,8 @@ class GOAKT_API DurableActor : public Actor {
   void add_to_outbox(std::string_view outbox, const Message& message);
   void add_reminder(std::string_view name, Duration delay, const Message& message,
                     AttemptLimit limit);
+  void add_reminder_at(std::string_view name, const google::protobuf::Timestamp& time,
+                       const Message& message, AttemptLimit limit);
   void add_interval_reminder(std::string_view name, Duration interval, const Message& message,
                              AttemptLimit limit);
   Status add_cron_reminder(std::string_view name, std::string_view expression, Zone zone,
@@ -212,11 +218,11 @@ class Durable : public internal::DurableActor {
   static constexpr Reads reads = Reads::verified;
   // How long the grain remembers an idempotency key (with_key), and so recognizes a retry. Zero
   // selects the setting state.key-retention. Redeclare this member in your class to change it.
-  static constexpr Duration key_retention{};
+  static constexpr Timespan key_retention{};
   // The time to live (TTL) of the state. If your class redeclares this member with a positive
   // value, a state that has not changed for that time is erased, as by erase(). An active grain
   // then restarts.
-  static constexpr Duration time_to_live{};
+  static constexpr Timespan time_to_live{};
   // The fields of the state that queries can use. Redeclare this member in your class to add
   // indexes:
   //
@@ -274,17 +280,26 @@ class Durable : public internal::DurableActor {
   // be empty. Pass `this` as the first argument, so that the compiler can check that the class
   // handles the message.
   template <class A, internal::ProtobufMessage M>
-  void remind(A* /*self*/, const M& message, Duration delay, std::string_view name,
+  void remind(A* /*self*/, const M& message, Timespan delay, std::string_view name,
               AttemptLimit limit = {}) {
     check_reminder<A, M>();
     add_reminder(name, delay, Message::of(message), limit);
+  }
+
+  // As remind(), but the grain gets the message at `time`, and never earlier, however distant that
+  // is. A time in the past is due at once.
+  template <class A, internal::ProtobufMessage M>
+  void remind_at(A* /*self*/, const M& message, const google::protobuf::Timestamp& time,
+                 std::string_view name, AttemptLimit limit = {}) {
+    check_reminder<A, M>();
+    add_reminder_at(name, time, Message::of(message), limit);
   }
 
   // As remind(), but sends the message after each `interval`, until the reminder is cancelled or
   // replaced. A late run does not shift the following ones, and missed runs are merged into one.
   // Throws invalid_timer_interval if the interval is not positive.
   template <class A, internal::ProtobufMessage M>
-  void remind_every(A* /*self*/, const M& message, Duration interval, std::string_view name,
+  void remind_every(A* /*self*/, const M& message, Timespan interval, std::string_view name,
                     AttemptLimit limit = {}) {
     check_reminder<A, M>();
     add_interval_reminder(name, interval, Message::of(message), limit);
@@ -355,9 +370,9 @@ class Durable : public internal::DurableActor {
   // attempt is asked to stop, but may have had its effect.
   void cancel_activity(std::string_view name) { remove_activity(name); }
 
-  // Returns the name of the activity whose result or failure is being handled, until the handler
-  // ends. For other messages, it is empty.
-  std::string_view activity_name() const { return ended_activity(); }
+  // Returns the name of the activity whose result or failure is being handled. For other messages,
+  // it is empty.
+  std::string activity_name() const { return std::string(ended_activity()); }
 
   // Records an event in this transaction. The event is appended to this grain's history and to the
   // feed of all durable grains, which projections and clients can follow.

@@ -70,7 +70,7 @@ void Subscriber::shutdown() {
   arrived_.notify_all();
 }
 
-std::optional<Event> Subscriber::next(std::chrono::nanoseconds timeout) {
+std::optional<Event> Subscriber::next(Timespan timeout) {
   MutexLock lock(mutex_);
   if (options_.callback) return std::nullopt;
   if (queue_.empty() && timeout.count() > 0)

@@ -228,7 +228,7 @@ class GOAKT_API Subscriber : public std::enable_shared_from_this<Subscriber> {
   void shutdown();
   // Returns the next event. Waits at most `timeout` for it; returns no value then, or after
   // shutdown().
-  std::optional<Event> next(std::chrono::nanoseconds timeout = {});
+  std::optional<Event> next(Timespan timeout = {});
   // Removes and returns all queued events.
   std::vector<Event> drain();
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/spawn_options.h"
+#include "goakt/base/clock.h"
 #include "goakt/base/grain_id.h"
 
 #include <chrono>
@@ -47,7 +48,7 @@ enum class Rebalancing : std::uint8_t {
 struct GrainOptions {
   // The idle timeout: a grain that has handled no message for this time is deactivated. Zero
   // disables it.
-  std::chrono::milliseconds deactivate_after = std::chrono::minutes(2);
+  CoarseTimespan deactivate_after = std::chrono::minutes(2);
   // The limit of active grains of this kind on one node. Above it, the least recently used grains
   // are deactivated.
   std::size_t max_active = 1'000'000;
@@ -61,7 +62,7 @@ struct GrainOptions {
   // them.
   bool timers_keep_alive = false;
   // An activation fails if pre_start_async or the load of the state takes longer than this.
-  std::chrono::nanoseconds activation_timeout = std::chrono::seconds(30);
+  Timespan activation_timeout = std::chrono::seconds(30);
   // Whether active grains move after members were added or replaced.
   Rebalancing rebalancing = Rebalancing::if_durable;
   // The options of each activation. Without a supervisor, a grain restarts after each failure; one

@@ -4,6 +4,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/actor/ref.h"
 #include "goakt/actor/task.h"
+#include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 #include "goakt/message/type.h"
 
@@ -473,7 +474,7 @@ class PidOf : public Pid {
 
   // Returns a Result of the reply type of A's handler, unless the caller names another type.
   template <class R = internal::AsListed, class M>
-  auto ask(M&& message, std::chrono::nanoseconds timeout) const {
+  auto ask(M&& message, Timespan timeout) const {
     internal::check_listed<A, M>();
     using Reply = internal::ReplyFrom<PidOf, M, R>;
     return Pid::template ask<Reply>(std::forward<M>(message), timeout);
@@ -481,7 +482,7 @@ class PidOf : public Pid {
 
   // As above, for an ask that can be cancelled; see Pid::ask.
   template <class R = internal::AsListed, class M>
-  auto ask(M&& message, std::chrono::nanoseconds timeout, const std::stop_token& canceled) const {
+  auto ask(M&& message, Timespan timeout, const std::stop_token& canceled) const {
     internal::check_listed<A, M>();
     using Reply = internal::ReplyFrom<PidOf, M, R>;
     return Pid::template ask<Reply>(std::forward<M>(message), timeout, canceled);

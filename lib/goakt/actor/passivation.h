@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 
@@ -18,7 +19,7 @@ class GOAKT_API Passivation {
   enum class Kind : std::uint8_t { time_based, messages_count_based, long_lived };
 
   // Stops the actor when it has been idle for `timeout`.
-  static Passivation time_based(std::chrono::milliseconds timeout) {
+  static Passivation time_based(CoarseTimespan timeout) {
     return Passivation(Kind::time_based, timeout, 0);
   }
 

@@ -26,18 +26,23 @@ Cell* alive(internal::Cell* cell, std::uint32_t generation) {
 
 }  // namespace
 
-std::string_view Pid::name() const {
-  if (cell_ == nullptr) return {};
+std::string_view internal::name_view(const Pid& pid) {
+  const Cell* const cell = PidAccess::cell(pid);
+  if (cell == nullptr) return {};
   // The cell of a stopped actor has the next generation and keeps the name until it is reused.
-  const std::uint32_t now = cell_->generation.load(std::memory_order_acquire);
-  return now - generation_ <= 1 ? cell_->name() : std::string_view();
+  const std::uint32_t now = cell->generation.load(std::memory_order_acquire);
+  return now - PidAccess::generation(pid) <= 1 ? cell->name() : std::string_view();
+}
+
+std::string Pid::name() const {
+  return std::string(internal::name_view(*this));
 }
 
 std::string Pid::path() const {
   if (cell_ == nullptr) return {};
   if (!is_local()) return cell_->system->hooks.remote->address_of(*this);
   if (cell_->is(generation_)) return internal::path_of(*cell_);
-  const std::string_view kept = name();
+  const std::string_view kept = internal::name_view(*this);
   return kept.empty() ? std::string() : internal::path_of(*cell_);
 }
 
@@ -122,14 +127,16 @@ std::uint64_t Pid::processed_count() const {
   return cell == nullptr ? 0 : cell->processed.load(std::memory_order_relaxed);
 }
 
-std::uint32_t Pid::restart_count() const {
+std::uint64_t Pid::restart_count() const {
   Cell* cell = alive(cell_, generation_);
-  return cell == nullptr ? 0 : cell->restarts.load(std::memory_order_relaxed);
+  const auto* x = cell == nullptr ? nullptr : internal::extension_or_null(*cell);
+  return x == nullptr ? 0 : x->restarts.load(std::memory_order_relaxed);
 }
 
-std::uint32_t Pid::failure_count() const {
+std::uint64_t Pid::failure_count() const {
   Cell* cell = alive(cell_, generation_);
-  return cell == nullptr ? 0 : cell->failures.load(std::memory_order_relaxed);
+  const auto* x = cell == nullptr ? nullptr : internal::extension_or_null(*cell);
+  return x == nullptr ? 0 : x->failures.load(std::memory_order_relaxed);
 }
 
 std::chrono::milliseconds Pid::uptime() const {
@@ -151,12 +158,13 @@ Result<ActorMetric> Pid::metric() const {
   metric.restarts = restart_count();
   metric.processed = processed_count();
   metric.failures = failure_count();
-  metric.reinstated = cell->reinstated.load(std::memory_order_relaxed);
   metric.mailbox = mailbox_depth();
   metric.last_processing = std::chrono::nanoseconds(
       static_cast<std::int64_t>(cell->last_processing_ns.load(std::memory_order_relaxed)));
-  if (const auto* x = internal::extension_or_null(*cell))
+  if (const auto* x = internal::extension_or_null(*cell)) {
+    metric.reinstated = x->reinstated.load(std::memory_order_relaxed);
     metric.stash_size = x->stash_size.load(std::memory_order_relaxed);
+  }
   return metric;
 }
 
@@ -214,8 +222,7 @@ Status Pid::batch_tell(std::vector<Message> messages) const {
   return {};
 }
 
-Result<std::vector<Message>> Pid::batch_ask(std::vector<Message> messages,
-                                            std::chrono::nanoseconds timeout) const {
+Result<std::vector<Message>> Pid::batch_ask(std::vector<Message> messages, Timespan timeout) const {
   std::vector<Message> replies;
   for (Message& message : messages) {
     GOAKT_TRY(Message reply, internal::ask(*this, message.release(), timeout));
@@ -264,7 +271,7 @@ Status Pid::stop() const {
   return request(*this, internal::StopMode::stop, kCommandTimeout, nullptr);
 }
 
-Status Pid::stop_blocking(std::chrono::nanoseconds timeout) const {
+Status Pid::stop_blocking(Timespan timeout) const {
   return request_and_wait(*this, internal::StopMode::stop, timeout);
 }
 
@@ -273,7 +280,7 @@ Status Pid::restart() const {
   return request(*this, internal::StopMode::restart, kCommandTimeout, nullptr);
 }
 
-Status Pid::restart_blocking(std::chrono::nanoseconds timeout) const {
+Status Pid::restart_blocking(Timespan timeout) const {
   if (alive(cell_, generation_) == nullptr) return fail(ErrorCode::dead);
   return request_and_wait(*this, internal::StopMode::restart, timeout);
 }

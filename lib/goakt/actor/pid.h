@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/message/envelope.h"
@@ -140,7 +141,7 @@ class GOAKT_API Pid {
   friend bool operator==(const Pid&, const Pid&) = default;
 
   // Returns the actor's own name, without that of its parent. Empty for an empty handle.
-  std::string_view name() const;
+  std::string name() const;
   // Returns the address `goakt://SYSTEM@HOST:PORT/[PARENT/]NAME`. It contains the direct parent
   // only, and none for top-level actors.
   std::string path() const;
@@ -172,9 +173,9 @@ class GOAKT_API Pid {
   // Number of user messages handled since the spawn, without PostStart.
   std::uint64_t processed_count() const;
   // Returns the number of restarts since the spawn, or 0 once the actor has stopped.
-  std::uint32_t restart_count() const;
+  std::uint64_t restart_count() const;
   // Returns the number of failures since the spawn, or 0 once the actor has stopped.
-  std::uint32_t failure_count() const;
+  std::uint64_t failure_count() const;
   // Returns the time since the spawn or the last restart, or zero once the actor has stopped.
   std::chrono::milliseconds uptime() const;
   // Returns the counters of the actor. Error: dead.
@@ -225,7 +226,7 @@ class GOAKT_API Pid {
   // invalid_response (a reply of another type), and the error with which the actor rejects the
   // message.
   template <class R = Message, class M>
-  Result<R> ask(M&& message, std::chrono::nanoseconds timeout) const {
+  Result<R> ask(M&& message, Timespan timeout) const {
     if (internal::is_nothing(message)) return fail(ErrorCode::invalid_message);
     return internal::reply_as<R>(
         internal::ask(*this, internal::to_message(std::forward<M>(message)).release(), timeout));
@@ -234,8 +235,7 @@ class GOAKT_API Pid {
   // An ask that can be cancelled. If `canceled` is requested, the error is request_timeout with the
   // text "context canceled\nrequest timed out".
   template <class R = Message, class M>
-  Result<R> ask(M&& message, std::chrono::nanoseconds timeout,
-                const std::stop_token& canceled) const {
+  Result<R> ask(M&& message, Timespan timeout, const std::stop_token& canceled) const {
     if (internal::is_nothing(message)) return fail(ErrorCode::invalid_message);
     return internal::reply_as<R>(internal::ask(
         *this, internal::to_message(std::forward<M>(message)).release(), timeout, &canceled));
@@ -243,18 +243,17 @@ class GOAKT_API Pid {
 
   // Asks one message after the other, each with the same timeout. The first error discards all
   // replies.
-  Result<std::vector<Message>> batch_ask(std::vector<Message> messages,
-                                         std::chrono::nanoseconds timeout) const;
+  Result<std::vector<Message>> batch_ask(std::vector<Message> messages, Timespan timeout) const;
 
   // Tells the actor to stop and returns at once. Succeeds if the actor has already stopped.
   // Errors: undefined_actor, shutdown_forbidden (system actors).
   Status stop() const;
   // Stops the actor and waits until it has ended. Do not call it inside an actor. Errors: as
   // stop(), request_timeout, and that of post_stop.
-  Status stop_blocking(std::chrono::nanoseconds timeout = std::chrono::minutes(5)) const;
+  Status stop_blocking(Timespan timeout = std::chrono::minutes(5)) const;
   // Stops the actor and starts it again with the same handle. Its children are stopped. Waits until
   // it has started. Do not call it inside an actor. Errors: dead, request_timeout, init_failure.
-  Status restart_blocking(std::chrono::nanoseconds timeout = std::chrono::minutes(1)) const;
+  Status restart_blocking(Timespan timeout = std::chrono::minutes(1)) const;
   // As restart_blocking(), but returns at once.
   Status restart() const;
   // Lets a suspended actor handle messages again. Has no effect on other actors.
@@ -280,6 +279,9 @@ struct PidAccess {
 
   static std::uint32_t generation(const Pid& pid) { return pid.generation_; }
 };
+
+// Returns Pid::name() without a copy. It is valid until the cell of the actor is reused.
+GOAKT_API std::string_view name_view(const Pid& pid);
 }  // namespace internal
 
 }  // namespace goakt

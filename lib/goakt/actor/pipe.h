@@ -4,6 +4,7 @@
 #include "goakt/actor/pid.h"
 #include "goakt/actor/ref.h"
 #include "goakt/base/circuit_breaker.h"
+#include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/message/envelope.h"
@@ -23,7 +24,7 @@ class ReceiveContext;
 // Limits of a piped task.
 struct PipeOptions {
   // No limit if zero or negative. The task itself is not interrupted.
-  std::chrono::nanoseconds timeout{0};
+  Timespan timeout{};
   // If the breaker is open, the task does not start. Failures and timeouts count as failures of the
   // breaker.
   std::shared_ptr<CircuitBreaker> breaker{};

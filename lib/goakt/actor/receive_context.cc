@@ -221,7 +221,7 @@ void ReceiveContext::batch_tell(RefView to, std::vector<Message> messages) {
 }
 
 Task<Result<std::vector<Message>>> ReceiveContext::batch_ask(Ref to, std::vector<Message> messages,
-                                                             std::chrono::nanoseconds timeout) {
+                                                             Timespan timeout) {
   std::vector<Message> replies;
   replies.reserve(messages.size());
   for (Message& message : messages) {

@@ -217,9 +217,9 @@ class GOAKT_API ReceiveContext {
   // new id.
   std::string request_id() const;
 
-  // Returns the metadata of the message, such as its trace id, or null. Messages that this handler
+  // Returns the metadata of the message, such as its trace id, if any. Messages that this handler
   // sends inherit it.
-  const MessageContext* context() const { return envelope_->context; }
+  ContextRef context() const { return ContextRef::share(envelope_->context); }
 
   // Returns the authenticated caller if the message came in over HTTP, through any node. The caller
   // is empty if an actor sent the message. forward() keeps the caller; to pass it on with a new
@@ -304,7 +304,7 @@ class GOAKT_API ReceiveContext {
   // For coroutine handlers: asks one message after the other, each with the same timeout. The first
   // error discards all replies.
   Task<Result<std::vector<Message>>> batch_ask(Ref to, std::vector<Message> messages,
-                                               std::chrono::nanoseconds timeout);
+                                               Timespan timeout);
 
   // For coroutine handlers: Result<Reply> reply = co_await ctx.ask<Reply>(to, message, 2s). With a
   // typed address, <Reply> can be omitted and is the return type of the handler; with other
@@ -312,7 +312,7 @@ class GOAKT_API ReceiveContext {
   // actor stops, and ask_cycle (a deadlock) if the target is waiting for this actor.
   template <class R = internal::AsListed, class M, Addressable To>
   internal::PendingAsk<internal::ReplyFrom<To, M, R>> ask(const To& to, M&& message,
-                                                          std::chrono::nanoseconds timeout) {
+                                                          Timespan timeout) {
     internal::check_receiver<To, M>();
     internal::check_await_argument<M>();
     return {*this, to, internal::to_message(std::forward<M>(message)).release(), timeout};
@@ -320,13 +320,13 @@ class GOAKT_API ReceiveContext {
 
   // As above, and constructs an M in place from `args`.
   template <class R, MessageValue M, Addressable To, class... Args>
-  internal::PendingAsk<R> ask(const To& to, std::chrono::nanoseconds timeout, Args&&... args) {
+  internal::PendingAsk<R> ask(const To& to, Timespan timeout, Args&&... args) {
     internal::check_receiver<To, M>();
     return {*this, to, Message::make<M>(std::forward<Args>(args)...).release(), timeout};
   }
 
   // For coroutine handlers: co_await ctx.sleep(100ms). Does not block the thread.
-  internal::PendingSleep sleep(std::chrono::nanoseconds duration) {
+  internal::PendingSleep sleep(Timespan duration) {
     return internal::PendingSleep(*this, duration);
   }
 
@@ -388,7 +388,7 @@ class GOAKT_API ReceiveContext {
   // cancelled or replaced timer has no effect, even if its message is already in the mailbox.
   // Schedules that others may list, pause and cancel are set with ActorSystem::schedule.
   template <class M>
-  void schedule_once(M&& message, std::chrono::nanoseconds delay, std::string_view reference) {
+  void schedule_once(M&& message, Timespan delay, std::string_view reference) {
     set_timer(reference, internal::to_message(std::forward<M>(message)), delay, false);
   }
 
@@ -397,7 +397,7 @@ class GOAKT_API ReceiveContext {
   // invalid_timer_interval if the interval is not positive, and with invalid_message if the message
   // cannot be copied.
   template <class M>
-  void schedule(M&& message, std::chrono::nanoseconds interval, std::string_view reference) {
+  void schedule(M&& message, Timespan interval, std::string_view reference) {
     set_timer(reference, internal::to_message(std::forward<M>(message)), interval, true);
   }
 

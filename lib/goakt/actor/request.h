@@ -2,6 +2,7 @@
 
 #include "goakt/actor/pid.h"
 #include "goakt/actor/spawn_options.h"
+#include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/message/envelope.h"
@@ -21,7 +22,7 @@ class ReceiveContext;
 // Options of one request.
 struct RequestOptions {
   std::optional<ReentrancyMode> mode{};  // the actor's mode by default
-  std::chrono::nanoseconds timeout{0};   // none if zero or negative
+  Timespan timeout{};                    // none if zero or negative
 };
 
 namespace internal {

@@ -25,12 +25,12 @@ void Span::End::operator()(Open* open) const noexcept {
   open->tracer->record(std::move(open->record));
 }
 
-Span::Span(const ActorSystem& system, const MessageContext* parent, std::string_view name,
-           SpanKind kind)
-    : context_(ContextRef::share(parent)) {
+Span::Span(const ActorSystem& system, ContextRef parent, std::string_view name, SpanKind kind)
+    : context_(std::move(parent)) {
   const std::shared_ptr<Tracer>& tracer = internal::System::of(system).options.tracer;
   if (!tracer) return;
-  if (const auto id = TraceParent::of(parent); id && id->is_sampled) begin(tracer, *id, name, kind);
+  if (const auto id = TraceParent::of(context_.get()); id && id->is_sampled)
+    begin(tracer, *id, name, kind);
 }
 
 Span Span::of_request(const ActorSystem& system, std::string_view name,
@@ -42,7 +42,7 @@ Span Span::of_request(const ActorSystem& system, std::string_view name,
     values.emplace(TraceParent::kHeader, parent->to_string());
     if (!tracestate.empty() && tracestate.size() <= kMaxState)
       values.emplace(TraceParent::kStateHeader, tracestate);
-    return Span(system, make_context(std::move(values)).get(), name, SpanKind::server);
+    return Span(system, make_context(std::move(values)), name, SpanKind::server);
   }
   Span first;
   if (const auto& tracer = internal::System::of(system).options.tracer;

@@ -58,10 +58,10 @@ class GOAKT_API Span {
  public:
   // Creates a span that belongs to no trace.
   Span() = default;
-  // Begins a child of the span in `parent`, which may be null. In a handler:
+  // Begins a child of the span in `parent`, which may be empty. In a handler:
   //
   //   goakt::Span query(ctx.system(), ctx.context(), "SELECT orders", goakt::SpanKind::client);
-  Span(const ActorSystem& system, const MessageContext* parent, std::string_view name,
+  Span(const ActorSystem& system, ContextRef parent, std::string_view name,
        SpanKind kind = SpanKind::internal);
 
   // Begins the span of a request that a server has received with these headers. Without a valid

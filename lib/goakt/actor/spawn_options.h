@@ -3,6 +3,7 @@
 #include "goakt/actor/mailbox.h"
 #include "goakt/actor/passivation.h"
 #include "goakt/actor/supervisor.h"
+#include "goakt/base/clock.h"
 
 #include <chrono>
 #include <cstddef>
@@ -46,14 +47,14 @@ struct DeliveryOptions {
   int max_attempts = 0;
   // Producer for workers: if a worker confirms nothing for this time, its messages are reassigned
   // to other workers. 0: no limit.
-  std::chrono::nanoseconds deadline = {};
+  Timespan deadline = {};
   // Producer: the actor gets Confirmed (messages.h). Implied if its class lists a handler for that.
   bool confirmations = false;
   // Producer for one consumer: larger messages are sent in chunks of this size, from 1 KiB to
   // 16 MiB less 64 KiB. 0: half of the largest frame.
   std::size_t chunk_bytes = 0;
   // How often the flow is checked for lost messages. 0: 2 s for consumers, 500 ms for producers.
-  std::chrono::nanoseconds tick = {};
+  Timespan tick = {};
   // Without a cluster: HOST:PORT of the node of the other end. Not with workers.
   std::string node = {};
 };
@@ -113,7 +114,7 @@ struct SpawnOptions {
   // Objects that the actor looks up by id, and that move with it to other nodes. They are merged by
   // id with the dependencies of the kind.
   std::vector<std::shared_ptr<Dependency>> dependencies = {};
-  std::optional<std::chrono::nanoseconds> init_timeout = {};  // must be positive
+  std::optional<Timespan> init_timeout = {};  // must be positive
   // The actor may move to another node of the cluster.
   bool relocatable = true;
   // If it is not empty, placement and relocation choose only members that have this role.
@@ -159,9 +160,9 @@ struct DatacenterSelector {
 // one. The members of this struct control the retries of its spawn.
 struct Singleton {
   // No further attempt begins after this time.
-  std::chrono::nanoseconds spawn_timeout = std::chrono::seconds(30);
+  Timespan spawn_timeout = std::chrono::seconds(30);
   // The delay before the first retry. Later retries follow at longer intervals.
-  std::chrono::nanoseconds wait_interval = std::chrono::milliseconds(500);
+  Timespan wait_interval = std::chrono::milliseconds(500);
   // The maximum number of attempts after the first one.
   int max_retries = 5;
 };

@@ -27,19 +27,17 @@ Supervisor& Supervisor::any_error(Directive directive) {
   return *this;
 }
 
-Supervisor& Supervisor::retry(std::uint32_t retries, std::chrono::nanoseconds window) {
+Supervisor& Supervisor::retry(std::uint32_t retries, Timespan window) {
   max_retries_ = retries;
   timeout_ = window;
   return *this;
 }
 
-Supervisor& Supervisor::exponential_backoff(std::chrono::nanoseconds initial,
-                                            std::chrono::nanoseconds max,
-                                            std::chrono::nanoseconds reset_after) {
+Supervisor& Supervisor::exponential_backoff(Timespan initial, Timespan max, Timespan reset_after) {
   if (initial.count() <= 0) return *this;
   initial_delay_ = initial;
   max_delay_ = std::max(initial, max);
-  reset_after_ = reset_after.count() <= 0 ? max_delay_ : reset_after;
+  reset_after_ = reset_after.count() <= 0 ? max_delay_ : Duration(reset_after);
   return *this;
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/clock.h"
 #include "goakt/base/error.h"
 #include "goakt/base/export.h"
 
@@ -43,11 +44,10 @@ class GOAKT_API Supervisor {
   // Sets the directive for all errors and removes the existing rules, so call it first.
   Supervisor& any_error(Directive directive);
   // Allows at most `retries` restarts within `window`. The next failure suspends the actor.
-  Supervisor& retry(std::uint32_t retries, std::chrono::nanoseconds window);
+  Supervisor& retry(std::uint32_t retries, Timespan window);
   // Delays restart n by initial * 2^(n-1), at most by `max`. After `reset_after` without a failure,
   // n starts at 1 again.
-  Supervisor& exponential_backoff(std::chrono::nanoseconds initial, std::chrono::nanoseconds max,
-                                  std::chrono::nanoseconds reset_after = {});
+  Supervisor& exponential_backoff(Timespan initial, Timespan max, Timespan reset_after = {});
 
   // Returns whether the siblings of a failed actor are affected.
   SupervisionStrategy strategy() const { return strategy_; }

@@ -55,7 +55,7 @@ Status ActorSystem::stop() {
   return system_->stop();
 }
 
-std::string_view ActorSystem::name() const {
+const std::string& ActorSystem::name() const {
   return system_->name;
 }
 

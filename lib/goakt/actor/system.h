@@ -16,6 +16,7 @@
 #include "goakt/actor/spawn_options.h"
 #include "goakt/actor/system_options.h"
 #include "goakt/actor/topic.h"
+#include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 
@@ -81,7 +82,7 @@ class GOAKT_API ActorSystem {
           const std::function<Status()>& stop_hook = {});
 
   // Returns the name that was passed to create(). It is part of every actor's address.
-  std::string_view name() const;
+  const std::string& name() const;
   // Returns true after start() has succeeded, until the system stops.
   bool is_running() const;
   // Returns the time since create(). The counter has 32 bits and wraps after 49 days.
@@ -211,8 +212,7 @@ class GOAKT_API ActorSystem {
   // tell() and of Pid::ask; for a grain, grain_activation_failure, grain_activation_barrier_timeout
   // and no_eligible_node.
   template <class R = internal::AsListed, class M, Addressable To>
-  Result<internal::ReplyFrom<To, M, R>> ask(const To& to, M&& message,
-                                            std::chrono::nanoseconds timeout) const {
+  Result<internal::ReplyFrom<To, M, R>> ask(const To& to, M&& message, Timespan timeout) const {
     internal::check_receiver<To, M>();
     return internal::reply_as<internal::ReplyFrom<To, M, R>>(
         ask_message(to, internal::to_message(std::forward<M>(message)), timeout));
@@ -222,8 +222,7 @@ class GOAKT_API ActorSystem {
   // once, on any thread, possibly before this function returns. The callback must not block.
   // Errors: those of ask(); mailbox_full instead of a wait for room; system_shutting_down.
   template <class R = internal::AsListed, class M, class Callback, Addressable To>
-  void ask_async(const To& to, M&& message, std::chrono::nanoseconds timeout,
-                 Callback callback) const {
+  void ask_async(const To& to, M&& message, Timespan timeout, Callback callback) const {
     internal::check_receiver<To, M>();
     ask_with_callback(
         to, internal::to_message(std::forward<M>(message)), timeout,
@@ -238,7 +237,7 @@ class GOAKT_API ActorSystem {
   // invalid_grain_identity, invalid_message, remoting_disabled (remote handle),
   // schedule_already_exists, schedule_reference_empty.
   template <class M, Addressable To>
-  Result<std::string> schedule_once(const To& to, M&& message, std::chrono::nanoseconds delay,
+  Result<std::string> schedule_once(const To& to, M&& message, Timespan delay,
                                     ScheduleOptions options = {}) {
     internal::check_receiver<To, M>();
     return add_once(to, internal::to_message(std::forward<M>(message)), delay, std::move(options));
@@ -248,7 +247,7 @@ class GOAKT_API ActorSystem {
   // behind, it catches up on the missed messages of at most 24 hours. Errors: as schedule_once,
   // invalid_timer_interval, invalid_message (the message cannot be copied).
   template <class M, Addressable To>
-  Result<std::string> schedule(const To& to, M&& message, std::chrono::nanoseconds interval,
+  Result<std::string> schedule(const To& to, M&& message, Timespan interval,
                                ScheduleOptions options = {}) {
     internal::check_receiver<To, M>();
     return add_interval(to, internal::to_message(std::forward<M>(message)), interval,
@@ -295,7 +294,7 @@ class GOAKT_API ActorSystem {
   std::vector<TopicInfo> topics() const;
   // Asks all nodes for their subscribers. Blocks, so do not call it in an actor. Errors:
   // actor_system_not_started, and that of the first node that does not respond within `timeout`.
-  Result<TopicStats> topic_stats(std::string_view topic, std::chrono::nanoseconds timeout) const;
+  Result<TopicStats> topic_stats(std::string_view topic, Timespan timeout) const;
 
   // Subscribes to the events of event_stream.h, until unsubscribe() or the stop of the system. May
   // be called before start(). Error: actor_system_not_started if the system has stopped.

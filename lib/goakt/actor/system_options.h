@@ -2,6 +2,7 @@
 
 #include "goakt/actor/passivation.h"
 #include "goakt/actor/supervisor.h"
+#include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
@@ -47,7 +48,7 @@ struct ShutdownRecovery {
   Strategy strategy = Strategy::should_fail;  // applied if execute() returns an error
   unsigned max_retries = 3;                   // not counting the first attempt
   // The pause between two attempts.
-  std::chrono::nanoseconds retry_interval = std::chrono::seconds(1);
+  Timespan retry_interval = std::chrono::seconds(1);
 };
 
 // User code that runs when an actor system stops, one hook at a time, each on its own thread.
@@ -87,16 +88,16 @@ struct SystemOptions {
   // The logger of the system. The default discards everything.
   Logger logger = {};
   // After this time, a failed pre_start is not tried again. A running call is not interrupted.
-  std::chrono::nanoseconds actor_init_timeout = std::chrono::seconds(1);
+  Timespan actor_init_timeout = std::chrono::seconds(1);
   // The maximum number of calls of pre_start for one start, including the first. At least 1.
   int actor_init_max_retries = 5;
   // The timeout of requests that the runtime makes itself, such as the lookup of a name.
-  std::chrono::nanoseconds ask_timeout = std::chrono::seconds(5);
+  Timespan ask_timeout = std::chrono::seconds(5);
   // The time that ActorSystem::stop allows for the shutdown hooks and the actors together.
-  std::chrono::nanoseconds shutdown_timeout = std::chrono::minutes(5);
+  Timespan shutdown_timeout = std::chrono::minutes(5);
   // The idle timeout of actors without a passivation strategy of their own. If zero, they live
   // until they are stopped; in GoAkt, the default is two minutes.
-  std::chrono::milliseconds passivation_timeout{0};
+  CoarseTimespan passivation_timeout{};
   // Whether an idle actor that has children is passivated.
   PassivationChildren passivation_children = PassivationChildren::stop;
   std::uint32_t throughput_budget = 32;  // messages per turn
@@ -109,14 +110,14 @@ struct SystemOptions {
   // avoids two thread switches.
   bool inline_ask = true;
   // A turn that takes longer is reported as a warning. Zero disables the check.
-  std::chrono::milliseconds stall_warning = std::chrono::seconds(1);
+  CoarseTimespan stall_warning = std::chrono::seconds(1);
   // A worker is stalled when one handler has occupied it for this time, and a pool is saturated
   // when tasks have waited for its threads as long. While all workers are stalled, the system
   // activates no grains. Zero disables the check.
-  std::chrono::milliseconds stall_timeout = std::chrono::seconds(10);
+  CoarseTimespan stall_timeout = std::chrono::seconds(10);
   // A coroutine handler that blocks the mailbox of its actor for longer than this is reported as a
   // warning. Zero disables the check.
-  std::chrono::milliseconds wait_warning = std::chrono::minutes(1);
+  CoarseTimespan wait_warning = std::chrono::minutes(1);
   // An actor that watches a stopped actor gets Terminated at once. GoAkt sends nothing.
   bool notify_watch_of_dead = true;
   std::uint64_t mailbox_soft_limit =
@@ -128,7 +129,7 @@ struct SystemOptions {
   // Deactivates grains, and refuses new ones, when memory is short.
   MemoryLimits memory = {};
   // The time between two checks of `eviction`.
-  std::chrono::nanoseconds eviction_interval = std::chrono::minutes(1);
+  Timespan eviction_interval = std::chrono::minutes(1);
   // Returns the memory in use as a percentage of what the process may use. It replaces the
   // measurement, which a system with a `seed` never makes.
   std::function<int()> memory_usage_percent = {};
@@ -149,7 +150,7 @@ struct SystemOptions {
   std::vector<std::shared_ptr<ShutdownHook>> shutdown_hooks = {};
   // How long published messages with an id are remembered, to drop duplicates. Of more than 262,144
   // messages, the oldest are forgotten earlier.
-  std::chrono::nanoseconds message_retention = std::chrono::minutes(2);
+  Timespan message_retention = std::chrono::minutes(2);
   // The database of durable grains (durable.h). There is none by default.
   state::Options state = {};
   // The source of time. The default is the real clock.

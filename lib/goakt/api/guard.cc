@@ -20,7 +20,7 @@ namespace {
 
 // Returns null if this node has no such kind of grain.
 const Kind* kind_of_grain(const GrainId& grain, const manage::LocalNode& node) {
-  const Kind* const kind = node.kinds().find(grain.kind());
+  const Kind* const kind = node.kinds().find(goakt::internal::GrainIdParts(grain).kind);
   return kind != nullptr && kind->grain ? kind : nullptr;
 }
 

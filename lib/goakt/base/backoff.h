@@ -12,8 +12,8 @@ namespace goakt {
 // After n failed attempts the delay is initial + r, where r is random in
 // [2^n * initial, 2^(n+1) * initial) or, if that exceeds `max`, in [max/2, max).
 struct RetryBackoff {
-  Duration initial = std::chrono::milliseconds(1);  // is part of each delay
-  Duration max = std::chrono::seconds(1);           // bounds the random part
+  Timespan initial = std::chrono::milliseconds(1);  // is part of each delay
+  Timespan max = std::chrono::seconds(1);           // bounds the random part
 
   // Returns the delay before the next attempt.
   Duration after(unsigned failed_attempts, Rng& rng) const noexcept {

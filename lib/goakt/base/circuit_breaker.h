@@ -40,9 +40,9 @@ class GOAKT_API CircuitBreaker {
     // The number of results that the window must contain before the state can change.
     std::uint32_t min_requests = 10;
     // How long an open breaker rejects calls.
-    Duration open_timeout = std::chrono::seconds(30);
+    Timespan open_timeout = std::chrono::seconds(30);
     // Results that are older than this are not counted.
-    Duration window = std::chrono::seconds(60);
+    Timespan window = std::chrono::seconds(60);
     // The window advances in steps of `window / buckets`.
     std::uint32_t buckets = 12;
     // The maximum number of concurrent calls while the breaker is half-open.

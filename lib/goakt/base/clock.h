@@ -4,16 +4,53 @@
 
 #include <atomic>
 #include <chrono>
+#include <concepts>
 #include <cstdint>
+#include <utility>
 
 namespace goakt {
 
-// The type of timeouts and intervals. Coarser durations, such as 5s, convert to it implicitly.
+// A length of time, of at most 292 years. Parameters and options have the type Timespan instead.
 using Duration = std::chrono::nanoseconds;
 // A point of the monotonic clock. Condition variables accept this type directly.
 using TimePoint = std::chrono::time_point<std::chrono::steady_clock, std::chrono::nanoseconds>;
 // A time of day. Use TimePoint for deadlines, because the wall clock can jump.
 using WallTime = std::chrono::time_point<std::chrono::system_clock, std::chrono::nanoseconds>;
+
+// The longest timeout, delay or interval. Adding it to the current time cannot overflow.
+inline constexpr std::chrono::years kLongestTimespan{100};
+
+// A duration in that unit, to which coarser ones convert without overflow: any value beyond
+// kLongestTimespan counts as that. With the conversions of std::chrono, 400 years or hours::max()
+// would become a negative number of nanoseconds.
+template <class Unit>
+class TimespanIn : public Unit {
+ public:
+  // Zero.
+  constexpr TimespanIn() noexcept : Unit(0) {}
+
+  // Converts a duration such as 5s.
+  template <std::integral Rep, class Period>
+  requires std::convertible_to<std::chrono::duration<Rep, Period>, Unit>
+
+  constexpr TimespanIn(std::chrono::duration<Rep, Period> value) noexcept  // NOLINT
+      : Unit(bounded(value)) {}
+
+ private:
+  template <class Given>
+  static constexpr Unit bounded(Given value) noexcept {
+    using Wide = std::chrono::duration<std::int64_t, typename Given::period>;
+    constexpr std::int64_t kMost = std::chrono::duration_cast<Wide>(kLongestTimespan).count();
+    if (std::cmp_greater(value.count(), kMost)) return kLongestTimespan;
+    if (std::cmp_less(value.count(), -kMost)) return -kLongestTimespan;
+    return value;
+  }
+};
+
+// The type in which the API takes timeouts, delays and intervals. Use it as a Duration.
+using Timespan = TimespanIn<Duration>;
+// The same, for options that count whole milliseconds.
+using CoarseTimespan = TimespanIn<std::chrono::milliseconds>;
 
 // The source of time. Code that needs the time takes a Clock as a parameter, so that tests and
 // simulations can control it. Thread-safe.

@@ -56,11 +56,12 @@ std::string Error::message() const {
   return text;
 }
 
-std::string_view Error::hint() const noexcept {
-  return detail_ ? std::string_view(detail_->hint) : std::string_view();
+const std::string& Error::hint() const noexcept {
+  static const std::string kNone;
+  return detail_ ? detail_->hint : kNone;
 }
 
-std::string_view Error::type_name() const noexcept {
+std::string Error::type_name() const {
   if (detail_ && !detail_->type_name.empty()) return detail_->type_name;
   switch (code_) {
     case ErrorCode::panic:

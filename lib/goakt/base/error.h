@@ -42,10 +42,10 @@ class GOAKT_API Error {
   // Returns the error message, which is also what other nodes receive.
   std::string message() const;
   // Returns the remedy that with_hint() has set, or an empty string.
-  std::string_view hint() const noexcept;
+  const std::string& hint() const noexcept;
   // Returns the type name, which supervision rules match: the name given to user(), or the name of
   // the Go type, such as "errors.PanicError".
-  std::string_view type_name() const noexcept;
+  std::string type_name() const;
   // Returns the error that this one wraps, or null.
   const Error* cause() const noexcept;
 

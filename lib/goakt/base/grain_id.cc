@@ -89,7 +89,8 @@ GrainId GrainId::from_escaped(std::string_view text) {
   const std::string_view name = text.substr(slash + 1);
   GrainId id(text.substr(0, slash), unescape_grain_name(name));
   // Otherwise two records could belong to one grain.
-  if (id.fault_ == Fault::none && id.escaped_name() != name) id.fault_ = Fault::escaping;
+  if (id.fault_ == Fault::none && internal::GrainIdParts(id).escaped_name != name)
+    id.fault_ = Fault::escaping;
   return id;
 }
 
@@ -131,7 +132,7 @@ Status GrainId::validate() const {
 }
 
 std::string GrainId::name() const {
-  return unescape_grain_name(escaped_name());
+  return unescape_grain_name(internal::GrainIdParts(*this).escaped_name);
 }
 
 std::string GrainId::to_string() const {

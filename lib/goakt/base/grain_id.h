@@ -11,6 +11,10 @@
 
 namespace goakt {
 
+namespace internal {
+struct GrainIdParts;
+}
+
 // The id of a grain, KIND/NAME, such as `cart/4711`. If the class of the grain is known, prefer
 // GrainOf, which checks messages at compile time. Value type.
 //
@@ -49,7 +53,7 @@ class GOAKT_API GrainId {
   [[nodiscard]] Status validate() const;
 
   // Returns the kind in lower case.
-  std::string_view kind() const { return std::string_view(escaped_).substr(0, kind_size_); }
+  std::string kind() const { return escaped_.substr(0, kind_size_); }
 
   // Returns the name as it was given.
   std::string name() const;
@@ -62,11 +66,6 @@ class GOAKT_API GrainId {
   // Returns KIND/NAME with the escaped name.
   const std::string& escaped() const { return escaped_; }
 
-  // Returns the escaped name, which is also the name of the grain's actor.
-  std::string_view escaped_name() const {
-    return std::string_view(escaped_).substr(kind_size_ + 1);
-  }
-
   // Returns PARENT/NAME of the grain's actor, as in its address.
   std::string path() const { return std::string(kPathPrefix).append(escaped_); }
 
@@ -78,6 +77,8 @@ class GOAKT_API GrainId {
   }
 
  private:
+  friend struct internal::GrainIdParts;
+
   enum class Fault : std::uint8_t { none, kind, empty, length, characters, escaping };
 
   std::string escaped_ = "/";
@@ -85,6 +86,20 @@ class GOAKT_API GrainId {
   std::uint32_t kind_size_ = 0;
   Fault fault_ = Fault::kind;
 };
+
+namespace internal {
+
+// Refers to the parts of an id, so that routing a message copies neither.
+struct GrainIdParts {
+  explicit GrainIdParts(const GrainId& id)
+      : kind(id.escaped_.data(), id.kind_size_),
+        escaped_name(std::string_view(id.escaped_).substr(id.kind_size_ + 1)) {}
+
+  std::string_view kind;
+  std::string_view escaped_name;  // also the name of the grain's actor
+};
+
+}  // namespace internal
 
 }  // namespace goakt
 

@@ -3,6 +3,7 @@
 #include "goakt/actor/grain.h"
 #include "goakt/actor/handlers.h"
 #include "goakt/actor/ref.h"
+#include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/message/envelope.h"
@@ -33,9 +34,9 @@ struct ClientOptions {
   // permits stop, restart and reinstate. It requires TLS unless all nodes are loopback addresses.
   std::string token = {};
   // The timeout of each call except an ask, for all of its attempts together.
-  std::chrono::nanoseconds timeout = std::chrono::seconds(10);
+  Timespan timeout = std::chrono::seconds(10);
   // If a node cannot be connected to within this time, the next one is tried.
-  std::chrono::nanoseconds connect_timeout = std::chrono::seconds(2);
+  Timespan connect_timeout = std::chrono::seconds(2);
 };
 
 // Calls the grains and actors of a cluster from a program that is not a member:
@@ -91,8 +92,7 @@ class GOAKT_API Client {
   // Sends a message and blocks until the reply. The reply has the type R. With a typed address, R
   // defaults to the return type of the handler.
   template <class R = internal::AsListed, class M, Addressable To>
-  Result<internal::ReplyFrom<To, M, R>> ask(const To& to, M&& message,
-                                            std::chrono::nanoseconds timeout) const {
+  Result<internal::ReplyFrom<To, M, R>> ask(const To& to, M&& message, Timespan timeout) const {
     using Reply = internal::ReplyFrom<To, M, R>;
     internal::check_receiver<To, M>();
     expect<Reply>();
@@ -102,7 +102,7 @@ class GOAKT_API Client {
 
   // As ask(), without blocking.
   template <class R = internal::AsListed, class M, Addressable To>
-  void ask_async(const To& to, M&& message, std::chrono::nanoseconds timeout,
+  void ask_async(const To& to, M&& message, Timespan timeout,
                  Callback<internal::ReplyFrom<To, M, R>> done) const {
     using Reply = internal::ReplyFrom<To, M, R>;
     internal::check_receiver<To, M>();

@@ -179,7 +179,7 @@ std::string toml_head(std::string_view section) {
 // Calls `line(key)` for each key, and `head(section)` before the first key of each section.
 template <class Head, class Line>
 void for_each_key(const KeyTable& table, const Head& head, const Line& line) {
-  std::string_view section;
+  std::string section;
   for (const Key& key : table) {
     if (section_of(key.name) != section) {
       section = section_of(key.name);

@@ -60,8 +60,8 @@ std::string environment_name(std::string_view key) {
   return name;
 }
 
-std::string_view section_of(std::string_view key) {
-  return key.substr(0, key.find('.'));
+std::string section_of(std::string_view key) {
+  return std::string(key.substr(0, key.find('.')));
 }
 
 }  // namespace goakt::config

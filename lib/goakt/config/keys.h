@@ -81,6 +81,6 @@ class GOAKT_API KeyTable {
 GOAKT_API std::string environment_name(std::string_view key);
 // The first part of a key, which is a table in configuration files: "admin" for "admin.listen". A
 // key without a dot is a section by itself.
-GOAKT_API std::string_view section_of(std::string_view key);
+GOAKT_API std::string section_of(std::string_view key);
 
 }  // namespace goakt::config

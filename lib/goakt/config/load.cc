@@ -27,7 +27,7 @@ std::optional<std::string> read_value_file(const std::string& path) {
 
 std::string did_you_mean(const KeyTable& table, std::string_view name) {
   const std::string near = table.nearest(name);
-  const std::string_view section = section_of(name);
+  const std::string section = section_of(name);
   const bool may_be_of_plugin =
       section != name && nearest(std::string(name), {near}).empty() &&
       std::ranges::none_of(table, [&](const Key& key) { return section_of(key.name) == section; });

@@ -8,7 +8,7 @@ bool is_remoting_enabled(const Settings& settings) {
   if (settings.text("remoting.enabled") != "auto") return settings.flag("remoting.enabled");
   if (settings.flag("cluster.enabled")) return true;
   return std::any_of(keys().begin(), keys().end(), [&](const Key& key) {
-    const std::string_view section = section_of(key.name);
+    const std::string section = section_of(key.name);
     return (section == "remoting" || section == "tls") && key.name != "remoting.enabled" &&
            !settings.is_default(key.name);
   });

@@ -128,7 +128,7 @@ void add_key_flags(CLI::App& app, CommandLine& line, const config::KeyTable& key
            help)
         ->option_text(value_placeholder(key))
         ->allow_extra_args(false)
-        ->group(std::string(config::section_of(key.name)));
+        ->group(config::section_of(key.name));
   }
   app.add_flag_callback(
          "--cluster", [&line] { line.flags.emplace_back("cluster.enabled", "true"); },

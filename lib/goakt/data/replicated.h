@@ -142,7 +142,7 @@ class Replicated {
   // them have responded. Call it after an update or before a read. After an error, updates are not
   // undone, and still spread. Errors: request_timeout, with the number of members that have
   // responded; cluster_disabled (replication.enabled is false); overloaded; request_canceled.
-  Task<Status> sync(ReceiveContext& ctx, Level level, Duration timeout) const {
+  Task<Status> sync(ReceiveContext& ctx, Level level, Timespan timeout) const {
     return internal::Handle::sync(handle_, ctx, level, timeout);
   }
 

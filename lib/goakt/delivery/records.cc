@@ -24,7 +24,8 @@ int int_of(std::uint32_t number) {
 
 Duration tick_of(const Delivery& delivery) {
   constexpr Duration kShortest = std::chrono::milliseconds(10);
-  if (delivery.options.tick > Duration::zero()) return std::max(delivery.options.tick, kShortest);
+  if (delivery.options.tick > Duration::zero())
+    return std::max<Duration>(delivery.options.tick, kShortest);
   return std::chrono::milliseconds(side_of(delivery) == Side::consumer ? 2000 : 500);
 }
 

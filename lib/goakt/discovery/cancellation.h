@@ -22,7 +22,7 @@ class Cancellation {
   }
 
   // Returns early if cancel() was or is called.
-  void sleep(Duration duration) {
+  void sleep(Timespan duration) {
     MutexLock lock(mutex_);
     cancelled_.wait_for(lock, duration, [this]() GOAKT_REQUIRES(mutex_) { return is_cancelled_; });
   }

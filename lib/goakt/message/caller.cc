@@ -42,6 +42,10 @@ std::string id_field(std::string_view prefix, std::string_view issuer, std::stri
   return encoded;
 }
 
+std::string_view id_in(std::string_view encoded) {
+  return take_field(encoded).value_or("");
+}
+
 // Returns ISSUER TAB SUBJECT.
 std::string_view without_type(std::string_view id) {
   return id.substr(id.find('\t') + 1);
@@ -130,26 +134,30 @@ Result<Caller> Caller::decode(std::string_view encoded) {
 }
 
 bool Caller::is_user() const {
-  return id().starts_with(kUserPrefix);
+  return id_in(encode()).starts_with(kUserPrefix);
 }
 
-std::string_view Caller::id() const {
-  std::string_view encoded = encode();
-  return take_field(encoded).value_or("");
+const std::string& Caller::encode() const {
+  static const std::string kNone;
+  return encoded_ ? *encoded_ : kNone;
 }
 
-std::string_view Caller::issuer() const {
-  const std::string_view names = without_type(id());
-  return names.substr(0, names.find('\t'));
+std::string Caller::id() const {
+  return std::string(id_in(encode()));
 }
 
-std::string_view Caller::subject() const {
-  const std::string_view names = without_type(id());
-  return names.substr(names.find('\t') + 1);
+std::string Caller::issuer() const {
+  const std::string_view names = without_type(id_in(encode()));
+  return std::string(names.substr(0, names.find('\t')));
 }
 
-std::string_view Caller::claim(std::string_view name) const {
-  std::string_view first;
+std::string Caller::subject() const {
+  const std::string_view names = without_type(id_in(encode()));
+  return std::string(names.substr(names.find('\t') + 1));
+}
+
+std::string Caller::claim(std::string_view name) const {
+  std::string first;
   find_value(encode(), name, [&](std::string_view value) {
     first = value;
     return true;
@@ -157,10 +165,10 @@ std::string_view Caller::claim(std::string_view name) const {
   return first;
 }
 
-std::vector<std::string_view> Caller::claims(std::string_view name) const {
-  std::vector<std::string_view> values;
+std::vector<std::string> Caller::claims(std::string_view name) const {
+  std::vector<std::string> values;
   find_value(encode(), name, [&](std::string_view value) {
-    values.push_back(value);
+    values.emplace_back(value);
     return false;
   });
   return values;

@@ -23,8 +23,7 @@ class Json;
 // The node that receives the request verifies the credential, and other nodes trust its result. See
 // docs/applications/authentication.md.
 //
-// Immutable, thread-safe and cheap to copy. The views that it returns are valid as long as a copy
-// exists.
+// Immutable, thread-safe and cheap to copy.
 class GOAKT_API Caller {
  public:
   // One value of a claim. A claim that is a list has one for each item.
@@ -59,22 +58,22 @@ class GOAKT_API Caller {
   bool is_service() const { return *this && !is_user(); }
 
   // Returns the claim `sub` of an end user, the name of a service, or an empty string.
-  std::string_view subject() const;
+  std::string subject() const;
   // Returns the claim `iss` of an end user, or an empty string.
-  std::string_view issuer() const;
+  std::string issuer() const;
   // Returns a unique id of the caller, which stays the same when its token is renewed. It is empty
   // for the empty caller.
-  std::string_view id() const;
+  std::string id() const;
 
   // Returns the first value of a claim, or an empty string.
-  std::string_view claim(std::string_view name) const;
+  std::string claim(std::string_view name) const;
   // Returns all values of a claim.
-  std::vector<std::string_view> claims(std::string_view name) const;
+  std::vector<std::string> claims(std::string_view name) const;
   // Returns true if the claim has exactly that value, or is a list that contains it.
   bool has_claim(std::string_view name, std::string_view value) const;
 
   // Serializes the caller for other nodes. The result is empty for the empty caller.
-  std::string_view encode() const { return encoded_ ? *encoded_ : std::string_view(); }
+  const std::string& encode() const;
 
   // The inverse of encode(). Error: invalid_argument.
   static Result<Caller> decode(std::string_view encoded);

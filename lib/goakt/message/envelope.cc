@@ -62,7 +62,7 @@ void release_context(const MessageContext* context) noexcept {
 
 }  // namespace internal
 
-std::string_view Message::type_name() const {
+const std::string& Message::type_name() const {
   if (const auto* unknown = as<UnknownMessage>()) return unknown->type_name;
   return envelope_->type->name;
 }
@@ -123,8 +123,9 @@ Message Message::with_idempotency_key(std::string key) && {
   return std::move(*this).with_attributes(std::move(changed));
 }
 
-std::string_view Message::idempotency_key() const {
-  if (envelope_ == nullptr || envelope_->context == nullptr) return {};
+const std::string& Message::idempotency_key() const {
+  static const std::string kNone;
+  if (envelope_ == nullptr || envelope_->context == nullptr) return kNone;
   return envelope_->context->idempotency_key;
 }
 

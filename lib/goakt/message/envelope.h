@@ -189,7 +189,7 @@ class Message {
 
   // Returns the name of the type; for an UnknownMessage, the name that it had on the wire.
   // Requires: the message is not empty.
-  GOAKT_API std::string_view type_name() const;
+  GOAKT_API const std::string& type_name() const;
 
   // Returns the address of the value. Requires: the message is not empty.
   const void* value() const { return envelope_->value(); }
@@ -230,7 +230,7 @@ class Message {
   // 128 printable ASCII characters. An empty key removes it. See with_key().
   GOAKT_API Message with_idempotency_key(std::string key) &&;
   // Returns an empty string if the message has no key.
-  GOAKT_API std::string_view idempotency_key() const;
+  GOAKT_API const std::string& idempotency_key() const;
   // Returns a copy. Error: invalid_message if the type is not copyable.
   GOAKT_API Result<Message> copy() const;
   // Returns the encoded message. Error: invalid_message if the type is not a protobuf type.

@@ -43,7 +43,7 @@ Task<Result<HttpResponse>> exchange_with_server(ActivityContext& ctx, HttpReques
     co_return unexpected(final_error(
         Error(ErrorCode::invalid_argument,
               "only a node sends HTTP requests; in a test, replace the activity with a stub")));
-  add_trace_headers(request.headers, ctx.context());
+  add_trace_headers(request.headers, ctx.context().get());
   // The end of the attempt ends the wait, and with it the ticket.
   outbound::Transfers::Ticket ticket;
   const auto begin = [&](Callback<HttpResponse> done) {

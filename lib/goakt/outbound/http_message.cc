@@ -5,7 +5,7 @@
 
 namespace goakt {
 
-std::string_view HttpResponse::header(std::string_view name) const {
+std::string HttpResponse::header(std::string_view name) const {
   for (const auto& [key, value] : headers)
     if (equal_ignoring_case(key, name)) return value;
   return {};

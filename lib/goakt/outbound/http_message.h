@@ -28,7 +28,7 @@ struct GOAKT_API HttpResponse {
   std::string body = {};     // at most http-client.max-body bytes
 
   // Returns the first header with that name, ignoring case, or an empty string.
-  std::string_view header(std::string_view name) const;
+  std::string header(std::string_view name) const;
 
   // Succeeds for a status from 200 to 299. Any other is an error with a type name such as
   // "http.402". The activity is retried only for 408, 429, and 500 and above; other errors are

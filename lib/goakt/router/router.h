@@ -2,6 +2,7 @@
 
 #include "goakt/actor/actor.h"
 #include "goakt/actor/system.h"
+#include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 
 #include <chrono>
@@ -47,15 +48,15 @@ struct ConsistentHash {
 // copyable.
 struct ScatterGather {
   // How long the router waits for a reply. Must be positive.
-  std::chrono::nanoseconds within;
+  Timespan within;
 };
 
 // As ScatterGather, but asks one routee after the other, in random order, until one has replied.
 struct TailChopping {
   // How long the router waits for a reply, counted from the first ask. Must be positive.
-  std::chrono::nanoseconds within;
+  Timespan within;
   // The time until the next routee is asked. After an error it is asked at once. Must be positive.
-  std::chrono::nanoseconds interval;
+  Timespan interval;
 };
 
 // Determines which routees receive a message.

@@ -390,9 +390,9 @@ inline bool is_rejection(const Error& error) {
 // What all engines can be configured with.
 struct EngineOptions {
   // How long a call of a connection waits for the database.
-  Duration timeout = std::chrono::seconds(5);
+  Timespan timeout = std::chrono::seconds(5);
   // Older events are removed. Zero keeps them for ever.
-  Duration event_retention{};
+  Timespan event_retention{};
   // Bounds the time that the load of a busy actor takes.
   std::size_t max_loaded_keys = 250'000;
 };

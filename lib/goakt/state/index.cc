@@ -70,7 +70,7 @@ std::string stamp_of(std::vector<std::string> fields) {
   return stamp;
 }
 
-std::string_view first_missing(std::string_view stamp, std::span<const std::string> fields) {
+std::string first_missing(std::string_view stamp, std::span<const std::string> fields) {
   for (const std::string& field : fields)
     if (!stamp_has(stamp, field)) return field;
   return {};

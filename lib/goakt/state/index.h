@@ -57,7 +57,7 @@ struct Indexed {
 GOAKT_API std::string stamp_of(std::vector<std::string> fields);
 
 // Returns the first of the fields that the stamp lacks, or an empty string.
-std::string_view first_missing(std::string_view stamp, std::span<const std::string> fields);
+std::string first_missing(std::string_view stamp, std::span<const std::string> fields);
 
 // A query with a range and an equality first walks through this many entries of the range, and then
 // through four times as many in each round. Before a round, it looks for an equality that has

@@ -176,7 +176,7 @@ class MemoryConnection final : public Connection {
     std::vector<IndexPosition> found;
     for (const auto& [id, actor] : of_kind(query.kind, {})) {
       if (actor.state.type.empty()) continue;
-      if (const std::string_view field = first_missing(actor.indexed.stamp, fields); !field.empty())
+      if (const std::string field = first_missing(actor.indexed.stamp, fields); !field.empty())
         return IndexPage{.incomplete_field = std::string(field)};
       if (auto at = position_in(query, id, actor.indexed.entries); at && lower < *at && *at < upper)
         found.push_back(*std::move(at));

@@ -22,12 +22,12 @@ struct Options {
   std::size_t connections = 4;
   // If no request succeeds for this long, the database counts as unavailable. A stop waits this
   // long for the open commits of its actor.
-  Duration timeout = std::chrono::seconds(5);
+  Timespan timeout = std::chrono::seconds(5);
   // The maximum size of a state plus the durable messages and events that one handler call
   // produces, in bytes.
   std::size_t max_size = 1 << 20;
   // How long an idempotency key is kept, unless the kind has its own Durable::key_retention.
-  Duration key_retention = std::chrono::hours(1);
+  Timespan key_retention = std::chrono::hours(1);
   // The bytes per hour that the calls of one end user may add to the database through the grains of
   // this system. Further asks fail with budget_exhausted. Zero means no limit.
   std::size_t user_budget = 16 << 20;

@@ -114,7 +114,7 @@ Stream<T> read_in_child(Stream<T> input) {
 }  // namespace internal
 
 template <class T>
-Stream<std::vector<T>> Stream<T>::batch(std::size_t size, Duration max_wait) && {
+Stream<std::vector<T>> Stream<T>::batch(std::size_t size, Timespan max_wait) && {
   return internal::batched(std::move(*this), size, max_wait);
 }
 

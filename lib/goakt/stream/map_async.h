@@ -145,7 +145,7 @@ auto Stream<T>::map_async(std::size_t limit, F function, Ordering ordering, OnEr
 
 template <class T>
 template <class R, Addressable To>
-auto Stream<T>::ask_each(const To& to, std::size_t in_flight, Duration timeout) && {
+auto Stream<T>::ask_each(const To& to, std::size_t in_flight, Timespan timeout) && {
   internal::check_receiver<To, T>();
   return std::move(*this).map_async(
       in_flight, [receiver = Ref(RefView(to)), timeout](T&& element, ReceiveContext& ctx) {

@@ -9,7 +9,7 @@
 
 namespace goakt {
 
-OnError OnError::retry(unsigned retries, Duration initial, Duration max) {
+OnError OnError::retry(unsigned retries, Timespan initial, Timespan max) {
   OnError strategy;
   strategy.retries_ = retries;
   strategy.initial_ = initial;

@@ -24,8 +24,8 @@ class GOAKT_API OnError {
 
   // Calls the function again, at most `retries` times for each element, and then fails. The delay
   // begins at `initial` and doubles up to `max`, as for the restarts of a supervisor.
-  static OnError retry(unsigned retries, Duration initial = std::chrono::milliseconds(100),
-                       Duration max = std::chrono::seconds(10));
+  static OnError retry(unsigned retries, Timespan initial = std::chrono::milliseconds(100),
+                       Timespan max = std::chrono::seconds(10));
 
   // Skips the element instead of failing when the retries are used up.
   OnError then_skip() const;

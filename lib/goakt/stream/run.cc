@@ -106,7 +106,7 @@ Result<StreamHandle> StreamHandle::run(ActorSystem& system, std::string_view nam
   return StreamHandle(state);
 }
 
-Status StreamHandle::wait(Duration timeout) const {
+Status StreamHandle::wait(Timespan timeout) const {
   GOAKT_CHECK(state_->actor.wait(timeout));
   return state_->ended.status();
 }

@@ -19,7 +19,7 @@ class GOAKT_API StreamHandle {
  public:
   // Blocks until the stream has ended, and returns its status. Further errors: request_timeout, and
   // request_canceled after cancel() or the stop of the system.
-  Status wait(Duration timeout) const;
+  Status wait(Timespan timeout) const;
   // The same for coroutine handlers, without a timeout.
   Task<Status> wait(ReceiveContext& ctx) const;
 

@@ -4,7 +4,7 @@
 
 namespace goakt::stream {
 
-Stream<WallTime> tick(Duration interval) {
+Stream<WallTime> tick(Timespan interval) {
   if (interval <= Duration::zero()) co_return fail(ErrorCode::invalid_timer_interval);
   ReceiveContext& ctx = co_await current_context;
   const Clock& clock = ctx.clock();

@@ -75,7 +75,7 @@ Stream<T> failed(Error error) {
 // Yields the time of day at a fixed rate, first one interval after its start. Ticks that pass while
 // the reader is busy are merged into one. Fails with invalid_timer_interval unless the interval is
 // positive.
-GOAKT_API Stream<WallTime> tick(Duration interval);
+GOAKT_API Stream<WallTime> tick(Timespan interval);
 
 // Makes a vector of streams, which braces cannot do: `merge(vector_of(a, b), {3, 1})`.
 template <class T, std::same_as<Stream<T>>... Streams>

@@ -219,7 +219,7 @@ class [[nodiscard]] Stream : public StreamBase {
 
   // Limits the rate: yields at most `count` elements, and then waits until `period` has passed
   // since the first of them.
-  Stream throttle(std::size_t count, Duration period) &&;
+  Stream throttle(std::size_t count, Timespan period) &&;
 
   // -- Operators whose function waits or returns many elements (map_async.h, flat_map.h)
 
@@ -240,7 +240,7 @@ class [[nodiscard]] Stream : public StreamBase {
   // Sends each element to an actor as an ask, in order, and yields the replies. At most `in_flight`
   // asks are open. R is the type of the replies, as for ReceiveContext::ask.
   template <class R = internal::AsListed, Addressable To>
-  auto ask_each(const To& to, std::size_t in_flight, Duration timeout) &&;
+  auto ask_each(const To& to, std::size_t in_flight, Timespan timeout) &&;
 
   // Yields the elements of the range or stream that `function(element)` returns. It merges up to
   // `breadth` of them at a time: by default one, and after group_by() its `max_groups`. A smaller
@@ -252,7 +252,7 @@ class [[nodiscard]] Stream : public StreamBase {
 
   // Yields `size` elements together, or fewer when the first of them has waited for `max_wait` or
   // the input ends.
-  Stream<std::vector<T>> batch(std::size_t size, Duration max_wait) &&;
+  Stream<std::vector<T>> batch(std::size_t size, Timespan max_wait) &&;
 
   // Yields the elements that the input has without waiting: at least one, and at most `limit`.
   Stream<std::vector<T>> chunks(std::size_t limit) &&;

@@ -132,7 +132,7 @@ Stream<T> Stream<T>::recover(F function) && {
 }
 
 template <class T>
-Stream<T> Stream<T>::throttle(std::size_t count, Duration period) && {
+Stream<T> Stream<T>::throttle(std::size_t count, Timespan period) && {
   return internal::throttled(std::move(*this), count, period);
 }
 

@@ -7,9 +7,13 @@ namespace goakt::wire {
 
 Address grain_address(const GrainId& id, std::string_view system, std::string_view host,
                       std::int32_t port) {
-  const std::string parent = std::string(GrainId::kPathPrefix).append(id.kind());
-  return Address(
-      {.system = system, .host = host, .port = port, .parent = parent, .name = id.escaped_name()});
+  const std::string parent =
+      std::string(GrainId::kPathPrefix).append(goakt::internal::GrainIdParts(id).kind);
+  return Address({.system = system,
+                  .host = host,
+                  .port = port,
+                  .parent = parent,
+                  .name = goakt::internal::GrainIdParts(id).escaped_name});
 }
 
 void write_grain(const Address& grain, internalpb::Grain& to) {

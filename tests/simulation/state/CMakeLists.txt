@@ -63,7 +63,7 @@ goakt_planted_fault(entries-of-first-step-saved ${activation}
 goakt_planted_fault(backfill-overwrites-newer-entries ${memory}
   "actor.state_version != row.version" "false")
 goakt_planted_fault(partial-result ${memory}
-  "first_missing(actor.indexed.stamp, fields)" "std::string_view()")
+  "first_missing(actor.indexed.stamp, fields)" "std::string()")
 goakt_planted_fault(stale-row-not-listed ${memory}
   "!query.selects(actor.indexed.stamp)" "actor.indexed.stamp.empty()")
 

@@ -111,13 +111,13 @@ struct Errand {
 
 class Subject : public goakt::Durable<google::protobuf::StringValue> {
   void handle(const Number& number, ReceiveContext& ctx) {
-    const Id letter = letter_of(number.value(), ctx.context());
+    const Id letter = letter_of(number.value(), ctx.context().get());
     ledger_.on_handler(letter, ctx.request_id());
     act(plan(letter, false), ctx);
   }
 
   goakt::Task<> handle_slowly(const SlowNumber& number, ReceiveContext& ctx) {
-    const Id letter = letter_of(number.value(), ctx.context());
+    const Id letter = letter_of(number.value(), ctx.context().get());
     ledger_.on_handler(letter, ctx.request_id());
     const goakt::Task<> waiting = wait(letter, ctx);
     co_await waiting;

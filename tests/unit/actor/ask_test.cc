@@ -651,7 +651,7 @@ TEST_CASE("context values reach the handler and travel with what it sends") {
   Temple t;
   Journal& journal = t.journal;
   const auto write = [&](ReceiveContext& ctx, std::string who) {
-    const std::string* trace = ctx.context() == nullptr ? nullptr : ctx.context()->find("trace");
+    const std::string* trace = !ctx.context() ? nullptr : ctx.context()->find("trace");
     journal.write(who + ":" + (trace == nullptr ? "none" : *trace));
   };
   const Pid last = t.actor("last", [&](ReceiveContext& ctx) { write(ctx, "last"); });

@@ -26,7 +26,7 @@ TEST_CASE("different names have different escaped forms, which GoAkt accepts and
     CAPTURE(name);
     const GrainId id("cart", name);
     REQUIRE(id.validate());
-    CHECK(goakt::names::check_user_actor(id.escaped_name()));
+    CHECK(goakt::names::check_user_actor(goakt::internal::GrainIdParts(id).escaped_name));
     CHECK(id.to_string() == "cart/" + name);
     CHECK(GrainId::from_escaped(id.escaped()) == id);
     CHECK(GrainId::from_path(id.path()) == id);

@@ -32,7 +32,7 @@ struct Echo final : Actor {
 // Replies with the idempotency keys and the callers of all messages so far.
 struct KeyLog final : Actor {
   StringValue note(const StringValue&, ReceiveContext& ctx) {
-    keys += ctx.context() == nullptr ? "-" : ctx.context()->idempotency_key;
+    keys += !ctx.context() ? "-" : ctx.context()->idempotency_key;
     keys += ctx.caller().subject();
     return words(keys);
   }

@@ -56,7 +56,7 @@ class Worker final : public Actor {
   Task<Result<Done>> work(const Job&, ReceiveContext& ctx) {
     script_.begun.push_back(number_);
     script_.sender = ctx.sender();
-    if (const MessageContext* context = ctx.context()) {
+    if (const ContextRef context = ctx.context()) {
       script_.trace = context->values.at("trace");
       script_.idempotency_key = context->idempotency_key;
     }

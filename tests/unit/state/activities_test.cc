@@ -602,7 +602,7 @@ TEST_CASE("each attempt is a span in the trace of the message that has started t
   TestKit kit(1, {.tracer = tracer});
   kit.register_grain<Buyer>();
   kit.stub<Charge>([&](const StringValue& request, ActivityContext& ctx) -> Result<StringValue> {
-    parents.push_back(TraceParent::of(ctx.context())->span_id);
+    parents.push_back(TraceParent::of(ctx.context().get())->span_id);
     if (ctx.attempt() == 1) return fail("pay.Down", "try later");
     return request;
   });

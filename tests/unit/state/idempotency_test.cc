@@ -366,14 +366,14 @@ TEST_CASE_FIXTURE(KeyFixture, "a key is short and printable, and its message is 
 TEST_CASE_FIXTURE(KeyFixture, "messages inherit the values of a context, but not its key") {
   std::vector<std::string> seen;
   const Pid next = *kit.system().spawn_function("next", [&](ReceiveContext& ctx) {
-    if (const MessageContext* context = ctx.context())
+    if (const ContextRef context = ctx.context())
       seen.push_back(std::to_string(context->values.size()) + context->idempotency_key);
     return Status();
   });
   Register::then = [&](ReceiveContext& ctx) {
     ctx.tell(next, text_of("inherits"));
     ctx.tell("next", with_key("own", text_of("inherits the values")));
-    ctx.tell(next, Message::of(Read{}).with_context(ContextRef::share(ctx.context())));
+    ctx.tell(next, Message::of(Read{}).with_context(ctx.context()));
   };
   SUBCASE("in a durable actor") {}
   SUBCASE("in another actor") {

@@ -129,7 +129,7 @@ TEST_CASE("a caller has the claims of its token, also after it was encoded") {
   REQUIRE(bob);
   CHECK((bob->is_user() && !bob->is_service()));
   CHECK((bob->issuer() == "https://a" && bob->subject() == "bob"));
-  CHECK((bob->claims("rooms") == std::vector<std::string_view>{"a:1", "", "b"}));
+  CHECK((bob->claims("rooms") == std::vector<std::string>{"a:1", "", "b"}));
   CHECK((bob->claim("level") == "3" && bob->claim("none").empty()));
   CHECK((bob->has_claim("realm.roles", "admin") && bob->has_claim("https://a.b/c", "true")));
   CHECK((!bob->has_claim("rooms", "a") && !bob->has_claim("absent", "")));

@@ -79,7 +79,7 @@ Logger ActivityContext::log() const {
   const Logger log = internal::System::of(system_)
                          .options.logger.named("activity")
                          .with({{"actor", grain().text()}, {"activity", name()}});
-  const auto trace = TraceParent::of(context());
+  const auto trace = TraceParent::of(context().get());
   return trace ? log.with({{"traceId", trace->trace_id_text()}}) : log;
 }
 

@@ -115,9 +115,9 @@ class GOAKT_API ActivityContext {
   // and must not block.
   std::stop_token stop_token() const { return stop_token_; }
 
-  // Returns the metadata of the message whose handler has started the activity, or null. Its
+  // Returns the metadata of the message whose handler has started the activity, if any. Its
   // `traceparent` names the span of this attempt.
-  const MessageContext* context() const { return info_.context.get(); }
+  const ContextRef& context() const { return info_.context; }
 
   // -- Waiting (only if `run` is a coroutine)
 
@@ -130,7 +130,7 @@ class GOAKT_API ActivityContext {
   }
 
   // As ReceiveContext::sleep.
-  internal::PendingSleep sleep(Duration duration) { return handler().sleep(duration); }
+  internal::PendingSleep sleep(Timespan duration) { return handler().sleep(duration); }
 
   // Runs a blocking function on the thread pool that all actors share; see ReceiveContext::offload.
   template <class F>
@@ -140,7 +140,7 @@ class GOAKT_API ActivityContext {
 
   // As ReceiveContext::ask.
   template <class R = internal::AsListed, class M, Addressable To>
-  auto ask(const To& to, M&& message, Duration timeout) {
+  auto ask(const To& to, M&& message, Timespan timeout) {
     return handler().template ask<R>(to, std::forward<M>(message), timeout);
   }
 

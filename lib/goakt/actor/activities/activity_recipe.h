@@ -32,7 +32,7 @@ namespace goakt {
 struct ActivityOptions {
   // The timeout of one attempt. After a crash of its node, the attempt is retried when this time
   // has passed.
-  Duration timeout = std::chrono::seconds(30);
+  Timespan timeout = std::chrono::seconds(30);
   // The maximum number of failed attempts, after which the grain gets ActivityFailed. Zero means no
   // limit.
   int attempts = 10;

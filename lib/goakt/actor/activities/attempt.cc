@@ -78,7 +78,7 @@ void Attempt::start() {
   const Duration timeout = slot_->kind().options().timeout;
   began_ = system_.clock.now();
   info_.deadline = time_after(*began_, timeout);
-  span_ = Span(*system_.facade, info_.context.get(), "activity " + recipe_->kind);
+  span_ = Span(*system_.facade, info_.context, "activity " + recipe_->kind);
   span_.set("activity.actor", blamed_);
   span_.set("activity.name", info_.name);
   span_.set("activity.id", info_.id);

@@ -52,7 +52,7 @@ Result<Pid> ClusterNames::find(std::string_view name, NameUse use) {
   Result<Pid> actor = find_here(name);
   if (use == NameUse::route) {
     if (!needs_directory(actor)) return actor;
-    if (actor) return directory_.handle_of(actor->name()).value_or(*actor);
+    if (actor) return directory_.handle_of(name_view(*actor)).value_or(*actor);
     return directory_.handle_of(name);
   }
   if (actor || !actor.error().is(ErrorCode::actor_not_found)) return actor;
@@ -71,7 +71,7 @@ void ClusterNames::find_async(std::string_view name, std::function<void(Result<P
 Status ClusterNames::deliver(std::string_view name, Message& message) {
   Result<Pid> to = find_here(name);
   if (needs_directory(to)) {
-    Status sent = directory_.tell(to ? to->name() : name, message);
+    Status sent = directory_.tell(to ? name_view(*to) : name, message);
     // A local actor does not depend on the cluster.
     if (sent || !to || !sent.error().is(ErrorCode::cluster_quorum)) return sent;
   }

@@ -9,6 +9,7 @@
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/span.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/state/failed_attempt.h"
 #include "goakt/state/message_body.h"
@@ -38,6 +39,17 @@ bool is_activity(const state::DueMessage& due, const state::MessageBody& body) {
 // An event passes for a due message whose number is its negative position in the feed.
 bool is_event(const state::DueMessage& due) {
   return due.number < 0;
+}
+
+// Each run of a reminder has a trace of its own, if it is sampled. Otherwise a reminder that sets
+// itself again would extend one trace for ever.
+void begin_new_trace(const ActorSystem& system, std::string_view kind,
+                     MessageContext::Values& metadata) {
+  metadata.erase(std::string(TraceParent::kHeader));
+  metadata.erase(std::string(TraceParent::kStateHeader));
+  const Span root = Span::of_request(system, "remind " + std::string(kind), {});
+  if (const ContextRef& trace = root.context())
+    metadata.insert(trace->values.begin(), trace->values.end());
 }
 
 }  // namespace
@@ -122,6 +134,8 @@ Envelope* Durability::begin_due_message() {
   }
   Result<Message> message =
       state::decode_message_body(due.body).and_then([&](state::MessageBody body) {
+        if (!due.reminder.empty() && activity_of_reminder(due.reminder).empty())
+          begin_new_trace(*cell_.system->facade, kind_.name, body.context);
         if (!is_activity(due, body)) return read_stored(std::move(body));
         return use_activities().on_due(due, std::move(body)).map([] { return Message(); });
       });

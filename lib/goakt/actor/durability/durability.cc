@@ -502,7 +502,7 @@ bool Durability::end_message(ReceiveContext& ctx) {
   if (forwards && !is_rolled_back && (has_changes || gate_.has_staged()))
     note_effect_on_release(handling.origin);
   if (handling.context && (changes.state || !changes.effects.empty()))
-    if (Span span(ctx.system(), handling.context.get(), "commit " + std::string(kind_.name),
+    if (Span span(ctx.system(), handling.context, "commit " + std::string(kind_.name),
                   SpanKind::client);
         span.is_recording())
       gate_.hold(std::move(span));

@@ -2,11 +2,14 @@
 #include "goakt/actor/activities/grain_activities.h"
 #include "goakt/actor/durability/durability.h"
 #include "goakt/actor/durable.h"
+#include "goakt/base/checked_time.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/names.h"
 #include "goakt/base/random.h"
 #include "goakt/state/message_body.h"
 #include "goakt/state/recurrence.h"
+
+#include <google/protobuf/timestamp.pb.h>
 
 #include <algorithm>
 #include <chrono>
@@ -27,7 +30,7 @@ void check_row_name(std::string_view name, std::string_view of) {
                 "\"" + std::string(name) + "\" is not a valid name of " + std::string(of));
 }
 
-// Otherwise all runs of a recurring reminder would extend one trace.
+// The metadata of one request does not apply to all runs of a recurring reminder.
 std::string body_of_runs(state::MessageBody body) {
   body.context.clear();
   return encode(body);
@@ -69,14 +72,29 @@ void DurableActor::add_to_outbox(std::string_view outbox, const Message& message
 
 void DurableActor::add_reminder(std::string_view name, Duration delay, const Message& message,
                                 AttemptLimit limit) {
-  // A longer delay would not fit into a WallTime.
-  constexpr Duration kMaxDelay = std::chrono::years(100);
   Durability& durability = Durability::of_handler(*this);
+  // Such a delay may have been shortened, and a reminder must not be early.
+  if (delay >= kLongestTimespan) delay = Duration::max();
   const auto milliseconds =
-      std::chrono::ceil<std::chrono::milliseconds>(std::clamp(delay, Duration::zero(), kMaxDelay));
+      std::chrono::ceil<std::chrono::milliseconds>(std::max(delay, Duration::zero()));
   std::string body = encode(durability.body_of(message, limit.count_));
   remove_reminder(name);
   durability.add_effect({Op::remind, std::string(name), milliseconds.count(), std::move(body)});
+}
+
+void DurableActor::add_reminder_at(std::string_view name, const google::protobuf::Timestamp& time,
+                                   const Message& message, AttemptLimit limit) {
+  using std::chrono::milliseconds;
+  Durability& durability = Durability::of_handler(*this);
+  const Duration wanted =
+      saturated_sum(std::chrono::seconds(time.seconds()), Duration(time.nanos()));
+  // A due time in the past would count as a backlog of that age.
+  const milliseconds due =
+      std::max(std::chrono::ceil<milliseconds>(wanted),
+               std::chrono::floor<milliseconds>(durability.database_time().time_since_epoch()));
+  std::string body = encode(durability.body_of(message, limit.count_));
+  remove_reminder(name);
+  durability.add_effect({Op::remind_at, std::string(name), due.count(), std::move(body)});
 }
 
 void DurableActor::add_interval_reminder(std::string_view name, Duration interval,

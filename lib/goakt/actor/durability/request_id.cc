@@ -16,10 +16,10 @@ std::string ReceiveContext::request_id() const {
   if (const state::DueMessage* const due = durability ? durability->due_message() : nullptr)
     return state::stable_id(receiver + "\nmessage\n" + std::to_string(due->number) + "\n" +
                             due->body);
-  if (const MessageContext* const sent = envelope_ ? context() : nullptr;
+  if (const MessageContext* const sent = envelope_ ? envelope_->context : nullptr;
       sent != nullptr && !sent->idempotency_key.empty())
     return state::stable_id(receiver + "\nkey\n" + sent->idempotency_key + "\n" +
-                            std::string(sent->caller ? sent->caller.id() : ""));
+                            sent->caller.id());
   return state::stable_id(Uuid::random().to_string());
 }
 

@@ -27,7 +27,7 @@ const GrainOptions* GrainAccess::options_of(std::string_view kind) const {
 }
 
 Status GrainAccess::check_call(const GrainId& id, const Message& message) const {
-  const GrainKind* const found = grains_.find_kind(id.kind());
+  const GrainKind* const found = grains_.find_kind(internal::GrainIdParts(id).kind);
   if (found == nullptr) return {};
   const internal::Exposure* const exposure = found->info->exposure;
   GOAKT_CHECK(internal::check_caller(exposure, message.attributes().caller, id.name()));
@@ -81,7 +81,7 @@ std::size_t GrainAccess::count() const {
 }
 
 Status GrainAccess::admit(const GrainId& id, const ActivationCause& cause) const {
-  return internal::admit_activation(*grains_.find_kind(id.kind()), id, cause);
+  return internal::admit_activation(*grains_.find_kind(internal::GrainIdParts(id).kind), id, cause);
 }
 
 bool GrainAccess::is_overloaded() const {

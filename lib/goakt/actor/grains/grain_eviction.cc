@@ -30,7 +30,7 @@ class GrainCensus {
   // Grains that have been idle for less than `min_idle` are counted, but not deactivated.
   void add(const GrainKind& kind, std::chrono::milliseconds min_idle) {
     Cell& parent = *PidAccess::cell(kind.parent);
-    const std::uint32_t now = parent.system->now_ms();
+    const std::int64_t now = parent.system->now_ms();
     idle_.reserve(idle_.size() + kind.active);
     SpinLockGuard lock(parent.system->children_lock(parent));
     for (Cell* cell = parent.first_child; cell != nullptr; cell = cell->next_sibling) {
@@ -39,11 +39,10 @@ class GrainCensus {
         continue;
       }
       ++staying;
-      const auto activity =
-          static_cast<std::int32_t>(cell->last_activity_ms.load(std::memory_order_relaxed) - now);
+      const auto activity = cell->last_activity_ms.load(std::memory_order_relaxed) - now;
       if (cell->inbox.seems_idle() && cell->depth() == 0 &&
           !cell->has(kStarting | kRestarting | kPassivationPaused) &&
-          std::min(activity, 0) <= -min_idle.count())
+          std::min<std::int64_t>(activity, 0) <= -min_idle.count())
         idle_.push_back({activity, cell->spawn_sequence, pid_of(*cell)});
     }
   }
@@ -69,7 +68,7 @@ class GrainCensus {
 
  private:
   struct Candidate {
-    std::int32_t activity;  // relative to now
+    std::int64_t activity;  // relative to now
     std::uint64_t sequence;
     Pid grain;
   };

@@ -107,8 +107,8 @@ Result<Pid> create_grain(const GrainKind& kind, const GrainId& id) {
   Cell& parent = *PidAccess::cell(kind.parent);
   if (!parent.system->running()) return fail(ErrorCode::system_shutting_down);
   // Lanes keep the order for each cell only, and the next activation has another one.
-  SpawnRequest request{&parent, id.escaped_name(), kind.recipe.make(), kind.spawn_options,
-                       kGrain | kDirectTell};
+  SpawnRequest request{&parent, GrainIdParts(id).escaped_name, kind.recipe.make(),
+                       kind.spawn_options, kGrain | kDirectTell};
   request.recipe.kind = kind.recipe.kind;
   GOAKT_TRY(const Pid grain, create_unstarted(*parent.system, std::move(request)));
   ++kind.active;

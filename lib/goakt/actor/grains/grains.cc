@@ -145,9 +145,10 @@ const GrainKind* Grains::find_kind(std::string_view name) const {
 // -- Messages
 
 Pid Grains::find(const GrainId& id) const {
-  const GrainKind* const kind = find_kind(id.kind());
+  const GrainKind* const kind = find_kind(GrainIdParts(id).kind);
   if (kind == nullptr || !id.validate()) return {};
-  const auto found = system_.names.find_child(*PidAccess::cell(kind->parent), id.escaped_name());
+  const auto found =
+      system_.names.find_child(*PidAccess::cell(kind->parent), GrainIdParts(id).escaped_name);
   return PidAccess::make(found.cell, found.generation);
 }
 
@@ -175,7 +176,7 @@ Status Grains::send(const GrainId& id, Message message) {
 }
 
 Duration Grains::activation_timeout(const GrainId& id) const {
-  const GrainKind* const kind = find_kind(id.kind());
+  const GrainKind* const kind = find_kind(GrainIdParts(id).kind);
   return kind != nullptr ? kind->recipe.options.activation_timeout
                          : GrainOptions().activation_timeout;
 }
@@ -188,7 +189,7 @@ Status Grains::route(const GrainId& id, Message message, bool uses_cache) {
   GrainDirectory* const directory = system_.ports.grains.get();
   if (Status valid = id.validate(); !valid)
     return reject(id, std::move(message), std::move(valid).error());
-  if (directory == nullptr && find_kind(id.kind()) == nullptr)
+  if (directory == nullptr && find_kind(GrainIdParts(id).kind) == nullptr)
     return reject(id, std::move(message), Error(ErrorCode::grain_not_registered));
   const bool locates_here = may_locate_here();
   const NonBlockingScope non_blocking;
@@ -213,7 +214,8 @@ Status Grains::route(const GrainId& id, Message message, bool uses_cache) {
       // A tell that a former node passed on could be overtaken, so it waits for a confirmation.
       if (owner && RemoteAccess::is_ask(*message.get()))
         return ask_unconfirmed(*owner, std::move(message));
-    } else if (Status admitted = admit_lookup(system_, find_kind(id.kind()), message); !admitted) {
+    } else if (Status admitted = admit_lookup(system_, find_kind(GrainIdParts(id).kind), message);
+               !admitted) {
       lock.unlock();
       return reject(id, std::move(message), std::move(admitted).error());
     } else if (at_limit(Limit::grain_messages, !has_room_to_wait(shard, id))) {
@@ -325,13 +327,13 @@ void Grains::resume(const GrainId& id, bool locates_here) {
 }
 
 Pid Grains::activator_of(const GrainId& id) const {
-  const GrainKind* const kind = find_kind(id.kind());
+  const GrainKind* const kind = find_kind(GrainIdParts(id).kind);
   if (kind == nullptr) return pid_of(*system_.system_guardian);
   return kind->activators[id.hash() % kind->activators.size()];
 }
 
 LookupBacklog& Grains::backlog_of(const GrainId& id) {
-  const GrainKind* const kind = find_kind(id.kind());
+  const GrainKind* const kind = find_kind(GrainIdParts(id).kind);
   return kind != nullptr ? kind->backlog : foreign_backlog_;
 }
 
@@ -388,7 +390,7 @@ void Grains::on_located(const GrainId& id, LookupBacklog& backlog, const Activat
   constexpr int kRounds = 8;
   // If only a newer member could have taken the first message, this node can still serve the rest.
   const GrainKind* const kind =
-      owner || cause.message_type.empty() ? nullptr : find_kind(id.kind());
+      owner || cause.message_type.empty() ? nullptr : find_kind(GrainIdParts(id).kind);
   const bool fails_one_type =
       !owner &&
       (is_refusal_of_message(owner.error()) ||
@@ -418,7 +420,7 @@ void Grains::on_located(const GrainId& id, LookupBacklog& backlog, const Activat
 // -- Activations
 
 Result<Pid> Grains::activate(const GrainId& id, const ActivationCause& cause) {
-  const GrainKind& kind = *find_kind(id.kind());
+  const GrainKind& kind = *find_kind(GrainIdParts(id).kind);
   GOAKT_CHECK(admit_activation(kind, id, cause));
   GOAKT_TRY(const Pid actor, create_grain(kind, id));
   Cell& cell = *PidAccess::cell(actor);

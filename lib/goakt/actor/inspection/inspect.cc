@@ -72,12 +72,12 @@ Result<ActorInfo> inspect(const Pid& pid) {
   return info;
 }
 
-std::uint32_t last_activity_ms(const Pid& pid) {
+std::int64_t last_activity_ms(const Pid& pid) {
   const Cell* cell = cell_of(pid);
   return cell == nullptr ? 0 : cell->last_activity_ms.load(std::memory_order_relaxed);
 }
 
-std::uint32_t activity_clock_ms(const ActorSystem& system) {
+std::int64_t activity_clock_ms(const ActorSystem& system) {
   return internal::System::of(system).now_ms();
 }
 
@@ -132,7 +132,8 @@ Status tell_again(const ActorSystem& system, const Deadletter& letter) {
   if (!grain) return internal::send(to, copy.release(), named(letter.sender));
 
   internal::System& runtime = internal::System::of(system);
-  if (!runtime.ports.grains && grains_of(runtime).find_kind(grain->kind()) == nullptr)
+  if (!runtime.ports.grains &&
+      grains_of(runtime).find_kind(internal::GrainIdParts(*grain).kind) == nullptr)
     return fail(ErrorCode::grain_not_registered);
   copy.get()->origin = internal::origin_of_actor(named(letter.sender));
   // A message that does not reach the grain becomes a new letter, so this one must not be kept.

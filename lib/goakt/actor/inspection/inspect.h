@@ -44,9 +44,9 @@ struct ActorInfo {
 
 // When the actor handled its last message, in milliseconds since the start of the system, coarse.
 // Tools use it to skip actors that have done nothing since their last sample.
-GOAKT_API std::uint32_t last_activity_ms(const Pid& pid);
+GOAKT_API std::int64_t last_activity_ms(const Pid& pid);
 // The current time of the same clock.
-GOAKT_API std::uint32_t activity_clock_ms(const ActorSystem& system);
+GOAKT_API std::int64_t activity_clock_ms(const ActorSystem& system);
 
 // Returns up to `limit` children in no particular order, and sets `total` to their number. Unlike
 // Pid::children, it does not copy a million of them.

@@ -262,7 +262,8 @@ bool PendingReply::begin_ask(ReceiveContext& ctx, const Pid& target, Envelope& m
   open_slot(state);
   if (state.slot == nullptr) return false;
   state.target.actor = PidAccess::cell(target);
-  if (ctx.context() != nullptr) inherit_context(*ctx.context(), message);
+  if (const MessageContext* context = ReceiveAccess::envelope(ctx)->context)
+    inherit_context(*context, message);
   if (message.context != nullptr) state.span = begin_ask_span(ctx.system(), message);
   message.origin = origin_of(*state.slot);
   set_ask_deadline(*state.slot, time_after(self.system->clock.now(), timeout));

@@ -133,7 +133,7 @@ std::vector<Pid> Evictor::candidates(EvictionPolicy policy) const {
   // GoAkt compares whole seconds of activity. The order of the spawns makes the result
   // deterministic.
   struct Candidate {
-    std::uint64_t activity;
+    std::int64_t activity;
     std::uint64_t processed;
     std::uint64_t sequence;
     Pid pid;
@@ -144,9 +144,9 @@ std::vector<Pid> Evictor::candidates(EvictionPolicy policy) const {
     const Cell& cell = *PidAccess::cell(pid);
     if (cell.has(kSingleton)) continue;
     // The time of the last activity is stored at the end of a turn.
-    const std::uint32_t activity = cell.inbox.seems_idle()
-                                       ? cell.last_activity_ms.load(std::memory_order_relaxed)
-                                       : system_.now_ms();
+    const std::int64_t activity = cell.inbox.seems_idle()
+                                      ? cell.last_activity_ms.load(std::memory_order_relaxed)
+                                      : system_.now_ms();
     found.push_back({activity / 1'000, cell.processed.load(std::memory_order_relaxed),
                      cell.spawn_sequence, pid});
   }

@@ -72,7 +72,7 @@ struct CellExtension {
   // shared_mutex held.
   std::vector<std::shared_ptr<Dependency>> dependencies;
   std::string role;
-  std::optional<Duration> init_timeout;
+  std::optional<Timespan> init_timeout;
   bool stashing = false;
   std::optional<Singleton> singleton;
 
@@ -101,6 +101,11 @@ struct CellExtension {
   RequestRecord* requests = nullptr;  // open requests
   std::uint32_t requests_in_flight = 0;
   std::uint32_t awaiting = 0;  // coroutines and requests that hold back user messages
+
+  // Since the spawn. Any thread may read them.
+  std::atomic<std::uint64_t> failures{0};
+  std::atomic<std::uint64_t> restarts{0};
+  std::atomic<std::uint64_t> reinstated{0};
 
   std::uint64_t count_base = 0;  // Cell::processed when count-based passivation began
   std::uint32_t faults = 0;      // consecutive failures, for the delay of restarts

@@ -109,7 +109,7 @@ class TimerHooks {
   // For passivation. If the actor has handled nothing but timers lately, the second returns the
   // time of the first of them, as System::now_ms.
   virtual bool empty() const = 0;
-  virtual std::optional<std::uint32_t> undisturbed_since(const Cell& cell) const = 0;
+  virtual std::optional<std::int64_t> undisturbed_since(const Cell& cell) const = 0;
 };
 
 // Schedules end with their receivers.

@@ -13,10 +13,6 @@ namespace goakt::internal {
 
 namespace {
 
-// Deadlines are compared modulo 2^32 ms, so none may be too far ahead. A longer one is reached in
-// several steps.
-constexpr std::int64_t kMaxSpan = std::chrono::milliseconds(std::chrono::hours(24 * 20)).count();
-
 std::int64_t timeout_of(const Cell& cell) {
   const CellExtension* x = extension_or_null(cell);
   if (x != nullptr && x->passivation) return x->passivation->timeout().count();
@@ -28,27 +24,23 @@ bool are_timers_work(const Cell& cell) {
   return !cell.has(kGrain) || grain_options_of(cell).timers_keep_alive;
 }
 
-std::uint32_t last_activity_of(const Cell& cell) {
+std::int64_t last_activity_of(const Cell& cell) {
   return cell.last_activity_ms.load(std::memory_order_relaxed);
 }
 
 // The same for the actor's own turn, without the timers that do not count.
-std::uint32_t last_work_of(const Cell& cell) {
+std::int64_t last_work_of(const Cell& cell) {
   const CellExtension* x = extension_or_null(cell);
   if (x == nullptr || !x->timers || are_timers_work(cell)) return last_activity_of(cell);
   return x->timers->undisturbed_since(cell).value_or(last_activity_of(cell));
 }
 
-std::uint32_t idle_for(std::uint32_t last, std::uint32_t now) {
+std::int64_t idle_for(std::int64_t last, std::int64_t now) {
   // The activity may be a little later than a `now` that was read before it.
-  return static_cast<std::int32_t>(now - last) < 0 ? 0 : now - last;
+  return std::max<std::int64_t>(now - last, 0);
 }
 
 constexpr std::uint32_t kNotByTime = kSystemActor | kInternal | kLongLived | kCountPassivation;
-
-std::uint32_t span(std::int64_t milliseconds) {
-  return static_cast<std::uint32_t>(std::clamp<std::int64_t>(milliseconds, 1, kMaxSpan));
-}
 
 }  // namespace
 
@@ -88,16 +80,15 @@ Passivator::Shard& Passivator::shard_of(const Cell& cell) {
 
 // Uses the precise clock, unlike Cell::last_activity_ms, so that a deadline has passed when its
 // timer fires.
-std::uint32_t Passivator::now_ms() const {
-  return static_cast<std::uint32_t>(system_.clock.now().time_since_epoch() /
-                                        std::chrono::milliseconds(1) -
-                                    system_.started_coarse_ms);
+std::int64_t Passivator::now_ms() const {
+  return system_.clock.now().time_since_epoch() / std::chrono::milliseconds(1) -
+         system_.started_coarse_ms;
 }
 
 void Passivator::add(Cell& cell) {
   if (cell.has(kNotByTime)) return;
   if (const std::int64_t timeout = timeout_of(cell); timeout > 0)
-    wait(cell, cell.last_activity_ms.load(std::memory_order_relaxed) + span(timeout));
+    wait(cell, cell.last_activity_ms.load(std::memory_order_relaxed) + timeout);
 }
 
 void Passivator::resumed(Cell& cell) {
@@ -106,7 +97,7 @@ void Passivator::resumed(Cell& cell) {
   add(cell);
 }
 
-void Passivator::wait(Cell& cell, std::uint32_t due) {
+void Passivator::wait(Cell& cell, std::int64_t due) {
   Shard& shard = shard_of(cell);
   MutexLock lock(shard.mutex);
   if (!running_.load(std::memory_order_acquire)) return;
@@ -131,24 +122,20 @@ void Passivator::compact(Shard& shard) {
 
 void Passivator::arm(Shard& shard) {
   if (shard.heap.empty()) return;
-  const std::uint32_t due = shard.heap.front().due;
-  if (shard.timer != 0 && static_cast<std::int32_t>(due - shard.armed) >= 0) return;
+  const std::int64_t due = shard.heap.front().due;
+  if (shard.timer != 0 && due >= shard.armed) return;
   system_.timers.cancel(shard.timer);
   shard.armed = due;
-  const std::int64_t left = std::max<std::int64_t>(static_cast<std::int32_t>(due - now_ms()), 0);
-  // Count from a whole millisecond, as the times of activity do.
-  const TimePoint base(std::chrono::milliseconds(system_.clock.now().time_since_epoch() /
-                                                 std::chrono::milliseconds(1)));
-  shard.timer =
-      system_.timers.at(base + std::chrono::milliseconds(left), [this, &shard] { expire(shard); });
+  const TimePoint time(std::chrono::milliseconds(system_.started_coarse_ms + due));
+  shard.timer = system_.timers.at(time, [this, &shard] { expire(shard); });
 }
 
 void Passivator::expire(Shard& shard) {
   MutexLock lock(shard.mutex);
   if (!running_.load(std::memory_order_acquire)) return;
   shard.timer = 0;
-  const std::uint32_t now = now_ms();
-  while (!shard.heap.empty() && static_cast<std::int32_t>(now - shard.heap.front().due) >= 0) {
+  const std::int64_t now = now_ms();
+  while (!shard.heap.empty() && now >= shard.heap.front().due) {
     std::pop_heap(shard.heap.begin(), shard.heap.end(), later);
     Entry entry = shard.heap.back();
     shard.heap.pop_back();
@@ -162,7 +149,7 @@ void Passivator::expire(Shard& shard) {
   arm(shard);
 }
 
-bool Passivator::was_active(Entry& entry, std::uint32_t now) {
+bool Passivator::was_active(Entry& entry, std::int64_t now) {
   const Cell& cell = *entry.cell;
   // Special cases are decided by review() in the actor's turn, because no other thread may use its
   // extension.
@@ -172,7 +159,7 @@ bool Passivator::was_active(Entry& entry, std::uint32_t now) {
   const std::int64_t left =
       system_.options.passivation_timeout.count() - idle_for(last_activity_of(cell), now);
   if (!cell.is(entry.generation) || left <= 0) return false;
-  entry.due = now + span(left);
+  entry.due = now + left;
   rearmed_.fetch_add(1, std::memory_order_relaxed);
   return true;
 }
@@ -184,7 +171,7 @@ void Passivator::review(Cell& cell) {
     cell.flags.fetch_or(kPassivationParked, std::memory_order_relaxed);
     return;
   }
-  const std::uint32_t now = now_ms();
+  const std::int64_t now = now_ms();
   const std::int64_t timeout = timeout_of(cell);
   if ((flags & kPassivationSkipNext) != 0)
     cell.flags.fetch_and(~std::uint32_t{kPassivationSkipNext}, std::memory_order_relaxed);
@@ -194,9 +181,9 @@ void Passivator::review(Cell& cell) {
     const std::int64_t left = timeout - idle_for(last_work_of(cell), now);
     if (left <= 0) return begin_stop(cell, StopMode::passivate, nullptr);
     rearmed_.fetch_add(1, std::memory_order_relaxed);
-    return wait(cell, now + span(left));
+    return wait(cell, now + left);
   }
-  wait(cell, now + span(timeout));
+  wait(cell, now + std::max<std::int64_t>(timeout, 1));
 }
 
 std::size_t Passivator::entries() const {

@@ -17,7 +17,7 @@ namespace goakt::internal {
 // too. Call in the actor's own turn.
 bool has_open_work(const Cell& cell);
 
-// Stops actors that have been idle for their passivation timeout. An actor costs 16 bytes here and
+// Stops actors that have been idle for their passivation timeout. An actor costs 24 bytes here and
 // no work per message: its deadline is not moved when it is active. Only when the deadline has
 // passed, the passivator reads the time of the last activity from the cell and sets the next
 // deadline. Thread-safe.
@@ -48,10 +48,10 @@ class Passivator {
   struct Entry {
     Cell* cell;
     std::uint32_t generation;
-    std::uint32_t due;  // milliseconds since the system's start, wrapping
+    std::int64_t due;  // milliseconds since the system's start
   };
 
-  static_assert(sizeof(Entry) == 16);
+  static_assert(sizeof(Entry) == 24);
 
   struct alignas(64) Shard {
     mutable Mutex mutex;
@@ -60,20 +60,18 @@ class Passivator {
     // Approximate number of entries whose actor has stopped.
     std::size_t stopped GOAKT_GUARDED_BY(mutex) = 0;
     Timers::Id timer GOAKT_GUARDED_BY(mutex) = 0;
-    std::uint32_t armed GOAKT_GUARDED_BY(mutex) = 0;  // the deadline that the timer waits for
+    std::int64_t armed GOAKT_GUARDED_BY(mutex) = 0;  // the deadline that the timer waits for
   };
 
-  static bool later(const Entry& a, const Entry& b) {
-    return static_cast<std::int32_t>(a.due - b.due) > 0;
-  }
+  static bool later(const Entry& a, const Entry& b) { return a.due > b.due; }
 
   Shard& shard_of(const Cell& cell);
-  std::uint32_t now_ms() const;
-  void wait(Cell& cell, std::uint32_t due);
+  std::int64_t now_ms() const;
+  void wait(Cell& cell, std::int64_t due);
   void arm(Shard& shard) GOAKT_REQUIRES(shard.mutex);
   void expire(Shard& shard);
   // If the actor has been active, sets the new deadline of its entry and returns true.
-  bool was_active(Entry& entry, std::uint32_t now);
+  bool was_active(Entry& entry, std::int64_t now);
   // Stops the actor or sets its next deadline. Runs in the actor's own turn.
   void review(Cell& cell);
   // Removes the entries of stopped actors.

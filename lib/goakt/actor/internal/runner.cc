@@ -437,7 +437,7 @@ bool Runner::run_control(Cell& cell) {
 
 // The time of the actor's last activity, for passivation and eviction. They do not need a finer
 // clock than one that is read every few turns.
-[[gnu::always_inline]] inline std::uint32_t Runner::now_ms(const System& system) {
+[[gnu::always_inline]] inline std::int64_t Runner::now_ms(const System& system) {
   const std::uint32_t beat = system.watchdog.beat();
   if (GOAKT_UNLIKELY(state_.now_uses == 0 || state_.now_beat != beat)) read_clock(system, beat);
   --state_.now_uses;
@@ -482,7 +482,7 @@ TurnEnd Runner::run(Cell& cell, const std::uint32_t allowance) {
 
   std::uint32_t budget = allowance;
   // The actor is idle from the end of its work on, so the time is stored then.
-  const auto stamp = [&](std::uint32_t now) {
+  const auto stamp = [&](std::int64_t now) {
     cell.last_activity_ms.store(now, std::memory_order_relaxed);
   };
   // What must be done before another thread can get the actor.
@@ -586,7 +586,7 @@ void run_borrowed_turn(Cell& cell, Envelope* message, std::chrono::nanoseconds t
   ensure_signal_stack();
   enqueue_received(cell, message);
   TurnState state;
-  const std::uint32_t began = state.now_ms = system.now_ms();
+  const std::int64_t began = state.now_ms = system.now_ms();
   Runner runner(state);
   this_thread.context = &runner.context();
   const TurnEnd end = runner.turn(cell, 1);

@@ -51,7 +51,7 @@ class Runner {
   bool handle_next(Cell& cell);
   void handle_control(Cell& cell, Envelope* message);
   bool run_control(Cell& cell);
-  std::uint32_t now_ms(const System& system);
+  std::int64_t now_ms(const System& system);
   void read_clock(const System& system, std::uint32_t beat);
 
   TurnState& state_;

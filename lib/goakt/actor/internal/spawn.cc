@@ -347,7 +347,7 @@ Result<Pid> start_reserved(System& system, Cell& parent, const Reserved& reserve
   }
 
   const Pid pid = pid_of(*cell);
-  const std::uint32_t now = system.now_ms();
+  const std::int64_t now = system.now_ms();
   cell->started_ms.store(now, std::memory_order_relaxed);
   cell->last_activity_ms.store(now, std::memory_order_relaxed);
   cell->kind->actors.fetch_add(1, std::memory_order_relaxed);

@@ -127,7 +127,7 @@ void open_mailbox(Cell& cell) {
   cell.masked &= static_cast<std::uint8_t>(~(kMaskStopping | kMaskSuspended | kMaskRestarting));
   cell.flags.fetch_and(~std::uint32_t{kSuspended | kRestarting | kAwaitsRestart | kStoppedForMove},
                        std::memory_order_release);
-  const std::uint32_t now = cell.system->now_ms();
+  const std::int64_t now = cell.system->now_ms();
   cell.started_ms.store(now, std::memory_order_relaxed);
   cell.last_activity_ms.store(now, std::memory_order_relaxed);
 }
@@ -250,8 +250,7 @@ void try_start(Cell& cell) {
 void note_failure(Cell& cell, std::string_view reason) {
   System& system = *cell.system;
   record_state(cell, reason);
-  cell.failures.store(static_cast<std::uint16_t>(cell.failures.load(std::memory_order_relaxed) + 1),
-                      std::memory_order_relaxed);
+  extension_of(cell).failures.fetch_add(1, std::memory_order_relaxed);
   system.publish([&] {
     return ActorSuspended{path_of(cell), system.clock.wall(), std::string(reason)};
   });
@@ -324,8 +323,7 @@ void finish_start(Cell& cell) {
   x.stop_error.reset();
   x.stop_mode = StopMode::stop;  // the default, which a plain stop does not set
   open_mailbox(cell);
-  cell.restarts.store(static_cast<std::uint16_t>(cell.restarts.load(std::memory_order_relaxed) + 1),
-                      std::memory_order_relaxed);
+  x.restarts.fetch_add(1, std::memory_order_relaxed);
   x.count_base = cell.processed.load(std::memory_order_relaxed);
   record_state(cell, {});
   if (is_new) {
@@ -363,9 +361,7 @@ void reinstate(Cell& cell) {
   System& system = *cell.system;
   record_state(cell, {});
   cell.masked &= static_cast<std::uint8_t>(~kMaskSuspended);
-  cell.reinstated.store(
-      static_cast<std::uint16_t>(cell.reinstated.load(std::memory_order_relaxed) + 1),
-      std::memory_order_relaxed);
+  extension_of(cell).reinstated.fetch_add(1, std::memory_order_relaxed);
   cell.last_activity_ms.store(system.now_ms(), std::memory_order_relaxed);
   cell.flags.fetch_or(kPassivationSkipNext, std::memory_order_relaxed);
   cell.flags.fetch_and(~std::uint32_t{kSuspended}, std::memory_order_release);

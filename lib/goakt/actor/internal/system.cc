@@ -316,12 +316,14 @@ void System::actor_stopped(Cell& cell) {
   KindInfo& info = *cell.kind;
   info.processed.fetch_add(cell.processed.load(std::memory_order_relaxed),
                            std::memory_order_relaxed);
-  if (const auto n = cell.failures.load(std::memory_order_relaxed); n != 0)
-    info.failures.fetch_add(n, std::memory_order_relaxed);
-  if (const auto n = cell.restarts.load(std::memory_order_relaxed); n != 0)
-    info.restarts.fetch_add(n, std::memory_order_relaxed);
-  if (const auto n = cell.reinstated.load(std::memory_order_relaxed); n != 0)
-    info.reinstated.fetch_add(n, std::memory_order_relaxed);
+  if (const CellExtension* x = extension_or_null(cell)) {
+    if (const auto n = x->failures.load(std::memory_order_relaxed); n != 0)
+      info.failures.fetch_add(n, std::memory_order_relaxed);
+    if (const auto n = x->restarts.load(std::memory_order_relaxed); n != 0)
+      info.restarts.fetch_add(n, std::memory_order_relaxed);
+    if (const auto n = x->reinstated.load(std::memory_order_relaxed); n != 0)
+      info.reinstated.fetch_add(n, std::memory_order_relaxed);
+  }
   if (cell.has(kPassivating)) info.passivated.fetch_add(1, std::memory_order_relaxed);
 }
 
@@ -363,11 +365,12 @@ std::vector<KindMetric> System::kind_metrics() {
     KindMetric& metric = *it->second;
     ++metric.actors;
     metric.processed += cell.processed.load(std::memory_order_relaxed);
-    metric.failures += cell.failures.load(std::memory_order_relaxed);
-    metric.restarts += cell.restarts.load(std::memory_order_relaxed);
-    metric.reinstated += cell.reinstated.load(std::memory_order_relaxed);
-    if (const CellExtension* x = extension_or_null(cell))
+    if (const CellExtension* x = extension_or_null(cell)) {
+      metric.failures += x->failures.load(std::memory_order_relaxed);
+      metric.restarts += x->restarts.load(std::memory_order_relaxed);
+      metric.reinstated += x->reinstated.load(std::memory_order_relaxed);
       metric.stashed += x->stash_size.load(std::memory_order_relaxed);
+    }
     const auto depth = static_cast<std::uint64_t>(cell.depth());
     metric.mailbox += depth;
     metric.depth.add(depth);

@@ -118,9 +118,7 @@ class System {
   }
 
   // Milliseconds since the construction of the system, coarse.
-  std::uint32_t now_ms() const {
-    return static_cast<std::uint32_t>(clock.coarse_ms() - started_coarse_ms);
-  }
+  std::int64_t now_ms() const { return clock.coarse_ms() - started_coarse_ms; }
 
   // Returns the text with which the addresses of its actors begin.
   const std::string& address_prefix() const { return prefix; }

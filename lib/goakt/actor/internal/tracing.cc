@@ -18,8 +18,9 @@ std::unique_ptr<Span> begin_message_span(const ActorSystem& system, Envelope& en
   if (const auto parent = TraceParent::of(envelope.context); !parent || !parent->is_sampled)
     return nullptr;
   Message message(&envelope);
-  auto span = std::make_unique<Span>(
-      system, envelope.context, std::string(verb).append(" ").append(message.type_name()), kind);
+  auto span =
+      std::make_unique<Span>(system, ContextRef::share(envelope.context),
+                             std::string(verb).append(" ").append(message.type_name()), kind);
   static_cast<void>(std::move(message).with_context(span->context()).release());
   return span;
 }

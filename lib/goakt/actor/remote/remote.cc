@@ -112,7 +112,7 @@ bool RemoteAccess::renew(const Pid& pid) {
 void RemoteAccess::append_path(const Pid& pid, std::string& out) {
   if (const auto remote = internal::remote_actor(pid))
     out += remote->address.text();
-  else if (pid.is_local() && !pid.name().empty())
+  else if (pid.is_local() && !internal::name_view(pid).empty())
     internal::append_path(*internal::PidAccess::cell(pid), out);
 }
 

@@ -26,8 +26,8 @@ class StreamRunner final : public Actor {
       : ended_(std::move(ended)), job_(std::move(job)) {
     if (from == nullptr) return;
     if (const AsyncReceive* receive = ReceiveAccess::async(*from)) counters_ = receive->counters;
-    if (ReceiveAccess::envelope(*from) != nullptr && from->context() != nullptr)
-      inherit_context(*from->context(), *cause_.get());
+    if (ReceiveAccess::envelope(*from) != nullptr && from->context())
+      inherit_context(*from->context().get(), *cause_.get());
   }
 
   Task<> start(const PostStart&, ReceiveContext& ctx) {

@@ -73,7 +73,7 @@ void OwnTimers::fire(Cell& cell, std::uint64_t id) {
   add_to_mailbox(cell, Message::make<TimerFired>(id, std::move(message)).release());
 }
 
-std::optional<std::uint32_t> OwnTimers::undisturbed_since(const Cell& cell) const {
+std::optional<std::int64_t> OwnTimers::undisturbed_since(const Cell& cell) const {
   if (cell.processed.load(std::memory_order_relaxed) != processed_at_last_) return std::nullopt;
   return undisturbed_since_;
 }

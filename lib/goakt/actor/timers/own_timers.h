@@ -42,7 +42,7 @@ class OwnTimers final : public TimerHooks {
 
   bool empty() const override { return by_id_.empty(); }
 
-  std::optional<std::uint32_t> undisturbed_since(const Cell& cell) const override;
+  std::optional<std::int64_t> undisturbed_since(const Cell& cell) const override;
   // Also sets the next time of a repeated timer.
   Message take(Cell& cell, TimerFired& fired) override;
 
@@ -52,7 +52,7 @@ class OwnTimers final : public TimerHooks {
   void fire(Cell& cell, std::uint64_t id);
 
   std::uint64_t processed_at_last_ = 0;  // Cell::processed with the last timer
-  std::optional<std::uint32_t> undisturbed_since_;
+  std::optional<std::int64_t> undisturbed_since_;
   // Ids are not used again, so that a late message of a former timer is recognised.
   std::uint64_t last_id_ = 0;
   std::unordered_map<std::uint64_t, OwnTimer> by_id_;

@@ -205,8 +205,7 @@ std::vector<TopicInfo> ActorSystem::topics() const {
   return topics_of(*system_).list();
 }
 
-Result<TopicStats> ActorSystem::topic_stats(std::string_view topic,
-                                            std::chrono::nanoseconds timeout) const {
+Result<TopicStats> ActorSystem::topic_stats(std::string_view topic, Timespan timeout) const {
   if (!system_->running()) return fail(ErrorCode::actor_system_not_started);
   TopicStats stats;
   if (TopicRelay* const relay = system_->ports.topic_relay.get()) {

@@ -63,7 +63,7 @@ OrProblem<Credential> IdentityProvider::authenticate(std::string_view token) con
   if (!end_user_audience_.empty() && holder.has_claim("aud", end_user_audience_))
     return problem(Problem::unauthenticated, "the token is also for the audience of end users");
   credential->grant = Grant{role_of(holder)};
-  credential->identity = Caller::service("jwt:" + std::string(holder.subject()));
+  credential->identity = Caller::service("jwt:" + holder.subject());
   return credential;
 }
 
@@ -71,7 +71,7 @@ OrProblem<Credential> IdentityProvider::authenticate(std::string_view token) con
 Role IdentityProvider::role_of(const Caller& holder) const {
   for (const RoleRule& rule : rules_) {
     const std::string claim = claim_of(rule);
-    for (const std::string_view value : holder.claims(claim))
+    for (const std::string& value : holder.claims(claim))
       if (rule.matches(claim + "=" + std::string(value))) return rule.grant.role;
   }
   return Role::none;

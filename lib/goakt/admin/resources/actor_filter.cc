@@ -48,9 +48,9 @@ bool metric_of(const Pid& pid, std::string_view name, double& value) {
   } else if (name == "processed") {
     value = static_cast<double>(pid.processed_count());
   } else if (name == "failures") {
-    value = pid.failure_count();
+    value = static_cast<double>(pid.failure_count());
   } else if (name == "restarts") {
-    value = pid.restart_count();
+    value = static_cast<double>(pid.restart_count());
   } else if (name == "children") {
     value = static_cast<double>(pid.children_count());
   } else if (name == "uptimeSeconds") {

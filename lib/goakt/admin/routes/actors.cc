@@ -55,7 +55,7 @@ struct Order {
       metric_of(b, field, right);
       if (left != right) return left < right;
     }
-    return a.name() < b.name();
+    return goakt::internal::name_view(a) < goakt::internal::name_view(b);
   }
 };
 

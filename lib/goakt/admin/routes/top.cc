@@ -22,7 +22,7 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 // The resolution of the time of an actor's last activity.
-constexpr std::uint32_t kActivityResolutionMs = 10;
+constexpr std::int64_t kActivityResolutionMs = 10;
 
 // The number of messages that each actor had handled at one time. Actors without any are omitted.
 struct Sample {
@@ -32,7 +32,7 @@ struct Sample {
   };
 
   Clock::time_point at;
-  std::uint32_t activity_ms = 0;
+  std::int64_t activity_ms = 0;
   std::vector<Entry> entries;
 
   static bool before(const Entry& a, const Entry& b) {
@@ -91,7 +91,8 @@ class Sampler {
  private:
   static bool larger(const Row& a, const Row& b) {
     if (a.key != b.key) return a.key > b.key;
-    return a.rate != b.rate ? a.rate > b.rate : a.pid.name() < b.pid.name();
+    return a.rate != b.rate ? a.rate > b.rate
+                            : goakt::internal::name_view(a.pid) < goakt::internal::name_view(b.pid);
   }
 
   static double key_of(const Row& row, const std::string& by) {

@@ -69,8 +69,9 @@ Json subtree(const Pid& pid, std::string_view name, std::int64_t depth, const Sh
   left -= static_cast<std::int64_t>(shown);
   // Only the shown children are sorted.
   const auto middle = children.begin() + static_cast<std::ptrdiff_t>(shown);
-  std::partial_sort(children.begin(), middle, children.end(),
-                    [](const Pid& a, const Pid& b) { return a.name() < b.name(); });
+  std::partial_sort(children.begin(), middle, children.end(), [](const Pid& a, const Pid& b) {
+    return goakt::internal::name_view(a) < goakt::internal::name_view(b);
+  });
   Json list = Json::array();
   for (std::size_t i = 0; i < shown; ++i)
     list.push_back(subtree(children[i], name_in_tree(children[i]), depth - 1, shape, left));

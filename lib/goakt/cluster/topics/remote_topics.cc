@@ -122,7 +122,7 @@ Status RemoteTopics::receive_message(const TopicMessage& received, ReceiveContex
   if (message == nullptr)
     return fail(ErrorCode::invalid_message, "a message of the runtime cannot be published");
   return runtime.deliver_published(received.topic(),
-                                   with_context_of(ctx.context(), std::move(*message)));
+                                   with_context_of(ctx.context().get(), std::move(*message)));
 }
 
 Result<std::size_t> RemoteTopics::count_nodes(std::string_view topic,

@@ -86,7 +86,8 @@ void set_stream_options(int descriptor, const ConnectionOptions& options) {
   set_buffers(descriptor, options.send_buffer, options.receive_buffer);
   if (options.delivery_timeout > Duration::zero()) {
     const auto time = std::chrono::ceil<std::chrono::milliseconds>(options.delivery_timeout);
-    set_option(descriptor, IPPROTO_TCP, TCP_USER_TIMEOUT, static_cast<int>(time.count()));
+    set_option(descriptor, IPPROTO_TCP, TCP_USER_TIMEOUT,
+               static_cast<int>(std::min<std::int64_t>(time.count(), INT32_MAX)));
   }
   if (options.keep_alive <= Duration::zero()) return;
   const auto seconds = std::chrono::ceil<std::chrono::seconds>(options.keep_alive).count();

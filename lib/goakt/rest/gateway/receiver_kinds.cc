@@ -34,7 +34,7 @@ void ask_for_kind(const Pid& actor, const manage::LocalNode& node, Duration time
 
 std::optional<const Kind*> local_kind_of(const Ref& to, const manage::LocalNode& node) {
   if (const GrainId* const grain = to.grain()) {
-    const Kind* const kind = node.kinds().find(grain->kind());
+    const Kind* const kind = node.kinds().find(goakt::internal::GrainIdParts(*grain).kind);
     return kind != nullptr && kind->grain ? kind : nullptr;
   }
   const RemoteAccess runtime(node.system());

@@ -158,7 +158,7 @@ class ServerConnection final : public Connection {
         const Table rows,
         execute("SELECT * FROM {schema}.poll($1, $2, $3, $4, $5, $6)", std::move(kinds).finish(),
                 row_limit(poll.limit), in_milliseconds(kWakeInterval),
-                in_milliseconds(std::max(options_.event_retention, Duration::zero())),
+                in_milliseconds(std::max<Duration>(options_.event_retention, Duration::zero())),
                 row_limit(kMaxExpiredKeys)));
     std::vector<WakeUp> wake_ups;
     std::unordered_set<std::string_view> seen;

@@ -24,7 +24,7 @@ struct Behaviour;
 // - The thread that has activated the inbox of a cell is its runner, until it makes the inbox idle.
 //   Only the runner uses the members that are neither atomic nor guarded by a lock.
 // - The generation increases when a cell is allocated and when it is released. A handle is valid
-//   while its generation is that of the cell.
+//   while its generation is that of the cell. A cell that has used up its generations is retired.
 namespace goakt::internal {
 
 class ActorFactory;
@@ -75,7 +75,7 @@ inline constexpr std::uint32_t kAcceptMask =
 // A function that an envelope of the control queue runs in the actor's turn (control.h).
 using ControlFn = void (*)(Cell&, Envelope&);
 
-inline constexpr std::size_t kInlineNameSize = 24;
+inline constexpr std::size_t kInlineNameSize = 23;
 
 // Reasons to hold back user messages (bits of Cell::masked).
 enum MaskReason : std::uint8_t {
@@ -108,38 +108,34 @@ struct alignas(64) Cell {
   std::uint64_t spawn_sequence = 0;  // number of the spawn; makes the incarnation unique
 
   // -- Line 2: hot
-  [[no_unique_address]] Inbox inbox;        // leaves the end of its second word to `masked`
+  [[no_unique_address]] Inbox inbox;        // leaves the end of its second word to the next two
   std::uint8_t masked = 0;                  // runner only: why user messages wait (MaskReason bits)
+  ThreadPool pool = ThreadPool::blocking;   // for its tasks and, with kBlockingPool, its turns
   std::atomic<Envelope*> control{nullptr};  // control queue, newest first (control.h)
   Envelope* local_head = nullptr;           // messages taken from the inbox, oldest first
   Envelope* local_tail = nullptr;           // may be null if the end is not known
+  // Messages behind the inbox. Written by the runner.
+  std::atomic<std::int32_t> local_count{0};
+  // Average time per message of the last turn, if SystemOptions::metrics is set. Written by the
+  // runner.
+  std::atomic<float> last_processing_ns{0};
+  // Milliseconds since the system's start, coarse. Written by the runner.
+  std::atomic<std::int64_t> last_activity_ms{0};
+  // Number of user messages handled, without PostStart. Written by the runner.
+  std::atomic<std::uint64_t> processed{0};
 
+  // -- Line 3: start, tree, name
   union {
     Cell* next_free = nullptr;    // of a free cell: the next one in the store's list
     const ActorFactory* factory;  // of an actor: creates its object again; null: a restart keeps it
   };
 
-  // Messages behind the inbox. Written by the runner.
-  std::atomic<std::int32_t> local_count{0};
-  // Milliseconds since the system's start, coarse. Written by the runner.
-  std::atomic<std::uint32_t> last_activity_ms{0};
-  // Number of user messages handled, without PostStart. Written by the runner.
-  std::atomic<std::uint64_t> processed{0};
-
-  // -- Line 3: tree, counters, name
-  std::atomic<std::uint32_t> started_ms{0};  // since the system's start
-  std::atomic<std::uint16_t> restarts{0};
-  std::atomic<std::uint16_t> failures{0};
-  std::atomic<std::uint16_t> reinstated{0};
-  std::uint8_t name_size = 0;
-  ThreadPool pool = ThreadPool::blocking;  // for its tasks and, with kBlockingPool, its turns
-  // Average time per message of the last turn, if SystemOptions::metrics is set. Written by the
-  // runner.
-  std::atomic<float> last_processing_ns{0};
-  Cell* first_child = nullptr;  // guarded by System::children_lock of this cell
+  std::atomic<std::int64_t> started_ms{0};  // since the system's start
+  Cell* first_child = nullptr;              // guarded by System::children_lock of this cell
   Cell* previous_sibling = nullptr;
   Cell* next_sibling = nullptr;
   char name_buffer[kInlineNameSize];  // the name, or a pointer to it when it is longer
+  std::uint8_t name_size = 0;
 
   std::string_view name() const {
     if (name_size <= kInlineNameSize) return {name_buffer, name_size};

@@ -84,9 +84,6 @@ Cell& CellStore::allocate(std::string_view name) {
   cell->processed.store(0, std::memory_order_relaxed);
   cell->last_activity_ms.store(0, std::memory_order_relaxed);
   cell->started_ms.store(0, std::memory_order_relaxed);
-  cell->restarts.store(0, std::memory_order_relaxed);
-  cell->failures.store(0, std::memory_order_relaxed);
-  cell->reinstated.store(0, std::memory_order_relaxed);
   cell->last_processing_ns.store(0, std::memory_order_relaxed);
   cell->masked = 0;
   cell->first_child = cell->previous_sibling = cell->next_sibling = nullptr;
@@ -95,8 +92,10 @@ Cell& CellStore::allocate(std::string_view name) {
 }
 
 void CellStore::release(Cell& cell) {
-  cell.generation.store(cell.generation.load(std::memory_order_relaxed) + 1,
-                        std::memory_order_release);
+  const std::uint32_t generation = cell.generation.load(std::memory_order_relaxed) + 1;
+  cell.generation.store(generation, std::memory_order_release);
+  // If the generation wrapped, old handles would reach new actors.
+  if (generation == UINT32_MAX - 1) return;
   SpinLockGuard lock(lock_);
   cell.next_free = nullptr;
   if (free_count_ == 0)

@@ -19,7 +19,8 @@ TimerEntry* TimingWheel::acquire() {
 }
 
 void TimingWheel::release(TimerEntry& entry) {
-  if (++entry.generation == 0) entry.generation = 1;
+  // An entry that has used up its generations is retired, or an old id would cancel a new timer.
+  if (++entry.generation == 0) return;
   entry.next = std::exchange(free_, &entry);
 }
 

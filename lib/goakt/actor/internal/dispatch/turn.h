@@ -51,7 +51,7 @@ struct TurnState {
   std::atomic<const MessageType*> handling{nullptr};
   // System::now_ms() as last read by this thread. Valid for `now_uses` more turns while the
   // watchdog's beat is `now_beat`.
-  std::uint32_t now_ms = 0;
+  std::int64_t now_ms = 0;
   std::uint32_t now_beat = 0;
   std::uint32_t now_uses = 0;
 };

@@ -330,7 +330,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
   coro::Task<Status> try_member(GrainId id, ActivationCause cause, std::string go_record,
                                 KnownMember member, std::shared_ptr<Attempts> attempts) {
     const HostPort node = parse_host_port(member.address().text()).value_or(HostPort());
-    const std::string_view system = member.host.is_goaktd ? runtime_.system().name() : "";
+    const std::string system = member.host.is_goaktd ? runtime_.system().name() : "";
     const Address grain = wire::grain_address(id, system, node.host, node.port);
     const std::string record = wire::encode_grain_like(grain, go_record);
     const std::function<void(Callback<void>)> request = [this, grain, record,

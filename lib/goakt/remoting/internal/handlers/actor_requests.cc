@@ -323,7 +323,7 @@ void add_changes(Handlers& handlers, LocalNode& node) {
 }  // namespace
 
 Duration time_left(const LocalNode& node, const Request& request) {
-  const auto longest = node.runtime.options().shutdown_timeout;
+  const Duration longest = node.runtime.options().shutdown_timeout;
   if (!request.deadline) return longest;
   const Duration left = *request.deadline - node.runtime.clock().now();
   // Go nodes fulfil a request that arrives after its deadline.

@@ -234,7 +234,7 @@ std::vector<StaleRow> stale_rows(Database& db, const StaleQuery& query) {
 Result<IndexPage> run_query(Database& db, const IndexQuery& query) {
   const std::vector<std::string> fields = query.fields();
   for (const std::string& stamp : stamps_of(db, query.kind))
-    if (const std::string_view field = first_missing(stamp, fields); !field.empty())
+    if (const std::string field = first_missing(stamp, fields); !field.empty())
       return IndexPage{.incomplete_field = std::string(field)};
   return Search(db, query).run();
 }
