@@ -12,8 +12,8 @@ from cryptography.hazmat.primitives import serialization
 from jwt.utils import base64url_encode
 
 from support import build
-from support.admin import metric
-from support.api import Api
+from support.admin import UnixConnection, create_actor, metric
+from support.api import Api, response_on
 from support.certificates import make_loopback_certificate
 from support.cluster import PATIENT_MAP, Cluster
 from support.findings import check_says, findings
@@ -321,6 +321,23 @@ def test_pages_of_allowed_origins_can_call_with_a_token(folder):
         config.write_text('[api]\nallowed-origins = ["*"]\n', encoding="utf-8")
         node.ctl("config", "reload")
         assert outcome(preflight(evil)) == (204, evil)
+
+
+def test_no_request_makes_the_head_of_a_response_exceed_2_kib(folder):
+    with serving(folder, "--api.allowed-origins=*") as (node, port):
+        create_actor(node, {"name": "sink", "kind": "api.sink"})
+        for size in (250, 1500, 1750, 1950, 5000):
+            long, asked = "x" * size, {"Origin": "https://shop.example", "Access-Control-Request-Method": "POST", "X-Request-Id": "x" * 128}
+            responses = [Api(port).request(method, "/livez", None, {**asked, name: long, **more})
+                         for name in ("Origin", "Access-Control-Request-Headers", "X-Request-Id")
+                         for method, more in (("OPTIONS", {}), ("GET", {}), ("POST", {"Content-Length": "invalid"}))]
+            # The header Location repeats the reference.
+            admin, schedule = UnixConnection(node), {"target": "sink", "ref": long, "inMs": 3_600_000, "type": "api.Add"}
+            admin.request("POST", "/v1/schedules", json.dumps(schedule), {"Content-Type": "application/json"})
+            for response in (*responses, response_on(admin)):
+                fields = "".join(f"{name}: {value}\r\n" for name, value in response.headers.items())
+                assert len(f"HTTP/1.1 400 Bad Request\r\n{fields}\r\n") <= 2048, fields
+                assert response.status == 204 or "Content-Type" in response.headers
 
 
 def test_mistakes_in_the_settings_are_refused(folder):

@@ -6,6 +6,9 @@ namespace goakt::httpd {
 
 namespace {
 
+// The rest of the head is for the status line and the headers that the server adds.
+constexpr std::size_t kMaxFields = Response::kMaxHead - 256;
+
 // Returns the value of the next header with the name and removes the lines up to it. Without one,
 // the result's data() is null.
 std::string_view take_field(std::string_view& fields, std::string_view name) {
@@ -40,6 +43,7 @@ std::size_t Request::count(std::string_view name) const {
 }
 
 void Response::add_header(std::string_view name, std::string_view value) {
+  if (fields.size() + name.size() + value.size() > kMaxFields) return;
   if (fields.empty()) fields.reserve(128);
   fields.append(name).append(": ").append(value);
   std::replace_if(

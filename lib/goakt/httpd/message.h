@@ -42,6 +42,10 @@ struct InvalidRequest {
 // The server adds the headers Date, Connection, and Content-Length or Transfer-Encoding, and omits
 // the body if the method is HEAD.
 struct Response {
+  // The size in bytes that no head exceeds. A proxy has a small buffer for the head, and takes a
+  // server that overflows it out of service for all clients.
+  static constexpr std::size_t kMaxHead = 2048;
+
   int status = 200;
   std::string body = {};
   std::string fields = {};  // written by add_header()
@@ -50,7 +54,8 @@ struct Response {
   // idle one, so none can hold connections that no quota counts.
   std::vector<std::shared_ptr<void>> shares = {};
 
-  // Replaces control characters in the value by spaces, so it may come from a client.
+  // The value may come from a client: its control characters become spaces, and the header is left
+  // out if the head has no room for it. So add the indispensable headers first.
   void add_header(std::string_view name, std::string_view value);
 };
 

@@ -28,7 +28,8 @@ net::ListenOptions listen_options(const ServerOptions& options) {
   listen.backlog = net::ServerSocket::kBacklog;
   listen.tls = options.tls;
   net::ConnectionOptions& connection = listen.connection;
-  connection.read_limit = 16 << 10;  // also limits the pipelined requests that are stored
+  // This also limits the pipelined requests that are stored, and the chunks that one turn parses.
+  connection.read_limit = 16 << 10;
   connection.low_watermark = 0;
   connection.high_watermark = 64 << 10;
   connection.write_limit = std::numeric_limits<std::size_t>::max();

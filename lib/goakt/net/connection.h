@@ -51,7 +51,7 @@ class GOAKT_API ConnectionHandler {
 struct ConnectionOptions {
   Compression compression = Compression::none;
   // The maximum number of unconsumed bytes, at least the size of the largest message. If more
-  // arrive, the connection fails.
+  // arrive, the connection fails. It also yields its thread once it has read this many.
   std::size_t read_limit = 16 * 1024 * 1024;
   std::size_t low_watermark = 256 * 1024;
   std::size_t high_watermark = 1024 * 1024;

@@ -67,14 +67,15 @@ httpd::Response to_httpd(Response& response, Request& request) {
   // They are moved, because the client's next request may need them at once.
   if (request.place) out.shares.push_back(std::move(request.place));
   if (response.place) out.shares.push_back(std::move(response.place));
-  for (const auto& [name, value] : response.headers) out.add_header(name, value);
+  if (!response.content_type.empty()) out.add_header("Content-Type", response.content_type);
   out.add_header("X-Request-Id", request.request_id);
   // A proxy does not know that a query has a token (RFC 6750, section 2.3). Streams have no-store.
   if (request.identity && request.is_safe() && !response.is_stream())
     out.add_header("Cache-Control", "private");
   if (!request.allowed_origin.empty()) add_cors_headers(request.allowed_origin, out);
+  // These come last, because a client can make some of them too long for the head.
+  for (const auto& [name, value] : response.headers) out.add_header(name, value);
   if (!response.is_stream()) out.body = std::move(response.body);
-  if (!response.content_type.empty()) out.add_header("Content-Type", response.content_type);
   return out;
 }
 

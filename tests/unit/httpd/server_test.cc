@@ -161,6 +161,52 @@ TEST_CASE("requests of many connections wait without threads, and other threads 
   }
 }
 
+TEST_CASE("a connection with much input lets the other connections of its thread run") {
+  std::string input;
+  int most_calls = 0;
+  SUBCASE("pipelined requests") {
+    input = ask("/first?hook");
+    for (int i = 0; i < 300; ++i) input += ask("/next");
+    most_calls = 12;
+  }
+  SUBCASE("tiny chunks") {
+    input = "POST /first?hook HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n";
+    for (int i = 0; i < 10'000; ++i) input += "1\r\nx\r\n";
+    input += "0\r\n\r\n";
+  }
+  SUBCASE("empty lines") {
+    input = ask("/refused?hook");
+    for (int i = 0; i < 30'000; ++i) input += "\r\n";
+  }
+  std::promise<int> calls_before_other;
+  Served served;
+  const RawSocket other = served.connect(ask("/later"));
+  const Responder waiting = served.take();
+  Signal written;
+  served.calls = 0;
+  served.on_admission = [&] {
+    written.wait();
+    waiting.loop().post([&] { calls_before_other.set_value(served.calls); });
+  };
+  wait_for_loop(waiting.loop());
+  const RawSocket client = served.connect(input + ask("/last"));
+  written.callback()();
+  CHECK(calls_before_other.get_future().get() <= most_calls);
+  CHECK(read_through(client, "/last").ends_with("/last"));
+}
+
+TEST_CASE("the head of a response leaves out the headers that would make it too large") {
+  Served served;
+  const RawSocket client = served.connect(ask("/later"));
+  Response response{.status = 431};
+  response.add_header("Long", std::string(Response::kMaxHead, 'x'));
+  for (int i = 0; i < 1000; ++i) response.add_header("Short", "x");
+  served.take().send(std::move(response));
+  const std::string head = read_head(client);
+  CHECK(head.size() <= 2048);
+  CHECK(head.find("Short: x") != std::string::npos);
+}
+
 TEST_CASE("a response on the connection's loop does not call the handler from within send()") {
   Served served;
   const RawSocket client = served.connect(ask("/later") + ask("/next"));

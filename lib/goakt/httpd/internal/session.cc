@@ -12,6 +12,8 @@ namespace {
 // Longer bodies are passed to the connection without a copy.
 constexpr std::size_t kMaxCopied = 4096;
 constexpr std::size_t kMaxStreamBacklog = 16 << 20;
+// A client that pipelines requests must not keep the thread from other connections and from actors.
+constexpr int kRequestsPerTurn = 4;
 
 std::string peer_of(const net::Connection& connection) {
   const auto user = connection.peer_user();
@@ -105,10 +107,10 @@ void Session::on_close(Status) {
   drop();
 }
 
-// Passes on the requests that have arrived, for as long as they are answered at once.
+// Passes on the requests that have arrived, up to kRequestsPerTurn if they are answered at once.
 void Session::advance() {
   is_advancing_ = true;
-  while (is_receiving()) {
+  while (is_receiving() && answered_at_once_ < kRequestsPerTurn) {
     if (Request* const head = parser_.head(); head != nullptr && !handler_)
       admit(*head);
     else if (parser_.is_complete())
@@ -120,10 +122,17 @@ void Session::advance() {
   // Not reading limits the requests that wait, and lets a client that has ended its half of the
   // connection get its response.
   if (!is_receiving()) return connection_.pause();
+  if (answered_at_once_ == kRequestsPerTurn) return advance_later();
   if (parser_.should_send_continue()) send("HTTP/1.1 100 Continue\r\n\r\n");
   if (state_ == State::idle && parser_.has_begun()) enter(State::unfinished);
   connection_.resume();
   if (!shared_.table.hold(entry, parser_.size())) drop();
+}
+
+void Session::advance_later() {
+  answered_at_once_ = 0;
+  connection_.pause();
+  post([](Session& session) { session.advance(); });
 }
 
 void Session::admit(Request& head) {
@@ -284,10 +293,12 @@ void Session::finish_response() {
   shares_.clear();
   if (!keep_alive_ || shared_.is_stopping) return close();
   enter(State::idle);
-  if (is_advancing_) return;
-  // The next request must not be passed on from within Responder::send().
-  if (parser_.has_begun()) return post([](Session& session) { session.advance(); });
-  advance();
+  if (is_advancing_)
+    ++answered_at_once_;
+  else if (parser_.has_begun())
+    advance_later();  // The next request must not be passed on from within Responder::send().
+  else
+    advance();
 }
 
 }  // namespace goakt::httpd::internal

@@ -97,6 +97,7 @@ class Session final : public net::ConnectionHandler, public std::enable_shared_f
   void enter(State state);
   void check_time_limit();
   void advance();
+  void advance_later();
   void admit(Request& head);
   void admit_elsewhere(const Request& head);
   void apply(Server::Admission admission);
@@ -117,7 +118,8 @@ class Session final : public net::ConnectionHandler, public std::enable_shared_f
   // time limit, so it has the timer for its waits.
   std::optional<net::Timer> timer_;
   bool is_advancing_ = false;
-  bool is_new_ = true;  // no request has been handled yet
+  int answered_at_once_ = 0;  // requests, since the session has last yielded its thread
+  bool is_new_ = true;        // no request has been handled yet
 
   // About the current request.
   Server::Handler handler_;                    // from its admission until it is complete

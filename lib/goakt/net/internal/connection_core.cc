@@ -185,7 +185,7 @@ std::size_t ConnectionCore::deliver(std::string_view bytes) {
 }
 
 void ConnectionCore::read_turn() {
-  std::size_t budget = kReadBudget;
+  std::size_t budget = std::min(kReadBudget, options_.read_limit);
   while (is_reading() && read_waits_for_ == WaitFor::none) {
     if (budget == 0) {
       needs_another_turn_ = true;

@@ -17,6 +17,9 @@ bool is_origin_pattern(std::string_view text) {
 }
 
 bool allows_origin(const std::vector<std::string>& patterns, std::string_view origin) {
+  // The response repeats the origin. The longest host name has 253 characters.
+  constexpr std::size_t kMaxOrigin = 300;
+  if (origin.size() > kMaxOrigin) return false;
   return std::ranges::any_of(patterns, [origin](const std::string& pattern) {
     return pattern == "*" || equal_ignoring_case(pattern, origin);
   });
