@@ -1,6 +1,7 @@
 """Tests `exposes`, `authorize`, `ctx.caller()` and the keys of callers on the API for applications, with two nodes."""
 import contextlib
 import dataclasses
+import json
 
 import pytest
 
@@ -99,6 +100,38 @@ def check_identities_and_keys(setting):
     assert outcome(setting.service(1), "k", "api.Add", amount=2) == (422, None)
 
 
+def check_the_texts_of_errors(setting):
+    def texts(problem):
+        return [problem[member] for member in ("detail", "errorType", "hint", "errors") if member in problem]
+
+    hidden, rejected = ["the message could not be handled"], ["refused as ordered", "api.Refused"]
+    # One of the nodes forwards each call, and the second gets a stored result if there is one.
+    for node in (0, 1):
+        alice = setting.user(node, "alice", "a")
+        for error, expected in (("", rejected), ("wrap", rejected), ("pass on", hidden), ("invalid_argument", hidden), ("throw", hidden)):
+            problem = settled(lambda: alice.ask("desk/a", "api.Fail", {"Idempotency-Key": f"text-{error}"}, error=error)).json()
+            assert texts(problem) == expected, error
+        eventually("the exception is in the log", lambda: any(
+            problem["requestId"] in line and "thrown as ordered" in line for line in setting.nodes[node].log().splitlines()))
+        assert "thrown as ordered" in settled(lambda: setting.service(node).ask("desk/a", "api.Fail", error="throw")).json()["detail"]
+        for then, expected in (("fail", rejected), ("throw", hidden)):
+            end = settled(lambda: alice.ask("fountain/a", "api.List", then=then)).body.rsplit(b"data: ", 1)[1]
+            assert texts(json.loads(end)["problem"]) == expected, then
+        assert "amuont" in alice.ask("desk/a", "api.Add", amuont=1).json()["detail"]
+
+
+def check_trace_headers(setting):
+    headers = {"traceparent": f"00-{'1' * 32}-{'2' * 16}-01", "tracestate": "a=b", "baggage": "c=d", "X-Request-Id": "chosen"}
+
+    def effects(api):
+        response = settled(lambda: api.ask("desk/a", "api.Sample", headers))
+        return response.json()["message"]["firstName"].split(), response.headers["X-Request-Id"] == "chosen"
+
+    assert effects(setting.service(0)) == (["token:shop", "traceparent", "tracestate"], True)
+    assert effects(setting.user(0, "alice", "a")) == (["alice", "a"], False)
+    assert Api(setting.ports[0]).ask("desk/a", "api.Sample", headers).json()["requestId"] != "chosen"
+
+
 def check_the_feed(setting):
     assert settled(lambda: setting.service(0).ask("ledger/a", "api.Bump")).status == 204
 
@@ -132,5 +165,6 @@ def check_named_actors(setting):
 
 
 def test_callers_reach_what_a_kind_allows_them_through_any_node(setting):
-    for check in (check_refusals, check_the_description, check_identities_and_keys, check_the_feed, check_named_actors):
+    for check in (check_refusals, check_the_description, check_identities_and_keys, check_the_feed, check_named_actors,
+                  check_trace_headers, check_the_texts_of_errors):
         check(setting)

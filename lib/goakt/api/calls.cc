@@ -85,7 +85,7 @@ rest::OrProblem<Ref> receiver_of(const rest::Request& request) {
   Ref to = kind.empty() ? Ref(name) : Ref(GrainId(kind, name));
   const Status valid =
       to.grain() != nullptr ? to.grain()->validate() : names::check_user_actor(name);
-  if (!valid) return problem(valid.error());
+  if (!valid) return rest::public_problem(valid.error());
   return to;
 }
 
@@ -302,7 +302,7 @@ void Calls::send(std::unique_ptr<Call> call, const Kind* kind) {
     if (call->may_be_new(kind) &&
         rest::Converter(node_, call->body.types).can_parse_elsewhere(call->body))
       return send_after_conversion(std::move(call), kind);
-    return call->finish(problem(rest::problem_of_ask(allowed.error())));
+    return call->finish(problem(rest::problem_of_ask(allowed.error()).made_public()));
   }
   // Only the id of a grain determines its kind, and only if this node has that kind.
   call->is_unchecked = kind == nullptr || call->to.grain() == nullptr || is_converted;

@@ -30,7 +30,7 @@ rest::OrProblem<void> check_call(const GrainId& grain, const Caller& caller,
   const Status allowed = goakt::internal::check_caller(exposure_of(kind), caller, grain.name());
   // The member that converts the body of a call also checks its caller.
   if (allowed || (kind == nullptr && rest::has_newer_member(node))) return {};
-  return problem(rest::problem_of_ask(allowed.error()));
+  return problem(rest::problem_of_ask(allowed.error()).made_public());
 }
 
 rest::OrProblem<void> check_read(const GrainId& grain, const Caller& caller,
@@ -40,13 +40,13 @@ rest::OrProblem<void> check_read(const GrainId& grain, const Caller& caller,
   if (allowed) return {};  // The feed applies check_has_kind().
   if (kind == nullptr && rest::has_newer_member(node))
     return check_has_kind(node, grain.to_string());
-  return problem(rest::problem_of_ask(allowed.error()));
+  return problem(rest::problem_of_ask(allowed.error()).made_public());
 }
 
 rest::OrProblem<void> check_grain(const GrainId& grain, const rest::Request& request,
                                   const manage::LocalNode& node) {
   // A kind with an encoded slash would be unknown here, and name another grain later.
-  if (const Status valid = grain.validate(); !valid) return problem(valid.error());
+  if (const Status valid = grain.validate(); !valid) return rest::public_problem(valid.error());
   return request.is_safe() ? check_read(grain, request.identity, node)
                            : check_call(grain, request.identity, node);
 }

@@ -2,6 +2,7 @@
 
 #include "goakt/api/guard.h"
 #include "goakt/api/openapi.h"
+#include "goakt/base/uuid.h"
 #include "goakt/net/listener.h"
 #include "goakt/net/tls.h"
 #include "goakt/node/node.h"
@@ -43,6 +44,21 @@ std::size_t max_streams(const config::Settings& settings) {
   return connections - connections / 8;
 }
 
+// An outsider must not join the trace of another request, force its own to be recorded, pass values
+// to the services that activities call, or pose as another request in the log.
+void distrust(const httpd::Request& head, rest::Request& request, const Logger& log) {
+  std::erase_if(request.headers, [](const auto& header) {
+    return header.first == TraceParent::kHeader || header.first == TraceParent::kStateHeader;
+  });
+  if (head.count("x-request-id") != 0) request.request_id = make_ulid();
+  request.outsider = rest::Outsider{log, request.request_id};
+}
+
+// Anybody may learn that the node does not serve now.
+tl::unexpected<ProblemDetails> not_serving(Problem code, std::string detail) {
+  return problem(ProblemDetails(code, std::move(detail)).made_public());
+}
+
 rest::Response healthy_response() {
   rest::Response response;
   response.content_type = rest::kTextType;
@@ -54,6 +70,7 @@ rest::Response healthy_response() {
 
 Service::Service(const config::Settings& settings, node::Node& node)
     : node_(node),
+      log_(node.options().log.named("api")),
       counters_(std::make_shared<Counters>(max_streams(settings))),
       calls_(node.local(), node.types(), settings),
       queries_(node.local(), node.types()),
@@ -71,8 +88,7 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
                                                  node::Node& node) {
   if (settings.text("api.listen").empty()) return nullptr;
   std::unique_ptr<Service> service(new Service(settings, node));
-  GOAKT_TRY(service->authenticator_,
-            Authenticator::open(settings, node.health(), node.options().log.named("api")));
+  GOAKT_TRY(service->authenticator_, Authenticator::open(settings, node.health(), service->log_));
   if (!settings.text("admin.tls.cert").empty()) {
     GOAKT_TRY(service->tls_, rest::open_tls(settings));
   }
@@ -139,12 +155,12 @@ void Service::add_routes() {
   router_.add("GET", "/readyz", Role::none,
               [this](const rest::Request&) { return check_readiness(); });
   // It also succeeds while the node starts or stops, and does not wait for the worker.
-  router_.add_async("GET", "/livez", Role::none,
-                    [this](rest::Request&& request, httpd::Responder responder) {
-                      Exchange exchange(std::move(request), std::move(responder), counters_);
-                      if (!node_.health().has_failed()) return exchange.respond(healthy_response());
-                      exchange.respond(problem(Problem::stopping, "the actor system has failed"));
-                    });
+  router_.add_async(
+      "GET", "/livez", Role::none, [this](rest::Request&& request, httpd::Responder responder) {
+        Exchange exchange(std::move(request), std::move(responder), counters_);
+        if (!node_.health().has_failed()) return exchange.respond(healthy_response());
+        exchange.respond(not_serving(Problem::stopping, "the actor system has failed"));
+      });
 }
 
 std::optional<rest::Response> Service::admit(const httpd::Request& head,
@@ -161,8 +177,11 @@ std::optional<ProblemDetails> Service::find_refusal(const httpd::Request& head,
   // This port has one role. Whether the caller has it is checked below, if the route needs it.
   request.role = Role::caller;
   auto refusal = router_.match(request);
-  if (request.route == nullptr || request.route->role != Role::none) {
+  if (request.route != nullptr && request.route->role == Role::none) {
+    distrust(head, request, log_);
+  } else {
     auto grant = authenticator_->admit(head, request);
+    if (!grant || request.identity.is_user()) distrust(head, request, log_);
     if (!grant) return std::move(grant).error();
     request.kinds = std::move(grant->kinds);
     if (!refusal)
@@ -176,8 +195,8 @@ std::optional<ProblemDetails> Service::find_refusal(const httpd::Request& head,
 
 rest::OrProblem<void> Service::check_is_open() const {
   const Phase phase = phase_;
-  if (phase == Phase::starting) return problem(Problem::starting, "the node is starting");
-  if (phase == Phase::stopping) return problem(Problem::stopping, "the node is stopping");
+  if (phase == Phase::starting) return not_serving(Problem::starting, "the node is starting");
+  if (phase == Phase::stopping) return not_serving(Problem::stopping, "the node is stopping");
   return {};
 }
 
@@ -213,7 +232,7 @@ void Service::read_feed(Exchange&& exchange) {
 rest::HandlerResult Service::check_readiness() const {
   for (const manage::Check& check : node_.health().readiness())
     if (!check.ok)
-      return problem(check.problem, "the check \"" + std::string(check.name) + "\" fails");
+      return not_serving(check.problem, "the check \"" + std::string(check.name) + "\" fails");
   return healthy_response();
 }
 

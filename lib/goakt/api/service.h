@@ -75,6 +75,7 @@ class Service {
   rest::HandlerResult check_readiness() const;
 
   node::Node& node_;
+  const Logger log_;
   std::atomic<Phase> phase_ = Phase::starting;
   std::unique_ptr<Authenticator> authenticator_;
   std::shared_ptr<net::TlsContext> tls_;

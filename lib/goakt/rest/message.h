@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/log.h"
 #include "goakt/httpd/responder.h"
 #include "goakt/message/caller.h"
 #include "goakt/rest/auth/credential.h"
@@ -9,6 +10,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -30,6 +32,13 @@ enum class ListenerKind : std::uint8_t {
   proxy,     // any of these, if the request shows that a proxy has passed it on
 };
 
+// A client of the API for applications that is an end user, or has no valid credentials. It reads
+// only what ProblemDetails::shown_to() returns.
+struct Outsider {
+  Logger log;              // gets the texts that are withheld
+  std::string request_id;  // by which an operator finds them
+};
+
 // A parsed request together with the caller's identity and role.
 struct Request {
   std::string method;
@@ -47,6 +56,7 @@ struct Request {
   std::string certificate;  // subject of the verified client certificate, "CN=alice,O=ops"
   std::string caller;       // "socket", "loopback", "token:ci", "cert:alice", "jwt:bob"
   Caller identity;          // as actors see it; set by the API for applications
+  std::optional<Outsider> outsider;
   WallTime certificate_expiry = WallTime::max();
   Validity validity;            // of the credentials; no stream may last longer
   std::shared_ptr<void> place;  // among the open requests of its caller; passes to the response

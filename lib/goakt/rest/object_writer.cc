@@ -35,7 +35,7 @@ OrProblem<ObjectWriter> ObjectWriter::open(const Request& request, Quota& stream
   ObjectWriter writer;
   if (always_events || wants_events(request)) writer.format_ = Format::events;
   writer.validity_ = request.validity;
-  writer.is_for_end_user_ = request.identity.is_user();
+  writer.outsider_ = request.outsider;
   const auto age = max_age_of(request);
   if (!age) return problem(age.error());
   if (*age) writer.end_ = Clock::now() + **age;
@@ -91,8 +91,7 @@ BodyStream::Chunk ObjectWriter::take() {
 std::string ObjectWriter::take_last(std::string_view reason, const ProblemDetails* problem) {
   Json end;
   end.set("type", "end").set("reason", reason);
-  if (problem != nullptr)
-    end.set("problem", (is_for_end_user_ ? problem->for_end_user() : *problem).to_json());
+  if (problem != nullptr) end.set("problem", problem->shown_to(outsider_).to_json());
   put(end.dump(), {}, "end");
   return std::exchange(text_, {});
 }

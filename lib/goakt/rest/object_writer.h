@@ -85,7 +85,7 @@ class ObjectWriter {
   Clock::time_point last_ = Clock::now();
   std::optional<Clock::time_point> end_;
   Validity validity_;
-  bool is_for_end_user_ = false;
+  std::optional<Outsider> outsider_;
   Quota::Share share_;
 };
 

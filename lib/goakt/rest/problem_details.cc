@@ -16,11 +16,47 @@ std::string title_of(std::string_view code) {
   return upper_case(title.substr(0, 1)) + title.substr(1);
 }
 
+bool blames_request(Problem code) {
+  using enum Problem;
+  constexpr Problem kCodes[] = {invalid_argument, invalid_message,   method_not_allowed,
+                                body_too_large,   unsupported_media, unauthenticated,
+                                forbidden,        not_found,         idempotency_mismatch,
+                                rate_limited,     too_many_streams};
+  return std::ranges::count(kCodes, code) != 0;
+}
+
+std::string fixed_detail(Problem code) {
+  if (code == Problem::idempotency_mismatch)
+    return std::string(error_text(ErrorCode::idempotency_mismatch));
+  const int status = http_status(code);
+  if (status == 424) return "the message could not be handled";
+  if (status == 504) return "the outcome of the request is unknown";
+  if (status == 429 || status >= 502) return "the request cannot be served now";
+  return status >= 500 ? "the request has failed" : "the request was refused";
+}
+
+// Returns the text of an error that the application has made with fail(type, text).
+std::optional<std::string> rejection_of(const Error& error) {
+  // The runtime gives these types to any text from a peer, and to responses of other services.
+  constexpr std::string_view kOwnTypes[] = {"*errors.", "errors.", "http."};
+  const auto has_type = [&](std::string_view own) { return error.type_name().starts_with(own); };
+  if (error.code() != ErrorCode::user || std::ranges::any_of(kOwnTypes, has_type))
+    return std::nullopt;
+  const std::string text = error.message();
+  // Further lines are those of the errors that it wraps.
+  return error.cause() != nullptr ? text.substr(0, text.find('\n')) : text;
+}
+
 }  // namespace
+
+ProblemDetails::ProblemDetails(Problem code, std::string detail)
+    : code_(code), detail_(std::move(detail)), is_public_(blames_request(code)) {}
 
 ProblemDetails ProblemDetails::from_error(const Error& error) {
   ProblemDetails details(problem_of(error.code()), error.message());
   details.hint_ = error.hint();
+  details.is_public_ = false;
+  details.rejection_ = rejection_of(error);
   if (error.code() == ErrorCode::user) details.error_type_ = error.type_name();
   // Only a connection that was never established has certainly not carried the request.
   details.is_not_executed_ =
@@ -38,6 +74,17 @@ ProblemDetails ProblemDetails::invalid(std::vector<FieldError> errors) {
   ProblemDetails details(Problem::invalid_argument, std::move(detail));
   details.errors_ = std::move(errors);
   return details;
+}
+
+ProblemDetails ProblemDetails::with_code(Problem code) && {
+  code_ = code;
+  is_not_executed_ = is_not_executed_ && code == Problem::node_unreachable;
+  return std::move(*this);
+}
+
+ProblemDetails ProblemDetails::made_public() && {
+  is_public_ = true;
+  return std::move(*this);
 }
 
 ProblemDetails ProblemDetails::with_hint(std::string hint) && {
@@ -65,9 +112,20 @@ ProblemDetails ProblemDetails::retryable_with_key() && {
   return std::move(*this);
 }
 
-ProblemDetails ProblemDetails::for_end_user() const {
-  if (code_ != Problem::state_unavailable && code_ != Problem::state_outcome_unknown) return *this;
-  return {code_, "the stored state cannot be read or written now"};
+ProblemDetails ProblemDetails::shown_to(const std::optional<Outsider>& outsider) const {
+  if (!outsider || is_public_) return *this;
+  ProblemDetails shown(code_, rejection_.value_or(fixed_detail(code_)));
+  if (rejection_) shown.error_type_ = error_type_;
+  shown.is_not_executed_ = is_not_executed_;
+  // The text may quote a body, with which the client could fill the log.
+  constexpr std::size_t kMaxLogged = 4096;
+  if (shown.detail_ != detail_)
+    outsider->log.warn("the text of an error was withheld from a client",
+                       {{"requestId", outsider->request_id},
+                        {"code", problem_code(code_)},
+                        {"error", std::string_view(detail_).substr(0, kMaxLogged)},
+                        {"hint", std::string_view(hint_).substr(0, kMaxLogged)}});
+  return shown;
 }
 
 Json ProblemDetails::to_json() const {
@@ -106,8 +164,7 @@ Response ProblemDetails::to_response(const Request& request) const {
   Response response;
   response.status = http_status(code_);
   response.content_type = kProblemType;
-  const ProblemDetails shown = request.identity.is_user() ? for_end_user() : *this;
-  Json document = shown.to_json(request.path, request.request_id);
+  Json document = shown_to(request.outsider).to_json(request.path, request.request_id);
   if (is_retryable_with_key_ && !request.header("idempotency-key").empty())
     document.set("retryable", true);
   response.body = document.dump() + "\n";

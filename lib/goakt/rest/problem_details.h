@@ -6,6 +6,7 @@
 #include "goakt/rest/fields.h"
 #include "goakt/rest/message.h"
 
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -15,15 +16,23 @@ namespace goakt::rest {
 
 // Why a request failed, as a problem document (RFC 9457). The code, one of problem/problem.h,
 // decides the HTTP status and the exit code of goaktctl; the detail describes the case.
+//
+// An Outsider gets a fixed text in place of the detail and the hint, unless the problem is public
+// or an application's rejection.
 class ProblemDetails {
  public:
-  ProblemDetails(Problem code, std::string detail) : code_(code), detail_(std::move(detail)) {}
+  // The problem is public if its code blames the request, as invalid_argument and forbidden do.
+  ProblemDetails(Problem code, std::string detail);
 
-  // Converts an error of the runtime.
+  // Converts an error, which may come from a handler, a peer or a database, and so is not public.
   static ProblemDetails from_error(const Error& error);
   // Invalid members of a request's body.
   static ProblemDetails invalid(std::vector<FieldError> errors);
 
+  // Replaces the code.
+  ProblemDetails with_code(Problem code) &&;
+  // States that the texts tell nothing about the cluster, the application's code or other users.
+  ProblemDetails made_public() &&;
   // Adds a remedy.
   ProblemDetails with_hint(std::string hint) &&;
   // Sets Retry-After, in seconds. Responses with status 429 have it anyway, with 1.
@@ -42,8 +51,9 @@ class ProblemDetails {
 
   const std::string& hint() const { return hint_; }
 
-  // Returns what an end user may read. An error of the database names its host, port and user.
-  ProblemDetails for_end_user() const;
+  // Returns what the outsider may read, and logs a detail that it withholds. Without an outsider,
+  // returns the whole problem.
+  ProblemDetails shown_to(const std::optional<Outsider>& outsider) const;
 
   Json to_json(std::string_view instance, std::string_view request_id) const;
   // The short form, for a part of a response: code, status, detail and hint.
@@ -54,10 +64,12 @@ class ProblemDetails {
   Problem code_;
   std::string detail_;
   std::string hint_;
-  std::string error_type_;  // of an error that an actor has defined
+  std::string error_type_;                // of an error that an actor has defined
+  std::optional<std::string> rejection_;  // the text that the application has given to fail()
   std::string retry_after_;
   std::string allow_;
   std::vector<FieldError> errors_;
+  bool is_public_;
   bool is_not_executed_ = false;
   bool is_retryable_with_key_ = false;
 };
@@ -81,5 +93,10 @@ inline tl::unexpected<ProblemDetails> problem(const Error& error) {
 
 // Returns the problem of a request that has no role.
 ProblemDetails missing_credentials(const Request& request);
+
+// For the error of a check that the port itself has applied to the request.
+inline tl::unexpected<ProblemDetails> public_problem(const Error& error) {
+  return problem(ProblemDetails::from_error(error).made_public());
+}
 
 }  // namespace goakt::rest

@@ -27,6 +27,11 @@ Count plus(const Count& count, std::int32_t amount) {
 goakt::Status fail_as(const Fail& order) {
   if (order.error() == "throw") throw std::runtime_error("thrown as ordered");
   if (order.error() == "throw mailbox_full") throw goakt::Error(goakt::ErrorCode::mailbox_full);
+  if (order.error() == "pass on") return goakt::fail("http.500", "POST pay.internal, as ordered");
+  if (order.error() == "wrap")
+    return goakt::unexpected(goakt::Error::user("api.Refused", "refused as ordered")
+                                 .with_hint("see db.internal")
+                                 .and_also({goakt::ErrorCode::unreachable, "db.internal"}));
   for (std::size_t i = 0; i < goakt::kErrorCodes; ++i)
     if (const auto code = static_cast<goakt::ErrorCode>(i);
         goakt::error_name(code) == order.error())
@@ -101,6 +106,7 @@ goakt::Stream<Item> items(List order) {
     co_yield item;
   }
   if (order.then() == "wait") co_return co_await ctx.sleep(std::chrono::hours(1));
+  if (order.then() == "throw") throw std::runtime_error("thrown as ordered");
   if (order.then() == "fail") co_return goakt::fail("api.Refused", "refused as ordered");
   co_return goakt::Status();
 }
@@ -189,6 +195,8 @@ class Desk final : public goakt::Durable<Count> {
     Sample reply;
     reply.set_first_name(
         std::string(ctx.caller().subject()).append(" ").append(ctx.caller().claim("desks")));
+    if (const auto* const context = ctx.context())
+      for (const auto& [name, value] : context->values) *reply.mutable_first_name() += " " + name;
     return reply;
   }
 

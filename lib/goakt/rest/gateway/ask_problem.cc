@@ -64,9 +64,7 @@ bool is_temporary_handler_error(const Error& error) {
 }  // namespace
 
 ProblemDetails problem_of_ask(const Error& error) {
-  const Problem problem = classify_ask(error);
-  if (problem == problem_of(error.code())) return ProblemDetails::from_error(error);
-  auto details = ProblemDetails(problem, error.message()).with_hint(std::string(error.hint()));
+  auto details = ProblemDetails::from_error(error).with_code(classify_ask(error));
   // The handler has run, so a repetition without a key would repeat its effects on others.
   if (is_temporary_handler_error(error)) return std::move(details).retryable_with_key();
   return details;

@@ -49,7 +49,8 @@ OrProblem<CallKey> CallKey::of(const Request& request) {
   // It is probably a variable that was not set, and the caller relies on it.
   if (key.empty() && request.headers.contains("idempotency-key"))
     return problem(Problem::invalid_argument, "the Idempotency-Key is empty");
-  if (const Status allowed = check_idempotency_key(key); !allowed) return problem(allowed.error());
+  if (const Status allowed = check_idempotency_key(key); !allowed)
+    return public_problem(allowed.error());
   return CallKey{std::string(key), std::chrono::milliseconds(*age), caller_of(request)};
 }
 
@@ -62,7 +63,7 @@ OrProblem<void> MessageCall::prepare(const Kind* kind, ActorSystem& system) {
             .with_hint(
                 "only durable grains remember idempotency keys, and only for state.key-retention"));
   auto parsed = body.parse_for(kind);
-  if (!parsed) return problem(parsed.error());
+  if (!parsed) return public_problem(parsed.error());
   // If an actor returned it, the port would read a stream at an address that the caller has chosen.
   if (parsed->type_name() == goakt::internal::kStreamRefType)
     return problem(Problem::forbidden, "a reference to a stream cannot be sent over HTTP");

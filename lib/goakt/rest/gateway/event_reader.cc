@@ -126,7 +126,7 @@ OrProblem<state::EventQuery> event_query_of(const manage::LocalNode& node, const
   if (after.empty()) after = request.query_value("after");
   if (!after.empty()) {
     const auto cursor = state::EventCursor::parse(after);
-    if (!cursor) return problem(cursor.error());
+    if (!cursor) return public_problem(cursor.error());
     query.after = *cursor;
   } else if (*last >= 0) {
     query.last = *last;

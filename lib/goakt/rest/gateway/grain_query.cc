@@ -13,9 +13,7 @@ namespace goakt::rest {
 namespace {
 
 ProblemDetails problem_of_query(const manage::LocalNode& node, const Error& error) {
-  const auto as = [&](Problem code) {
-    return ProblemDetails(code, error.message()).with_hint(std::string(error.hint()));
-  };
+  const auto as = [&](Problem code) { return ProblemDetails::from_error(error).with_code(code); };
   switch (error.code()) {
     case ErrorCode::invalid_argument:
       return query_refusal(node, as(Problem::invalid_argument));

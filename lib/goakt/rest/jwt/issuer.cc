@@ -108,7 +108,8 @@ OrProblem<Credential> Issuer::authenticate(std::string_view token) {
   if (!verified && verified.error().is_key_unknown && fetcher_) {
     fetcher_->hurry();
     if (keys->size() == 0)
-      return problem(Problem::starting, "the node has no key of the issuer yet");
+      return problem(
+          ProblemDetails(Problem::starting, "the node has no key of the issuer yet").made_public());
   }
   if (!verified) return problem(Problem::unauthenticated, verified.error().reason);
   const Json claims = Json::parse(verified->payload).value_or(Json());
