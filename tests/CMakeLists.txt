@@ -14,11 +14,11 @@ if(BUILD_SHARED_LIBS)
   goakt_add_subdirectories(cli/plugin cli/twin faults/plugin integration/plugin integration/api_plugin
                            integration/application_plugin
                            integration/durable_plugin integration/grain_plugin integration/load_plugin
-                           integration/neighbour_plugin integration/projection_plugin
+                           integration/marker_plugin integration/neighbour_plugin integration/projection_plugin
                            integration/shop_plugin interop/plugin)
   add_custom_target(test_plugins DEPENDS api_plugin application_plugin behaviours_plugin cli_plugin cli_twin durable_plugin faults_plugin
                                          grain_plugin interop_plugin ledger_plugin load_plugin neighbour_plugin projection_plugin
-                                         shop_v1 shop_v2)
+                                         marker_plugin shop_v1 shop_v2)
   goakt_add_subdirectories(integration/build_options integration/client_program)
   add_dependencies(test_plugins client_program)
   if(GOAKT_EXAMPLES)

@@ -31,7 +31,7 @@ struct Check {
   bool ok;
   Problem problem;  // if not ok
   std::string detail;
-  std::string cause = {};  // only for callers with a role, because an application has written it
+  std::string cause = {};  // only for operators, because an application has written it
 };
 
 // Tells whether a node has started, is alive, and is ready. Thread-safe, also while the node

@@ -33,7 +33,7 @@ struct ToRecord {
   }
 
   EventRecord operator()(const ActorChildCreated& e) const {
-    return make("actor.child-created", e, e.created_at, "by " + e.parent);
+    return {0, e.created_at, "actor.child-created", e.actor_path, "by " + e.parent};
   }
 
   EventRecord operator()(const ActorSuspended& e) const {
@@ -69,18 +69,18 @@ struct ToRecord {
   }
 
   EventRecord operator()(const RelocationFailed& e) const {
-    return {0, e.timestamp, "relocation.failed", e.name, e.error};
+    return {0, e.timestamp, "relocation.failed", e.name, {}, e.error};
   }
 
   EventRecord operator()(const Deadletter& e) const {
-    return {0, e.send_time, "deadletter", e.receiver, e.reason};
+    return {0, e.send_time, "deadletter", e.receiver, {}, e.reason};
   }
 
  private:
   template <class E>
   static EventRecord make(const char* type, const E& event, WallTime time,
-                          std::string_view reason = {}) {
-    return {0, time, type, event.actor_path, errors::in_one_line(reason)};
+                          std::string_view error = {}) {
+    return {0, time, type, event.actor_path, {}, errors::in_one_line(error)};
   }
 };
 

@@ -23,7 +23,8 @@ struct EventRecord {
   std::string type;   // "actor.suspended", "deadletter"
   std::string actor;  // the path; empty if the event is not about an actor
   std::string reason;
-  std::string data{};  // further details as a JSON object, or empty
+  std::string error{};  // follows the reason; unlike that, it may quote a payload
+  std::string data{};   // further details as a JSON object, or empty
 };
 
 // Adds an event that has just happened to the log of a node. Thread-safe.

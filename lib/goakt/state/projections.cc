@@ -37,7 +37,7 @@ std::int64_t place_before(const EventRows& found) {
 std::string ProjectionStatus::describe_failure() const {
   const std::string& type = failure()->event_type;
   return "the projection " + std::string(kind()) + " has stopped at position " +
-         std::to_string(next()) + (type.empty() ? "" : " (" + type + ")") + ": " + failure()->error;
+         std::to_string(next()) + (type.empty() ? "" : " (" + type + ")");
 }
 
 Result<ProjectionStatus> read_projection(Connection& database, const std::string& id,

@@ -40,7 +40,8 @@ struct GOAKT_API ProjectionStatus {
     return position && position->failure ? &*position->failure : nullptr;
   }
 
-  // These require a failure. The second returns the position of the last event that a skip passes.
+  // These require a failure. The first leaves out the text of the error, which may quote the event.
+  // The second returns the position of the last event that a skip passes.
   std::string describe_failure() const;
 
   std::int64_t end_of_skip() const { return failure()->event_type.empty() ? resumption : next(); }

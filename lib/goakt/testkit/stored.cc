@@ -81,7 +81,7 @@ void TestKit::catch_up(std::string_view kind, Duration within, TestLine at) {
     const state::ProjectionStatus status = read();
     // An earlier failure may have been repaired since.
     if (status.failure() && attempts_of(status) != attempts_of(first))
-      fail(status.describe_failure(), at);
+      fail(status.describe_failure() + ": " + status.failure()->error, at);
     return status.position && !status.failure() && status.next() > first.end;
   };
   run_until(has_caught_up, within, at);

@@ -177,8 +177,9 @@ void inspect_relocation(MemberInspection& in, const manage::Registry& registry) 
   if (status.waiting == 0) return;
   in.add(FindingKind::waiting, {},
          std::to_string(status.waiting) + (status.waiting == 1 ? " actor has" : " actors have") +
-             " no node: " + names_by_reason(status.examples) +
-             (status.waiting > status.examples.size() ? "; and others" : ""))
+             " no node")
+      .with_error(names_by_reason(status.examples) +
+                  (status.waiting > status.examples.size() ? "; and others" : ""))
       .caused_by_member()
       .caused_by(FindingKind::quorum)
       .caused_by(FindingKind::store)
@@ -279,7 +280,7 @@ void inspect_readiness(Inspection& in) {
   const std::string name = in.node.name();
   for (const manage::Check& check : in.health.readiness()) {
     if (!check.ok && check.problem == Problem::application_not_ready)
-      in.add(FindingKind::application, check.name, check.detail + ": " + check.cause);
+      in.add(FindingKind::application, check.name, check.detail).with_error(check.cause);
     // A node that is drained or is stopping is not ready either, but on purpose.
     if (check.ok || check.problem != Problem::no_quorum) continue;
     if (check.name == "quorum") {

@@ -1,8 +1,16 @@
 #include "goakt/admin/findings/finding.h"
 
+#include "goakt/admin/resources/visibility.h"
+#include "goakt/base/errors.h"
+
 #include <utility>
 
 namespace goakt::admin {
+
+Finding& Finding::with_error(std::string_view text) {
+  error = errors::in_one_line(text);
+  return *this;
+}
 
 Finding& Finding::caused_by(FindingKind cause, std::string its_subject) {
   causes.push_back({cause, std::move(its_subject)});
@@ -22,11 +30,11 @@ Finding& Finding::links_to(std::string_view type, std::string name) {
   return *this;
 }
 
-Json Finding::to_json() const {
+Json Finding::to_json(rest::Role role) const {
   Json json = {{"check", info().name},
                {"severity", severity_word(info().severity)},
                {"subject", subject},
-               {"detail", detail},
+               {"detail", with_visible_error(detail, error, role)},
                {"remedy", info().remedy}};
   if (!resource_type.empty())
     json["resource"].set("type", resource_type).set("name", resource_name);

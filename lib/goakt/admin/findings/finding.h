@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/formats/json.h"
+#include "goakt/rest/auth/role.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -162,17 +163,21 @@ struct Finding {
   // What a client can link to; see the schema Finding. Nothing if the type is empty.
   std::string_view resource_type = {};
   std::string resource_name = {};
+  // Follows the detail. Unlike that, it may quote a payload, so viewers do not see it.
+  std::string error = {};
 
   const FindingInfo& info() const { return info_of(kind); }
 
+  // Sets `error`.
+  Finding& with_error(std::string_view text);
   Finding& caused_by(FindingKind cause, std::string its_subject = {});
   // Adds the findings which say that the member with that name, or any member, cannot be reached.
   Finding& caused_by_member(const std::string& name = {});
   // `type` is a literal.
   Finding& links_to(std::string_view type, std::string name = {});
 
-  // Returns the document Finding.
-  Json to_json() const;
+  // Returns the document Finding, as that role may see it.
+  Json to_json(rest::Role role) const;
 };
 
 using Findings = std::vector<Finding>;

@@ -1,6 +1,7 @@
 #include "goakt/admin/findings/monitor.h"
 
 #include "goakt/admin/findings/checks.h"
+#include "goakt/admin/resources/visibility.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/cluster/timing.h"
@@ -65,10 +66,10 @@ void FindingMonitor::announce(const Finding& finding, bool is_raised) {
            is_raised ? "finding raised" : "finding cleared",
            {{"check", check},
             {"severity", severity_word(finding.info().severity)},
-            {"detail", finding.detail}});
+            {"detail", with_visible_error(finding.detail, finding.error, rest::Role::operate)}});
   events_.add({0, SystemClock::instance().wall(), is_raised ? "finding.raised" : "finding.cleared",
-               finding.subject, std::string(check) + ": " + finding.detail,
-               finding.to_json().dump()});
+               finding.subject, std::string(check) + ": " + finding.detail, finding.error,
+               finding.to_json(rest::Role::viewer).dump()});
 }
 
 Findings FindingMonitor::check() {

@@ -79,8 +79,8 @@ void inspect_database(Inspection& in) {
   }
   if (const state::Blockage& blocked = seen.blockage; blocked.calls > 0)
     in.add(FindingKind::state_blocked, {},
-           "the database blocks the requests of " + first_of(blocked.id, blocked.calls) + ": " +
-               blocked.error)
+           "the database blocks the requests of " + first_of(blocked.id, blocked.calls))
+        .with_error(blocked.error)
         .caused_by(FindingKind::state_store)
         .links_to("grain", blocked.id);
   if (const Status health = database->background_health(); !health)
@@ -95,8 +95,10 @@ void inspect_projections(Inspection& in) {
   if (database == nullptr) return;
   for (const state::ProjectionMonitor::Observed& projection : database->projections().observed()) {
     const std::string name(projection.status.kind());
+    const auto* const failure = projection.status.failure();
     if (const std::string problem = projection.problem(); !problem.empty())
       in.add(FindingKind::projection_stopped, name, problem)
+          .with_error(failure != nullptr ? failure->error : "")
           .caused_by(FindingKind::state_store)
           .links_to("projection", name);
   }
@@ -104,8 +106,8 @@ void inspect_projections(Inspection& in) {
 
 void inspect_stored_types(Inspection& in) {
   if (const auto state = recent_unreadable_state(in.node.system(), std::chrono::minutes(1)))
-    in.add(FindingKind::state_unreadable, {},
-           "the state of a grain cannot be read: " + state->reason)
+    in.add(FindingKind::state_unreadable, {}, "the state of a grain cannot be read")
+        .with_error(state->reason)
         .links_to("grain", state->id);
 }
 
@@ -113,8 +115,8 @@ void inspect_activities(Inspection& in) {
   for (const ActivityMetric& kind : activity_metrics(in.node.system()))
     if (!kind.lasting_error.empty())
       in.add(FindingKind::activities_failing, kind.kind,
-             "all attempts of the activity " + kind.kind +
-                 " have failed for more than a minute: " + kind.lasting_error)
+             "all attempts of the activity " + kind.kind + " have failed for more than a minute")
+          .with_error(kind.lasting_error)
           .links_to("activity", kind.kind);
 }
 
@@ -124,8 +126,8 @@ void inspect_indexes(Inspection& in) {
   for (const IndexStatus& index : index_status(in.node.system()))
     if (!index.is_complete && !index.obstacle.empty())
       in.add(FindingKind::index_incomplete, index.kind,
-             "queries of " + index.kind +
-                 " fail, because an index stays incomplete: " + index.obstacle)
+             "queries of " + index.kind + " fail, because an index stays incomplete")
+          .with_error(index.obstacle)
           .caused_by(FindingKind::state_store)
           .links_to("kind", index.kind);
 }
@@ -146,7 +148,8 @@ void inspect_flows(Inspection& in) {
     if (!flow.failure.empty()) {
       if (++failed <= kNamedActors)
         in.add(FindingKind::flow_failed, flow.endpoint,
-               "the flow of " + flow.endpoint + " has failed: " + flow.failure)
+               "the flow of " + flow.endpoint + " has failed")
+            .with_error(flow.failure)
             .links_to("actor", flow.endpoint);
     } else if (flow.alone_since && *flow.alone_since < long_ago && ++waiting <= kNamedActors) {
       in.add(FindingKind::flow_waiting, flow.endpoint, describe_wait(flow))
@@ -223,8 +226,9 @@ void inspect_singletons(Inspection& in) {
     const std::string name(actor.name());
     if (const auto info = inspect(actor))
       in.add(FindingKind::singleton, name,
-             "the singleton " + name + " is suspended on " + in.node.name() + ": " +
-                 (info->state_reason.empty() ? "it is restarting" : info->state_reason))
+             "the singleton " + name + " is suspended on " + in.node.name() +
+                 (info->state_reason.empty() ? ": it is restarting" : ""))
+          .with_error(info->state_reason)
           .links_to("actor", name);
   }
 }

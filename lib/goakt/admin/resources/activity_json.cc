@@ -2,11 +2,12 @@
 
 #include "goakt/actor/activities/activity.h"
 #include "goakt/actor/activities/activity_row.h"
+#include "goakt/admin/resources/visibility.h"
 #include "goakt/state/message_body.h"
 
 namespace goakt::admin {
 
-void describe_activity(const state::Value& content, Json& message) {
+void describe_activity(const state::Value& content, rest::Role role, Json& message) {
   if (content.type != goakt::internal::kStoredActivityType) return;
   StoredActivity stored;
   if (!stored.ParseFromString(content.bytes)) return;
@@ -14,7 +15,7 @@ void describe_activity(const state::Value& content, Json& message) {
   activity.set("kind", stored.kind()).set("id", stored.id()).set("running", stored.running());
   // An error of the row itself is the later one: it keeps the activity from running.
   if (stored.failures() > 0 && message.find("error") == nullptr)
-    message.set("attempts", stored.failures()).set("error", stored.error());
+    message.set("attempts", stored.failures()).set("error", visible_error(stored.error(), role));
 }
 
 bool has_failed(const state::MessageRow& row) {

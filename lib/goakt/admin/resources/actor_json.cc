@@ -6,6 +6,7 @@
 #include "goakt/actor/supervisor.h"
 #include "goakt/actor/system.h"
 #include "goakt/admin/resources/rates.h"
+#include "goakt/admin/resources/visibility.h"
 #include "goakt/base/formats/timestamp.h"
 #include "goakt/manage/local_node.h"
 
@@ -107,12 +108,12 @@ Json actor_summary(const Pid& pid, const manage::LocalNode& node) {
   return json;
 }
 
-Json actor_document(const Pid& pid, const manage::LocalNode& node, Rates* rates) {
+Json actor_document(const Pid& pid, const manage::LocalNode& node, rest::Role role, Rates* rates) {
   Json json = actor_header(pid, node, "Actor");
   json.set("incarnation", pid.incarnation_id());
   if (const auto facts = inspect(pid)) {
     if (!pid.is_stopping()) json.set("stateSince", time_text(facts->state_since));
-    if (pid.is_suspended()) json.set("stateReason", facts->state_reason);
+    if (pid.is_suspended()) json.set("stateReason", visible_error(facts->state_reason, role));
     json.set("singleton", facts->singleton);
     if (!facts->role.empty()) json.set("role", facts->role);
     Json passivation = passivation_json(facts->passivation);

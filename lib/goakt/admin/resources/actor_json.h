@@ -2,6 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/formats/json.h"
+#include "goakt/rest/auth/role.h"
 
 #include <string>
 #include <string_view>
@@ -27,8 +28,10 @@ std::string parent_name(const Pid& pid);
 
 // The document ActorSummary, for lists: data that is cheap to read.
 Json actor_summary(const Pid& pid, const manage::LocalNode& node);
-// The document Actor with all details. It has message rates if `rates` is not null.
-Json actor_document(const Pid& pid, const manage::LocalNode& node, Rates* rates = nullptr);
+// The document Actor with all details that the role may see. It has message rates if `rates` is not
+// null.
+Json actor_document(const Pid& pid, const manage::LocalNode& node, rest::Role role,
+                    Rates* rates = nullptr);
 
 // For example {"type": "time-based", "timeoutMs": 120000}.
 Json passivation_json(const Passivation& passivation);

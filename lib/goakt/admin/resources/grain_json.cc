@@ -45,7 +45,7 @@ Json grain_summary(const GrainId& id, const Pid& actor, const manage::LocalNode&
 
 Json grain_document(const GrainId& id, const Pid& actor, const manage::LocalNode& node,
                     Rates& rates) {
-  Json json = live_grain(id, actor, actor_document(actor, node, &rates), node);
+  Json json = live_grain(id, actor, actor_document(actor, node, rest::Role::viewer, &rates), node);
   const GrainOptions& options = *GrainAccess(node.system()).options_of(id.kind());
   json.set("eager", options.eager);
   if (!options.actor.role.empty()) json.set("role", options.actor.role);

@@ -29,7 +29,7 @@ HandlerResult describe_new_actor(const Request& request, const Pid& pid,
   location += pid.name();
   Json document;
   if (pid.is_local()) {
-    document = actor_document(pid, node);
+    document = actor_document(pid, node, request.role);
     if (request.is_forwarded) location += "?node=" + node.remoting_address();
   } else {
     const Address address = Address::parse(pid.path()).value_or(Address());

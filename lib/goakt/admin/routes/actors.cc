@@ -133,7 +133,7 @@ HandlerResult list_actors(const Request& request, const manage::LocalNode& node)
 HandlerResult get_actor(const Request& request, const manage::LocalNode& node, Rates& rates) {
   const auto pid = find_here(node, request.param("name"), NameMatch::unambiguous);
   if (!pid) return problem(pid.error());
-  return json_response(actor_document(*pid, node, &rates));
+  return json_response(actor_document(*pid, node, request.role, &rates));
 }
 
 Prepared spawn_actor(const Request& request, const manage::LocalNode& node,
@@ -213,7 +213,7 @@ Prepared passivate(const Request& request, const manage::LocalNode& node) {
   const std::string name(exact_name(pid->path()));
   return PlannedChange{"actor.passivate", name, "would passivate " + name + and_children(*pid),
                        [pid = *pid, &node]() -> HandlerResult {
-                         Json before = actor_document(pid, node);
+                         Json before = actor_document(pid, node, Role::operate);
                          if (const Status done = passivate_blocking(pid); !done)
                            return problem(done.error());
                          before.set("state", "passivated");
@@ -251,7 +251,7 @@ Prepared passivation(const Request& request, const manage::LocalNode& node) {
           const auto facts = inspect(pid);
           return !facts || facts->passivation_paused == pause;
         });
-        return json_response(actor_document(pid, node));
+        return json_response(actor_document(pid, node, Role::operate));
       }};
 }
 
@@ -272,7 +272,7 @@ Preparer on_actor(const manage::LocalNode& node, const char* verb, Act act) {
                          std::string("would ") + verb + " " + name,
                          [pid = *pid, act, &node]() -> HandlerResult {
                            if (const Status done = act(pid); !done) return problem(done.error());
-                           return json_response(actor_document(pid, node));
+                           return json_response(actor_document(pid, node, Role::operate));
                          }};
   };
 }

@@ -88,7 +88,8 @@ HandlerResult check_cluster(const Router& here, const manage::LocalNode& node,
   if (!unmet) return problem(unmet.error());
   std::vector<Observation> seen;
   const auto observe_here = [&](const Findings& findings) {
-    for (const Finding& finding : findings) seen.push_back({finding.to_json(), node.name()});
+    for (const Finding& finding : findings)
+      seen.push_back({finding.to_json(request.role), node.name()});
   };
   observe_here(*unmet);
 
@@ -123,10 +124,11 @@ HandlerResult check_cluster(const Router& here, const manage::LocalNode& node,
   return json_response(make_report(seen));
 }
 
-HandlerResult own_findings(const manage::LocalNode& node, FindingMonitor& monitor) {
+HandlerResult own_findings(const Request& request, const manage::LocalNode& node,
+                           FindingMonitor& monitor) {
   if (!node.system().is_running()) return problem(Problem::stopping, "the node is stopping");
   Json items = Json::array();
-  for (const Finding& finding : monitor.check()) items.push_back(finding.to_json());
+  for (const Finding& finding : monitor.check()) items.push_back(finding.to_json(request.role));
   return json_response(list_json(std::move(items)));
 }
 
@@ -145,9 +147,10 @@ void add_check_routes(Router& router, const manage::LocalNode& node, node::Remot
   router.add(
       "GET", "/v1/cluster/check", Role::viewer,
       unless_joining(std::bind_front(check_cluster, std::cref(router), std::cref(node), remoting)));
-  router.add(
-      "GET", "/v1/cluster/findings", Role::viewer,
-      unless_joining([&node, monitor](const Request&) { return own_findings(node, *monitor); }));
+  router.add("GET", "/v1/cluster/findings", Role::viewer,
+             unless_joining([&node, monitor](const Request& request) {
+               return own_findings(request, node, *monitor);
+             }));
   router.add("GET", "/v1/cluster/names", Role::viewer,
              [&node](const Request& request) { return list_running_names(request, node); });
 }

@@ -7,6 +7,7 @@
 #include "goakt/admin/resources/object_stream.h"
 #include "goakt/admin/resources/operation_json.h"
 #include "goakt/admin/resources/selection.h"
+#include "goakt/admin/resources/visibility.h"
 #include "goakt/admin/rest.h"
 #include "goakt/admin/routes/grains.h"
 #include "goakt/admin/routes/routes.h"
@@ -44,14 +45,15 @@ bool has_body(const Deadletter& letter) {
 }
 
 Json letter_json(const Deadletter& letter, const manage::LocalNode& node,
-                 const schema::CurrentTypes& types, bool bodies) {
+                 const schema::CurrentTypes& types, Role role) {
   Json json;
   json.set("id", id_of(letter)).set("time", time_text(letter.send_time)).set("node", node.name());
   json.set("from", letter.sender).set("to", letter.receiver).set("type", letter.type);
-  json.set("reason", letter.reason);
+  json.set("reason", visible_error(letter.reason, role));
   if (has_body(letter)) {
     if (const auto bytes = letter.message->serialize()) json.set("size", bytes->size());
-    if (bodies) json.set_raw("message", schema::json_from_message(*types.get(), *letter.message));
+    if (may_read_payloads(role))
+      json.set_raw("message", schema::json_from_message(*types.get(), *letter.message));
   }
   json.set("replayable", has_body(letter) && letter.message->type().copy_construct != nullptr);
   return json;
@@ -61,11 +63,13 @@ struct LetterFilter {
   ActorSelector to, from;
   std::string type, reason;
   std::optional<WallTime> since;
+  Role role;  // A search of the hidden text would reveal it letter by letter.
 
   bool matches(const Deadletter& letter) const {
     return to.matches(letter.receiver) && from.matches(letter.sender) &&
            (type.empty() || letter.type == type) &&
-           (reason.empty() || letter.reason.find(reason) != std::string::npos) &&
+           (reason.empty() ||
+            visible_error(letter.reason, role).find(reason) != std::string::npos) &&
            (!since || letter.send_time >= *since);
   }
 };
@@ -85,18 +89,21 @@ tl::expected<LetterFilter, ProblemDetails> filter_of(const Request& request,
   if (!to) return problem(std::move(to).error());
   auto from = ActorSelector::of(request.query_value("from"), node, letters, &Deadletter::sender);
   if (!from) return problem(std::move(from).error());
-  return LetterFilter{*std::move(to), *std::move(from), std::string(request.query_value("type")),
-                      std::string(request.query_value("reason")), *since};
+  return LetterFilter{*std::move(to),
+                      *std::move(from),
+                      std::string(request.query_value("type")),
+                      std::string(request.query_value("reason")),
+                      *since,
+                      request.role};
 }
 
 class DeadLetterStream final : public ObjectStream {
  public:
   DeadLetterStream(const manage::LocalNode& node, const schema::CurrentTypes& types,
-                   LetterFilter filter, bool bodies)
+                   LetterFilter filter)
       : node_(node),
         types_(types),
         filter_(std::move(filter)),
-        bodies_(bodies),
         seen_(node.system().dead_letters_count()) {}
 
  protected:
@@ -116,7 +123,7 @@ class DeadLetterStream final : public ObjectStream {
     }
     for (const Deadletter& letter : letters)
       if (filter_.matches(letter))
-        put(letter_json(letter, node_, types_, bodies_), {}, "deadletter");
+        put(letter_json(letter, node_, types_, filter_.role), {}, "deadletter");
     return true;
   }
 
@@ -124,7 +131,6 @@ class DeadLetterStream final : public ObjectStream {
   const manage::LocalNode& node_;
   const schema::CurrentTypes& types_;
   const LetterFilter filter_;
-  const bool bodies_;
   std::uint64_t seen_;
 };
 
@@ -133,13 +139,11 @@ HandlerResult list_dead_letters(const Request& request, const manage::LocalNode&
   const std::vector<Deadletter> letters = all_letters(node);
   auto filter = filter_of(request, node, letters);
   if (!filter) return problem(filter.error());
-  const bool bodies = request.role >= Role::operate;
   if (wants_to_follow(request))
-    return open_stream<DeadLetterStream>(request, admin_metrics, node, types, *std::move(filter),
-                                         bodies);
+    return open_stream<DeadLetterStream>(request, admin_metrics, node, types, *std::move(filter));
   return newest_items(
       request, letters, [&](const Deadletter& letter) { return filter->matches(letter); },
-      [&](const Deadletter& letter) { return letter_json(letter, node, types, bodies); });
+      [&](const Deadletter& letter) { return letter_json(letter, node, types, request.role); });
 }
 
 Json counts_json(const std::map<std::string, std::uint64_t>& counts, const char* label) {
@@ -152,11 +156,11 @@ Json counts_json(const std::map<std::string, std::uint64_t>& counts, const char*
   return list;
 }
 
-HandlerResult stats(const Request&, const manage::LocalNode& node) {
+HandlerResult stats(const Request& request, const manage::LocalNode& node) {
   std::map<std::string, std::uint64_t> reasons, types, receivers;
   const auto letters = all_letters(node);
   for (const Deadletter& letter : letters) {
-    ++reasons[letter.reason];
+    ++reasons[visible_error(letter.reason, request.role)];
     ++types[letter.type];
     ++receivers[letter.receiver];
   }

@@ -27,12 +27,13 @@ const std::vector<Part>& parts() {
       {"node.json", "/v1/nodes/self", {}, Role::viewer},
       {"build.json", "/v1/version", {}, Role::viewer},
       {"config.json", "/v1/nodes/self/config", {}, Role::operate},
-      {"tree.json", "/v1/tree", {{"depth", "3"}, {"system", "true"}}, Role::viewer},
+      {"tree.json", "/v1/tree", {{"depth", "3"}, {"system", "true"}}, Role::operate},
       {"top.json", "/v1/top", {{"windowMs", "500"}, {"rows", "100"}}, Role::viewer},
       {"schedules.json", "/v1/schedules", {}, Role::viewer},
-      {"operations.json", "/v1/operations", {{"limit", "1000"}}, Role::viewer},
+      {"operations.json", "/v1/operations", {{"limit", "1000"}}, Role::operate},
       {"metrics.prom", "/metrics", {}, Role::viewer},
-      {"events.ndjson", "/v1/events", {{"limit", "10000"}}, Role::viewer},
+      {"events.ndjson", "/v1/events", {{"limit", "10000"}}, Role::operate},
+      // This role leaves out the bodies. The events have the whole reasons.
       {"deadletters.ndjson", "/v1/deadletters", {{"limit", "10000"}}, Role::viewer},
       {"log.ndjson", "/v1/logs", {{"limit", "10000"}}, Role::operate},
   };

@@ -2,6 +2,7 @@
 #include "goakt/admin/resources/actor_selector.h"
 #include "goakt/admin/resources/object_stream.h"
 #include "goakt/admin/resources/selection.h"
+#include "goakt/admin/resources/visibility.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/manage/local_node.h"
 #include "goakt/observe/event_log.h"
@@ -24,12 +25,13 @@ struct EventFilter {
 };
 
 Json event_json(const observe::EventRecord& event, const manage::LocalNode& node,
-                observe::EventLog& events) {
+                observe::EventLog& events, Role role) {
   Json json;
   json.set("id", events.id_text(event.id)).set("time", time_text(event.time));
   json.set("node", node.name()).set("type", event.type);
   if (!event.actor.empty()) json.set("actor", event.actor);
-  if (!event.reason.empty()) json.set("reason", event.reason);
+  if (std::string reason = with_visible_error(event.reason, event.error, role); !reason.empty())
+    json.set("reason", std::move(reason));
   if (!event.data.empty()) json.set_raw("data", event.data);
   return json;
 }
@@ -44,8 +46,13 @@ class EventStreamBody final : public ObjectStream {
   };
 
   EventStreamBody(const manage::LocalNode& node, observe::EventLog& events, EventFilter filter,
-                  std::uint64_t after, Client client)
-      : node_(node), events_(events), filter_(std::move(filter)), after_(after), client_(client) {}
+                  Role role, std::uint64_t after, Client client)
+      : node_(node),
+        events_(events),
+        filter_(std::move(filter)),
+        role_(role),
+        after_(after),
+        client_(client) {}
 
  protected:
   bool poll() override {
@@ -67,7 +74,7 @@ class EventStreamBody final : public ObjectStream {
     for (const observe::EventRecord& event : tail.events) {
       after_ = event.id;
       if (!filter_.matches(event)) continue;
-      put(event_json(event, node_, events_), events_.id_text(event.id), event.type);
+      put(event_json(event, node_, events_, role_), events_.id_text(event.id), event.type);
     }
     return true;
   }
@@ -78,6 +85,7 @@ class EventStreamBody final : public ObjectStream {
   const manage::LocalNode& node_;
   observe::EventLog& events_;
   const EventFilter filter_;
+  const Role role_;
   std::uint64_t after_;
   Client client_;
 };
@@ -90,7 +98,7 @@ HandlerResult follow(const Request& request, const manage::LocalNode& node,
   if (!last.empty()) {
     const auto id = events.parse_id(last);
     return open_stream<EventStreamBody>(
-        request, admin_metrics, node, events, std::move(filter), id.value_or(0),
+        request, admin_metrics, node, events, std::move(filter), request.role, id.value_or(0),
         id ? EventStreamBody::Client::continues : EventStreamBody::Client::had_other_run);
   }
   std::uint64_t after = events.last_id();
@@ -106,7 +114,7 @@ HandlerResult follow(const Request& request, const manage::LocalNode& node,
     }
   }
   return open_stream<EventStreamBody>(request, admin_metrics, node, events, std::move(filter),
-                                      after, EventStreamBody::Client::is_new);
+                                      request.role, after, EventStreamBody::Client::is_new);
 }
 
 HandlerResult stored_events(const Request& request, const manage::LocalNode& node,
@@ -120,7 +128,9 @@ HandlerResult stored_events(const Request& request, const manage::LocalNode& nod
   return newest_items(
       request, kept,
       [&](const observe::EventRecord& event) { return event.id > after && filter.matches(event); },
-      [&](const observe::EventRecord& event) { return event_json(event, node, events); },
+      [&](const observe::EventRecord& event) {
+        return event_json(event, node, events, request.role);
+      },
       std::move(list));
 }
 

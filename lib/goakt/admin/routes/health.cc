@@ -1,6 +1,7 @@
 #include "goakt/manage/health.h"
 
 #include "goakt/actor/inspection/inspect.h"
+#include "goakt/admin/resources/visibility.h"
 #include "goakt/admin/rest.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/mutex.h"
@@ -41,11 +42,18 @@ class History {
   std::map<std::string, Result> results_ GOAKT_GUARDED_BY(mutex_);
 };
 
+// A detail can name members and the host of the database, which strangers must not learn.
+std::string visible_detail(const Check& check, Role role) {
+  if (role >= Role::viewer) return with_visible_error(check.detail, check.cause, role);
+  if (check.ok) return {};
+  if (check.problem == Problem::starting) return "the node is starting";
+  return "the check \"" + check.name + "\" fails";
+}
+
 // Responds with 200 and "ok", or with the problem of the first failed check. With `verbose`, with
 // the results of all checks.
 HandlerResult health_response(const Request& request, std::vector<Check> checks, History& history) {
-  for (Check& check : checks)
-    if (!check.cause.empty() && request.role != Role::none) check.detail += ": " + check.cause;
+  for (Check& check : checks) check.detail = visible_detail(check, request.role);
   const Check* failing = nullptr;
   Json list = Json::array();
   for (const Check& check : checks) {

@@ -2,6 +2,7 @@
 #include "goakt/admin/resources/cursor.h"
 #include "goakt/admin/resources/object_stream.h"
 #include "goakt/admin/resources/operation_json.h"
+#include "goakt/admin/resources/visibility.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/maintenance/maintenance.h"
 #include "goakt/maintenance/move_operation.h"
@@ -33,16 +34,28 @@ Json progress_json(const OperationStatus& status) {
   return json;
 }
 
-}  // namespace
+// The reason why an actor has not moved can be an error of that actor.
+void restrict_reasons(Json& json, Role role) {
+  for (Json& item : json.items()) restrict_reasons(item, role);
+  for (auto& [key, value] : json.members()) {
+    if (key == "reason") value = visible_error(value.text(), role);
+    restrict_reasons(value, role);
+  }
+}
 
-Json failure_json(const maintenance::OperationFailure& failure) {
+Json problem_json(const Error& error, Role role) {
+  if (may_read_payloads(role)) return ProblemDetails::from_error(error).to_json();
+  return ProblemDetails(problem_of(error.code()), visible_error(error.message(), role)).to_json();
+}
+
+Json failure_json(const maintenance::OperationFailure& failure, Role role) {
   Json json;
   json.set("id", failure.id).set("kind", failure.kind);
-  json.set("code", problem_code(failure.code)).set("detail", failure.detail);
+  json.set("code", problem_code(failure.code)).set("detail", visible_error(failure.detail, role));
   return json;
 }
 
-Json operation_json(const OperationStatus& status) {
+Json operation_json(const OperationStatus& status, Role role) {
   Json json;
   json.set("kind", "Operation").set("id", status.id).set("type", status.type);
   json.set("target", status.target).set("state", to_string(status.state));
@@ -54,16 +67,19 @@ Json operation_json(const OperationStatus& status) {
   if (status.deadline) json.set("deadline", time_text(*status.deadline));
   json.set("cancellable", !is_finished(status.state)).set("progress", progress_json(status));
   Json failures = Json::array();
-  for (const auto& failure : status.failures) failures.push_back(failure_json(failure));
+  for (const auto& failure : status.failures) failures.push_back(failure_json(failure, role));
   json.set("failures", std::move(failures));
   json.set("failuresTruncated", status.failure_count - status.failures.size());
-  if (status.problem) json.set("problem", ProblemDetails::from_error(*status.problem).to_json());
+  if (status.problem) json.set("problem", problem_json(*status.problem, role));
   if (!status.result.empty()) json.set_raw("result", status.result);
+  restrict_reasons(json, role);
   return json;
 }
 
+}  // namespace
+
 Response accepted_response(const maintenance::Operation& operation) {
-  Response response = json_response(operation_json(operation.status()), 202);
+  Response response = json_response(operation_json(operation.status(), Role::operate), 202);
   response.set_header("Location", "/v1/operations/" + operation.id());
   response.set_header("Retry-After", "1");
   return response;
@@ -74,7 +90,8 @@ namespace {
 // Sends the operation after each change, at most five times a second, and always the final state.
 class OperationStream final : public ObjectStream {
  public:
-  explicit OperationStream(OperationPtr operation) : operation_(std::move(operation)) {}
+  OperationStream(OperationPtr operation, Role role)
+      : operation_(std::move(operation)), role_(role) {}
 
  protected:
   bool poll() override {
@@ -83,12 +100,13 @@ class OperationStream final : public ObjectStream {
     if (sent_ && status.version == version_) return true;
     version_ = status.version;
     sent_ = true;
-    put(operation_json(status), {}, "operation");
+    put(operation_json(status, role_), {}, "operation");
     return !is_finished(status.state);
   }
 
  private:
   const OperationPtr operation_;
+  const Role role_;
   std::uint64_t version_ = UINT64_MAX;
   bool sent_ = false;
 };
@@ -107,7 +125,7 @@ HandlerResult list_operations(const Request& request, maintenance::Operations& o
         (!state.empty() && to_string(status.state) != state) ||
         (!type.empty() && status.type != type))
       continue;
-    items.push_back(operation_json(status));
+    items.push_back(operation_json(status, request.role));
   }
   return json_response(list_json(std::move(items)));
 }
@@ -121,7 +139,7 @@ HandlerResult failures(const Request& request, const OperationPtr& operation) {
   const auto page = operation->failures(cursor->position, static_cast<std::size_t>(*limit) + 1);
   Json items = Json::array();
   for (std::size_t i = 0; i < page.size() && i < static_cast<std::size_t>(*limit); ++i)
-    items.push_back(failure_json(page[i]));
+    items.push_back(failure_json(page[i], request.role));
   cursor->position += items.items().size();
   const bool more = page.size() > static_cast<std::size_t>(*limit);
   return json_response(
@@ -186,8 +204,8 @@ void add_operation_routes(Router& router, const manage::LocalNode& node,
   });
   router
       .add("GET", "/v1/operations/{id}", Role::viewer,
-           on([](const Request&, const OperationPtr& operation) -> HandlerResult {
-             return json_response(operation_json(operation->status()));
+           on([](const Request& request, const OperationPtr& operation) -> HandlerResult {
+             return json_response(operation_json(operation->status(), request.role));
            }))
       .about(Target::operation());
   router
@@ -201,7 +219,7 @@ void add_operation_routes(Router& router, const manage::LocalNode& node,
   router
       .add("GET", "/v1/operations/{id}/stream", Role::viewer,
            on([&admin_metrics](const Request& request, const OperationPtr& operation) {
-             return open_stream<OperationStream>(request, admin_metrics, operation);
+             return open_stream<OperationStream>(request, admin_metrics, operation, request.role);
            }))
       .about(Target::operation());
   router.add("GET", "/v1/operations/{id}/failures", Role::viewer, on(failures))

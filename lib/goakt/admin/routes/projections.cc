@@ -2,6 +2,7 @@
 
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/actor/projection.h"
+#include "goakt/admin/resources/visibility.h"
 #include "goakt/admin/rest.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/base/clock.h"
@@ -43,7 +44,7 @@ OrProblem<ProjectionStatus> named_projection(const Request& request, const State
   return read_projection(store, id);
 }
 
-Json projection_json(const ProjectionStatus& status) {
+Json projection_json(const ProjectionStatus& status, Role role) {
   const auto* const failure = status.failure();
   Json json;
   json.set("kind", "Projection").set("name", status.kind());
@@ -54,27 +55,27 @@ Json projection_json(const ProjectionStatus& status) {
   Json& stop = json["failure"];
   stop.set("position", status.next());
   if (!failure->event_type.empty()) stop.set("eventType", failure->event_type);
-  stop.set("error", failure->error).set("attempts", failure->attempts);
+  stop.set("error", visible_error(failure->error, role)).set("attempts", failure->attempts);
   return json;
 }
 
-HandlerResult show_projection(const OrProblem<ProjectionStatus>& status) {
+HandlerResult show_projection(const OrProblem<ProjectionStatus>& status, Role role) {
   if (!status) return problem(status.error());
-  return json_response(projection_json(*status));
+  return json_response(projection_json(*status, role));
 }
 
-HandlerResult list_projections(const Request&, const StateStore& store) {
+HandlerResult list_projections(const Request& request, const StateStore& store) {
   std::vector<Json> items;
   for (const std::string& id : projection_ids(store)) {
     const auto status = read_projection(store, id);
     if (!status) return problem(status.error());
-    items.push_back(projection_json(*status));
+    items.push_back(projection_json(*status, request.role));
   }
   return json_response(Json().set("items", std::move(items)));
 }
 
 HandlerResult get_projection(const Request& request, const StateStore& store) {
-  return show_projection(named_projection(request, store));
+  return show_projection(named_projection(request, store), request.role);
 }
 
 // {"force"}
@@ -98,7 +99,7 @@ Prepared reset_projection(const Request& request, const StateStore& store) {
     const ProblemDetails is_empty(Problem::not_found, id + " has stored nothing");
     const auto reset = run_repair(store, state::delete_state(id), is_empty);
     if (!reset && reset.error().code() != is_empty.code()) return problem(reset.error());
-    return show_projection(read_projection(store, id));
+    return show_projection(read_projection(store, id), Role::operate);
   };
   return PlannedChange{"projection.reset", name,
                        "would erase the state of " + name + ", and replay the feed from position " +
@@ -137,7 +138,7 @@ Prepared skip_in_projection(const Request& request, const StateStore& store) {
   const auto run = [store, elsewhere, stopped = *status]() -> HandlerResult {
     const auto skipped = run_repair(store, state::skip_failure(stopped), elsewhere);
     if (!skipped) return problem(skipped.error());
-    return show_projection(read_projection(store, stopped.id));
+    return show_projection(read_projection(store, stopped.id), Role::operate);
   };
   return PlannedChange{"projection.skip", name + "/" + std::to_string(*position),
                        "would make " + name + " " + describe_skip(*status), run};

@@ -4,6 +4,7 @@
 #include "goakt/admin/resources/actor_json.h"
 #include "goakt/admin/resources/message_pages.h"
 #include "goakt/admin/resources/operation_json.h"
+#include "goakt/admin/resources/visibility.h"
 #include "goakt/admin/rest.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/admin/routes/state_query.h"
@@ -260,7 +261,8 @@ std::string schedule_text(const state::Recurrence& rule) {
 }
 
 // Returns all but the message itself, which becomes `content` unless the row is corrupt.
-Json stored_message_json(const state::MessageRow& row, std::optional<state::Value>& content) {
+Json stored_message_json(const state::MessageRow& row, Role role,
+                         std::optional<state::Value>& content) {
   Json json;
   json.set("kind", "StoredMessage").set("id", row.id + "/" + std::to_string(row.message.number));
   json.set("to", row.id).set("attempts", row.message.attempts);
@@ -268,12 +270,12 @@ Json stored_message_json(const state::MessageRow& row, std::optional<state::Valu
   if (!row.message.reminder.empty()) json.set("reminder", row.message.reminder);
   if (const auto rule = state::Recurrence::decode(row.message.schedule))
     json.set("schedule", schedule_text(*rule));
-  if (!row.error.empty()) json.set("error", row.error);
+  if (!row.error.empty()) json.set("error", visible_error(row.error, role));
   auto body = state::decode_message_body(row.message.body);
   if (!body) return json;
   json.set("from", body->sender).set("messageType", body->message.type);
   if (body->max_attempts > 0) json.set("maxAttempts", body->max_attempts);
-  describe_activity(body->message, json);
+  describe_activity(body->message, role, json);
   content = std::move(body->message);
   return json;
 }
@@ -295,8 +297,8 @@ HandlerResult list_stored_messages(const Request& request, const StateStore& sto
   std::vector<Message> contents;
   for (const state::MessageRow& row : found->rows) {
     std::optional<state::Value> content;
-    items.push_back(stored_message_json(row, content));
-    if (!content || request.role < Role::operate) continue;
+    items.push_back(stored_message_json(row, request.role, content));
+    if (!content || !may_read_payloads(request.role)) continue;
     shown.push_back(items.size() - 1);
     contents.push_back(
         Message::make<UnknownMessage>(std::move(content->type), std::move(content->bytes)));

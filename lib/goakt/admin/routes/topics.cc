@@ -107,7 +107,7 @@ void add_topic_routes(Router& router, const manage::LocalNode& node,
       "POST", "/v1/topics/{topic}/messages", Role::operate,
       [&node, &types](const Request& request) { return publish_message(request, node, types); },
       Router::kMessageBody);
-  router.add("GET", "/v1/topics/{topic}/stream", Role::viewer,
+  router.add("GET", "/v1/topics/{topic}/stream", Role::operate,
              [&node, &types, &admin_metrics](const Request& request) {
                return tail_topic(request, node, types, admin_metrics);
              });

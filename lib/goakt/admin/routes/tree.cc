@@ -4,6 +4,7 @@
 #include "goakt/admin/resources/actor_json.h"
 #include "goakt/admin/resources/grain_json.h"
 #include "goakt/admin/resources/rates.h"
+#include "goakt/admin/resources/visibility.h"
 #include "goakt/admin/routes/datacenters.h"
 #include "goakt/admin/routes/routes.h"
 #include "goakt/manage/local_node.h"
@@ -20,6 +21,7 @@ struct Shape {
   std::int64_t max_children;
   Rates& rates;
   bool is_node_paused;
+  Role role;
 };
 
 // Returns true for the parent of all grains of one kind.
@@ -43,7 +45,8 @@ Json tree_node_json(const Pid& pid, std::string_view name, const Shape& shape) {
   json.set("restarts", pid.restart_count()).set("failures", pid.failure_count());
   if (!pid.is_system()) json.set("ratePerSecond", shape.rates.of(pid).per_second);
   if (pid.is_suspended())
-    if (const auto facts = inspect(pid)) json.set("stateReason", facts->state_reason);
+    if (const auto facts = inspect(pid))
+      json.set("stateReason", visible_error(facts->state_reason, shape.role));
   return json;
 }
 
@@ -85,7 +88,7 @@ HandlerResult get_tree(const Request& request, const manage::LocalNode& node, Ra
   if (!depth) return problem(depth.error());
   const auto most = query_number(request, "maxChildren", 20, 1, 10'000);
   if (!most) return problem(most.error());
-  const Shape shape{*most, rates, node.is_paused()};
+  const Shape shape{*most, rates, node.is_paused(), request.role};
   std::int64_t left = kMaxTreeActors;
   const std::string_view root = request.query_value("root");
 
