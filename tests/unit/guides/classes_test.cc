@@ -4,6 +4,7 @@
 
 #include "goakt/actor/durability/state_access.h"
 #include "goakt/state/client.h"
+#include "goakt/state/repair.h"
 #include "goakt/testkit/cluster/test_cluster.h"
 #include "pages.h"
 
@@ -11,7 +12,9 @@
 #include <google/protobuf/text_format.h>
 
 #include <set>
+#include <stdexcept>
 #include <string>
+#include <vector>
 
 namespace classes_test {
 
@@ -148,6 +151,19 @@ SCENARIO_OF(shop::Order) {
   CHECK(is_denied(site.kit(), order, user("alice-1"), message_of(shop::GetOrder())));
 }
 
+TEST_CASE("the tutorial's order does not take an accepted payment for a failed one") {
+  Site site(grains<shop::Order>);
+  site.cluster.stub<shop::Charge>(
+      [](const auto&, goakt::ActivityContext&) -> Result<shop::Receipt> {
+        return goakt::unexpected(
+            goakt::accepted_error(goakt::Error(goakt::ErrorCode::invalid_response), 202));
+      });
+  const goakt::GrainOf<shop::Order> order("alice-1");
+  site.kit().ask(order, shop::Place());
+  site.cluster.advance(5s);
+  CHECK(site.kit().ask(order, shop::GetOrder()).status() == shop::ACCEPTED);
+}
+
 // -- The guides
 
 SCENARIO_OF(calling_a_service_1::Order) {
@@ -233,7 +249,7 @@ SCENARIO_OF(porting_from_goakt_1::Counter) {
 
 SCENARIO_OF(projections_1::Order) {
   Site site(grains<projections_1::Order, projections_1::Revenue, projections_2::Customer,
-                   projections_2::ByCustomer>);
+                   projections_2::Entry, projections_2::ByCustomer>);
   site.call_across_crash(GrainId("order/1"), parse<sales::Pay>("customer: 'ann' cents: 13"));
   site.call_across_crash(GrainId("order/2"), parse<sales::Pay>("customer: 'ann' cents: 100"));
   for (const char* total : {"revenue/main", "customer/ann"})
@@ -242,7 +258,46 @@ SCENARIO_OF(projections_1::Order) {
 
 SAME_SCENARIO(projections_1::Revenue, projections_1::Order)
 SAME_SCENARIO(projections_2::Customer, projections_1::Order)
-SAME_SCENARIO(projections_2::ByCustomer, projections_1::Order)
+SAME_SCENARIO(projections_2::Entry, projections_1::Order)
+
+// Runs the guide's handlers, and throws after the first payment.
+struct FlakyCustomer final : projections_2::Customer {
+  void add_and_throw_once(const sales::Paid& m) {
+    (this->*std::get<0>(Customer::handles.functions))(m);
+    payments.push_back(m.cents());
+    if (payments.size() == 1) throw std::runtime_error("planned");
+  }
+
+  static inline std::vector<std::int64_t> payments;
+  static constexpr auto handles =
+      goakt::handlers(&FlakyCustomer::add_and_throw_once, std::get<1>(Customer::handles.functions));
+};
+
+SCENARIO_OF(projections_2::ByCustomer) {
+  using projections_2::ByCustomer;
+  FlakyCustomer::payments.clear();
+  Site site(grains<projections_1::Order, FlakyCustomer, projections_2::Entry, ByCustomer>);
+  TestKit& kit = site.kit();
+  kit.allow_failures();
+  int orders = 0;
+  for (const char* pay : {"customer: '' cents: 1", R"(customer: '\n' cents: 2)",
+                          "customer: 'ann' cents: 13", "customer: 'ann' cents: 100"}) {
+    kit.ask(GrainId("order", std::to_string(++orders)), parse<sales::Pay>(pay));
+    kit.catch_up<ByCustomer>();
+  }
+  CHECK(site.rejection(GrainId("order/1"), parse<sales::Pay>("cents: 1")) == "sales.AlreadyPaid");
+  const auto check_totals = [&] {
+    site.cluster.advance(30s);
+    CHECK(FlakyCustomer::payments == std::vector<std::int64_t>{13, 100, 13});
+    CHECK(site.stored(GrainId("customer/ann")) == "cents: 113");
+    CHECK(site.stored(GrainId("by-customer/main")) == "cents: 3");
+  };
+  check_totals();
+
+  const auto database = goakt::state_client(kit.system())->options().engine->connect();
+  REQUIRE(*goakt::state::apply_repair(*database, goakt::state::delete_state("by-customer/main")));
+  check_totals();  // after the replay
+}
 
 SCENARIO_OF(pushing_to_browsers_1::Lot) {
   Site site(grains<pushing_to_browsers_1::Lot>);
