@@ -149,7 +149,7 @@ def test_a_stop_hook_that_fails_does_not_prevent_the_stop(folder, fault, error):
 
 
 def test_a_readiness_check_that_fails_or_hangs_is_reported_and_messages_keep_flowing(folder):
-    with front_and_back(folder) as (node, other):
+    with front_and_back(folder, "--remoting.trust-loopback=true") as (node, other):
         create_actor(node, {"name": "clerk", "kind": "app.clerk"})
         for file, reason in (("down", "exception: it is down"), ("hang", "it has not returned for more than 5 s")):
             eventually("it is ready", lambda: status_of(node, "/readyz") == 200)

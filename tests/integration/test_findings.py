@@ -14,7 +14,7 @@ from support.waiting import eventually, until_it_passes
 
 
 def test_a_suspended_singleton_is_announced_without_a_check(folder):
-    cluster = Cluster(folder, 2)
+    cluster = Cluster(folder, 2, "--remoting.trust-loopback=true")
     cluster.seeds = cluster.gossip[:1]
     with cluster.start(0).ready() as first, cluster.start(1).ready() as second:
         wait_for_members(second, [cluster.id(0), cluster.id(1)])

@@ -157,7 +157,7 @@ def test_actors_are_relocated_each_time_that_a_node_of_one_address_ends(folder):
 
 @pytest.mark.slow
 def test_actors_continue_only_where_their_kind_and_role_exist(folder):
-    cluster = Cluster(folder, 3, NO_DRAIN)
+    cluster = Cluster(folder, 3, NO_DRAIN, "--remoting.trust-loopback=true")
     ids = [cluster.id(number) for number in range(3)]
     plugin = f"--plugin={build.plugin('cli_plugin')}"
     flags = ([], [plugin, "--demo.kinds=false"], [plugin, "--demo.kinds=true", "--cluster.roles=batch"])
