@@ -5,6 +5,7 @@ import pytest
 import coroutines
 import layers
 import limits
+import views
 
 
 class TestCoroutines:
@@ -119,3 +120,15 @@ class TestLimits:
 
     def test_refuses_a_limit_that_nothing_counts(self):
         assert len(self.problems(code='out.gauge("goakt_depth");')) == 1
+
+
+def test_functions_that_return_views_are_found():
+    assert views.functions_returning_views("""
+        std::string_view subject() const;
+        std::vector<std::string_view> claims(std::string_view name) const;
+        std::span<const std::pair<int, int>> pairs();
+        auto late() const -> std::string_view;
+        operator std::string_view() const;
+        const std::string& name(std::string_view of) const;  // not std::string_view name()
+        const std::string_view text(name);
+        """) == ["subject", "claims", "pairs", "late", "operator"]

@@ -75,7 +75,7 @@ def check_the_description(setting):
         assert "/v1/grains/desk/{name}/ask/api.Add" in paths and "/v1/grains/desk/{name}/ask/api.Bump" not in paths
     for path in ("/v1/grains/ledger/{name}/ask/api.Add", "/v1/state/events"):
         assert path in by_service and path not in by_user
-    assert request(setting.nodes[0], "GET", "/v1/kinds/desk")[1]["exposes"] == ["api.Add", "api.Fail", "api.Sample"]
+    assert request(setting.nodes[0], "GET", "/v1/kinds/desk")[1]["exposes"] == ["api.Add", "api.Fail", "api.List", "api.Sample"]
     assert "/v1/grains/fountain/{name}/ask/api.List" in by_user and not any("vault" in path for path in by_service)
     audiences = dict(line.split() for line in setting.nodes[0].ctl("kinds", "--columns", "NAME,AUDIENCE").splitlines())
     assert audiences.items() >= {"vault": "none", "ledger": "services", "desk": "authorized", "fountain": "public"}.items()
@@ -166,5 +166,5 @@ def check_named_actors(setting):
 
 def test_callers_reach_what_a_kind_allows_them_through_any_node(setting):
     for check in (check_refusals, check_the_description, check_identities_and_keys, check_the_feed, check_named_actors,
-                  check_trace_headers, check_the_texts_of_errors):
+                  check_trace_headers, check_the_texts_of_errors, check_captured_callers):
         check(setting)

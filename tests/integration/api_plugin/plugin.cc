@@ -195,15 +195,22 @@ class Desk final : public goakt::Durable<Count> {
     Sample reply;
     reply.set_first_name(
         std::string(ctx.caller().subject()).append(" ").append(ctx.caller().claim("desks")));
-    if (const auto* const context = ctx.context())
+    if (const auto context = ctx.context())
       for (const auto& [name, value] : context->values) *reply.mutable_first_name() += " " + name;
     return reply;
   }
 
+  // Only Alice gets the items. The filter runs after the request and its caller are gone.
+  goakt::Stream<Item> list(const List& order, goakt::ReceiveContext& ctx) const {
+    return items(order).filter([me = ctx.caller().subject(), own_kind = ctx.grain().kind()](
+                                   const Item&) { return me == "alice" && own_kind == kind; });
+  }
+
  public:
   static constexpr std::string_view kind = "desk";
-  static constexpr auto handles = goakt::handlers(&Desk::add, &Desk::bump, &Desk::fail, &Desk::who);
-  static constexpr auto exposes = goakt::messages<Add, Fail, Sample>();
+  static constexpr auto handles =
+      goakt::handlers(&Desk::add, &Desk::bump, &Desk::fail, &Desk::who, &Desk::list);
+  static constexpr auto exposes = goakt::messages<Add, Fail, List, Sample>();
 
   static bool authorize(const goakt::Caller& caller, std::string_view name) {
     return may_use_desk(caller, name);
