@@ -132,6 +132,14 @@ def check_trace_headers(setting):
     assert Api(setting.ports[0]).ask("desk/a", "api.Sample", headers).json()["requestId"] != "chosen"
 
 
+def check_captured_callers(setting):
+    """One of the two nodes does not have the grain."""
+    for node in (0, 1):
+        for subject, items in (("alice", 3), ("bobby", 0)):
+            response = settled(lambda: setting.user(node, subject, "a").ask("desk/a", "api.List", count=3))
+            assert (response.status, response.body.count(b'"number"')) == (200, items)
+
+
 def check_the_feed(setting):
     assert settled(lambda: setting.service(0).ask("ledger/a", "api.Bump")).status == 204
 
