@@ -38,6 +38,7 @@ def two_nodes(folder):
     cluster = Cluster(folder, 2, f"--plugin={build.plugin('api_plugin')}", f"--state.sqlite.path={folder}/state.db", "--state.timeout=60s",
                       token_file, *issuer.flags, "--api.jwt.rate=0", "--cluster.grain-rebalance-rate=0", *PATIENT_MAP)
     cluster.seeds = cluster.gossip[:1]
+    cluster.environment = {"MALLOC_CONF": "junk:free", "MALLOC_PERTURB_": "90"}  # Freed memory is overwritten.
     with contextlib.ExitStack() as running:
         nodes = [running.enter_context(cluster.start(number, f"--api.listen=127.0.0.1:{ports[number]}")).ready() for number in range(2)]
         for node in nodes:

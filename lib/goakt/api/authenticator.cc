@@ -130,12 +130,13 @@ rest::OrProblem<rest::Grant> Authenticator::admit(const httpd::Request& head,
 
 rest::OrProblem<void> Authenticator::apply_limits(rest::Request& request) {
   const bool is_user = request.identity.is_user();
-  const Duration wait = (is_user ? user_rate_ : service_rate_).take(request.identity.id(), false);
+  const std::string id = request.identity.id();
+  const Duration wait = (is_user ? user_rate_ : service_rate_).take(id, false);
   if (wait > Duration::zero())
     return problem(refuse(request, is_user ? "api.jwt.rate" : "api.rate",
                           "too many requests from this caller"));
   if (!is_user) return {};
-  request.place = user_places_.take(request.identity.id());
+  request.place = user_places_.take(id);
   if (request.place) return {};
   return problem(
       refuse(request, "api.jwt.max-open", "this caller has too many open calls and streams"));
