@@ -39,7 +39,7 @@ class Room final : public goakt::Durable<Totals> {
     if (m.text().empty() || m.text().size() > 2000)
       return goakt::fail("chat.BadLine", "a line has 1 to 2000 bytes");
     Line line;
-    line.set_user(std::string(ctx.caller().subject()));
+    line.set_user(ctx.caller().subject());
     line.set_text(m.text());
     record(line);
     change().set_lines(state().lines() + 1);
@@ -49,14 +49,14 @@ class Room final : public goakt::Durable<Totals> {
   // Who is typing matters only now, so it goes through a topic and is not stored.
   void still_typing(const StillTyping&, ReceiveContext& ctx) const {
     Activity activity;
-    activity.set_typist(std::string(ctx.caller().subject()));
+    activity.set_typist(ctx.caller().subject());
     ctx.publish(topic(ctx), activity);
   }
 
   goakt::Stream<Activity> watch(const Watch&, ReceiveContext& ctx) const {
     return goakt::stream::merge(
         goakt::stream::topic<Activity>(topic(ctx), 16, goakt::Overflow::drop_old),
-        stay_online(ctx.grain().name(), std::string(ctx.caller().subject())));
+        stay_online(ctx.grain().name(), ctx.caller().subject()));
   }
 
   static std::string topic(const ReceiveContext& ctx) { return ctx.grain().to_string(); }
