@@ -1,5 +1,6 @@
 #include "demo_kinds.h"
 
+#include "goakt/actor/durable.h"
 #include "goakt/base/checked_time.h"
 
 #include <google/protobuf/duration.pb.h>
@@ -27,6 +28,13 @@ Int64Value number(std::int64_t value) {
   return message;
 }
 
+goakt::Result<std::int64_t> checked_sum(std::int64_t a, std::int64_t b) {
+  std::int64_t sum = 0;
+  if (__builtin_add_overflow(a, b, &sum))
+    return goakt::fail("demo.Overflow", "the sum would overflow");
+  return sum;
+}
+
 class Echo final : public goakt::Actor {
   StringValue text(const StringValue& message) { return message; }
 
@@ -42,10 +50,8 @@ class Echo final : public goakt::Actor {
 
 class Counter final : public goakt::Actor {
   goakt::Result<Int64Value> add(const Int64Value& message) {
-    std::int64_t sum = 0;
-    if (__builtin_add_overflow(sum_, message.value(), &sum))
-      return goakt::fail("demo.Overflow", "the sum would overflow");
-    return number(sum_ = sum);
+    GOAKT_TRY(sum_, checked_sum(sum_, message.value()));
+    return number(sum_);
   }
 
   Int64Value get(const Empty&) { return number(sum_); }
@@ -67,6 +73,20 @@ class Counter final : public goakt::Actor {
     sum_ = saved.value();
     return {};
   }
+};
+
+class Tally final : public goakt::Durable<Int64Value> {
+  goakt::Result<Int64Value> add(const Int64Value& message) {
+    GOAKT_TRY(const std::int64_t sum, checked_sum(state().value(), message.value()));
+    change().set_value(sum);
+    return state();
+  }
+
+  Int64Value get(const Empty&) const { return state(); }
+
+ public:
+  static constexpr std::string_view kind = "demo.tally";
+  static constexpr auto handles = goakt::handlers(&Tally::add, &Tally::get);
 };
 
 class Sleeper final : public goakt::Actor {
@@ -154,6 +174,12 @@ void demo_kinds(goakt::Plugin& plugin) {
   plugin.actor<Crasher>("demo.crasher", options);
   plugin.actor<Pinger>("demo.pinger");
   plugin.actor<Tree>("demo.tree");
+}
+
+void dev_kinds(goakt::Plugin& plugin) {
+  demo_kinds(plugin);
+  // By default, all tallies would run on the node to which goaktctl connects.
+  plugin.grain<Tally>({.placement = goakt::Placement::round_robin});
 }
 
 }  // namespace goaktd

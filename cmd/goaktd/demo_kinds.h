@@ -12,10 +12,13 @@ namespace goaktd {
 //   demo.counter  adds each Int64Value to a sum and replies with it; replies to Empty with the sum
 //   demo.sleeper  replies to a Duration after that time
 //   demo.crasher  throws an exception for each StringValue; is restarted at most three times a
-//   minute demo.pinger   after a Duration, sends an Empty to itself at that interval; zero stops
-//   it. Replies
-//                 to an Empty with their number
+//                 minute
+//   demo.pinger   after a Duration, sends an Empty to itself at that interval; zero stops it.
+//                 Replies to an Empty with their number
 //   demo.tree     spawns an Int64Value of children of the same kind
 void demo_kinds(goakt::Plugin& plugin);
+
+// Registers the demo kinds and demo.tally, a durable grain with the messages of demo.counter.
+void dev_kinds(goakt::Plugin& plugin);
 
 }  // namespace goaktd

@@ -32,5 +32,6 @@ int goakt::run_node(int argc, char** argv, std::string name, std::function<void(
       {"nats", controlplane::nats_from_settings},
   };
   return daemon::run(argc, argv,
-                     {std::move(adapters), std::move(name), std::move(body), goaktd::demo_kinds});
+                     {std::move(adapters), std::move(name), std::move(body), goaktd::demo_kinds,
+                      goaktd::dev_kinds});
 }
