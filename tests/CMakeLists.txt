@@ -19,8 +19,8 @@ if(BUILD_SHARED_LIBS)
   add_custom_target(test_plugins DEPENDS api_plugin application_plugin behaviours_plugin cli_plugin cli_twin durable_plugin faults_plugin
                                          grain_plugin interop_plugin ledger_plugin load_plugin neighbour_plugin projection_plugin
                                          marker_plugin shop_v1 shop_v2)
-  goakt_add_subdirectories(integration/build_options integration/client_program)
-  add_dependencies(test_plugins client_program)
+  goakt_add_subdirectories(integration/build_options integration/client_program docs/readme_plugin)
+  add_dependencies(test_plugins client_program readme_plugin)
   if(GOAKT_EXAMPLES)
     add_dependencies(test_plugins quota shop trips)
   endif()

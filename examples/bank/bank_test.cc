@@ -44,6 +44,7 @@ TEST_CASE("an account pays what it has, and not more") {
   TestKit kit;
   kit.register_grain<bank::Account>();
   const auto account = open(kit, "account", 100);
+  open(kit, "other", 0);
   CHECK(kit.ask(account, transfer("other", 90)).amount() == 10);
   CHECK(kit.ask_error(account, transfer("other", 11)).type_name() == "bank.Refused");
   CHECK(balance_of(kit, account) == 10);
@@ -56,6 +57,19 @@ TEST_CASE("an account refuses a credit that its balance cannot hold") {
   const auto credit = goakt::make<bank::Credit>([](bank::Credit& m) { m.set_amount(5); });
   CHECK(kit.ask_error(account, credit).type_name() == "bank.Refused");
   CHECK(balance_of(kit, account) == INT64_MAX);
+}
+
+TEST_CASE("no money is lost to a recipient that is invalid, unknown or full") {
+  TestKit kit;
+  kit.register_grain<bank::Account>();
+  const auto account = open(kit, "account", 100);
+  open(kit, "rich", INT64_MAX);
+  CHECK(kit.ask_error(account, transfer("", 10)).type_name() == "bank.Refused");
+  for (const char* recipient : {"misspelt", "rich"}) {
+    CHECK(kit.ask(account, transfer(recipient, 10)).amount() == 90);
+    kit.advance(10s);
+    CHECK(balance_of(kit, account) == 100);
+  }
 }
 
 TEST_CASE("a customer pays from her own account only, and nobody makes money") {
@@ -97,7 +111,9 @@ TEST_CASE("a confirmed transfer arrives once, although both accounts crash") {
 TEST_CASE("a credit activates its account, which keeps the money while it is not active") {
   TestKit kit;
   kit.register_grain<bank::Account>();
-  const AccountId payee("payee");
+  const auto payee = open(kit, "payee", 0);
+  kit.advance(5min);
+  REQUIRE(!kit.is_active(payee));
   kit.ask(open(kit, "payer", 100), transfer("payee", 30));
   kit.advance(10s);
   CHECK(kit.is_active(payee));
@@ -114,6 +130,7 @@ TEST_CASE("an account that runs twice does not pay more than it has") {
   one.register_grain<bank::Account>();
   two.register_grain<bank::Account>();
   const auto account = open(one, "account", 100);
+  open(two, "other", 0);
   CHECK(two.ask(account, transfer("other", 60)).amount() == 40);
   CHECK(one.ask_error(account, transfer("other", 60)).is(goakt::ErrorCode::state_conflict));
   CHECK(balance_of(one, account) == 40);

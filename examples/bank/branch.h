@@ -14,7 +14,7 @@
 namespace bank {
 
 // Makes random transfers. It counts them in the transaction that sends them, so a crash neither
-// repeats nor skips one.
+// repeats nor skips one. It exposes no message, so only operators give orders.
 class Branch final : public goakt::Durable<Orders> {
   // Durable messages have no back-pressure, so the branch sends them in rounds.
   static constexpr int kRound = 300;
@@ -61,7 +61,6 @@ class Branch final : public goakt::Durable<Orders> {
 
   static constexpr std::string_view kind = "bank.branch";
   static constexpr auto handles = goakt::handlers(&Branch::order, &Branch::round);
-  static constexpr auto exposes = goakt::messages<>();  // Only operators give orders.
 };
 
 }  // namespace bank

@@ -24,7 +24,6 @@ class Crasher final : public goakt::Actor {
 
  public:
   static constexpr auto handles = goakt::handlers(&Crasher::crash, &Crasher::survived);
-  static constexpr auto exposes = goakt::messages<>();
 };
 
 }  // namespace bank

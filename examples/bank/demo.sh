@@ -63,9 +63,16 @@ start_postgres() {
 start() {
   TMPDIR=$work "$build/bin/goaktd" --dev "$1" --cluster --system.name=bank --shutdown.drain=false --admin.socket="$work/$1.sock" \
     --remoting.port=$((5052 + 100 * $1)) --plugins.load="$build/plugins/bank.so" "${database[@]}" --log.level=warn \
-    --api.listen="$(api_address "$1")" >>"$work/node-$1.log" 2>&1 &
+    --admin.token-file="$work/tokens" --api.listen="$(api_address "$1")" >>"$work/node-$1.log" 2>&1 &
   nodes[$1]=$!
 }
+
+wait_for_members() {
+  ctl wait nodes --for 'members>=3' --for ready --for settled --wait-timeout 60s -q || die "the nodes did not find each other"
+}
+
+# deposit ACCOUNT AMOUNT: the first deposit opens an account.
+deposit() { ctl ask "bank.account/$1" --type bank.Credit --json "{\"amount\":$2}" --ask-timeout 60s >/dev/null; }
 
 # Waits for the end of a node that has got SIGTERM.
 ended() {
@@ -84,6 +91,7 @@ finish() {
     printf 'demo: the last lines of the logs:\n' >&2
     for n in 1 2 3; do { grep -v '"audit"' "$work/node-$n.log" || true; } | tail -n 10 | sed "s/^/node $n: /" >&2; done
   fi
+  [ ! "$build/demo.env" -ef "$work/env" ] || rm "$build/demo.env"
   rm -rf "$work"
   exit $code
 }
@@ -93,14 +101,18 @@ trap 'exit 143' TERM
 
 say "start three nodes with the bank plugin and state.engine = $engine"
 [ $engine = sqlite ] || start_postgres
+# Accounts refuse anonymous callers, so curl calls them as a service.
+token=$("$build/bin/goaktd" token new --role caller=bank.account --name shop --admin.token-file="$work/tokens" 2>"$work/token.log") ||
+  die "cannot create a token: $(cat "$work/token.log")"
 for n in 1 2 3; do start $n; done
-ctl wait nodes --for 'members>=3' --for settled --wait-timeout 60s -q || die "the nodes did not find each other"
+wait_for_members
 
 say "deposit $balance into each of $accounts accounts; their first messages activate them, on all nodes in turn"
 show ask bank.office/main --type bank.Open --json "{\"accounts\":$accounts,\"balance\":$balance}" --ask-timeout 60s
 # The audit waits for the activations, so that the table shows them.
 ctl ask bank.office/main --type bank.Audit --json '{}' --ask-timeout 60s &>/dev/null || true
 show members
+deposit shop 0
 
 say "$transfers transfers; meanwhile, one node is killed and another one leaves"
 for n in 0 1 2; do
@@ -135,8 +147,8 @@ event() { printf '\033[1m%4s s %s\033[0m\n' $((SECONDS - started)) "$*"; }
 pay() {
   local url key='Idempotency-Key: payment-1' body='{"to": "shop", "amount": 500}'
   url=http://$(api_address "$1")/v1/grains/bank.account/$account/ask/bank.Transfer
-  printf "\$ curl %s \\\\\n    -H '%s' -d '%s'\n" "$url" "$key" "$body"
-  reply=$(curl -q --silent --fail --noproxy '*' --retry 120 --retry-delay 1 "$url" -H "$key" -d "$body") ||
+  printf "\$ curl %s \\\\\n    --oauth2-bearer \$TOKEN -H '%s' -d '%s'\n" "$url" "$key" "$body"
+  reply=$(curl -q --silent --fail --noproxy '*' --retry 120 --retry-delay 1 "$url" --oauth2-bearer "$token" -H "$key" -d "$body") ||
     die "curl has failed with exit code $?"
   echo "$reply"
 }
@@ -189,10 +201,11 @@ look
 show members
 
 say "follow the events of an account at node 2, as a browser does, and pay with it at node 1"
-ctl ask bank.account/carol --type bank.Credit --json '{"amount":100}' >/dev/null
+deposit carol 100
+deposit dave 0
 events=http://$(api_address 2)/v1/grains/bank.account/carol/events
-echo "\$ curl -N $events &"
-curl -q --silent --noproxy '*' --no-buffer --max-time 60 "$events" >"$work/events" &
+echo "\$ curl -N $events --oauth2-bearer \$TOKEN &"
+curl -q --silent --noproxy '*' --no-buffer --max-time 60 "$events" --oauth2-bearer "$token" >"$work/events" &
 follower=$!
 show ask bank.account/carol --type bank.Transfer --json '{"to":"dave","amount":5}'
 until grep '^data: .*"bank.Transfer"' "$work/events"; do
@@ -211,14 +224,28 @@ show ask crasher --type bank.GetCrashes --json '{}'
 
 summary="demo ok: $transfers transfers in $took s; a killed node, whose accounts ran again after $recovery s; a node that left; a payment that was sent twice and booked once; the sum of $accounts balances is $money as expected"
 if [ "$once" != --once ]; then
+  # The session of the README begins with three nodes and these accounts.
+  deposit alice 100
+  deposit bob 0
+  start 3
+  wait_for_members
+  printf 'export PATH=%q:$PATH GOAKTCTL_ENDPOINTS=%q TOKEN=%q\n' "$build/bin" "$GOAKTCTL_ENDPOINTS" "$token" >"$work/env"
+  chmod 600 "$work/env"
+  ln -sf "$work/env" "$build/demo.env"
   say "$summary"
-  ctl ask bank.account/alice --type bank.Credit --json '{"amount":100}' >/dev/null  # for the calls of the README
-  port=$(ctl members self --jq .adminPort)
-  printf 'The cluster runs until Ctrl-C. Its web console is at http://127.0.0.1:%s/ui/\n\n' "$port"
-  printf 'In another terminal, try:\n\n'
-  printf '  export GOAKTCTL_ENDPOINTS=%s\n' "$GOAKTCTL_ENDPOINTS"
-  printf '  %s\n' "$build/bin/goaktctl members" "$build/bin/goaktctl tree" \
-    "$build/bin/goaktctl ask bank.office/main --type bank.Audit --json '{}'" "kill -9 ${nodes[2]}"
+  cat <<END
+Three nodes run until Ctrl-C. Their web console is at http://127.0.0.1:$(ctl members self --jq .adminPort)/ui/
+Next, open another terminal as the user $(id -un), and type:
+
+  source $(printf %q "$build/demo.env")
+  goaktctl members
+  goaktctl tree --max-children 3
+  goaktctl ask bank.account/alice --type bank.GetBalance --json '{}'
+  goaktctl drain n2 --yes
+  goaktctl uncordon n2
+
+Continue with docs/quick-start-operators.md to operate a cluster, or docs/quick-start.md to write a grain.
+END
   wait "${nodes[1]}"
   exit
 fi

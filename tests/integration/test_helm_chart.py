@@ -197,8 +197,9 @@ def test_the_installed_chart_runs_the_bank_and_updates_it(folder, etcd):
         check_scrape(release, pods[0])
         assert release.client(pods[0].ports["api"]).ask("bank.account/alice", "bank.GetBalance").status == 401
 
-        credit = "ask", "bank.account/alice", "--type", "bank.Credit", "--json", '{"amount": 100}', "--idempotency-key", "deposit"
-        eventually("the deposit", lambda: pods[0].node.try_ctl(*credit).returncode == 0)
+        for name, amount in ("alice", 100), ("bob", 0):
+            credit = "ask", f"bank.account/{name}", "--type", "bank.Credit", "--json", json.dumps({"amount": amount})
+            eventually("the deposit", lambda: pods[0].node.try_ctl(*credit, "--idempotency-key", "deposit").returncode == 0)
         assert [release.ask(pod, "alice", "Transfer", "first", to="bob", amount=5) for pod in pods] == [95] * 3
 
         release.deploy("upgrade", "1.1.0")

@@ -69,7 +69,7 @@ if(NOT GOAKT_SANITIZE)
   separate_arguments(flags NATIVE_COMMAND "${CMAKE_CXX_FLAGS}")
   set(compiler ${CMAKE_CXX_COMPILER} ${flags} -std=c++20 -I${PROJECT_SOURCE_DIR}/lib -I${PROJECT_BINARY_DIR}/include)
   set(docs ${PROJECT_SOURCE_DIR}/docs)
-  file(GLOB pages CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/README.md ${docs}/concepts.md
+  file(GLOB pages CONFIGURE_DEPENDS ${docs}/concepts.md
        ${docs}/actors/*.md ${docs}/guides/*.md ${docs}/applications/*.md ${docs}/operations/*.md)
   goakt_command_test(NAME unit.docs COMMAND Python3::Interpreter ${compile_docs} ${pages}
                      -- ${compiler} -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Werror)
