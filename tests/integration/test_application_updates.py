@@ -60,7 +60,6 @@ class Member:
 @contextlib.contextmanager
 def old_and_new(folder, before_update=lambda old: None):
     cluster = Cluster(folder, 2, f"--state.sqlite.path={folder}/state.db", "--state.timeout=60s", *PATIENT_MAP,
-                      "--remoting.trust-loopback=true",
                       "--cluster.grain-rebalance-rate=0", service_flag(folder))
     cluster.seeds = cluster.gossip[:1]
     ports = free_ports(2)
