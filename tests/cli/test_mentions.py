@@ -7,7 +7,7 @@ from support import build
 SOURCES = ("lib/**/*.h", "lib/**/*.cc", "cmd/**/*.h", "cmd/**/*.cc", "ui/src/**/*.ts*", "packaging/**/*", "examples/**/*.sh",
            "examples/**/*.md", "starter/**/*.md", "docs/**/*.md", "docs/openapi.yaml", "README.md")
 # They describe other releases, or are generated.
-OTHERS = ("docs/releases/", "docs/reference/goaktctl.md")
+OTHERS = ("docs/releases/1.", "docs/releases/migrating-", "docs/reference/goaktctl.md")
 # Words that follow the name of the program in sentences, and in lists of programs.
 PROSE = {"and", "cannot", "exits", "if", "itself", "libgoakt", "only", "processes", "reference", "uses"}
 MENTION = re.compile(r"""(?<![\w.-])goaktctl ([a-z][a-z-]*)(?: ([a-z][a-z-]*))?(.*?)(?=$|[`"';|&),]|\. | #|goaktctl )""")
@@ -53,3 +53,14 @@ def test_every_mentioned_command_exists():
             for code in re.findall(r"`([^`]*)`", line) if is_text else [line]:
                 found += [f"{name}:{number}: {mistake}" for mistake in mistakes(code, commands)]
     assert not found, "\n".join(found)
+
+
+def test_the_release_notes_abbreviate_only_commands_that_exist():
+    """They omit the name of the program in lists, as in "`goaktctl send` and `deadletter replay`"."""
+    commands = documented_flags()
+    notes = [file for file in build.SOURCE.glob("docs/releases/*.md") if not str(file.relative_to(build.SOURCE)).startswith(OTHERS)]
+    items = [item for file in notes for item in re.split(r"\n[-\n]", file.read_text(encoding="utf-8")) if "`goaktctl" in item]
+    spans = [" ".join(span.split()).removeprefix("goaktctl ") for item in items for span in re.findall(r"`([^`]*)`", item)]
+    mentions = [span for span in spans if re.match(r"(?!goaktd )[a-z]+ [a-z-]", span)]
+    assert mentions
+    assert not [mistake for mention in mentions for mistake in mistakes(f"goaktctl {mention}", commands)]
