@@ -229,6 +229,7 @@ if [ "$once" != --once ]; then
   deposit bob 0
   start 3
   wait_for_members
+  ctl placement rebalance --kind bank.account --min-age 0s --yes &>"$work/rebalance.log" || die "$(cat "$work/rebalance.log")"
   printf 'export PATH=%q:$PATH GOAKTCTL_ENDPOINTS=%q TOKEN=%q\n' "$build/bin" "$GOAKTCTL_ENDPOINTS" "$token" >"$work/env"
   chmod 600 "$work/env"
   ln -sf "$work/env" "$build/demo.env"

@@ -5,6 +5,7 @@
     ```console terminal=node   a command that keeps running in its own terminal; a later block of that name
                                has what it printed since then, and a line ^C interrupts it
     ```console installed       needs the installed library: run with --prefix or --machine
+    ```console isolated        uses fixed ports: run with --isolated only
     ```console root            for root of a fresh machine: run with --machine only
     ```console shown           not run; counted, and listed at the end
     ```cpp file=shop/x.cc      in any language: creates a file in the folder of the session
@@ -361,7 +362,7 @@ def run_document(blocks, options, report):
         for block in blocks:
             if block.word("file"):
                 session.write(block.word("file"), update(files, block))
-            elif "shown" in block.words:
+            elif "shown" in block.words or ("isolated" in block.words and not options.isolated):
                 report.shown += [f"{block.place}: {c}" for c, _ in block.steps() if c]
             elif "installed" in block.words and not (options.prefix or options.machine):
                 report.for_installations += sum(c is not None for c, _ in block.steps())
