@@ -1,8 +1,7 @@
 # The core and its features are one target. docs/layers.txt orders their folders.
-find_package(OpenSSL REQUIRED GLOBAL)
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cc)
 goakt_component(NAME actor SOURCES ${sources} DEPENDS message problem state
-                EXTERNAL OpenSSL::Crypto protobuf::libprotobuf)
+                EXTERNAL protobuf::libprotobuf)
 # In a unity build the core is one translation unit, so that the path of a message can be inlined.
 file(GLOB core CONFIGURE_DEPENDS *.cc internal/*.cc internal/*/*.cc)
 set_target_properties(goakt_actor PROPERTIES UNITY_BUILD_MODE GROUP)
