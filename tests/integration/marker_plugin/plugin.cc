@@ -43,11 +43,14 @@ class Keeper final : public goakt::Durable<StringValue> {
 
   Status refuse(const BytesValue& text) { return refusal_of(text.value()); }
 
+  void accept(const goakt::ActivityAccepted&) {}
+
   void give_up(const goakt::ActivityFailed&) {}
 
  public:
   static constexpr std::string_view kind = "keeper";
-  static constexpr auto handles = goakt::handlers(&Keeper::keep, &Keeper::refuse, &Keeper::give_up);
+  static constexpr auto handles =
+      goakt::handlers(&Keeper::keep, &Keeper::refuse, &Keeper::accept, &Keeper::give_up);
   static constexpr auto indexes = goakt::indexes("value");
 };
 
