@@ -115,7 +115,7 @@ def check_the_texts_of_errors(setting):
         eventually("the exception is in the log", lambda: any(
             problem["requestId"] in line and "thrown as ordered" in line for line in setting.nodes[node].log().splitlines()))
         assert "thrown as ordered" in settled(lambda: setting.service(node).ask("desk/a", "api.Fail", error="throw")).json()["detail"]
-        for then, expected in (("fail", rejected), ("throw", hidden)):
+        for then, expected in (("fail", rejected), ("throw", ["the request has failed"])):
             end = settled(lambda: alice.ask("fountain/a", "api.List", then=then)).body.rsplit(b"data: ", 1)[1]
             assert texts(json.loads(end)["problem"]) == expected, then
         assert "amuont" in alice.ask("desk/a", "api.Add", amuont=1).json()["detail"]
