@@ -260,10 +260,13 @@ bool is_traced(const Cell& cell, const Envelope& message) {
 // Returns true if the message was an expired or refused ask, and has been destroyed.
 [[gnu::always_inline]] inline bool drop_unwanted_ask(Cell& cell, Envelope* message) {
   if (GOAKT_LIKELY(!is_ask_in_mailbox(*message))) return false;
-  if (GOAKT_LIKELY(is_waiting(message->origin)))
-    return GOAKT_UNLIKELY(message->context != nullptr) &&
-           ((message->context->is_unchecked && drop_if_forbidden(cell, message)) ||
-            (message->context->is_key_unchecked && drop_if_not_durable(cell, message)));
+  if (GOAKT_LIKELY(is_waiting(message->origin))) {
+    if (GOAKT_LIKELY(message->context == nullptr)) return false;
+    // It is read first, because a check that passes can leave the message without a context.
+    const bool is_key_unchecked = message->context->is_key_unchecked;
+    return (message->context->is_unchecked && drop_if_forbidden(cell, message)) ||
+           (is_key_unchecked && drop_if_not_durable(cell, message));
+  }
   cell.system->expired_asks.fetch_add(1, std::memory_order_relaxed);
   delete_envelope(message);
   return true;
