@@ -30,12 +30,15 @@ GLOBAL_FLAGS = {
 }
 # They concern the contexts file, which every command reads.
 OF_CONTEXTS = {"--config", "--context", "--quiet"}
-# Flags whose effect needs another situation than the first example with this server.
 UNOBSERVED = {
+    # These state the default.
+    "spawn": {"--relocatable"}, "drain": {"--keep-cordoned"}, "health": {"--ready"}, "wait": {"--tolerate-unreachable"}, "top": {"--once"},
+    # These need a missing actor, a missing file or a hierarchy.
+    "stop": {"--if-exists"}, "passivate": {"--if-exists"}, "config check": {"--elsewhere"}, "tree": {"--descendants"},
 }
 # For commands whose first example does not suit.
 LINES = {"reinstate": "reinstate a", "completion": "completion bash", "debug bundle": "debug bundle -f goaktd.toml",
-         "move": "move --from n2", "wait": "wait op/a", "context use": "context use test"}
+         "move": "move --from n2", "wait": "wait op/a", "context use": "context use test", "config show": "config show"}
 CONTEXTS = 'current-context = "prod"\n[context.prod]\n[context.test]\n'
 
 
@@ -77,14 +80,14 @@ def observe(folder, server, words, confirmed=True):
     home = folder / "home"
     shutil.rmtree(home, ignore_errors=True)
     home.mkdir()
-    (home / "goaktd.toml").write_text("\n")
+    (home / "goaktd.toml").write_text("[node]\n")
     (home / "contexts.toml").write_text(CONTEXTS)
     shell = Shell(home, GOAKTCTL_ENDPOINTS=f"http://127.0.0.1:{server.server_port}", GOAKTCTL_CONFIG="contexts.toml",
                   GOAKTCTL_YES=str(confirmed))
     server.requests = []
     result = subprocess.run([build.goaktctl(), *words], cwd=home, env=shell.environment, text=True, stdin=subprocess.DEVNULL,
                             capture_output=True, timeout=DEADLINE, check=False)
-    return result.returncode, result.stdout, re.sub(r"after \S+", "", result.stderr), server.requests
+    return result.returncode, result.stdout, re.sub(r" after \d\S*", "", result.stderr), server.requests
 
 
 def test_all_global_flags_are_covered():
@@ -99,8 +102,8 @@ def test_each_flag_is_refused_or_has_an_effect(folder, server, path):
     usual = observe(folder, server, words)
     assert usual[0] != 2, usual
     assert observe(folder, server, words) == usual, "otherwise, every flag would seem to have an effect"
-    # With --watch, a command does not end.
-    own = [f"{flag}={VALUES[value]}" if value else flag for flag, value in command.flags.items() if flag not in (*words, "--watch")]
+    # With --watch, a command does not end, and --all matters only beyond 10,000 rows.
+    own = [f"{flag}={VALUES[value]}" if value else flag for flag, value in command.flags.items() if flag not in (*words, "--watch", "--all")]
     ignored = []
     for flag in (*own, *GLOBAL_FLAGS):
         confirmed = flag != "--yes"
@@ -110,7 +113,7 @@ def test_each_flag_is_refused_or_has_an_effect(folder, server, path):
             ignored += [other for other in GLOBAL_FLAGS.get(flag, []) if observe(folder, server, [*words, other])[0] != 2]
         elif seen == (usual if confirmed else observe(folder, server, words, confirmed)) or (flag == "--columns=other" and "{" in out):
             ignored.append(flag)
-    assert {flag.split("=")[0] for flag in ignored} == UNOBSERVED.get(path, set())
+    assert {flag.split("=")[0] for flag in ignored} == UNOBSERVED.get(path, set()), ignored
 
 
 @pytest.mark.parametrize("line", [
