@@ -66,9 +66,9 @@ TEST_CASE("errors of the runtime are mapped to problem codes") {
 TEST_CASE("an end user does not learn the address of the database") {
   const ProblemDetails down(Problem::state_unavailable, "db.internal:5432 refuses connections");
   rest::Request request;
-  request.identity = Caller::service("billing");
+  request.outsider.emplace();
   CHECK(down.to_response(request).body.find("db.internal") != std::string::npos);
-  request.identity = Caller::user("ann");
+  request.outsider.emplace();
   CHECK(down.to_response(request).body.find("db.internal") == std::string::npos);
   CHECK(down.to_response(request).status == 503);
 }
