@@ -159,7 +159,7 @@ TEST_CASE("the tutorial's order does not take an accepted payment for a failed o
             goakt::accepted_error(goakt::Error(goakt::ErrorCode::invalid_response), 202));
       });
   const goakt::GrainOf<shop::Order> order("alice-1");
-  site.kit().ask(order, shop::Place());
+  site.kit().tell(order, shop::Place());
   site.cluster.advance(5s);
   CHECK(site.kit().ask(order, shop::GetOrder()).status() == shop::ACCEPTED);
 }
