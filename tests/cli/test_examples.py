@@ -64,6 +64,7 @@ NAMES = {
     r"account/4711": "durable.counter/4711",
     r"revenue 1042": "sum 1",
     r"revenue": "sum",
+    r"cart/4711(?=.*--idempotency-key)": "grains.durable/4711 --type grains.Add",
     r"\bcart\b": "grains.counter",
     r'"balance": 100': '"value": 100',
 }
@@ -99,7 +100,7 @@ def interrupted(shell, line):
 
 def prints_json(line):
     """Returns true for an example that prints one JSON document if -o json is added."""
-    return not (STAYS.search(line) or re.search(r" (-o|--jq|--prometheus|-f|--detach)\b|[|<>;&]|^goaktctl (help|completion|api) ", line))
+    return not (STAYS.search(line) or re.search(r" (-o|--jq|--columns|--prometheus|-f|--detach)\b|[|<>;&]|^goaktctl (help|completion|api) ", line))
 
 
 def examples():
@@ -122,7 +123,7 @@ def test_example(folder, command, example, as_json):
     if as_json:
         line += " -o json"
 
-    shell = Shell(folder, GOAKTCTL_YES="1")
+    shell = Shell(folder, GOAKTCTL_YES="1", GRAINS_DURABLE="1")
     plugin = build.plugin("projection_plugin" if command.path.startswith("projection ") else "durable_plugin" if is_durable else
                           "grain_plugin" if " cart" in example else "bank")
     if " trip " in example:

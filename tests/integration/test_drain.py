@@ -34,7 +34,7 @@ def spawn(node, prefix, count, **options):
 
 
 def document(node, *words, code=0):
-    return json.JSONDecoder().raw_decode(node.ctl(*words, "-y", "-o", "json", code=code))[0]
+    return json.JSONDecoder().raw_decode(node.ctl(*words, "-o", "json", code=code))[0]
 
 
 def outcomes(operation):
@@ -269,7 +269,7 @@ def test_an_operator_takes_all_nodes_out_of_service_through_one_endpoint(folder)
         settle(first, second, third)
         spawn(third, "n", 1)
         first.ctl("schedule", "create", "n0", "--every", "50ms", "--int", "1")
-        drain = document(first, "drain", ids[2], "--to", ids[1])["id"]
+        drain = document(first, "drain", ids[2], "-y", "--to", ids[1])["id"]
         assert [each["id"] for each in rows(first, "op", "list")[0]] == [drain]
         third.kill()
         eventually("the failure", lambda: state(first, ids[2]) == "failed", CRASH_DETECTION)
@@ -283,7 +283,7 @@ def test_an_operator_takes_all_nodes_out_of_service_through_one_endpoint(folder)
         for member in ids[:2]:
             first.ctl("cordon", member)
         eventually("the finding", lambda: "all members are cordoned" in first.ctl("cluster", "check", code=11))
-        assert "cannot be combined" in first.ctl("send", "-f", "/dev/null", "--rate", "1", code=2)
+        assert "exclude each other" in first.ctl("send", "-f", "/dev/null", "--rate", "1", code=2)
 
 
 def test_a_drain_that_meets_obstacles_names_every_actor(folder):
@@ -299,7 +299,7 @@ def test_a_drain_that_meets_obstacles_names_every_actor(folder):
         spawn_busy(first, "busy")
         names = set(spawn(first, "n", 4))
         slowly = ("drain", ids[0], "--concurrency", "1", "-y")
-        late = document(first, *slowly[:-1], "--deadline", "300ms", "--leave", "--no-keep-cordoned", code=9)
+        late = document(first, *slowly, "--deadline", "300ms", "--leave", "--no-keep-cordoned", code=9)
         assert "deadline" in late["problem"]["detail"]
         assert (set(outcomes(late)), actors(first)) == (names | {"busy"},) * 2
         assert state(first, ids[0]) == "active"
@@ -484,10 +484,10 @@ def test_a_rebalance_spares_young_and_busy_actors(folder):
         spawn_busy(first, "swamped")
         with cluster.start(1) as second:
             settle(second.ready(), first)
-            assert outcomes(document(second, "placement", "rebalance")) == {"swamped": "stayed"}
+            assert outcomes(document(second, "placement", "rebalance", "-y")) == {"swamped": "stayed"}
             assert "swamped" in second.ctl("placement", "rebalance", "--dry-run", "--min-age", "1ms"), "with few messages"
             first.ctl("send", "swamped", "--json", '"3600s"', "--count", "1001")
-            assert outcomes(document(second, "placement", "rebalance", "--min-age", "1ms")) == {"idle": "moved"}
+            assert outcomes(document(second, "placement", "rebalance", "-y", "--min-age", "1ms")) == {"idle": "moved"}
 
 
 def test_a_rebalance_fills_a_new_node_and_survives_the_leader(folder):
@@ -501,7 +501,7 @@ def test_a_rebalance_fills_a_new_node_and_survives_the_leader(folder):
                 settle(third.ready(), second, first)
                 planned = document(third, "placement", "rebalance", "--dry-run", *ANY_AGE)["detail"]["moves"]
                 assert collections.Counter(move["to"] for move in planned) == {ids[2]: 38}
-                assert document(third, "placement", "rebalance", "--limit", "5", *ANY_AGE)["progress"]["done"] == 5
+                assert document(third, "placement", "rebalance", "-y", "--limit", "5", *ANY_AGE)["progress"]["done"] == 5
                 third.ctl("placement", "rebalance", "-y", *ANY_AGE)
                 assert [len(actors(node)) for node in (first, second, third)] == [41, 41, 38]
 

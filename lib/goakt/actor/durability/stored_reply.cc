@@ -149,12 +149,6 @@ Result<RequestDigest> digest_of_keyed(const Message& request) {
   return RequestDigest{canonical ? hash(*canonical) : literal, literal};
 }
 
-Error key_needs_durable_grain() {
-  return Error(ErrorCode::invalid_argument,
-               "the receiver is not a durable grain, so it cannot honour an idempotency key")
-      .with_hint("send the message without a key; a retry may then be applied twice");
-}
-
 std::string stored_key_of(const Message& request) {
   const MessageAttributes& attributes = request.attributes();
   if (!attributes.caller) return attributes.idempotency_key;

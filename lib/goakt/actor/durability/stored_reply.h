@@ -42,10 +42,6 @@ std::string encode_reply(std::uint64_t digest, const Result<Message>& result, st
 // invalid_response if the result is corrupt.
 Result<Message> decode_reply(RequestDigest digest, std::string_view stored);
 
-// The error for a caller outside the cluster whose key the receiver would not store. Such a caller
-// relies on the key, and its retry would be applied again.
-GOAKT_API Error key_needs_durable_grain();
-
 // An asker that sets MessageAttributes::reports_replay gets a stored result in its stored form, as
 // a reply of a type of its own. That marks replies and errors alike, on any way between nodes.
 

@@ -1,8 +1,6 @@
 #include "goakt/actor/internal/ask.h"
 
 #include "goakt/actor/actor.h"
-#include "goakt/actor/durability/durability.h"
-#include "goakt/actor/durability/stored_reply.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/delivery_steps.h"
@@ -18,6 +16,7 @@
 #include "goakt/base/thread_role.h"
 #include "goakt/message/context.h"
 #include "goakt/message/exposure.h"
+#include "goakt/message/key_refusal.h"
 
 #include <optional>
 #include <string>
@@ -275,7 +274,7 @@ bool closes_ask_cycle(const Cell& self, const Cell* target, std::string& names) 
 
 [[gnu::noinline]] bool drop_if_not_durable(Cell& cell, Envelope* envelope) {
   Message message(envelope);
-  if (durability_of(cell) == nullptr) {
+  if (!cell.has(kDurable)) {
     fail_ask(*envelope, key_needs_durable_grain());
     return true;
   }

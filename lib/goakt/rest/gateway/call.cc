@@ -5,6 +5,7 @@
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/messages.h"
 #include "goakt/message/context.h"
+#include "goakt/message/key_refusal.h"
 #include "goakt/plugin/kinds.h"
 #include "goakt/rest/gateway/ask_problem.h"
 #include "goakt/rest/query.h"
