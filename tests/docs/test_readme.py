@@ -49,7 +49,7 @@ def run_every_command(page, *options):
 
 def with_any_figures(line):
     """The README shows the output of one run. In its tables, only zeros are the same in all runs."""
-    return line if line.startswith(("$", "    -", "{")) else re.sub(r"op-\S+|account-\d+| +processed .*|\b[1-9][\w.]*", "...", line)
+    return line if line.startswith(("$", "    -", "{")) else re.sub(r"op-\S+|account-\d+|(?<=mbox ).*|\b[1-9][\w.]*", "...", line)
 
 
 @pytest.mark.slow
