@@ -202,7 +202,7 @@ def test_commands_reach_an_actor_whose_former_node_is_cached(folder):
             second.ctl("stop", command, "-y")
             eventually("the name is free", lambda name=command: spawned(third, name))
             third.ctl("ask", command, "--int", "1")
-            first.ctl(command, command, "-y")
+            first.ctl(command, command, *(["-y"] if command == "stop" else []))
         assert actors_of(third) == ["restart"]
         assert json.loads(third.ctl("get", "restart", "-o", "json"))["metrics"]["restarts"] == 1
 
