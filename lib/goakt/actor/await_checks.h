@@ -4,7 +4,7 @@
 
 #include <type_traits>
 
-// All that the API does about the coroutines of g++ 12, which destroys some temporaries twice if
+// The compile-time checks for the coroutines of g++ 12, which destroys some temporaries twice if
 // they are part of an expression with co_await: aggregates and the captures of lambdas. Functions
 // whose result is awaited refuse such arguments. docs/actors/waiting.md has the rules for users,
 // and tests/unit/actor/coroutine_codegen_test.cc shows which forms are safe.

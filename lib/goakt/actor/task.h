@@ -3,8 +3,10 @@
 #include "goakt/message/envelope.h"
 
 #include <coroutine>
+#include <cstdint>
 #include <exception>
 #include <optional>
+#include <stdexcept>
 #include <type_traits>
 #include <utility>
 
@@ -36,6 +38,18 @@ struct PooledFrame {
     pool::free_block(frame, size);
   }
 };
+
+// Returns the handle of a new coroutine. If that has no local variable, g++ 12.2 puts the result of
+// an awaited condition before the start of its frame, and the coroutine would silently never run.
+// Frames are aligned, so the address reveals the shift.
+template <class Promise>
+std::coroutine_handle<Promise> checked_handle(Promise& promise) {
+  const auto handle = std::coroutine_handle<Promise>::from_promise(promise);
+  if (reinterpret_cast<std::uintptr_t>(handle.address()) % 16 != 0) [[unlikely]]
+    throw std::logic_error(
+        "g++ 12 has miscompiled a co_await in a condition; store its result in a variable first");
+  return handle;
+}
 
 struct TaskPromiseBase : PooledFrame {
   std::coroutine_handle<> parent;  // the awaiting coroutine, if it is suspended
@@ -145,11 +159,11 @@ class [[nodiscard]] Task {
 namespace internal {
 template <class T>
 Task<T> TaskPromise<T>::get_return_object() {
-  return Task<T>(std::coroutine_handle<TaskPromise<T>>::from_promise(*this));
+  return Task<T>(checked_handle(*this));
 }
 
 inline Task<void> TaskPromise<void>::get_return_object() {
-  return Task<void>(std::coroutine_handle<TaskPromise<void>>::from_promise(*this));
+  return Task<void>(checked_handle(*this));
 }
 }  // namespace internal
 

@@ -78,7 +78,7 @@ struct StreamPromise : StreamFrame {
   }
 
   Stream<T> get_return_object() {
-    coroutine = std::coroutine_handle<StreamPromise>::from_promise(*this);
+    coroutine = checked_handle(*this);
     return Stream<T>(*this);
   }
 

@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -134,6 +135,11 @@ Task<std::string> named_aggregate() {
   co_return co_await take(std::move(value));
 }
 
+Task<bool> is_empty(Traced value) {
+  if ((co_await take_traced(value)).empty()) co_return true;
+  co_return false;
+}
+
 Task<std::string> pending_first() {
   auto pending = take(Aggregate{Traced(kText), 2});
   co_return co_await std::move(pending);
@@ -235,6 +241,16 @@ TEST_CASE("lambdas with reference captures, or with a name, are awaited correctl
 TEST_CASE("awaits in conditions, loops and operators are correct") {
   check(conditions_and_loops(), std::string("ab012wws012"));
   check(arithmetic_and_nesting(), 333);
+}
+
+TEST_CASE("a coroutine without variables that awaits in a condition either runs or throws") {
+  try {
+    const bool result = run(is_empty(Traced(kText)));
+    CHECK_FALSE(result);
+  } catch (const std::logic_error& error) {
+    CHECK(std::string(error.what()).ends_with("store its result in a variable first"));
+  }
+  CHECK(alive == 0);
 }
 
 TEST_CASE("aggregates come back from an await whole") {
