@@ -147,8 +147,7 @@ class Tree final : public goakt::Actor {
       return goakt::fail("demo.TooMany",
                          "the number must be from 0 to " + std::to_string(kMaxChildren));
     for (std::int64_t i = 0; i < message.value(); ++i) {
-      const auto child =
-          ctx.spawn<Tree>(std::string(ctx.self().name()) + "-" + std::to_string(++children_));
+      const auto child = ctx.spawn<Tree>(ctx.self().name() + "-" + std::to_string(++children_));
       if (!child) return goakt::unexpected(child.error().clone());
     }
     return number(children_);

@@ -53,7 +53,7 @@ class Branch final : public goakt::Durable<Orders> {
  public:
   goakt::Status pre_start(goakt::Context& ctx) override {
     // The name and the remaining orders determine the transfers, so that tests can be repeated.
-    const std::string seed = std::string(ctx.actor_name()) + std::to_string(state().transfers());
+    const std::string seed = ctx.actor_name() + std::to_string(state().transfers());
     std::seed_seq sequence(seed.begin(), seed.end());
     random_.seed(sequence);
     return {};

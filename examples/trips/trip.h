@@ -15,7 +15,7 @@ class Trip final : public goakt::Durable<Booking> {
     if (m.price() < 0 || m.ByteSizeLong() > 1024)
       return goakt::fail("trip.Invalid", "the price is negative, or the booking exceeds 1 KiB");
     if (state().status() != NEW) return state();
-    change() = plan(std::string(ctx.grain().name()), m);
+    change() = plan(ctx.grain().name(), m);
     start<Reserve>(this, "step", order());
     return state();
   }

@@ -1,6 +1,7 @@
 """Tests what a call may cost: the validation of its body, its size, and what is stored for it."""
 import contextlib
 import dataclasses
+import socket
 
 from support import build
 from support.admin import request
@@ -9,7 +10,7 @@ from support.cluster import PATIENT_MAP, Cluster, wait_for_members
 from support.node import run_goaktd
 from support.ports import free_ports
 from support.tokens import Issuer
-from support.waiting import eventually
+from support.waiting import DEADLINE, eventually
 
 INVALID = (400, "invalid-message")
 SAMPLE_URL = "type.googleapis.com/api.Sample"
@@ -93,6 +94,12 @@ def check_sizes(setting):
     large = {"firstName": "x" * 70_000}
     assert ask(alice, "desk/alice", large).problem() == (413, "body-too-large")
     assert ask(setting.service, "desk/alice", large).status == 200
+    head = ("POST /v1/grains/desk/alice/ask/api.Sample HTTP/1.1\r\nHost: localhost\r\n"
+            f"Authorization: Bearer {setting.issuer.token('alice', desks=['alice'])}\r\n")
+    for unfinished in ("Content-Length: 70000\r\n\r\n", "Transfer-Encoding: chunked\r\n\r\n20000\r\n" + "x" * 70_000):
+        with socket.create_connection(("127.0.0.1", setting.ports[0]), DEADLINE) as client:
+            client.sendall((head + unfinished).encode())
+            assert client.recv(12, socket.MSG_WAITALL) == b"HTTP/1.1 413"
 
 
 def check_reads(setting):
@@ -129,6 +136,7 @@ def check_budgets(setting):
         mallory = setting.user("mallory", node)
         refused = ask(mallory, "desk/mallory", recorded)
         assert (refused.problem(), refused.headers["Retry-After"]) == ((429, "rate-limited"), "1")
+        assert refused.json()["detail"] == "the caller has stored too much data recently"
         assert ask(mallory, "desk/mallory", recorded, "key-1").headers["Idempotency-Replayed"] == "true"
     assert ask(setting.user("bob"), "desk/bob", recorded).status == 200
     assert [ask(setting.service, "desk/mallory", recorded).status for _ in range(3)] == [200] * 3

@@ -151,8 +151,7 @@ Command actor_get_command() {
                    "goaktctl get cart/4711"},
       .flags = {receiver_argument(o->name),
                 {"-w,--watch", &o->watch, "refresh until interrupted"},
-                Flag{"--interval", &o->interval, "refresh interval of --watch"}.needing(
-                    {"--watch"})},
+                interval_flag(o->interval)},
       .run = [o](Session& session) -> int {
         if (is_grain_text(o->name)) {
           const std::string target = grain_target(o->name);

@@ -60,8 +60,7 @@ Command data_get_command() {
                    "goaktctl data get online -w"},
       .flags = {{"KEY", &o->key, "the key", true, "@data"},
                 {"-w,--watch", &o->watch, "refresh until interrupted"},
-                Flag{"--interval", &o->interval, "refresh interval of --watch"}.needing(
-                    {"--watch"})},
+                interval_flag(o->interval)},
       .run = [o](Session& session) -> int {
         const Schema& schema = schema_of("data");
         const std::string target = data_target(o->key);

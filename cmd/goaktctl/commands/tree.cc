@@ -3,6 +3,7 @@
 #include "output/table.h"
 #include "output/text.h"
 #include "requests/nodes.h"
+#include "requests/paging.h"
 #include "requests/query.h"
 #include "requests/watch.h"
 #include "session.h"
@@ -185,17 +186,17 @@ std::vector<Command> tree_commands() {
       .http = "GET /v1/tree",
       .examples = {"goaktctl tree", "goaktctl tree orders --depth 1 --max-children 100",
                    "goaktctl tree --node self", "goaktctl tree -w"},
-      .flags =
-          {{"ROOT", &o->root,
-            "actor, grain or grain/KIND at the root of the tree (default: all actors)", false,
-            "@receiver"},
-           nodes_flag(o->nodes),
-           {"--depth", &o->depth, "number of levels to show"},
-           {"--max-children", &o->max_children, "maximum number of children to show per actor"},
-           {"--descendants", &o->counts, "show the number of descendants of each actor"},
-           {"--system", &o->system, "include the runtime's own actors"},
-           {"-w,--watch", &o->watch, "refresh until interrupted"},
-           Flag{"--interval", &o->interval, "refresh interval of --watch"}.needing({"--watch"})},
+      .flags = {{"ROOT", &o->root,
+                 "actor, grain or grain/KIND at the root of the tree (default: all actors)", false,
+                 "@receiver"},
+                nodes_flag(o->nodes),
+                {"--depth", &o->depth, "number of levels to show"},
+                {"--max-children", &o->max_children,
+                 "maximum number of children to show per actor"},
+                {"--descendants", &o->counts, "show the number of descendants of each actor"},
+                {"--system", &o->system, "include the runtime's own actors"},
+                {"-w,--watch", &o->watch, "refresh until interrupted"},
+                interval_flag(o->interval)},
       .run = [o](Session& session) -> int {
         // The endpoint finds the node of a root, which has all of its descendants. The grains of a
         // kind are on all nodes.

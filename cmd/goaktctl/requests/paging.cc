@@ -177,6 +177,10 @@ int print_by_page(Session& session, const Schema& schema, PageFetcher& pages) {
 
 }  // namespace
 
+Flag interval_flag(std::chrono::milliseconds& interval) {
+  return Flag{"--interval", &interval, "refresh interval of --watch"}.needing({"--watch"});
+}
+
 std::vector<Flag> with_list_flags(std::vector<Flag> flags, Paging& paging) {
   flags.push_back({"--limit", &paging.limit, "maximum number of rows"});
   flags.push_back(
@@ -187,8 +191,7 @@ std::vector<Flag> with_list_flags(std::vector<Flag> flags, Paging& paging) {
         {"--page", &paging.page, "start at this page: the value of `next` in an earlier response"});
   flags.push_back({"-w,--watch", &paging.watch,
                    "refresh until interrupted; with -o ndjson, print the changes"});
-  flags.push_back(
-      Flag{"--interval", &paging.interval, "refresh interval of --watch"}.needing({"--watch"}));
+  flags.push_back(interval_flag(paging.interval));
   return flags;
 }
 

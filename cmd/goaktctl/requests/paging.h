@@ -32,6 +32,9 @@ struct Paging {
   bool is_feed = false;
 };
 
+// The flag --interval of a command that has --watch.
+Flag interval_flag(std::chrono::milliseconds& interval);
+
 // Appends the flags of Paging to those of a command. The flags refer to `paging`, which must
 // outlive them.
 std::vector<Flag> with_list_flags(std::vector<Flag> flags, Paging& paging);

@@ -119,7 +119,7 @@ class GOAKT_API Actor {
   // anonymous callers. By default, only end users are refused.
   //
   // It runs before the activation, on any node and thread, and must not block. An exception denies
-  // access.
+  // access. This default is only a marker that a class has no rule; the runtime never calls it.
   static bool authorize(const Caller& caller, std::string_view /*name*/) {
     return !caller.is_user();
   }

@@ -138,8 +138,7 @@ const std::vector<FollowedType>* followed_types_of() {
 // True for the address of a static data member that converts to T.
 template <class Pointer, class T>
 concept PointsTo =
-    std::is_pointer_v<Pointer> && std::is_convertible_v < std::remove_pointer_t<Pointer>
-&, T > ;
+    std::is_pointer_v<Pointer> && std::is_convertible_v<decltype(*std::declval<Pointer>()), T>;
 
 template <class A>
 std::optional<DurableKind> durable_kind_of() {
@@ -156,12 +155,12 @@ std::optional<DurableKind> durable_kind_of() {
         requires {
           { &A::key_retention } -> PointsTo<Duration>;
         },
-        "`key_retention` must be a public `static constexpr goakt::Duration`");
+        "`key_retention` must be a public `static constexpr goakt::Timespan`");
     static_assert(
         requires {
           { &A::time_to_live } -> PointsTo<Duration>;
         },
-        "`time_to_live` must be a public `static constexpr goakt::Duration`");
+        "`time_to_live` must be a public `static constexpr goakt::Timespan`");
     static_assert(
         requires {
           { &A::indexes } -> PointsTo<decltype(DurableKind::indexes)>;

@@ -130,7 +130,7 @@ rest::OrProblem<rest::Grant> Authenticator::admit(const httpd::Request& head,
 
 rest::OrProblem<void> Authenticator::apply_limits(rest::Request& request) {
   const bool is_user = request.identity.is_user();
-  const std::string id = request.identity.id();
+  const std::string_view id = goakt::internal::id_view(request.identity);
   const Duration wait = (is_user ? user_rate_ : service_rate_).take(id, false);
   if (wait > Duration::zero())
     return problem(refuse(request, is_user ? "api.jwt.rate" : "api.rate",

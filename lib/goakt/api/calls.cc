@@ -85,7 +85,7 @@ rest::OrProblem<Ref> receiver_of(const rest::Request& request) {
   Ref to = kind.empty() ? Ref(name) : Ref(GrainId(kind, name));
   const Status valid =
       to.grain() != nullptr ? to.grain()->validate() : names::check_user_actor(name);
-  if (!valid) return rest::public_problem(valid.error());
+  if (!valid) return rest::disclosed_problem(valid.error());
   return to;
 }
 
@@ -166,7 +166,8 @@ struct Calls::Call final : rest::MessageCall {
     if (to.grain() == nullptr || kind == nullptr)
       GOAKT_CHECK(goakt::internal::check_caller(exposure_of(kind), request.identity,
                                                 request.param("name")));
-    // Only the receiver knows what a class that this node lacks exposes. No end user gets here.
+    // This node lacks the class, so the receiver applies `exposes`. The check above has refused
+    // end users.
     if (kind == nullptr) return {};
     return goakt::internal::check_exposed(kind->exposure, body.type);
   }
@@ -215,12 +216,6 @@ void Calls::start(Exchange&& exchange) {
   if (at_limit(Limit::api_calls, !call->in_flight->fits(max_calls_)))
     return call->finish(problem(too_many_calls()));
   const rest::Request& request = call->exchange.request;
-  // The server has applied api.max-body already.
-  if (const std::size_t limit = max_body_of(request); request.body.size() > limit)
-    return call->finish(
-        problem(ProblemDetails(Problem::body_too_large,
-                               "the body is larger than " + std::to_string(limit) + " bytes")
-                    .with_hint("api.jwt.max-body sets the limit")));
   auto to = receiver_of(request);
   if (!to) return call->finish(problem(std::move(to).error()));
   const auto timeout =
@@ -302,10 +297,10 @@ void Calls::send(std::unique_ptr<Call> call, const Kind* kind) {
     if (call->may_be_new(kind) &&
         rest::Converter(node_, call->body.types).can_parse_elsewhere(call->body))
       return send_after_conversion(std::move(call), kind);
-    return call->finish(problem(rest::problem_of_ask(allowed.error()).made_public()));
+    return call->finish(problem(rest::problem_of_ask(allowed.error()).disclosed()));
   }
   // Only the id of a grain determines its kind, and only if this node has that kind.
-  call->is_unchecked = kind == nullptr || call->to.grain() == nullptr || is_converted;
+  call->is_access_unchecked = kind == nullptr || call->to.grain() == nullptr || is_converted;
   auto prepared = call->prepare(kind, node_.system());
   if (!prepared &&
       rest::Converter(node_, call->body.types).may_parse_elsewhere(call->body, prepared.error()))

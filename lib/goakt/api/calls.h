@@ -33,6 +33,8 @@ class Calls {
 
   // The route's parameters are {name}, {kind} for a grain, and possibly {type}. Never blocks.
   void start(Exchange&& exchange);
+  // Returns the limit for the body of an authenticated request, which the server must apply.
+  std::size_t max_body_of(const rest::Request& request) const;
 
  private:
   struct Call;
@@ -40,7 +42,6 @@ class Calls {
   // Calls `step` with the call, on the thread that may parse its body.
   template <class Step>
   void continue_parsing(std::unique_ptr<Call> call, Step step);
-  std::size_t max_body_of(const rest::Request& request) const;
   void read_body(std::unique_ptr<Call> call);
   void send_after_lookup(std::unique_ptr<Call> call);
   void send_to_found(std::unique_ptr<Call> call, const Result<rest::FoundActor>& found);

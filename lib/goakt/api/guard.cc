@@ -30,7 +30,7 @@ rest::OrProblem<void> check_call(const GrainId& grain, const Caller& caller,
   const Status allowed = goakt::internal::check_caller(exposure_of(kind), caller, grain.name());
   // The member that converts the body of a call also checks its caller.
   if (allowed || (kind == nullptr && rest::has_newer_member(node))) return {};
-  return problem(rest::problem_of_ask(allowed.error()).made_public());
+  return problem(rest::problem_of_ask(allowed.error()).disclosed());
 }
 
 rest::OrProblem<void> check_read(const GrainId& grain, const Caller& caller,
@@ -40,13 +40,13 @@ rest::OrProblem<void> check_read(const GrainId& grain, const Caller& caller,
   if (allowed) return {};  // The feed applies check_has_kind().
   if (kind == nullptr && rest::has_newer_member(node))
     return check_has_kind(node, grain.to_string());
-  return problem(rest::problem_of_ask(allowed.error()).made_public());
+  return problem(rest::problem_of_ask(allowed.error()).disclosed());
 }
 
 rest::OrProblem<void> check_grain(const GrainId& grain, const rest::Request& request,
                                   const manage::LocalNode& node) {
   // A kind with an encoded slash would be unknown here, and name another grain later.
-  if (const Status valid = grain.validate(); !valid) return rest::public_problem(valid.error());
+  if (const Status valid = grain.validate(); !valid) return rest::disclosed_problem(valid.error());
   return request.is_safe() ? check_read(grain, request.identity, node)
                            : check_call(grain, request.identity, node);
 }
@@ -96,7 +96,7 @@ rest::OrProblem<void> check_has_kind(const manage::LocalNode& node, std::string_
   const Problem code =
       rest::has_newer_member(node) ? Problem::cluster_unavailable : Problem::kind_not_found;
   return problem(
-      rest::ProblemDetails(code, "this node lacks the kind \"" + std::string(grain.kind()) +
+      rest::ProblemDetails(code, "this node lacks the kind \"" + grain.kind() +
                                      "\", so it cannot tell who may read its events")
           .with_hint("use a node that has the kind; to read the feed without it, list the other "
                      "kinds in the parameter kind"));

@@ -31,7 +31,7 @@ rest::HttpServer::Options server_options(const config::Settings& settings) {
   options.threads = 1;
   options.limits.connections = static_cast<std::size_t>(settings.number("api.max-connections"));
   options.limits.body = static_cast<std::size_t>(settings.number("api.max-body"));
-  options.body_hint = "api.max-body sets the limit";
+  options.body_hint = "api.max-body sets the limit, and api.jwt.max-body that of end users";
   options.limits.unfinished = std::max(options.limits.unfinished, 2 * options.limits.body);
   options.limits.stop = Calls::kMaxTimeout + options.limits.write;
   return options;
@@ -46,7 +46,7 @@ std::size_t max_streams(const config::Settings& settings) {
 
 // An outsider must not join the trace of another request, force its own to be recorded, pass values
 // to the services that activities call, or pose as another request in the log.
-void distrust(const httpd::Request& head, rest::Request& request, const Logger& log) {
+void treat_as_outsider(const httpd::Request& head, rest::Request& request, const Logger& log) {
   std::erase_if(request.headers, [](const auto& header) {
     return header.first == TraceParent::kHeader || header.first == TraceParent::kStateHeader;
   });
@@ -56,7 +56,7 @@ void distrust(const httpd::Request& head, rest::Request& request, const Logger& 
 
 // Anybody may learn that the node does not serve now.
 tl::unexpected<ProblemDetails> not_serving(Problem code, std::string detail) {
-  return problem(ProblemDetails(code, std::move(detail)).made_public());
+  return problem(ProblemDetails(code, std::move(detail)).disclosed());
 }
 
 rest::Response healthy_response() {
@@ -178,12 +178,13 @@ std::optional<ProblemDetails> Service::find_refusal(const httpd::Request& head,
   request.role = Role::caller;
   auto refusal = router_.match(request);
   if (request.route != nullptr && request.route->role == Role::none) {
-    distrust(head, request, log_);
+    treat_as_outsider(head, request, log_);
   } else {
     auto grant = authenticator_->admit(head, request);
-    if (!grant || request.identity.is_user()) distrust(head, request, log_);
+    if (!grant || request.identity.is_user()) treat_as_outsider(head, request, log_);
     if (!grant) return std::move(grant).error();
     request.kinds = std::move(grant->kinds);
+    request.max_body = calls_.max_body_of(request);
     if (!refusal)
       if (auto allowed = check_access(request, node_.local()); !allowed)
         return std::move(allowed).error();

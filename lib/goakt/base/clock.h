@@ -20,6 +20,14 @@ using WallTime = std::chrono::time_point<std::chrono::system_clock, std::chrono:
 // The longest timeout, delay or interval. Adding it to the current time cannot overflow.
 inline constexpr std::chrono::years kLongestTimespan{100};
 
+namespace internal {
+
+// True for the period of a duration that converts to Unit without loss.
+template <class Period, class Unit>
+concept MultipleOf = std::convertible_to<std::chrono::duration<std::int64_t, Period>, Unit>;
+
+}  // namespace internal
+
 // A duration in that unit, to which coarser ones convert without overflow: any value beyond
 // kLongestTimespan counts as that. With the conversions of std::chrono, 400 years or hours::max()
 // would become a negative number of nanoseconds.
@@ -30,9 +38,7 @@ class TimespanIn : public Unit {
   constexpr TimespanIn() noexcept : Unit(0) {}
 
   // Converts a duration such as 5s.
-  template <std::integral Rep, class Period>
-  requires std::convertible_to<std::chrono::duration<Rep, Period>, Unit>
-
+  template <std::integral Rep, internal::MultipleOf<Unit> Period>
   constexpr TimespanIn(std::chrono::duration<Rep, Period> value) noexcept  // NOLINT
       : Unit(bounded(value)) {}
 

@@ -136,7 +136,7 @@ std::string GrainId::name() const {
 }
 
 std::string GrainId::to_string() const {
-  return std::string(kind()).append("/").append(name());
+  return kind().append("/").append(name());
 }
 
 }  // namespace goakt

@@ -77,6 +77,7 @@ void add_dev_cluster(int number, CommandLine& line) {
 void add_dev_node(int number, CommandLine& line) {
   const std::string name = "dev-" + std::to_string(number);
   const auto folder = std::filesystem::path(rest::default_socket_path()).parent_path();
+  line.is_dev = true;
   line.presets = {
       {"node.name", "n" + std::to_string(number)},
       {"admin.listen", "127.0.0.1:" + std::to_string(kAdminPort + 100 * number)},

@@ -18,6 +18,7 @@ struct CommandLine {
   config::Settings::KeyValues presets;  // those of --dev
   config::Settings::KeyValues flags;    // values of settings
   std::string config_file;
+  bool is_dev = false;  // --dev
   bool permissive = false;
   bool origin = false;         // config show --origin
   bool json = false;           // config show --json

@@ -40,9 +40,8 @@ Result<Kinds> register_kinds(const CommandLine& line, const Program& program) {
   const config::Settings& settings = *valid;
   Kinds kinds(program.adapters);
   GOAKT_CHECK(register_with(kinds, program.name, program.body));
-  const bool is_dev = !line.presets.empty();
   if (has_demo_kinds(settings, program))
-    GOAKT_CHECK(register_with(kinds, "demo", is_dev ? program.dev_kinds : program.demo_kinds));
+    GOAKT_CHECK(register_with(kinds, "demo", line.is_dev ? program.dev_kinds : program.demo_kinds));
   for (const std::string& name : settings.list("plugins.load"))
     GOAKT_CHECK(load_plugin(plugin_path(name, settings.text("plugins.dir")), kinds));
   return kinds;

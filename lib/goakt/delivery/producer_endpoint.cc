@@ -174,9 +174,8 @@ namespace goakt {
 Task<Status> ReceiveContext::produce_message(Message message, std::string id) {
   internal::FlowEndpoint* const endpoint = internal::flow_endpoint_of(self_);
   if (endpoint == nullptr || endpoint->delivery().role == Delivery::Role::consumer)
-    co_return unexpected(
-        Error(ErrorCode::invalid_argument, std::string(self_.name()) + " is not a producer")
-            .with_hint("spawn it with Delivery::to or Delivery::to_workers"));
+    co_return unexpected(Error(ErrorCode::invalid_argument, self_.name() + " is not a producer")
+                             .with_hint("spawn it with Delivery::to or Delivery::to_workers"));
   auto& producer = static_cast<delivery::ProducerEndpoint&>(*endpoint);
   GOAKT_CO_TRY(std::string frame, producer.encode(message));
   std::optional<Status> outcome = producer.try_produce(id, frame, Waker());

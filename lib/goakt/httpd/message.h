@@ -36,7 +36,8 @@ struct Request {
 struct InvalidRequest {
   int status;  // 400, 413, 414 or 431
   std::string reason;
-  std::string origin = {};  // the header Origin, if the server has read that far
+  std::string origin = {};   // the header Origin, if the server has read that far
+  std::size_t max_body = 0;  // the limit that applied to its body
 };
 
 // The server adds the headers Date, Connection, and Content-Length or Transfer-Encoding, and omits

@@ -9,6 +9,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -58,8 +59,15 @@ class Server {
   // Gets one request when its body has arrived. It is destroyed without a call if the rest of the
   // request is invalid or does not arrive.
   using Handler = net::Function<void(Request&& request, Responder responder)>;
-  // The handler of a request, or the response that refuses it.
-  using Admission = tl::expected<Handler, Response>;
+
+  // How the server continues with a request that it has admitted.
+  struct Admitted {
+    Handler handler;
+    std::size_t max_body = SIZE_MAX;  // in bytes; the limit of the server applies too
+  };
+
+  // The same, or the response that refuses the request.
+  using Admission = tl::expected<Admitted, Response>;
   // Decides on each request as soon as its head has arrived, and must not use the body. The body of
   // a refused request is not asked for with status 100, and is not stored: unless it has arrived
   // with the head, the connection is closed after the response.

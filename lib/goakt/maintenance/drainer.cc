@@ -173,7 +173,7 @@ std::vector<cluster::PlacedActor> Drainer::local_actors() const {
     // Children stop with their parent, which creates them again.
     if (const Pid parent = actor.parent(); !parent || !parent.is_system()) continue;
     const std::string kind = actor.kind();
-    actors.push_back({.name = std::string(actor.name()),
+    actors.push_back({.name = actor.name(),
                       .kind = kind,
                       .node = id,
                       .role = RemoteAccess::role_of(actor),

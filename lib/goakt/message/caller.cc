@@ -142,6 +142,10 @@ const std::string& Caller::encode() const {
   return encoded_ ? *encoded_ : kNone;
 }
 
+std::string_view internal::id_view(const Caller& caller) {
+  return id_in(caller.encode());
+}
+
 std::string Caller::id() const {
   return std::string(id_in(encode()));
 }

@@ -84,4 +84,11 @@ class GOAKT_API Caller {
   std::shared_ptr<const std::string> encoded_;
 };
 
+namespace internal {
+
+// Returns Caller::id() without copying it. The view is valid as long as the caller is.
+GOAKT_API std::string_view id_view(const Caller& caller);
+
+}  // namespace internal
+
 }  // namespace goakt

@@ -24,8 +24,8 @@ struct MessageAttributes {
   Caller caller = {};                // set by an HTTP port, or by Message::with_caller
   // An ask from the API for applications, whose node could not be sure of the receiver's kind. The
   // runtime applies `exposes` and `authorize` before the handler.
-  bool is_unchecked = false;
-  // The ask came in with a key at a node that does not have the receiver's kind. The receiver's
+  bool is_access_unchecked = false;
+  // The message came in with a key at a node that does not have the receiver's kind. The receiver's
   // runtime refuses it unless that kind is durable.
   bool is_key_unchecked = false;
   // The ask came in over HTTP, and the response reports whether it replays a stored reply.
@@ -36,7 +36,7 @@ struct MessageAttributes {
 
   // Returns true if a member differs from its default.
   bool has_attributes() const {
-    return !idempotency_key.empty() || caller || is_unchecked || is_key_unchecked ||
+    return !idempotency_key.empty() || caller || is_access_unchecked || is_key_unchecked ||
            reports_replay || always_stores_key;
   }
 };

@@ -7,6 +7,7 @@
 #include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <google/protobuf/message.h>
 
+#include <algorithm>
 #include <cstddef>
 #include <memory>
 #include <vector>
@@ -25,6 +26,20 @@ std::unique_ptr<google::protobuf::Message> new_content_of(const google::protobuf
   if (type == nullptr) return nullptr;
   return std::unique_ptr<google::protobuf::Message>(
       google::protobuf::MessageFactory::generated_factory()->GetPrototype(type)->New());
+}
+
+bool has_any(const google::protobuf::Message& message) {
+  if (message.GetDescriptor() == google::protobuf::Any::descriptor()) return true;
+  const google::protobuf::Reflection& access = *message.GetReflection();
+  std::vector<const google::protobuf::FieldDescriptor*> fields;
+  access.ListFields(message, &fields);
+  return std::ranges::any_of(fields, [&](const auto* field) {
+    if (field->message_type() == nullptr) return false;
+    if (!field->is_repeated()) return has_any(access.GetMessage(message, field));
+    for (int i = 0; i < access.FieldSize(message, field); ++i)
+      if (has_any(access.GetRepeatedMessage(message, field, i))) return true;
+    return false;
+  });
 }
 
 // Encodes the content of each Any deterministically. No parser has limited the depth of nested
@@ -77,6 +92,7 @@ std::optional<std::string> canonical_bytes(const Envelope& message) {
   if (codec == nullptr) return std::nullopt;
   const auto& value =
       *static_cast<const google::protobuf::Message*>(codec->as_protobuf(message.value()));
+  if (!has_any(value)) return std::nullopt;
   const std::unique_ptr<google::protobuf::Message> copy(value.New());
   copy->CopyFrom(value);
   repack_anys(*copy, google::protobuf::io::CodedInputStream::GetDefaultRecursionLimit());

@@ -19,6 +19,7 @@ std::string deterministic_bytes(const google::protobuf::Message& message);
 
 // Like deterministic_bytes(), for which the content of an Any is a string of bytes. This function
 // also encodes that content again, at any depth, if its type is compiled in. It copies the message.
+// Returns nothing if the message has no Any.
 std::optional<std::string> canonical_bytes(const Envelope& message);
 
 }  // namespace goakt::internal

@@ -34,8 +34,9 @@ class ActivityContext;
 //   overloaded        this node has too many open requests
 //   invalid_argument  final: the request is invalid, or was made in a test kit
 //
-// After a status from 200 to 299, every error is an accepted_error(), so the request is not sent
-// again. GET and HEAD are exempt, because they change nothing.
+// After a status from 200 to 299, these errors become an accepted_error(), so the request is not
+// sent again. GET and HEAD are exempt, because they change nothing. An attempt that times out while
+// it reads the body is still retried.
 //
 // Error messages name the method and the server, but never the path, the headers or a body.
 class GOAKT_API HttpClient {

@@ -50,7 +50,8 @@ struct Request {
   StringMap query;          // decoded; the first value if a name occurs several times
   StringMap headers;        // only those that some handler reads; names in lower case
   std::string body;
-  std::string repeated_parameter;  // a name that occurs several times in the query, if any
+  std::size_t max_body = SIZE_MAX;  // in bytes, if its caller has a lower limit than the port
+  std::string repeated_parameter;   // a name that occurs several times in the query, if any
   ListenerKind listener = ListenerKind::socket;
   std::string peer;         // "uid=1000" or an IP address
   std::string certificate;  // subject of the verified client certificate, "CN=alice,O=ops"

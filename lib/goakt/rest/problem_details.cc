@@ -26,8 +26,6 @@ bool blames_request(Problem code) {
 }
 
 std::string fixed_detail(Problem code) {
-  if (code == Problem::idempotency_mismatch)
-    return std::string(error_text(ErrorCode::idempotency_mismatch));
   const int status = http_status(code);
   if (status == 424) return "the message could not be handled";
   if (status == 504) return "the outcome of the request is unknown";
@@ -35,8 +33,12 @@ std::string fixed_detail(Problem code) {
   return status >= 500 ? "the request has failed" : "the request was refused";
 }
 
-// Returns the text of an error that the application has made with fail(type, text).
+// Returns the text of an error that is meant for the caller: one that the application has made with
+// fail(type, text), or one with which a grain refuses a caller's key or costs.
 std::optional<std::string> rejection_of(const Error& error) {
+  if (error.code() == ErrorCode::idempotency_mismatch ||
+      error.code() == ErrorCode::budget_exhausted)
+    return std::string(error_text(error.code()));
   // The runtime gives these types to any text from a peer, and to responses of other services.
   constexpr std::string_view kOwnTypes[] = {"*errors.", "errors.", "http."};
   const auto has_type = [&](std::string_view own) { return error.type_name().starts_with(own); };
@@ -50,12 +52,12 @@ std::optional<std::string> rejection_of(const Error& error) {
 }  // namespace
 
 ProblemDetails::ProblemDetails(Problem code, std::string detail)
-    : code_(code), detail_(std::move(detail)), is_public_(blames_request(code)) {}
+    : code_(code), detail_(std::move(detail)), is_disclosed_(blames_request(code)) {}
 
 ProblemDetails ProblemDetails::from_error(const Error& error) {
   ProblemDetails details(problem_of(error.code()), error.message());
   details.hint_ = error.hint();
-  details.is_public_ = false;
+  details.is_disclosed_ = false;
   details.rejection_ = rejection_of(error);
   if (error.code() == ErrorCode::user) details.error_type_ = error.type_name();
   // Only a connection that was never established has certainly not carried the request.
@@ -82,8 +84,8 @@ ProblemDetails ProblemDetails::with_code(Problem code) && {
   return std::move(*this);
 }
 
-ProblemDetails ProblemDetails::made_public() && {
-  is_public_ = true;
+ProblemDetails ProblemDetails::disclosed() && {
+  is_disclosed_ = true;
   return std::move(*this);
 }
 
@@ -113,7 +115,7 @@ ProblemDetails ProblemDetails::retryable_with_key() && {
 }
 
 ProblemDetails ProblemDetails::shown_to(const std::optional<Outsider>& outsider) const {
-  if (!outsider || is_public_) return *this;
+  if (!outsider || is_disclosed_) return *this;
   ProblemDetails shown(code_, rejection_.value_or(fixed_detail(code_)));
   if (rejection_) shown.error_type_ = error_type_;
   shown.is_not_executed_ = is_not_executed_;

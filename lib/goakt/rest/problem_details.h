@@ -17,14 +17,15 @@ namespace goakt::rest {
 // Why a request failed, as a problem document (RFC 9457). The code, one of problem/problem.h,
 // decides the HTTP status and the exit code of goaktctl; the detail describes the case.
 //
-// An Outsider gets a fixed text in place of the detail and the hint, unless the problem is public
-// or an application's rejection.
+// An Outsider gets a fixed text in place of the detail and the hint, unless the problem is
+// disclosed or an application's rejection.
 class ProblemDetails {
  public:
-  // The problem is public if its code blames the request, as invalid_argument and forbidden do.
+  // The problem is disclosed if its code blames the request, as invalid_argument and forbidden do.
   ProblemDetails(Problem code, std::string detail);
 
-  // Converts an error, which may come from a handler, a peer or a database, and so is not public.
+  // Converts an error, which may come from a handler, a peer or a database, and so is not
+  // disclosed.
   static ProblemDetails from_error(const Error& error);
   // Invalid members of a request's body.
   static ProblemDetails invalid(std::vector<FieldError> errors);
@@ -32,7 +33,7 @@ class ProblemDetails {
   // Replaces the code.
   ProblemDetails with_code(Problem code) &&;
   // States that the texts tell nothing about the cluster, the application's code or other users.
-  ProblemDetails made_public() &&;
+  ProblemDetails disclosed() &&;
   // Adds a remedy.
   ProblemDetails with_hint(std::string hint) &&;
   // Sets Retry-After, in seconds. Responses with status 429 have it anyway, with 1.
@@ -65,11 +66,11 @@ class ProblemDetails {
   std::string detail_;
   std::string hint_;
   std::string error_type_;                // of an error that an actor has defined
-  std::optional<std::string> rejection_;  // the text that the application has given to fail()
+  std::optional<std::string> rejection_;  // the text of an error that is meant for the caller
   std::string retry_after_;
   std::string allow_;
   std::vector<FieldError> errors_;
-  bool is_public_;
+  bool is_disclosed_;
   bool is_not_executed_ = false;
   bool is_retryable_with_key_ = false;
 };
@@ -95,8 +96,8 @@ inline tl::unexpected<ProblemDetails> problem(const Error& error) {
 ProblemDetails missing_credentials(const Request& request);
 
 // For the error of a check that the port itself has applied to the request.
-inline tl::unexpected<ProblemDetails> public_problem(const Error& error) {
-  return problem(ProblemDetails::from_error(error).made_public());
+inline tl::unexpected<ProblemDetails> disclosed_problem(const Error& error) {
+  return problem(ProblemDetails::from_error(error).disclosed());
 }
 
 }  // namespace goakt::rest

@@ -87,7 +87,7 @@ ProblemDetails problem_of_invalid(const httpd::InvalidRequest& invalid,
     return {Problem::invalid_argument, "the head of the request is larger than " +
                                            std::to_string(options.limits.head) + " bytes"};
   return ProblemDetails(Problem::body_too_large,
-                        "the body is larger than " + std::to_string(options.limits.body) + " bytes")
+                        "the body is larger than " + std::to_string(invalid.max_body) + " bytes")
       .with_hint(options.body_hint);
 }
 
@@ -144,8 +144,9 @@ httpd::Server::Admission HttpServer::admit(const httpd::Request& head) {
   Request request = request_of(head);
   std::optional<Response> refusal = options_.admit ? options_.admit(head, request) : std::nullopt;
   if (refusal) return tl::unexpected<httpd::Response>(to_httpd(*refusal, request));
-  return httpd::Server::Handler([this, request = std::move(request)](
-                                    httpd::Request&& received, httpd::Responder responder) mutable {
+  const std::size_t max_body = request.max_body;
+  auto handler = [this, request = std::move(request)](httpd::Request&& received,
+                                                      httpd::Responder responder) mutable {
     request.body = std::move(received.body);
     if (const Route* const route = request.route; route != nullptr && route->start)
       return route->start(std::move(request), std::move(responder));
@@ -156,7 +157,8 @@ httpd::Server::Admission HttpServer::admit(const httpd::Request& head) {
     }
     pool_.submit([this, admitted = std::move(request), responder = std::move(responder),
                   share = std::move(share)]() mutable { serve(admitted, responder); });
-  });
+  };
+  return httpd::Server::Admitted{std::move(handler), max_body};
 }
 
 httpd::Response HttpServer::reject(const httpd::InvalidRequest& invalid) const {

@@ -124,8 +124,8 @@ void RouterBase::receive(ReceiveContext& ctx) {
       },
       [&](const Terminated&) { forget_stopped(ctx); },
       [&](const PanicSignal& m) {
-        ctx.err(Error(ErrorCode::panic,
-                      "routee " + std::string(ctx.sender().name()) + " has failed: " + m.reason));
+        ctx.err(
+            Error(ErrorCode::panic, "routee " + ctx.sender().name() + " has failed: " + m.reason));
       },
       [&](const CheckRemovedRoutee& m) { check_removed(ctx, m); },
       [&](const ContinueRace& m) { continue_race(ctx, m.id, Error(ErrorCode::request_timeout)); });
@@ -143,7 +143,7 @@ Status RouterBase::post_stop(Context&) {
 Status RouterBase::resize(ReceiveContext& ctx, std::int64_t size) {
   while (std::ssize(routees_) < size) {
     const std::uint64_t id = next_routee_id_++;
-    const std::string name = std::string(ctx.self().name()) + "Routee" + std::to_string(id);
+    const std::string name = ctx.self().name() + "Routee" + std::to_string(id);
     GOAKT_TRY(const Pid routee, spawn_(ctx, name, options_.routee));
     static_cast<void>(ctx.try_tell(routee, PausePassivation{}));  // It may have stopped already.
     routees_.push_back({routee, Rng(id)()});

@@ -219,7 +219,7 @@ void TestKit::run_until(const std::function<bool()>& condition, Duration within,
 
 void TestKit::send(RefView to, Message message, const Pid& from, TestLine at) {
   if (!message) fail("cannot send an empty message", at);
-  if (message.attributes().is_unchecked)
+  if (message.attributes().is_access_unchecked)
     fail("a call through the API is always an ask: use ask() with sent_by()", at);
   const Status sent = to.handle() != nullptr
                           ? to.handle()->tell_from(from, std::move(message))
@@ -231,7 +231,7 @@ void TestKit::send(RefView to, Message message, const Pid& from, TestLine at) {
 internal::OpenAsk TestKit::open_ask(RefView to, Message message, Duration timeout) {
   std::string description = std::string(message.type_name()) + " from " + quoted_ref(Ref(to));
   // As the API does, so that a refusal activates nothing.
-  if (to.grain() != nullptr && message.attributes().is_unchecked)
+  if (to.grain() != nullptr && message.attributes().is_access_unchecked)
     if (Status allowed = GrainAccess(*system_).check_call(*to.grain(), message); !allowed)
       return {Ref(to), std::move(description), deadline_of(timeout),
               unexpected(std::move(allowed).error())};

@@ -78,7 +78,7 @@ template <class M>
 auto sent_by(const Caller& caller, M&& message) {
   auto call = with_caller(caller, std::forward<M>(message));
   MessageAttributes attributes = call.attributes();
-  attributes.is_unchecked = true;
+  attributes.is_access_unchecked = true;
   return decltype(call)(std::move(call).with_attributes(std::move(attributes)));
 }
 

@@ -76,7 +76,7 @@ std::vector<Header> headers_of(const MessageContext* context) {
   if (!context->idempotency_key.empty())
     headers.push_back({kIdempotencyKeyHeader, context->idempotency_key});
   if (context->caller) headers.push_back({kCallerHeader, context->caller.encode()});
-  if (context->is_unchecked) headers.push_back({kUncheckedHeader, "1"});
+  if (context->is_access_unchecked) headers.push_back({kUncheckedHeader, "1"});
   if (context->is_key_unchecked) headers.push_back({kKeyUncheckedHeader, "1"});
   if (context->reports_replay) headers.push_back({kReportsReplayHeader, "1"});
   if (context->always_stores_key) headers.push_back({kAlwaysStoresKeyHeader, "1"});
@@ -93,7 +93,7 @@ Result<MessageAttributes> attributes_of(std::span<const Header> headers) {
   for (const Header& header : headers) {
     if (equal_ignoring_case(header.key, kIdempotencyKeyHeader))
       attributes.idempotency_key = header.value;
-    if (header.key == kUncheckedHeader) attributes.is_unchecked = true;
+    if (header.key == kUncheckedHeader) attributes.is_access_unchecked = true;
     if (header.key == kKeyUncheckedHeader) attributes.is_key_unchecked = true;
     if (header.key == kReportsReplayHeader) attributes.reports_replay = true;
     if (header.key == kAlwaysStoresKeyHeader) attributes.always_stores_key = true;

@@ -37,6 +37,7 @@ TEST_CASE("other callers neither reset the limit of a busy one nor fill the tabl
   FakeClock clock;
   RateLimit limit(1, 1, clock);
   const std::uint64_t evicted = times_reached(Limit::limited_callers);
+  limit.charge("debtor", 100);
   int admitted = 0;
   for (int i = 0; i < 70'000; ++i) {
     limit.take(std::to_string(i), false);
@@ -46,6 +47,7 @@ TEST_CASE("other callers neither reset the limit of a busy one nor fill the tabl
   }
   // The burst, and one for each of 87 seconds.
   CHECK(admitted == 2 + 87);
+  CHECK(limit.take("debtor", false).count() > 0);
   CHECK(times_reached(Limit::limited_callers) == evicted);
 }
 

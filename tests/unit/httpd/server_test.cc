@@ -62,8 +62,8 @@ class Served {
   Server::Admission admit(const Request& head) {
     if (!head.query().empty()) on_admission();
     if (head.path() == "/refused") return tl::unexpected<Response>({.status = 401, .body = "no"});
-    return Server::Handler(
-        [this](Request&& request, Responder responder) { handle(request, std::move(responder)); });
+    return Server::Admitted{
+        [this](Request&& request, Responder responder) { handle(request, std::move(responder)); }};
   }
 
   void handle(const Request& request, Responder responder) {

@@ -117,6 +117,9 @@ TEST_CASE_FIXTURE(KeyFixture,
   SUBCASE("a timer") {
     act = [](ReceiveContext& ctx) { ctx.schedule_once(Read{}, 1h, "later"); };
   }
+  SUBCASE("the cancellation of a timer that was never set") {
+    act = [](ReceiveContext& ctx) { ctx.cancel_schedule("later"); };
+  }
   SUBCASE("a rejection") {
     act = [](ReceiveContext& ctx) { ctx.reject(Error::user("test.No", "no")); };
   }
@@ -166,6 +169,21 @@ TEST_CASE_FIXTURE(KeyFixture, "stored replies use up the budget of their end use
   kit.advance(1min);
   call(alice, "new", "a").get();
   CHECK(call(alice, "next", "a").error().is(ErrorCode::budget_exhausted));
+}
+
+TEST_CASE_FIXTURE(KeyFixture, "only a durable grain handles a tell whose key is unchecked") {
+  int runs = 0;
+  const Pid plain = *kit.system().spawn_function("plain", [&](ReceiveContext& ctx) {
+    if (ctx.context()) ++runs;
+    return Status();
+  });
+  for (const Pid& to : {plain, actor})
+    REQUIRE(kit.system().tell(
+        to, Message::of(text_of("a"))
+                .with_attributes({.idempotency_key = "k", .is_key_unchecked = true})));
+  kit.run();
+  CHECK(runs == 0);
+  CHECK(Register::runs == 1);
 }
 
 TEST_CASE_FIXTURE(KeyFixture, "another message with the same key is refused") {

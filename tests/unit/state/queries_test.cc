@@ -32,6 +32,19 @@ struct Shelves {
   TestKit kit;
 };
 
+TEST_CASE("an end user is not charged for the index entries that an activation finds") {
+  TestKit kit(1, {.state = {.user_budget = 4096}});
+  kit.register_grain<IndexedShelf>();
+  const GrainOf<Shelf> shelf("a");
+  kit.ask(shelf, item_with_tags(100));
+  kit.deactivate(shelf);
+  // After a charge for all entries, the second call would be refused.
+  for (const int tags : {101, 102})
+    kit.begin_ask<Ack>(shelf, Message::of(item_with_tags(tags)).with_caller(Caller::user("alice")),
+                       1min)
+        .get();
+}
+
 TEST_CASE("the order of an index is that of its values, for each type") {
   struct Case {
     const char* field;

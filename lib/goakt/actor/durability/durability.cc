@@ -113,7 +113,11 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
   }
   GOAKT_CO_CHECK(follow_feed(row));
   object().durability_ = this;
-  stored_size_ = row.state.type.empty() ? 0 : size_of_rows(1, encoded_.size());
+  stored_size_ =
+      row.state.type.empty()
+          ? 0
+          : size_of_state(encoded_,
+                          grain_kind_of(cell_).indexes->entries_of(object().state_value()));
   return_stash(cell_);
   activation_.emplace(id_, row, kind_.reads == Reads::verified);
   keys_ = state::KnownKeys(row, key_retention(), cell_.system->clock.now());
@@ -303,7 +307,7 @@ Envelope* Durability::begin_handler(Message message, std::optional<Key> key) {
   const Caller& caller = message.attributes().caller;
   if (caller.is_user() && origin_kind(origin) == OriginKind::slot &&
       at_limit(Limit::user_budget,
-               client_->user_budgets().take(caller.id(), false) > Duration::zero())) {
+               client_->user_budgets().take(id_view(caller), false) > Duration::zero())) {
     fail_ask(*message.get(),
              Error(ErrorCode::budget_exhausted).with_hint("state.user-budget sets the limit"));
     return nullptr;
@@ -552,15 +556,17 @@ void Durability::add_step(state::Transaction changes) {
 void Durability::charge(const Caller& caller, const state::Transaction& changes) {
   const std::size_t before = stored_size_;
   if (changes.state)
-    stored_size_ = changes.state->type.empty()
-                       ? 0
-                       : size_of_rows(1 + changes.indexed.entries.size(),
-                                      changes.state->bytes.size() + changes.indexed.size());
+    stored_size_ =
+        changes.state->type.empty() ? 0 : size_of_state(changes.state->bytes, changes.indexed);
   if (changes.empty() || !caller.is_user()) return;
   const std::size_t growth = stored_size_ > before ? stored_size_ - before : 0;
   const std::size_t effects =
       size_of_rows(changes.effects.size(), state::size_of(std::nullopt, changes.effects));
-  client_->user_budgets().charge(caller.id(), static_cast<double>(growth + effects));
+  client_->user_budgets().charge(id_view(caller), static_cast<double>(growth + effects));
+}
+
+std::size_t Durability::size_of_state(std::string_view bytes, const state::Indexed& indexed) const {
+  return size_of_rows(1 + indexed.entries.size(), bytes.size() + indexed.size());
 }
 
 std::size_t Durability::size_of_rows(std::size_t rows, std::size_t content) const {

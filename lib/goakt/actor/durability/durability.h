@@ -168,6 +168,7 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   bool is_read(const Handling& handling, const Message& message) const;
   void charge(const Caller& caller, const state::Transaction& changes);
   std::size_t size_of_rows(std::size_t rows, std::size_t content) const;
+  std::size_t size_of_state(std::string_view bytes, const state::Indexed& indexed) const;
   void set_aside(Message message);
   void replay(Message message, Result<Message> result);
   void store_key(Handling& handling, const Result<Message>& result, state::Transaction& changes);

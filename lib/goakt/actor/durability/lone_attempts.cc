@@ -115,7 +115,7 @@ void LoneAttempts::begin_next() {
   in_attempt([this, id] { end_attempt(id); }, kLongestAttempt)();
   quarantine_of(system_).begin_attempt(
       {.actor = id.text(),
-       .kind = std::string(id.kind()),
+       .kind = id.kind(),
        .cause =
            is_projection(system_, id)
                ? "the process was killed or exited while the projection caught up with the feed"

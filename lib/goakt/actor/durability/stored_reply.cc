@@ -133,7 +133,7 @@ Status check_caller_id(std::string_view id) {
 
 Result<RequestDigest> digest_of_keyed(const Message& request) {
   GOAKT_CHECK(check_idempotency_key(request.idempotency_key()));
-  GOAKT_CHECK(check_caller_id(request.attributes().caller.id()));
+  GOAKT_CHECK(check_caller_id(id_view(request.attributes().caller)));
   auto known = deterministic_bytes(*request.get());
   const Result<std::string> bytes = known ? *std::move(known) : request.serialize();
   if (!bytes)
@@ -143,7 +143,7 @@ Result<RequestDigest> digest_of_keyed(const Message& request) {
     return stable_hash(std::string(request.type_name()).append(" ").append(encoded));
   };
   const std::uint64_t literal = hash(*bytes);
-  // The URL of an Any has a slash, so most messages need no second encoding.
+  // The URL of an Any has a slash, so most messages need not be searched for one.
   const auto canonical =
       bytes->find('/') != std::string::npos ? canonical_bytes(*request.get()) : std::nullopt;
   return RequestDigest{canonical ? hash(*canonical) : literal, literal};
@@ -152,7 +152,7 @@ Result<RequestDigest> digest_of_keyed(const Message& request) {
 std::string stored_key_of(const Message& request) {
   const MessageAttributes& attributes = request.attributes();
   if (!attributes.caller) return attributes.idempotency_key;
-  return std::string(attributes.caller.id()).append("\t").append(attributes.idempotency_key);
+  return attributes.caller.id().append("\t").append(attributes.idempotency_key);
 }
 
 // Whoever gets a status of 429, or of 500 and above, is advised to try again. An ask cycle ends

@@ -244,6 +244,22 @@ std::string name_in_cycle(const Cell& cell) {
   return cell.has(kGrain) ? grain_id_of(cell).text() : std::string(cell.name());
 }
 
+// Clears the mark of each check that passes, because the handler may forward the message to any
+// actor.
+Status apply_open_checks(Cell& cell, const Message& message, MessageAttributes& attributes) {
+  // An ask that no handler gets here stays unchecked, because a newer member may take it.
+  if (attributes.is_access_unchecked && is_ask_in_mailbox(*message.get()) &&
+      (cell.behaviour->takes_anything || cell.behaviour->find(message.get()->type) != nullptr)) {
+    const Context actor(pid_of(cell));
+    GOAKT_CHECK(check_caller(cell.kind->exposure, attributes.caller,
+                             cell.has(kGrain) ? actor.grain().name() : actor.actor_name()));
+    GOAKT_CHECK(check_exposed(cell.kind->exposure, message.type_name()));
+    attributes.is_access_unchecked = false;
+  }
+  if (!attributes.is_key_unchecked) return {};
+  return check_receiver_of_key(attributes, cell.has(kDurable));
+}
+
 }  // namespace
 
 void publish_awaited(CellExtension& x, const Awaited& awaited, std::uint64_t origin) {
@@ -272,34 +288,16 @@ bool closes_ask_cycle(const Cell& self, const Cell* target, std::string& names) 
   return true;
 }
 
-[[gnu::noinline]] bool drop_if_not_durable(Cell& cell, Envelope* envelope) {
-  Message message(envelope);
-  if (!cell.has(kDurable)) {
-    fail_ask(*envelope, key_needs_durable_grain());
-    return true;
-  }
-  MessageAttributes attributes = message.attributes();
-  attributes.is_key_unchecked = false;  // The handler may forward the message to any actor.
-  static_cast<void>(std::move(message).with_attributes(std::move(attributes)).release());
-  return false;
-}
-
-[[gnu::noinline]] bool drop_if_forbidden(Cell& cell, Envelope* envelope) {
-  // No handler gets such a message here. It stays unchecked, because a newer member may take it.
-  if (!cell.behaviour->takes_anything && cell.behaviour->find(envelope->type) == nullptr)
-    return false;
+[[gnu::noinline]] bool drop_if_refused(Cell& cell, Envelope* envelope) {
   Message message(envelope);
   MessageAttributes attributes = message.attributes();
-  const Context actor(pid_of(cell));
-  Status allowed =
-      check_caller(cell.kind->exposure, attributes.caller,
-                   cell.has(kGrain) ? actor.grain().name() : std::string(actor.actor_name()));
-  if (allowed) allowed = check_exposed(cell.kind->exposure, message.type_name());
-  if (!allowed) {
-    fail_ask(*envelope, std::move(allowed).error());
+  if (Status allowed = apply_open_checks(cell, message, attributes); !allowed) {
+    if (is_ask_in_mailbox(*envelope))
+      fail_ask(*envelope, std::move(allowed).error());
+    else
+      dead_letter(cell, message.release(), allowed.error().message());
     return true;
   }
-  attributes.is_unchecked = false;  // The handler may forward the message to a private one.
   static_cast<void>(std::move(message).with_attributes(std::move(attributes)).release());
   return false;
 }

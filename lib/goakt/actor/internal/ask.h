@@ -56,10 +56,8 @@ void publish_awaited(CellExtension& x, const Awaited& awaited, std::uint64_t ori
 // actors that wait. `names` then describes the cycle: "a -> b -> a". Thread-safe.
 bool closes_ask_cycle(const Cell& self, const Cell* target, std::string& names);
 
-// Applies `exposes` and `authorize` to an unchecked ask, in the turn of its receiver. Returns true
-// if that has failed and destroyed it.
-bool drop_if_forbidden(Cell& cell, Envelope* envelope);
-// The same for an ask with an unchecked idempotency key, which only a durable grain accepts.
-bool drop_if_not_durable(Cell& cell, Envelope* envelope);
+// Checks the access and the key of a message whose first node could not, in the turn of its
+// receiver. Returns true if it is refused: an ask has then failed, and a tell is a dead letter.
+bool drop_if_refused(Cell& cell, Envelope* envelope);
 
 }  // namespace goakt::internal

@@ -257,19 +257,16 @@ bool is_traced(const Cell& cell, const Envelope& message) {
   return message.context != nullptr && cell.system->options.tracer != nullptr;
 }
 
-// Returns true if the message was an expired or refused ask, and has been destroyed.
-[[gnu::always_inline]] inline bool drop_unwanted_ask(Cell& cell, Envelope* message) {
-  if (GOAKT_LIKELY(!is_ask_in_mailbox(*message))) return false;
-  if (GOAKT_LIKELY(is_waiting(message->origin))) {
-    if (GOAKT_LIKELY(message->context == nullptr)) return false;
-    // It is read first, because a check that passes can leave the message without a context.
-    const bool is_key_unchecked = message->context->is_key_unchecked;
-    return (message->context->is_unchecked && drop_if_forbidden(cell, message)) ||
-           (is_key_unchecked && drop_if_not_durable(cell, message));
+// Returns true if the message was an expired ask or was refused, and has been destroyed.
+[[gnu::always_inline]] inline bool drop_unwanted(Cell& cell, Envelope* message) {
+  if (GOAKT_UNLIKELY(is_ask_in_mailbox(*message) && !is_waiting(message->origin))) {
+    cell.system->expired_asks.fetch_add(1, std::memory_order_relaxed);
+    delete_envelope(message);
+    return true;
   }
-  cell.system->expired_asks.fetch_add(1, std::memory_order_relaxed);
-  delete_envelope(message);
-  return true;
+  if (GOAKT_LIKELY(message->context == nullptr)) return false;
+  return (message->context->is_access_unchecked || message->context->is_key_unchecked) &&
+         drop_if_refused(cell, message);
 }
 
 // Destroys a control message that needs no handler. There is no reply to an ask of it.
@@ -342,7 +339,7 @@ bool Runner::handle_next_durable(Cell& cell, Transactions& transactions) {
   Envelope* const message = next_message(cell);
   if (message == nullptr)
     return transactions.is_due_message_next(false) && handle_due(cell, transactions);
-  if (drop_unwanted_ask(cell, message)) return true;
+  if (drop_unwanted(cell, message)) return true;
   Envelope* const begun = transactions.begin_message(message);
   // A message that is set aside comes here again.
   if (has_started && extension_of(cell).stash.empty()) count_processed(cell);
@@ -358,7 +355,7 @@ template <bool kPlain>
       return handle_next_durable(cell, *transactions);
   Envelope* const message = next_message(cell);
   if (message == nullptr) return false;
-  if (drop_unwanted_ask(cell, message)) return true;
+  if (drop_unwanted(cell, message)) return true;
   if (!kPlain && GOAKT_UNLIKELY(screens_messages(cell)) && drop_if_held_off(cell, message))
     return true;
   if (GOAKT_LIKELY(message->type != kPostStart)) count_processed(cell);

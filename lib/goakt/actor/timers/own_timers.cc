@@ -140,8 +140,8 @@ Status ReceiveContext::set_cron(std::string_view reference, Message message,
 
 void ReceiveContext::cancel_schedule(std::string_view reference) {
   internal::Cell& cell = *internal::PidAccess::cell(self_);
-  if (internal::OwnTimers* const timers = internal::timers_or_null(cell))
-    timers->cancel(cell, reference);
+  // Even without a timer this is no read: a duplicate of the message could cancel a later one.
+  internal::timers_of(cell).cancel(cell, reference);
 }
 
 }  // namespace goakt

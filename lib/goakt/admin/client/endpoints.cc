@@ -22,7 +22,7 @@ bool is_writable_by_root_only(const std::filesystem::path& directory) {
 }
 
 // Returns the reason why the socket must not be used, or nothing if it is safe.
-std::optional<std::string> distrust(const std::string& socket) {
+std::optional<std::string> reason_to_distrust(const std::string& socket) {
   const std::filesystem::path directory = std::filesystem::path(socket).parent_path();
 
   struct stat info {};
@@ -41,7 +41,7 @@ void offer(Endpoints& endpoints, std::string socket) {
 
   // If this user may not look into the directory, the request itself reports that.
   if (::lstat(socket.c_str(), &info) != 0 && errno != EACCES) return;
-  if (const auto reason = distrust(socket)) {
+  if (const auto reason = reason_to_distrust(socket)) {
     endpoints.warnings.push_back("skipping " + socket + ": " + *reason);
     return;
   }

@@ -100,7 +100,7 @@ std::optional<Response> RequestPipeline::find_refusal(Request& request) {
     const Duration wait = rate_limit_.take(request.caller, !request.is_safe());
     if (wait.count() > 0) {
       return ProblemDetails(Problem::rate_limited, "too many requests from " + request.caller)
-          .with_hint("the unix socket has no rate limit")
+          .with_hint("the unix socket has no rate limit for direct requests")
           .with_retry_after(seconds_text(wait))
           .to_response(request);
     }

@@ -99,7 +99,7 @@ std::string_view state_of(const Pid& pid, bool is_node_paused) {
 std::string parent_name(const Pid& pid) {
   const Pid parent = pid.parent();
   if (!parent || parent == pid || parent.is_system()) return {};
-  return std::string(parent.name());
+  return parent.name();
 }
 
 Json actor_summary(const Pid& pid, const manage::LocalNode& node) {

@@ -149,7 +149,7 @@ tl::expected<Pid, ProblemDetails> find_user_actor(const Request& request,
   const auto pid = find_named_actor(request, node);
   if (!pid) return problem(pid.error());
   if (pid->is_system())
-    return problem(Problem::system_actor, std::string(pid->name()) + " belongs to the runtime");
+    return problem(Problem::system_actor, pid->name() + " belongs to the runtime");
   return *pid;
 }
 

@@ -201,7 +201,7 @@ Status check_can_activate(const GrainId& id, const manage::LocalNode& node) {
   GOAKT_CHECK(id.validate());
   const Kind* const kind = node.kinds().find(id.kind());
   if (kind != nullptr ? kind->grain.has_value() : node.registry() != nullptr) return {};
-  const std::string name = "\"" + std::string(id.kind()) + "\"";
+  const std::string name = "\"" + id.kind() + "\"";
   return unexpected(Error(ErrorCode::grain_not_registered,
                           kind != nullptr ? name + " is a kind of actor, not of grain"
                                           : "no kind of grain " + name + " is registered")

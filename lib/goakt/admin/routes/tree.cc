@@ -34,7 +34,7 @@ std::string name_in_tree(const Pid& pid) {
   if (is_parent_of_grains(pid))
     return "grain/" + std::string(pid.name().substr(GrainId::kPathPrefix.size()));
   const auto grain = is_parent_of_grains(pid.parent()) ? grain_of(pid) : std::nullopt;
-  return grain ? grain->name() : std::string(pid.name());
+  return grain ? grain->name() : pid.name();
 }
 
 Json tree_node_json(const Pid& pid, std::string_view name, const Shape& shape) {

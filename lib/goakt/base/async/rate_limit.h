@@ -53,6 +53,7 @@ class GOAKT_API RateLimit {
 
   // Returns the time until the bucket has a token.
   Duration refill(Bucket& bucket, double rate, TimePoint now) const;
+  void forget_oldest() GOAKT_REQUIRES(mutex_);
   Entry& entry_of(std::string_view caller, TimePoint now) GOAKT_REQUIRES(mutex_);
 
   std::atomic<double> rate_;  // changes only under the mutex
@@ -60,7 +61,7 @@ class GOAKT_API RateLimit {
   const std::chrono::duration<double> burst_;
   const Clock& clock_;
   Mutex mutex_;
-  Entries entries_ GOAKT_GUARDED_BY(mutex_);  // in the order of their last requests
+  Entries entries_ GOAKT_GUARDED_BY(mutex_);  // in the order of their last updates
   std::map<std::string_view, Entries::iterator> by_caller_ GOAKT_GUARDED_BY(mutex_);
 };
 

@@ -71,7 +71,7 @@ std::optional<ActorRecord> decode_grain(std::string_view bytes) {
   const GrainId id = GrainId::from_escaped(from.grain_id().value());
   if (!id.validate() || from.host().empty()) return std::nullopt;
   ActorRecord record{.address = wire::grain_address(id, {}, from.host(), from.port()),
-                     .kind = std::string(id.kind())};
+                     .kind = id.kind()};
   record.owner.node = NodeAddress::of(record.address);
   if (from.has_role()) record.role = from.role();
   record.is_eager = from.eager_relocation() && !from.disable_relocation();

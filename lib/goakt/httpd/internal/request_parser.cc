@@ -19,12 +19,24 @@ constexpr std::size_t kKeptCapacity = 1024;
 // because it reserves memory for the whole body as soon as a client announces one.
 class RequestParser::Assembler final : public beast_http::basic_parser<true> {
  public:
-  explicit Assembler(const Limits& limits) : head_left_(limits.head) {
+  explicit Assembler(const Limits& limits) : max_body(limits.body), head_left_(limits.head) {
     eager(true);
     header_limit(static_cast<std::uint32_t>(limits.head));
     body_limit(limits.body);
   }
 
+  void refuse(int status, std::string reason) {
+    problem =
+        InvalidRequest{status, std::move(reason), std::string(request.header("origin")), max_body};
+  }
+
+  // Beast cannot lower its limit after the head.
+  void check_body_size() {
+    if (!problem && is_header_done() && content_length().value_or(request.body.size()) > max_body)
+      refuse(413, "body limit exceeded");
+  }
+
+  std::size_t max_body;
   Request request;
   std::optional<InvalidRequest> problem;
   bool continue_sent = false;
@@ -114,6 +126,11 @@ void RequestParser::feed(std::string_view bytes) {
   if (!is_complete()) parse();
 }
 
+void RequestParser::limit_body(std::size_t size) {
+  current_->max_body = std::min(size, limits_.body);
+  current_->check_body_size();
+}
+
 void RequestParser::parse() {
   std::string_view rest = unparsed_;
   // Clients may send empty lines between requests (RFC 9112, section 2.2).
@@ -130,9 +147,9 @@ void RequestParser::parse() {
       if (error == beast_http::error::body_limit) status = 413;
       if (error == beast_http::error::header_limit)
         status = current_->request.method.empty() ? 414 : 431;
-      current_->problem =
-          InvalidRequest{status, error.message(), std::string(current_->request.header("origin"))};
+      current_->refuse(status, error.message());
     }
+    current_->check_body_size();
   }
   unparsed_.erase(0, unparsed_.size() - rest.size());
   if (unparsed_.empty() && unparsed_.capacity() > kKeptCapacity) unparsed_.shrink_to_fit();

@@ -23,6 +23,8 @@ class RequestParser {
 
   // Adds received bytes. Those that follow a complete request are kept for the next one.
   void feed(std::string_view bytes);
+  // Lowers the limit for the body of the request that is arriving.
+  void limit_body(std::size_t size);
 
   // Returns true if a part of a request has arrived.
   bool has_begun() const;

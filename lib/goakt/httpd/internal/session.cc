@@ -123,6 +123,7 @@ void Session::advance() {
   // connection get its response.
   if (!is_receiving()) return connection_.pause();
   if (answered_at_once_ == kRequestsPerTurn) return advance_later();
+  answered_at_once_ = 0;  // The input has run dry, and the connection limits its reads per turn.
   if (parser_.should_send_continue()) send("HTTP/1.1 100 Continue\r\n\r\n");
   if (state_ == State::idle && parser_.has_begun()) enter(State::unfinished);
   connection_.resume();
@@ -160,7 +161,8 @@ void Session::admit_elsewhere(const Request& head) {
 
 void Session::apply(Server::Admission admission) {
   if (admission) {
-    handler_ = *std::move(admission);
+    handler_ = std::move(admission->handler);
+    parser_.limit_body(admission->max_body);
     return;
   }
   begin_response(parser_.head());

@@ -118,7 +118,7 @@ class Session final : public net::ConnectionHandler, public std::enable_shared_f
   // time limit, so it has the timer for its waits.
   std::optional<net::Timer> timer_;
   bool is_advancing_ = false;
-  int answered_at_once_ = 0;  // requests, since the session has last yielded its thread
+  int answered_at_once_ = 0;  // requests, in the current call of advance()
   bool is_new_ = true;        // no request has been handled yet
 
   // About the current request.

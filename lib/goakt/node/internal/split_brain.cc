@@ -21,7 +21,7 @@ void give_up_actors(ActorSystem& system) {
   const RemoteAccess runtime(system);
   auto& directory = static_cast<cluster::ActorDirectory&>(*runtime.ports().directory);
   for (const Pid& actor : runtime.top_level_actors()) {
-    directory.offer_when_stopped(std::string(actor.name()), [](const auto&) {});
+    directory.offer_when_stopped(actor.name(), [](const auto&) {});
     stop_on_this_node(actor);
   }
   GrainAccess(system).give_up_all();

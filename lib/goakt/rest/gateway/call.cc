@@ -51,7 +51,7 @@ OrProblem<CallKey> CallKey::of(const Request& request) {
   if (key.empty() && request.headers.contains("idempotency-key"))
     return problem(Problem::invalid_argument, "the Idempotency-Key is empty");
   if (const Status allowed = check_idempotency_key(key); !allowed)
-    return public_problem(allowed.error());
+    return disclosed_problem(allowed.error());
   return CallKey{std::string(key), std::chrono::milliseconds(*age), caller_of(request)};
 }
 
@@ -64,26 +64,28 @@ OrProblem<void> MessageCall::prepare(const Kind* kind, ActorSystem& system) {
             .with_hint(
                 "only durable grains remember idempotency keys, and only for state.key-retention"));
   auto parsed = body.parse_for(kind);
-  if (!parsed) return public_problem(parsed.error());
+  if (!parsed) return disclosed_problem(parsed.error());
   // If an actor returned it, the port would read a stream at an address that the caller has chosen.
   if (parsed->type_name() == goakt::internal::kStreamRefType)
     return problem(Problem::forbidden, "a reference to a stream cannot be sent over HTTP");
   MessageAttributes attributes = parsed->attributes();
   if (!key.text.empty()) attributes.idempotency_key = key.text;
-  if (!attributes.idempotency_key.empty()) {
-    if (to.grain() == nullptr || (kind != nullptr && !kind->durable))
-      return problem(goakt::internal::key_needs_durable_grain());
-    attributes.is_key_unchecked = kind == nullptr;
-  }
+  std::optional<bool> is_durable;
+  if (to.grain() == nullptr)
+    is_durable = false;
+  else if (kind != nullptr)
+    is_durable = kind->durable.has_value();
+  if (const Status kept = goakt::internal::check_receiver_of_key(attributes, is_durable); !kept)
+    return disclosed_problem(kept.error());
   attributes.caller = key.owner;
-  attributes.is_unchecked = is_unchecked;
+  attributes.is_access_unchecked = is_access_unchecked;
   attributes.reports_replay = !attributes.idempotency_key.empty();
   message_ = std::move(*parsed).with_attributes(std::move(attributes));
   return {};
 }
 
 std::string MessageCall::kind_name(const Kind* kind) const {
-  if (to.grain() != nullptr) return std::string(to.grain()->kind());
+  if (to.grain() != nullptr) return to.grain()->kind();
   return kind != nullptr ? kind->name : std::string();
 }
 

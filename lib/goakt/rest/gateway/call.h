@@ -54,9 +54,9 @@ class MessageCall : public RemoteAskHandler {
   MessageBody body;
   CallKey key;
   Until until = Until::handled;
-  TimePoint deadline;         // of the handler's end
-  bool is_unchecked = false;  // see MessageAttributes
-  bool is_replayed = false;   // for finish(): the result is that of an earlier call with the key
+  TimePoint deadline;                // of the handler's end
+  bool is_access_unchecked = false;  // see MessageAttributes
+  bool is_replayed = false;  // for finish(): the result is that of an earlier call with the key
 
  private:
   void on_reply(Result<Message> reply) final;

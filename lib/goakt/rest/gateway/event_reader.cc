@@ -27,8 +27,8 @@ OrProblem<void> check_visible(const Request& request, const GrainId& grain) {
   if (const Status valid = grain.validate(); !valid)
     return problem(Problem::invalid_argument, valid.error().message());
   if (Grant{request.role, request.kinds}.allows(grain.kind())) return {};
-  return problem(Problem::forbidden, "the caller may not read the events of the kind \"" +
-                                         std::string(grain.kind()) + "\"");
+  return problem(Problem::forbidden,
+                 "the caller may not read the events of the kind \"" + grain.kind() + "\"");
 }
 
 OrProblem<std::vector<std::string>> kinds_to_read(const Request& request) {
@@ -126,7 +126,7 @@ OrProblem<state::EventQuery> event_query_of(const manage::LocalNode& node, const
   if (after.empty()) after = request.query_value("after");
   if (!after.empty()) {
     const auto cursor = state::EventCursor::parse(after);
-    if (!cursor) return public_problem(cursor.error());
+    if (!cursor) return disclosed_problem(cursor.error());
     query.after = *cursor;
   } else if (*last >= 0) {
     query.last = *last;

@@ -109,7 +109,7 @@ OrProblem<Credential> Issuer::authenticate(std::string_view token) {
     fetcher_->hurry();
     if (keys->size() == 0)
       return problem(
-          ProblemDetails(Problem::starting, "the node has no key of the issuer yet").made_public());
+          ProblemDetails(Problem::starting, "the node has no key of the issuer yet").disclosed());
   }
   if (!verified) return problem(Problem::unauthenticated, verified.error().reason);
   const Json claims = Json::parse(verified->payload).value_or(Json());

@@ -51,7 +51,7 @@ Result<Pid> spawn_end(ActorSystem& system, std::string_view prefix, Args&&... ar
 
 StreamRef reference_to(const Pid& endpoint, const MessageType* type) {
   const SystemOptions& node = RemoteAccess(*endpoint.system()).options();
-  return {std::string(endpoint.name()), node.host, node.port, type != nullptr ? type->name : "any"};
+  return {endpoint.name(), node.host, node.port, type != nullptr ? type->name : "any"};
 }
 
 // The consumer's side of a Reader. Destroying it cancels the writer. So does a drain of the

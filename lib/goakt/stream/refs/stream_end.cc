@@ -114,7 +114,7 @@ void StreamEnd::look_up() {
   if (ref.host == runtime.options().host && ref.port == runtime.options().port) {
     const Pid endpoint = runtime.find({}, ref.name);
     if (!endpoint) return close(unexpected(no_endpoint(ref)));
-    return open(endpoint, std::string(self_.name()));
+    return open(endpoint, self_.name());
   }
   client_ = remoting::ClientRemoteNodes::client_of(runtime.system());
   if (!client_) return close(fail(ErrorCode::remoting_disabled));
@@ -133,7 +133,7 @@ void StreamEnd::on_found(Result<Address> address) {
   if (address) {
     auto endpoint = client_->pid_of(*address);
     if (!endpoint) return break_off(std::move(endpoint).error());
-    open(*endpoint, std::string(self_.name()));
+    open(*endpoint, self_.name());
   } else if (address.error().is(ErrorCode::address_not_found)) {
     // GoAkt looks in the registry of its cluster, where an endpoint appears after its reference.
     if (is_late || is_peer_goaktd_) close(unexpected(no_endpoint(*endpoint_)));
@@ -149,8 +149,7 @@ void StreamEnd::on_subscribe(const wire::StreamSubscribe& subscribe, const Pid& 
     has_heard_peer_ = true;
     return open(sender, subscribe.stream);
   }
-  const Error used(ErrorCode::actor_not_found,
-                   "the reference " + std::string(self_.name()) + " has been used");
+  const Error used(ErrorCode::actor_not_found, "the reference " + self_.name() + " has been used");
   static_cast<void>(sender.tell_from(self_, wire::StreamError::of(subscribe.stream, used)));
 }
 

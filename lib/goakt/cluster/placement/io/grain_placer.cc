@@ -273,8 +273,8 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
         std::ranges::count(go_nodes, true, &KnownMember::is_present) != 0)
       owner = co_await place(id, cause, destination, go_record, std::move(go_nodes));
     if (owner || !lacks_kind(owner.error())) co_return std::move(owner);
-    co_return unexpected(Error(ErrorCode::grain_not_registered)
-                             .with_hint("no member has the kind " + std::string(id.kind())));
+    co_return unexpected(
+        Error(ErrorCode::grain_not_registered).with_hint("no member has the kind " + id.kind()));
   }
 
   coro::Task<Result<Owner>> place(const GrainId& id, const ActivationCause& cause,
@@ -404,8 +404,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
 
   // Returns true if the weight of this node and the policy of the kind let it have the grain.
   bool is_allowed(const MemberStatus& own, const GrainId& id) const {
-    return own.weight != 0 &&
-           self_.is_allowed_by(cluster.rules->cached()->policy_of(std::string(id.kind())));
+    return own.weight != 0 && self_.is_allowed_by(cluster.rules->cached()->policy_of(id.kind()));
   }
 
   ActorRecord record_of(const GrainId& id) {

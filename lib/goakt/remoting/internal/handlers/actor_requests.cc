@@ -70,7 +70,7 @@ bool is_in_state(const Pid& pid, State state) {
 // actor.deathwatch.
 std::string kind_of(const Pid& pid) {
   if (!pid.is_system()) return pid.kind();
-  return "actor." + lower_case(std::string(pid.name()).substr(names::kReservedPrefix.size()));
+  return "actor." + lower_case(pid.name().substr(names::kReservedPrefix.size()));
 }
 
 RequestResult<RemoteDependenciesResponse> dependencies_of(const Pid& pid) {

@@ -58,10 +58,10 @@ Result<Message> with_checked_key(const LocalNode& node, const ClientMessageReque
   const GrainAccess grains(node.system);
   const GrainId grain = GrainId::from_escaped(query.grain());
   if (grains.is_durable(grain.kind())) return message;
-  if (query.grain().empty() || grains.options_of(grain.kind()))
-    return unexpected(goakt::internal::key_needs_durable_grain());
+  std::optional<bool> is_durable;
+  if (query.grain().empty() || grains.options_of(grain.kind())) is_durable = false;
   MessageAttributes attributes = message.attributes();
-  attributes.is_key_unchecked = query.ask_timeout() > 0;
+  GOAKT_CHECK(goakt::internal::check_receiver_of_key(attributes, is_durable));
   return std::move(message).with_attributes(std::move(attributes));
 }
 
