@@ -30,6 +30,7 @@ ALLOWED = {
     # Only the runtime calls them.
     "actor/durable.h": {"ended_activity"},
     "actor/pid.h": {"name_view"},
+    "message/caller.h": {"id_view"},
 }
 
 VIEW = r"(?:std::string_view|std::span<[^;(){}]*>|RefView)"
