@@ -121,7 +121,8 @@ void run_scenario() = delete;
 #define SAME_SCENARIO(A, Other) \
   SCENARIO_OF(A) {              \
     run_scenario<Other>();      \
-  }
+  }                             \
+  static_assert(!std::is_same_v<A, Other>)
 
 // -- The tutorial
 
@@ -220,7 +221,7 @@ SCENARIO_OF(choosing_an_actor_2::Shop) {
   CHECK(site.kit().is_active(tally));
 }
 
-SAME_SCENARIO(choosing_an_actor_1::Tally, choosing_an_actor_2::Shop)
+SAME_SCENARIO(choosing_an_actor_1::Tally, choosing_an_actor_2::Shop);
 
 SCENARIO_OF(circuit_breaker_1::Storefront) {
   using namespace circuit_breaker_1;
@@ -256,9 +257,9 @@ SCENARIO_OF(projections_1::Order) {
     CHECK(site.kit().ask<sales::Total>(GrainId(total), sales::GetTotal()).cents() == 113);
 }
 
-SAME_SCENARIO(projections_1::Revenue, projections_1::Order)
-SAME_SCENARIO(projections_2::Customer, projections_1::Order)
-SAME_SCENARIO(projections_2::Entry, projections_1::Order)
+SAME_SCENARIO(projections_1::Revenue, projections_1::Order);
+SAME_SCENARIO(projections_2::Customer, projections_1::Order);
+SAME_SCENARIO(projections_2::Entry, projections_1::Order);
 
 // Runs the guide's handlers, and throws after the first payment.
 struct FlakyCustomer final : projections_2::Customer {
@@ -346,7 +347,7 @@ SCENARIO_OF(querying_1::Trip) {
   CHECK(trips_of("alice") == 1);
 }
 
-SAME_SCENARIO(querying_1::Desk, querying_1::Trip)
+SAME_SCENARIO(querying_1::Desk, querying_1::Trip);
 
 SCENARIO_OF(reliable_delivery_1::Checkout) {
   Site site;
@@ -359,7 +360,7 @@ SCENARIO_OF(reliable_delivery_1::Checkout) {
   CHECK(kit.dead_letters().size() == 2);
 }
 
-SAME_SCENARIO(reliable_delivery_1::Billing, reliable_delivery_1::Checkout)
+SAME_SCENARIO(reliable_delivery_1::Billing, reliable_delivery_1::Checkout);
 
 SCENARIO_OF(reliable_delivery_2::Cart) {
   Site site([](Plugin& plugin) {
@@ -377,8 +378,8 @@ SCENARIO_OF(reliable_delivery_2::Cart) {
   CHECK(site.stored(GrainId("account/alice")) == "cents: -10");
 }
 
-SAME_SCENARIO(reliable_delivery_3::Account, reliable_delivery_2::Cart)
-SAME_SCENARIO(reliable_delivery_3::Billing, reliable_delivery_2::Cart)
+SAME_SCENARIO(reliable_delivery_3::Account, reliable_delivery_2::Cart);
+SAME_SCENARIO(reliable_delivery_3::Billing, reliable_delivery_2::Cart);
 
 SCENARIO_OF(replicated_data_1::Moderator) {
   goakt::TestCluster cluster(1, {.nodes = 2}, grains<>);
@@ -393,7 +394,7 @@ SCENARIO_OF(replicated_data_1::Moderator) {
   CHECK(cluster.node(1).ask_error(thread, post).type_name() == "forum.Blocked");
 }
 
-SAME_SCENARIO(replicated_data_1::Thread, replicated_data_1::Moderator)
+SAME_SCENARIO(replicated_data_1::Thread, replicated_data_1::Moderator);
 
 // Debits only after its caller has given up.
 class SlowWallet final : public goakt::Durable<retries::Balance> {
