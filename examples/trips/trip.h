@@ -2,6 +2,7 @@
 
 #include "services.h"
 
+#include <algorithm>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -14,8 +15,12 @@ class Trip final : public goakt::Durable<Booking> {
   goakt::Result<Booking> book(const Book& m, goakt::ReceiveContext& ctx) {
     if (m.price() < 0 || m.ByteSizeLong() > 1024)
       return goakt::fail("trip.Invalid", "the price is negative, or the booking exceeds 1 KiB");
-    if (state().status() != NEW) return state();
-    change() = plan(ctx.grain().name(), m);
+    const Booking wanted = plan(ctx.grain().name(), m);
+    if (state().status() != NEW) {
+      if (has_terms_of(wanted)) return state();  // a retry
+      return goakt::fail("trip.Exists", "another trip has that name");
+    }
+    change() = wanted;
     start<Reserve>(this, "step", order());
     return state();
   }
@@ -59,6 +64,7 @@ class Trip final : public goakt::Durable<Booking> {
   const Order& order() const { return state().orders(state().step()); }
 
   static Booking plan(const std::string& name, const Book& m);
+  bool has_terms_of(const Booking& other) const;
 
  public:
   static constexpr std::string_view kind = "trip";
@@ -83,6 +89,14 @@ inline Booking Trip::plan(const std::string& name, const Book& m) {
     order.set_item(item);
   }
   return booking;
+}
+
+inline bool Trip::has_terms_of(const Booking& other) const {
+  return state().customer() == other.customer() && state().price() == other.price() &&
+         state().departure().seconds() == other.departure().seconds() &&
+         std::equal(state().orders().begin(), state().orders().end(), other.orders().begin(),
+                    other.orders().end(),
+                    [](const Order& a, const Order& b) { return a.item() == b.item(); });
 }
 
 }  // namespace trip

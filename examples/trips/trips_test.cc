@@ -128,6 +128,18 @@ TEST_CASE("a trip refuses end users and oversized bookings") {
   CHECK(kit.ask_error(id, m).type_name() == "trip.Invalid");
 }
 
+TEST_CASE("a booking may be repeated, but not with other terms") {
+  Service service;
+  TestKit kit;
+  service.replace_activities(kit);
+  const TripId id("rome");
+  trip::Book m;
+  m.set_price(480);
+  for (int attempt = 0; attempt < 2; ++attempt) CHECK(kit.ask(id, m).price() == 480);
+  m.set_hotel("ritz");
+  CHECK(kit.ask_error(id, m).type_name() == "trip.Exists");
+}
+
 TEST_CASE("queries and the projection agree with the trips") {
   Service service;
   TestKit kit;

@@ -32,7 +32,7 @@ def ask(node, grain, message_type, message, timeout):
 
 
 def book(node, trip, timeout):
-    """A trip that has begun ignores a further order."""
+    """A trip that has begun ignores a repetition of its order."""
     order = {"customer": trip.customer, "departure": timestamp(trip.departure), "price": trip.price,
              "flight": "full" if trip.refused == "flight" else "LH400", "hotel": "full" if trip.refused == "hotel" else "Plaza",
              "card": "declined" if trip.refused == "payment" else "4242"}
