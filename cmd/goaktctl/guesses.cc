@@ -26,6 +26,7 @@ constexpr Guess kGuesses[] = {
     {"status|info|cluster-info", "*", "cluster status"},
     {"cluster", "info", "cluster status"},
     {"cluster", "health", "cluster check"},
+    {"undrain", "*", "uncordon"},
     {"doctor", "*", "cluster check"},
     {"config", "use-context", "context use"},
     {"config", "get-contexts", "context list"},
