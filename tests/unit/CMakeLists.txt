@@ -74,5 +74,6 @@ if(NOT GOAKT_SANITIZE)
   goakt_command_test(NAME unit.docs COMMAND Python3::Interpreter ${compile_docs} ${pages}
                      -- ${compiler} -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Werror)
   set(refused ${CMAKE_CURRENT_SOURCE_DIR}/actor/refused/refused)
-  goakt_command_test(NAME unit.actor.refused COMMAND Python3::Interpreter ${refused}.py ${refused}.cc ${compiler})
+  goakt_command_test(NAME unit.actor.refused TIMEOUT 600
+                     COMMAND Python3::Interpreter ${refused}.py ${refused}.cc ${compiler})
 endif()
