@@ -14,9 +14,13 @@ import { MessageInput } from "./MessageInput";
 
 const RARELY = { intervalMs: 30_000 };
 
-/** The types that a kind handles, or all types if it accepts any. */
-async function acceptedTypes(get: Get, kind?: string): Promise<string[]> {
+async function describeReceiver(get: Get, kind?: string) {
   const known = kind ? await get<Kind>(path`/v1/kinds/${kind}`).catch(absentIf(404)) : undefined;
+  return { types: await acceptedTypes(get, known), isDurable: known?.durable !== undefined };
+}
+
+/** The types that a kind handles, or all types if it accepts any. */
+async function acceptedTypes(get: Get, known?: Kind): Promise<string[]> {
   if (known?.accepts.length) return known.accepts;
   const { items } = await get<List<{ name: string }>>("/v1/types", { limit: 10_000 });
   return [...new Set(["google.protobuf.StringValue", ...items.map(({ name }) => name)])];
@@ -32,19 +36,22 @@ export function MessageDialog({
   kind?: string;
 }) {
   const [form, setForm] = useState({ type: "", asJson: false, entries: new Map() as Entries });
-  const types = usePoll((get) => acceptedTypes(get, kind), [kind], RARELY);
-  const type = form.type || types.data?.[0];
+  const receiver = usePoll((get) => describeReceiver(get, kind), [kind], RARELY);
+  const type = form.type || receiver.data?.types[0];
   const schema = usePoll(
     async (get) => (type ? get<MessageType>(path`/v1/types/${type}`) : undefined),
     [type],
     RARELY,
   );
   const inputs = schema.data ? inputsOf(schema.data, form.asJson) : [];
-  const problem = types.problem ?? schema.problem;
+  const problem = receiver.problem ?? schema.problem;
 
   let change: Change | undefined, mistake: string | undefined;
   try {
-    change = schema.data && deliver(verb, target, schema.data.name, messageOf(inputs, form.entries));
+    change = schema.data && {
+      ...deliver(verb, target, schema.data.name, messageOf(inputs, form.entries)),
+      refusesKey: !receiver.data?.isDurable,
+    };
   } catch (error) {
     mistake = Problem.from(error).message;
   }
@@ -62,7 +69,7 @@ export function MessageDialog({
           value={type}
           onChange={(event) => setForm({ ...form, type: event.currentTarget.value, entries: new Map() })}
         >
-          {types.data?.map((name) => (
+          {receiver.data?.types.map((name) => (
             <option key={name}>{name}</option>
           ))}
         </select>

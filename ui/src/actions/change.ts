@@ -10,12 +10,14 @@ export interface Change {
   path: string;
   query?: Query;
   body?: object;
+  /** For a message whose receiver is not a durable grain. */
+  refusesKey?: boolean;
   command: Words;
 }
 
 /** The options of its request. */
-export const optionsOf = ({ method, query, body = {} }: Change) =>
-  method ? { method, query } : { method: "POST" as const, query, body };
+export const optionsOf = ({ method, query, body = {}, refusesKey }: Change) =>
+  method ? { method, query } : { method: "POST" as const, query, body, refusesKey };
 
 export function maintain(action: "cordon" | "uncordon" | "drain", node: string, reason?: string): Change {
   return {

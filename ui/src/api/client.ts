@@ -13,6 +13,8 @@ interface Options {
   body?: object;
   /** Of a change. By default, it is a new one. */
   key?: string;
+  /** Omits the key, which only durable grains accept with a message. */
+  refusesKey?: boolean;
   signal?: AbortSignal;
   timeoutMs?: number;
   token?: string;
@@ -44,7 +46,7 @@ export async function request<T>(path: string, options: Options = {}): Promise<T
   const headers = new Headers();
   if (token) headers.set("Authorization", `Bearer ${token}`);
   if (body) headers.set("Content-Type", "application/json");
-  if (method !== "GET") {
+  if (method !== "GET" && !options.refusesKey) {
     // Browsers repeat a request by themselves if a connection that they have reused is closed.
     headers.set("Idempotency-Key", key ?? newKey());
   }
