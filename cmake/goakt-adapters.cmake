@@ -10,7 +10,7 @@ find_package(PkgConfig REQUIRED)
 pkg_check_modules(libnats REQUIRED libnats)
 
 file(GLOB_RECURSE adapter_sources CONFIGURE_DEPENDS
-     discovery/*.cc controlplane/*.cc lib/goakt/backend/nats/*.cc)
+     discovery/*.cc controlplane/*.cc lib/goakt/net/nats/*.cc)
 add_library(goakt_adapters STATIC ${adapter_sources})
 add_library(goakt::adapters ALIAS goakt_adapters)
 goakt_compile(goakt_adapters)

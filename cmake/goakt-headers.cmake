@@ -27,15 +27,15 @@ function(goakt_header_closure out)
 endfunction()
 
 # Plugins include these headers. The build id depends on them alone.
-set(plugin_api goakt/goakt.h goakt/activities.h goakt/streams.h goakt/data.h goakt/router/router.h
-               goakt/discovery/cancellation.h goakt/state/delivery_failed.h
-               goakt/delivery/outbox.h)
+set(plugin_api goakt/goakt.h goakt/activities.h goakt/streams.h goakt/data.h goakt/actor/router.h
+               goakt/cluster/discovery/cancellation.h goakt/durable/storage/delivery_failed.h
+               goakt/remote/reliable/outbox.h)
 # Tests of actors and programs with a node of their own also include these.
 set(embedding_api goakt/run_node.h goakt/testkit/testkit.h
-                  goakt/testkit/cluster/test_cluster.h goakt/state/memory.h
-                  goakt/state/sqlite/sqlite.h goakt/state/postgres/postgres.h)
+                  goakt/testkit/cluster/test_cluster.h goakt/durable/storage/memory.h
+                  goakt/durable/storage/sqlite/sqlite.h goakt/durable/storage/postgres/postgres.h)
 # Programs that call a cluster from outside include this one.
-set(client_api goakt/client/client.h)
+set(client_api goakt/remote/client/client.h)
 
 goakt_header_closure(GOAKT_PLUGIN_HEADERS ${plugin_api})
 goakt_header_closure(GOAKT_LIBRARY_HEADERS ${plugin_api} ${embedding_api} ${client_api})

@@ -133,7 +133,7 @@ function(goakt_library)
     OUTPUT_NAME goakt EXPORT_NAME goakt LINKER_LANGUAGE CXX
     VERSION ${PROJECT_VERSION} SOVERSION ${PROJECT_VERSION_MAJOR})
   set(build_id ${PROJECT_BINARY_DIR}/include/goakt/base/build_id.h)
-  foreach(proto goakt/actor/activities/activity.proto goakt/state/delivery_failed.proto)
+  foreach(proto goakt/durable/activities/activity.proto goakt/durable/storage/delivery_failed.proto)
     goakt_public_protobuf(proto_header ${proto})
     list(APPEND proto_headers ${proto_header})
     list(APPEND public_protos ${PROJECT_SOURCE_DIR}/lib/${proto})

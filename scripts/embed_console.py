@@ -23,7 +23,7 @@ def entry(path):
 
 def main(target, *sources):
     entries = "".join(entry(pathlib.Path(source)) for source in sources)
-    pathlib.Path(target).write_text(f'''#include "goakt/admin/console/files.h"
+    pathlib.Path(target).write_text(f'''#include "goakt/server/admin/console/files.h"
 
 namespace goakt::admin {{
 

@@ -87,7 +87,7 @@ def main(source, target):
     queries = "".join(query_entry(route, words) for route, words in query_words(document))
     entries = "".join(f'      {{"{name}", joined({{{literal(standalone(name, schemas))}}})}},\n'
                       for name in sorted(schemas))
-    pathlib.Path(target).write_text(f'''#include "goakt/admin/resources/openapi.h"
+    pathlib.Path(target).write_text(f'''#include "goakt/server/admin/resources/openapi.h"
 
 #include <initializer_list>
 

@@ -2,7 +2,7 @@
 
 #include "bench/local/support.h"
 #include "goakt/base/resources.h"
-#include "goakt/gossip/io/memberlist_service.h"
+#include "goakt/cluster/gossip/io/memberlist_service.h"
 
 #include <chrono>
 #include <memory>

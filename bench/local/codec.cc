@@ -6,8 +6,8 @@
 #include "bench/anchors/generated.h"
 #include "bench/anchors/queues.h"
 #include "bench/local/support.h"
-#include "goakt/wire/batch.h"
-#include "goakt/wire/payload.h"
+#include "goakt/remote/wire/batch.h"
+#include "goakt/remote/wire/payload.h"
 
 namespace goakt::bench {
 

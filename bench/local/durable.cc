@@ -1,13 +1,13 @@
 // D1 to D3: durable actors, beside the same saves without actors, and with indexes. Both engines
 // flush each commit.
 
-#include "goakt/actor/durable.h"
+#include "goakt/durable/durable.h"
 
 #include "bench/local/support.h"
-#include "goakt/actor/durability/state_access.h"
-#include "goakt/state/client.h"
-#include "goakt/state/postgres/postgres.h"
-#include "goakt/state/sqlite/sqlite.h"
+#include "goakt/durable/transactions/state_access.h"
+#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/postgres/postgres.h"
+#include "goakt/durable/storage/sqlite/sqlite.h"
 
 #include <google/protobuf/type.pb.h>
 #include <google/protobuf/wrappers.pb.h>

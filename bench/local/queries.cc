@@ -1,9 +1,9 @@
 // D4: pages of 100 from a million durable grains, beside the same queries in plain SQL.
 
 #include "bench/local/support.h"
-#include "goakt/actor/durable.h"
-#include "goakt/state/postgres/postgres.h"
-#include "goakt/state/sqlite/sqlite.h"
+#include "goakt/durable/durable.h"
+#include "goakt/durable/storage/postgres/postgres.h"
+#include "goakt/durable/storage/sqlite/sqlite.h"
 
 #include <google/protobuf/type.pb.h>
 

@@ -4,8 +4,8 @@
 #include "bench/anchors/queues.h"
 #include "bench/harness/benchmark.h"
 #include "bench/local/support.h"
-#include "goakt/wire/batch.h"
-#include "goakt/wire/serializers.h"
+#include "goakt/remote/wire/batch.h"
+#include "goakt/remote/wire/serializers.h"
 
 #include <google/protobuf/wrappers.pb.h>
 

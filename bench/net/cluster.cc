@@ -8,7 +8,7 @@
 #include "bench/net/free_port.h"
 #include "bench/net/name_store.h"
 #include "goakt/actor/system.h"
-#include "goakt/dmap/io/map_service.h"
+#include "goakt/cluster/dmap/io/map_service.h"
 #include "goakt/node/node.h"
 
 #include <algorithm>

@@ -5,8 +5,8 @@
 #include "bench/local/support.h"
 #include "bench/net/second_process.h"
 #include "goakt/net/connect.h"
-#include "goakt/remoting/server.h"
-#include "goakt/remoting/service.h"
+#include "goakt/remote/server.h"
+#include "goakt/remote/service.h"
 
 #include <algorithm>
 #include <netinet/in.h>

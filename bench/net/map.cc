@@ -2,8 +2,8 @@
 
 #include "bench/net/second_process.h"
 #include "goakt/base/host_port.h"
-#include "goakt/dmap/io/map_service.h"
-#include "goakt/dmap/resp.h"
+#include "goakt/cluster/dmap/io/map_service.h"
+#include "goakt/cluster/dmap/resp.h"
 
 #include <cstdlib>
 #include <fstream>

@@ -6,7 +6,7 @@
 #include "bench/net/second_process.h"
 #include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
-#include "goakt/remoting/client.h"
+#include "goakt/remote/client.h"
 
 #include <google/protobuf/wrappers.pb.h>
 

@@ -1,7 +1,7 @@
 #include "session.h"
 
 #include "exit_codes.h"
-#include "goakt/admin/client/endpoints.h"
+#include "goakt/server/admin/client/endpoints.h"
 #include "goakt/base/random.h"
 #include "goakt/base/text.h"
 #include "output/text.h"

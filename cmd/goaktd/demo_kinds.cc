@@ -1,6 +1,6 @@
 #include "demo_kinds.h"
 
-#include "goakt/actor/durable.h"
+#include "goakt/durable/durable.h"
 #include "goakt/base/checked_time.h"
 
 #include <google/protobuf/duration.pb.h>

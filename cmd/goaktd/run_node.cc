@@ -11,7 +11,7 @@
 #include "discovery/nats/nats_provider.h"
 #include "discovery/selfmanaged/selfmanaged_provider.h"
 #include "discovery/static/static_provider.h"
-#include "goakt/daemon/daemon.h"
+#include "goakt/server/daemon/daemon.h"
 
 #include <utility>
 

@@ -1,6 +1,6 @@
 #include "controlplane/etcd/etcd_control_plane.h"
 
-#include "goakt/backend/etcd/client.h"
+#include "goakt/net/etcd/client.h"
 #include "goakt/base/async/pending_call.h"
 #include "goakt/config/etcd.h"
 

@@ -1,6 +1,6 @@
 #include "discovery/common/http_calls.h"
 
-#include "goakt/backend/http/failover.h"
+#include "goakt/net/http/client/failover.h"
 
 #include <algorithm>
 #include <chrono>

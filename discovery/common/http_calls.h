@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/backend/http/client.h"
+#include "goakt/net/http/client/client.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"

@@ -3,7 +3,7 @@
 #include "discovery/common/lan_socket.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
-#include "goakt/discovery/provider.h"
+#include "goakt/cluster/discovery/provider.h"
 
 #include <memory>
 #include <string>

@@ -2,8 +2,8 @@
 
 #include "discovery/common/dns_message.h"
 #include "goakt/base/host_port.h"
-#include "goakt/discovery/cancellation.h"
-#include "goakt/discovery/host_names.h"
+#include "goakt/cluster/discovery/cancellation.h"
+#include "goakt/cluster/discovery/host_names.h"
 
 #include <algorithm>
 #include <arpa/inet.h>

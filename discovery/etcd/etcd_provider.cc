@@ -1,6 +1,6 @@
 #include "discovery/etcd/etcd_provider.h"
 
-#include "goakt/backend/etcd/client.h"
+#include "goakt/net/etcd/client.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/mutex.h"
 #include "goakt/config/etcd.h"

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/backend/etcd/types.h"
-#include "goakt/discovery/provider.h"
+#include "goakt/net/etcd/types.h"
+#include "goakt/cluster/discovery/provider.h"
 
 #include <chrono>
 #include <memory>

@@ -3,7 +3,7 @@
 #include "discovery/common/http_calls.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/base/host_port.h"
-#include "goakt/discovery/cancellation.h"
+#include "goakt/cluster/discovery/cancellation.h"
 
 #include <algorithm>
 #include <cstdint>

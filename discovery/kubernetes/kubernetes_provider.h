@@ -1,8 +1,8 @@
 #pragma once
 
-#include "goakt/backend/http/address.h"
+#include "goakt/net/http/client/address.h"
 #include "goakt/base/clock.h"
-#include "goakt/discovery/provider.h"
+#include "goakt/cluster/discovery/provider.h"
 
 #include <chrono>
 #include <cstdint>

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/base/goakt_version.h"
-#include "goakt/discovery/provider.h"
+#include "goakt/cluster/discovery/provider.h"
 
 #include <memory>
 #include <string>

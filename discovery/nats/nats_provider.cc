@@ -1,7 +1,7 @@
 #include "discovery/nats/nats_provider.h"
 
 #include "goakt/base/mutex.h"
-#include "goakt/wire/nats_message.h"
+#include "goakt/remote/wire/nats_message.h"
 
 #include <algorithm>
 #include <optional>

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/base/clock.h"
-#include "goakt/discovery/provider.h"
+#include "goakt/cluster/discovery/provider.h"
 
 #include <chrono>
 #include <cstdint>

@@ -1,7 +1,7 @@
 #include "discovery/static/static_provider.h"
 
-#include "goakt/discovery/cancellation.h"
-#include "goakt/discovery/host_names.h"
+#include "goakt/cluster/discovery/cancellation.h"
+#include "goakt/cluster/discovery/host_names.h"
 
 #include <utility>
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/discovery/provider.h"
+#include "goakt/cluster/discovery/provider.h"
 
 #include <memory>
 #include <string>

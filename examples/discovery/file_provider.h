@@ -1,7 +1,7 @@
 #pragma once
 
-#include <goakt/discovery/cancellation.h>
-#include <goakt/discovery/provider.h>
+#include <goakt/cluster/discovery/cancellation.h>
+#include <goakt/cluster/discovery/provider.h>
 
 #include <fstream>
 #include <iterator>

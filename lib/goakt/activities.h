@@ -3,5 +3,5 @@
 // Activities and their HTTP client; see docs/guides/calling-a-service.md. They are not part of
 // <goakt/goakt.h>, so that actors without protobuf messages compile faster.
 
-#include "goakt/actor/activities/activity.h"
-#include "goakt/outbound/http_client.h"
+#include "goakt/durable/activities/activity.h"
+#include "goakt/plugin/http_client/http_client.h"

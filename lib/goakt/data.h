@@ -4,5 +4,5 @@
 // actors without it compile faster.
 
 #include "goakt/actor/system.h"
-#include "goakt/data/replicated.h"
-#include "goakt/data/values/types.h"
+#include "goakt/cluster/crdt/replicated.h"
+#include "goakt/cluster/crdt/values/types.h"

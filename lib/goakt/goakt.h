@@ -6,18 +6,18 @@
 //   <goakt/activities.h>       calls to other services from durable grains
 //   <goakt/streams.h>          streams and channels
 //   <goakt/data.h>             replicated data
-//   <goakt/client/client.h>    calls to a cluster from another program
+//   <goakt/remote/client/client.h>    calls to a cluster from another program
 //   <goakt/testkit/testkit.h>  tests of actors
 
 #include "goakt/actor/actor.h"
-#include "goakt/actor/durable.h"
+#include "goakt/durable/durable.h"
 #include "goakt/actor/event_stream.h"
 #include "goakt/actor/extension.h"
 #include "goakt/actor/grain.h"
 #include "goakt/actor/held_message.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/pid.h"
-#include "goakt/actor/projection.h"
+#include "goakt/durable/projections/projection.h"
 #include "goakt/actor/receive_context.h"
 #include "goakt/actor/ref.h"
 #include "goakt/actor/span.h"
@@ -27,6 +27,6 @@
 #include "goakt/base/log.h"
 #include "goakt/base/logging/log_output.h"
 #include "goakt/base/result.h"
-#include "goakt/observe/metrics.h"
+#include "goakt/base/metrics/metrics.h"
 #include "goakt/plugin/plugin.h"
-#include "goakt/remoting/remote_nodes.h"
+#include "goakt/remote/remote_nodes.h"

@@ -3,7 +3,7 @@
 // Streams, channels and their operators; see docs/guides/streams.md. They are not part of
 // <goakt/goakt.h>, so that actors without streams compile faster.
 
-#include "goakt/actor/streaming/stream_metrics.h"
+#include "goakt/stream/runtime/stream_metrics.h"
 #include "goakt/actor/system.h"
 
 // g++ 12 warns without cause if the frame of a coroutine in a header contains the caller's lambda.
@@ -19,7 +19,7 @@
 #include "goakt/stream/map_async.h"
 #include "goakt/stream/merge.h"
 #include "goakt/stream/on_error.h"
-#include "goakt/stream/refs/refs.h"
+#include "goakt/remote/stream_refs/refs.h"
 #include "goakt/stream/run.h"
 #include "goakt/stream/sinks.h"
 #include "goakt/stream/sources.h"

@@ -67,13 +67,13 @@ class TestLayers:
         for path, header in (
                 ("lib/goakt/goakt.h", "goakt/actor/pid.h"),
                 ("lib/goakt/actor/pid.h", "goakt/base/error.h"),
-                ("lib/goakt/remoting/server.cc", "goakt/base/error.h"),
+                ("lib/goakt/remote/server.cc", "goakt/base/error.h"),
                 ("lib/goakt/actor/pid.cc", "goakt/actor/internal/cell.h"),
                 ("lib/goakt/actor/grains/grains.h", "goakt/actor/grains/kind.h"),
-                ("lib/goakt/remoting/server.cc", "goakt/actor/grains/directory.h"),
+                ("lib/goakt/remote/server.cc", "goakt/actor/grains/directory.h"),
                 ("lib/goakt/actor/internal/a.h", "goakt/actor/internal/b.h"),
                 ("lib/goakt/node/node.cc", "discovery/etcd/etcd.h"),
-                ("discovery/etcd/etcd.cc", "goakt/discovery/provider.h"),
+                ("discovery/etcd/etcd.cc", "goakt/cluster/discovery/provider.h"),
                 ("discovery/mdns/mdns.cc", "goakt/net/loop.h")):
             assert self.problems(path, header) == []
 
@@ -83,14 +83,14 @@ class TestLayers:
                 ("lib/goakt/base/error.h", "goakt/actor/pid.h"),
                 ("lib/goakt/actor/pid.cc", "goakt/net/loop.h"),
                 ("lib/goakt/actor/system.h", "goakt/actor/internal/cell.h"),
-                ("lib/goakt/remoting/server.cc", "goakt/actor/internal/cell.h"),
-                ("lib/goakt/remoting/server.cc", "goakt/actor/grains/kind.h"),
+                ("lib/goakt/remote/server.cc", "goakt/actor/internal/cell.h"),
+                ("lib/goakt/remote/server.cc", "goakt/actor/grains/kind.h"),
                 ("lib/goakt/actor/pid.cc", "goakt/actor/grains/directory.h"),
                 ("lib/goakt/net/tls/context.cc", "goakt/net/internal/socket.h"),
                 ("lib/goakt/new/x.cc", "goakt/base/error.h"),
                 ("lib/goakt/actor/x.cc", "goakt/new/x.h"),
                 ("discovery/etcd/etcd.cc", "goakt/net/loop.h"),
-                ("lib/goakt/remoting/server.cc", "discovery/etcd/etcd.h")):
+                ("lib/goakt/remote/server.cc", "discovery/etcd/etcd.h")):
             assert self.problems(path, header), f"{path} -> {header}"
 
     def test_limits_the_modules_of_a_folder(self):

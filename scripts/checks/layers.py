@@ -72,7 +72,7 @@ class Table:
 
 
 def folder_of(path, table):
-    """lib/goakt/gossip/io/x.h or goakt/gossip/io/x.h -> gossip/io; discovery/etcd/x.h -> //discovery/etcd"""
+    """lib/goakt/cluster/gossip/io/x.h or goakt/gossip/io/x.h -> gossip/io; discovery/etcd/x.h -> //discovery/etcd"""
     if path.startswith("lib/"):
         path = path[len("lib/"):]
     folder = os.path.dirname(path)

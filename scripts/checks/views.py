@@ -18,19 +18,19 @@ ALLOWED = {
     "base/log.h": {"to_string", "text"},  # LogValue, which has text(), is itself a view
     "config/keys.h": {"keys"},
     "config/settings.h": {"to_string"},
-    "data/values/element.h": {"name_of"},
-    "data/values/value.h": {"to_string"},
-    "discovery/provider.h": {"name"},
-    "message/exposure.h": {"audience_of"},
-    "message/type.h": {"pretty_name"},
+    "cluster/crdt/values/element.h": {"name_of"},
+    "cluster/crdt/values/value.h": {"to_string"},
+    "cluster/discovery/provider.h": {"name"},
+    "actor/message/exposure.h": {"audience_of"},
+    "actor/message/type.h": {"pretty_name"},
     "plugin/plugin.h": {"library_build_id"},
-    "wire/payload_type.h": {"builtin_name"},
+    "remote/wire/payload_type.h": {"builtin_name"},
     # RefView is itself a view.
     "actor/ref.h": {"name"},
     # Only the runtime calls them.
-    "actor/durable.h": {"ended_activity"},
+    "durable/durable.h": {"ended_activity"},
     "actor/pid.h": {"name_view"},
-    "message/caller.h": {"id_view"},
+    "actor/message/caller.h": {"id_view"},
 }
 
 VIEW = r"(?:std::string_view|std::span<[^;(){}]*>|RefView)"

@@ -49,6 +49,6 @@ def test_recommended_headers_are_installed(installed):
 
 def test_each_way_to_name_a_header_is_checked(installed):
     text = """#include <goakt/goakt.h> <goakt/misspelt.h> <goakt/net/loop.h> <doctest/doctest.h> "account.h"
-        [a](../lib/goakt/wire/frame.h) [b](../lib/goakt/base/formats/cron.h) `actor/inspection/tap.h` `mailbox.h` `discovery/common/lan_socket.h`"""
+        [a](../lib/goakt/remote/wire/frame.h) [b](../lib/goakt/base/formats/cron.h) `actor/inspection/tap.h` `mailbox.h` `discovery/common/lan_socket.h`"""
     assert not_installed(text, installed) == [
-        "actor/inspection/tap.h", "discovery/common/lan_socket.h", "goakt/misspelt.h", "goakt/net/loop.h", "goakt/wire/frame.h"]
+        "actor/inspection/tap.h", "discovery/common/lan_socket.h", "goakt/misspelt.h", "goakt/net/loop.h", "goakt/remote/wire/frame.h"]

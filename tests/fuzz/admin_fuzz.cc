@@ -4,12 +4,12 @@
 // The lines of the input are: the number of a route and the value of its parameter, the query, and
 // the body.
 
-#include "goakt/admin/admin_metrics.h"
-#include "goakt/admin/routes/routes.h"
+#include "goakt/server/admin/admin_metrics.h"
+#include "goakt/server/admin/routes/routes.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/node/node.h"
 #include "goakt/plugin/plugin.h"
-#include "goakt/rest/router.h"
+#include "goakt/server/common/router.h"
 #include "tests/fuzz/driver.h"
 
 #include <google/protobuf/wrappers.pb.h>

@@ -3,7 +3,7 @@
 #include "discovery/common/dns_message.h"
 #include "discovery/mdns/internal/mdns_service.h"
 #include "discovery/selfmanaged/internal/broadcast_message.h"
-#include "goakt/wire/nats_message.h"
+#include "goakt/remote/wire/nats_message.h"
 #include "tests/fuzz/driver.h"
 
 #include <google/protobuf/stubs/logging.h>

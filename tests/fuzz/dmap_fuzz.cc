@@ -1,8 +1,8 @@
 // Bytes that a member of the distributed map receives, for each of its parsers.
 
-#include "goakt/dmap/fragment_pack.h"
-#include "goakt/dmap/resp.h"
-#include "goakt/dmap/routing_table.h"
+#include "goakt/cluster/dmap/fragment_pack.h"
+#include "goakt/cluster/dmap/resp.h"
+#include "goakt/cluster/dmap/routing_table.h"
 #include "tests/fuzz/driver.h"
 
 #include <cstdint>

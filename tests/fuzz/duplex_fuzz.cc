@@ -3,7 +3,7 @@
 // arrives must be able to cross a connection unchanged. The first byte selects the role and the
 // size of the pieces.
 
-#include "goakt/duplex/channel.h"
+#include "goakt/remote/duplex/channel.h"
 #include "tests/fuzz/driver.h"
 
 #include <string>

@@ -2,11 +2,11 @@
 // limit, writing a parsed frame must produce the same bytes, and the hand-written batch codec must
 // agree with the generated protobuf classes.
 
-#include "goakt/wire/batch.h"
-#include "goakt/wire/durations.h"
-#include "goakt/wire/frame.h"
-#include "goakt/wire/payload.h"
-#include "goakt/wire/remote_error.h"
+#include "goakt/remote/wire/batch.h"
+#include "goakt/remote/wire/durations.h"
+#include "goakt/remote/wire/frame.h"
+#include "goakt/remote/wire/payload.h"
+#include "goakt/remote/wire/remote_error.h"
 #include "tests/fuzz/driver.h"
 
 #include <google/protobuf/stubs/logging.h>

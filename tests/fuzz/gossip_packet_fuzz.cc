@@ -1,6 +1,6 @@
 // A member under packets that nobody should send: the first byte chooses what the member is like.
 
-#include "goakt/gossip/memberlist.h"
+#include "goakt/cluster/gossip/memberlist.h"
 #include "tests/fuzz/driver.h"
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 // Streams that nobody should open, whole and byte by byte: both ways must end the same.
 
-#include "goakt/gossip/memberlist.h"
-#include "goakt/gossip/tcp_frame.h"
+#include "goakt/cluster/gossip/memberlist.h"
+#include "goakt/cluster/gossip/tcp_frame.h"
 #include "tests/fuzz/driver.h"
 
 #include <algorithm>

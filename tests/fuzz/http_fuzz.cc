@@ -1,9 +1,9 @@
 // Sends arbitrary bytes to the admin server. It must respond with HTTP or close the connection, and
 // must serve the next client normally.
 
-#include "goakt/rest/auth/request_guard.h"
-#include "goakt/rest/router.h"
-#include "goakt/rest/server.h"
+#include "goakt/server/common/auth/request_guard.h"
+#include "goakt/server/common/router.h"
+#include "goakt/server/common/server.h"
 #include "tests/fuzz/driver.h"
 #include "tests/fuzz/round_trip.h"
 

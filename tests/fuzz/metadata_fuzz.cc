@@ -1,7 +1,7 @@
 // Every block that can be parsed is written to a block with the same contents.
 
-#include "goakt/message/context.h"
-#include "goakt/wire/metadata.h"
+#include "goakt/actor/message/context.h"
+#include "goakt/remote/wire/metadata.h"
 #include "tests/fuzz/driver.h"
 
 #include <cstdint>

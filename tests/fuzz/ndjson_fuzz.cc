@@ -1,11 +1,11 @@
 // Sends arbitrary bytes to POST /v1/messages. The response must have one line for each line that is
 // not blank, in the same order, and never an internal error.
 
-#include "goakt/admin/admin_metrics.h"
-#include "goakt/admin/routes/routes.h"
+#include "goakt/server/admin/admin_metrics.h"
+#include "goakt/server/admin/routes/routes.h"
 #include "goakt/node/node.h"
 #include "goakt/plugin/plugin.h"
-#include "goakt/rest/router.h"
+#include "goakt/server/common/router.h"
 #include "tests/fuzz/driver.h"
 
 #include <google/protobuf/wrappers.pb.h>

@@ -1,7 +1,7 @@
 // Decodes payloads of all layouts. Every decoded message can be encoded, and the result decodes to
 // the same message.
 
-#include "goakt/wire/serializers.h"
+#include "goakt/remote/wire/serializers.h"
 #include "tests/fuzz/driver.h"
 
 #include <google/protobuf/stubs/logging.h>

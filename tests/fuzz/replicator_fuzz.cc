@@ -1,8 +1,8 @@
 // Messages that the replicator receives. The first byte selects the type.
 
-#include "goakt/data/core/messages.h"
-#include "goakt/data/core/replicator.h"
-#include "goakt/data/core/snapshot.h"
+#include "goakt/cluster/crdt/core/messages.h"
+#include "goakt/cluster/crdt/core/replicator.h"
+#include "goakt/cluster/crdt/core/snapshot.h"
 #include "tests/fuzz/driver.h"
 
 #include <google/protobuf/stubs/logging.h>

@@ -1,8 +1,8 @@
 // Compares the behaviour of a member with that of HashiCorp's memberlist, as recorded in
 // tests/golden/memberlist.
 
-#include "goakt/gossip/memberlist.h"
-#include "goakt/gossip/timing.h"
+#include "goakt/cluster/gossip/memberlist.h"
+#include "goakt/cluster/gossip/timing.h"
 #include "tests/golden/golden.h"
 #include "tests/golden/memberlist_fields.h"
 

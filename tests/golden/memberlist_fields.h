@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/gossip/messages.h"
+#include "goakt/cluster/gossip/messages.h"
 #include "tests/golden/golden.h"
 
 #include <optional>

@@ -1,10 +1,10 @@
 // Decodes all recorded messages, packets and streams of HashiCorp's memberlist, and encodes them
 // again with the same bytes.
 
-#include "goakt/gossip/lzw.h"
-#include "goakt/gossip/packet.h"
-#include "goakt/gossip/stream.h"
-#include "goakt/gossip/tcp_frame.h"
+#include "goakt/cluster/gossip/lzw.h"
+#include "goakt/cluster/gossip/packet.h"
+#include "goakt/cluster/gossip/stream.h"
+#include "goakt/cluster/gossip/tcp_frame.h"
 #include "tests/golden/golden.h"
 #include "tests/golden/memberlist_fields.h"
 

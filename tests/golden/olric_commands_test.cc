@@ -1,11 +1,11 @@
 // The commands of a client to a cluster of three members, in their order, and the replies.
 
-#include "goakt/dmap/entry.h"
-#include "goakt/dmap/events.h"
-#include "goakt/dmap/routing_table.h"
-#include "goakt/dmap/session.h"
+#include "goakt/cluster/dmap/entry.h"
+#include "goakt/cluster/dmap/events.h"
+#include "goakt/cluster/dmap/routing_table.h"
+#include "goakt/cluster/dmap/session.h"
 #include "tests/golden/golden.h"
-#include "tests/unit/dmap/map_cluster.h"
+#include "tests/unit/cluster/dmap/map_cluster.h"
 
 #include <doctest/doctest.h>
 

@@ -1,11 +1,11 @@
 // Compares hashes and data formats of the distributed map with recordings of Olric's members.
 
 #include "goakt/base/formats/msgpack.h"
-#include "goakt/dmap/fragment_pack.h"
-#include "goakt/dmap/hash.h"
-#include "goakt/dmap/resp.h"
-#include "goakt/dmap/ring.h"
-#include "goakt/dmap/routing_table.h"
+#include "goakt/cluster/dmap/fragment_pack.h"
+#include "goakt/cluster/dmap/hash.h"
+#include "goakt/cluster/dmap/resp.h"
+#include "goakt/cluster/dmap/ring.h"
+#include "goakt/cluster/dmap/routing_table.h"
 #include "tests/golden/golden.h"
 
 #include <algorithm>

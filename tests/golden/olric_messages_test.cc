@@ -1,8 +1,8 @@
 // Compares requests, replies and events of the distributed map with recordings of Olric's members.
 
-#include "goakt/dmap/events.h"
-#include "goakt/dmap/resp.h"
-#include "goakt/dmap/subscriptions.h"
+#include "goakt/cluster/dmap/events.h"
+#include "goakt/cluster/dmap/resp.h"
+#include "goakt/cluster/dmap/subscriptions.h"
 #include "tests/golden/golden.h"
 
 #include <optional>

@@ -1,6 +1,6 @@
 // The decisions of the coordinator: which table follows from the previous one.
 
-#include "goakt/dmap/table_plan.h"
+#include "goakt/cluster/dmap/table_plan.h"
 #include "tests/golden/golden.h"
 
 #include <doctest/doctest.h>

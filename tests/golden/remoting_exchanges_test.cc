@@ -1,7 +1,7 @@
 // Sends recorded requests to a live server and compares its responses with the recorded ones.
 
-#include "goakt/wire/frame.h"
-#include "goakt/wire/remote_error.h"
+#include "goakt/remote/wire/frame.h"
+#include "goakt/remote/wire/remote_error.h"
 #include "tests/golden/golden.h"
 #include "tests/golden/remoting_messages.h"
 #include "tests/golden/remoting_nodes.h"

@@ -2,9 +2,9 @@
 // the same bytes.
 
 #include "goakt/base/text.h"
-#include "goakt/wire/batch.h"
-#include "goakt/wire/frame.h"
-#include "goakt/wire/payload.h"
+#include "goakt/remote/wire/batch.h"
+#include "goakt/remote/wire/frame.h"
+#include "goakt/remote/wire/payload.h"
 #include "tests/golden/golden.h"
 #include "tests/golden/remoting_messages.h"
 

@@ -1,7 +1,7 @@
 // Malformed input has the same result as with a Go server: a response, no response while more bytes
 // are expected, or a closed connection.
 
-#include "goakt/wire/frame.h"
+#include "goakt/remote/wire/frame.h"
 #include "tests/golden/golden.h"
 #include "tests/golden/remoting_messages.h"
 

@@ -2,11 +2,11 @@
 
 #include "goakt/actor/extension.h"
 #include "goakt/actor/held_message.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/topics/remote_topics.h"
 #include "goakt/net/connect.h"
-#include "goakt/wire/frame.h"
+#include "goakt/remote/wire/frame.h"
 #include "tests/golden/remoting_orders.h"
 
 #include <doctest/doctest.h>

@@ -3,7 +3,7 @@
 #include "goakt/actor/system.h"
 #include "goakt/net/compression/compression.h"
 #include "goakt/net/loop.h"
-#include "goakt/remoting/server.h"
+#include "goakt/remote/server.h"
 
 #include <nlohmann/json_fwd.hpp>
 

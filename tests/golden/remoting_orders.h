@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/wire/serializers.h"
+#include "goakt/remote/wire/serializers.h"
 
 #include <cstdint>
 #include <map>

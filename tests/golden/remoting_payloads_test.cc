@@ -1,9 +1,9 @@
 // Decodes every recorded payload and encodes it to the same bytes, and does the same with recorded
 // errors.
 
-#include "goakt/wire/batch.h"
-#include "goakt/wire/remote_error.h"
-#include "goakt/wire/serializers.h"
+#include "goakt/remote/wire/batch.h"
+#include "goakt/remote/wire/remote_error.h"
+#include "goakt/remote/wire/serializers.h"
 #include "tests/golden/golden.h"
 #include "tests/golden/remoting_messages.h"
 #include "tests/golden/remoting_orders.h"

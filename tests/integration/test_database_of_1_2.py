@@ -11,7 +11,7 @@ from support.node import Node
 from support.postgres import Postgres
 from support.waiting import eventually
 
-DATA = build.SOURCE / "tests/unit/state/data"
+DATA = build.SOURCE / "tests/unit/durable/data"
 TIMES = {"messages": ("due", "wake"), "events": ("at",), "replies": ("expires",)}
 # It was a valid name of an actor, but KIND/NAME is too long for a grain.
 TOO_LONG = "durable.counter/" + 240 * "n"

@@ -3,7 +3,7 @@ file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}
 list(FILTER sources EXCLUDE REGEX "^plugin/")
 goakt_test_program(NAME test_interop
                    SOURCES ${sources}
-                           ../unit/gossip_io/test_member.cc ../unit/cluster_core/store_contract.cc
+                           ../unit/cluster/gossip/test_member.cc ../unit/cluster/core/store_contract.cc
                    LINK adapters node OpenSSL::SSL)
 cmake_path(GET PROJECT_BINARY_DIR PARENT_PATH builds)
 target_compile_definitions(test_interop PRIVATE GOAKT_PEERS_DIR="${builds}/peers")

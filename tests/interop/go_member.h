@@ -2,7 +2,7 @@
 
 #include "goakt/base/mutex.h"
 #include "goakt/net/endpoint.h"
-#include "tests/unit/gossip_io/test_member.h"
+#include "tests/unit/cluster/gossip/test_member.h"
 
 #include <cstdint>
 #include <string>

@@ -1,6 +1,6 @@
 // Members of ours and of HashiCorp's memberlist in one cluster.
 
-#include "goakt/gossip/timing.h"
+#include "goakt/cluster/gossip/timing.h"
 #include "tests/interop/go_member.h"
 
 #include <doctest/doctest.h>

@@ -47,7 +47,7 @@ def test_each_alert_links_to_a_section_of_the_troubleshooting_guide():
 
 
 def test_each_periodic_finding_has_an_alert_with_its_severity_that_links_to_its_section():
-    header = (build.SOURCE / "lib/goakt/admin/findings/finding.h").read_text(encoding="utf-8")
+    header = (build.SOURCE / "lib/goakt/server/admin/findings/finding.h").read_text(encoding="utf-8")
     kinds = re.findall(r'^ +X\(\w+, "([\w-]+)", (\w+),', header, re.MULTILINE)
     assert len(kinds) == len(re.findall(r"^ +X\(", header, re.MULTILINE))
     linked = collections.defaultdict(set)

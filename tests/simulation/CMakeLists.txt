@@ -7,7 +7,7 @@ target_include_directories(goakt_simulation PRIVATE ${PROJECT_SOURCE_DIR} ${PROJ
 target_link_libraries(goakt_simulation PRIVATE goakt_gossip goakt_cluster_members)
 
 # The logic above the connections to etcd, which names/store.h replaces.
-set(etcd_logic cluster/store/io/etcd_store.cc cluster/store/io/shared_leases.cc backend/etcd/watch_cursor.cc)
+set(etcd_logic cluster/store/io/etcd_store.cc cluster/store/io/shared_leases.cc net/etcd/watch_cursor.cc)
 list(TRANSFORM etcd_logic PREPEND ${PROJECT_SOURCE_DIR}/lib/goakt/ OUTPUT_VARIABLE sources)
 add_library(goakt_simulation_etcd STATIC ${sources})
 goakt_compile(goakt_simulation_etcd)
@@ -126,10 +126,10 @@ goakt_faulty_core(dmap FOLDERS dmap dmap/internal
 goakt_faulty_core(values FOLDERS data/values data/values/internal LINK goakt_wire protobuf::libprotobuf)
 goakt_faulty_core(gossip FOLDERS gossip LINK OpenSSL::Crypto)
 # The linker takes the rest of the runtime from its library.
-goakt_faulty_core(state FOLDERS state SOURCES actor/activities/grain_activities.cc
-                  actor/activities/activity_kind.cc actor/durability/durability.cc
-                  actor/durability/request_id.cc actor/projections/feed_follower.cc
+goakt_faulty_core(state FOLDERS state SOURCES durable/activities/grain_activities.cc
+                  durable/activities/activity_kind.cc durable/transactions/durability.cc
+                  durable/transactions/request_id.cc durable/projections/feed_follower.cc
                   LINK goakt_actor OpenSSL::Crypto)
 goakt_faulty_core(nodes SOURCES actor/internal/pause.cc cluster/members/member_health.cc
-                  remoting/internal/handlers/message_requests.cc remoting/internal/system_messages.cc
+                  remote/internal/handlers/message_requests.cc remote/internal/system_messages.cc
                   LINK goakt_testkit_cluster)

@@ -1,7 +1,7 @@
 // Actors on real threads, under load: for ThreadSanitizer, and for invariants that only concurrency
 // can break.
 
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "tests/stress/support.h"
 
 #include <array>

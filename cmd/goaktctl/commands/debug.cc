@@ -1,7 +1,7 @@
 #include "command.h"
 #include "commands/secrets.h"
 #include "exit_codes.h"
-#include "goakt/archive/archive.h"
+#include "goakt/base/formats/archive.h"
 #include "goakt/base/build_id.h"
 #include "output/terminal.h"
 #include "output/text.h"

@@ -1,6 +1,6 @@
 #include "command.h"
 #include "exit_codes.h"
-#include "goakt/backend/http/client.h"
+#include "goakt/net/http/client/client.h"
 #include "requests/each_target.h"
 #include "requests/query.h"
 #include "session.h"

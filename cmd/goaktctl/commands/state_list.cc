@@ -1,7 +1,7 @@
 #include "commands/state_list.h"
 
 #include "exit_codes.h"
-#include "goakt/backend/http/client.h"
+#include "goakt/net/http/client/client.h"
 #include "requests/paging.h"
 #include "requests/query.h"
 #include "session.h"

@@ -1,6 +1,6 @@
 #include "requests/query.h"
 
-#include "goakt/backend/http/client.h"
+#include "goakt/net/http/client/client.h"
 #include "goakt/base/grain_id.h"
 
 #include <algorithm>

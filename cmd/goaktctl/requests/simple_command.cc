@@ -1,7 +1,7 @@
 #include "requests/simple_command.h"
 
 #include "exit_codes.h"
-#include "goakt/backend/http/client.h"
+#include "goakt/net/http/client/client.h"
 #include "requests/operation.h"
 #include "requests/query.h"
 #include "session.h"

@@ -7,9 +7,9 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
-#include "goakt/message/caller.h"
-#include "goakt/message/exposure.h"
-#include "goakt/message/pool.h"
+#include "goakt/actor/message/caller.h"
+#include "goakt/actor/message/exposure.h"
+#include "goakt/actor/message/pool.h"
 
 #include <cstddef>
 #include <memory>

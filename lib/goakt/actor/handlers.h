@@ -6,7 +6,7 @@
 #include "goakt/actor/task.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
-#include "goakt/message/type.h"
+#include "goakt/actor/message/type.h"
 
 #include <concepts>
 #include <cstddef>

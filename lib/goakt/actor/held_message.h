@@ -3,7 +3,7 @@
 #include "goakt/actor/pid.h"
 #include "goakt/base/error.h"
 #include "goakt/base/export.h"
-#include "goakt/message/envelope.h"
+#include "goakt/actor/message/envelope.h"
 
 #include <utility>
 

@@ -2,7 +2,7 @@
 
 #include "goakt/actor/ref.h"
 #include "goakt/base/clock.h"
-#include "goakt/message/envelope.h"
+#include "goakt/actor/message/envelope.h"
 
 #include <chrono>
 #include <cstdint>

@@ -7,7 +7,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/pipe.h"
-#include "goakt/actor/queries/query.h"
+#include "goakt/actor/query.h"
 #include "goakt/actor/ref.h"
 #include "goakt/actor/request.h"
 #include "goakt/actor/span.h"
@@ -18,8 +18,8 @@
 #include "goakt/base/formats/cron.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
-#include "goakt/message/context.h"
-#include "goakt/message/envelope.h"
+#include "goakt/actor/message/context.h"
+#include "goakt/actor/message/envelope.h"
 
 #include <chrono>
 #include <coroutine>

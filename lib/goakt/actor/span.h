@@ -3,8 +3,8 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/error.h"
 #include "goakt/base/export.h"
-#include "goakt/message/context.h"
-#include "goakt/message/trace_parent.h"
+#include "goakt/actor/message/context.h"
+#include "goakt/actor/message/trace_parent.h"
 
 #include <cstdint>
 #include <memory>

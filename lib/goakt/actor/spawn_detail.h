@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/actor/actor.h"
-#include "goakt/actor/durable.h"
+#include "goakt/durable/durable.h"
 #include "goakt/actor/grain.h"
 #include "goakt/actor/handlers.h"
 #include "goakt/actor/optional_members.h"
@@ -9,8 +9,8 @@
 #include "goakt/actor/spawn_options.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/message/exposure.h"
-#include "goakt/message/pool.h"
+#include "goakt/actor/message/exposure.h"
+#include "goakt/actor/message/pool.h"
 
 #include <concepts>
 #include <cstddef>

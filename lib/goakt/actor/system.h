@@ -1,14 +1,14 @@
 #pragma once
 
 #include "goakt/actor/actor.h"
-#include "goakt/actor/durable.h"
+#include "goakt/durable/durable.h"
 #include "goakt/actor/event_stream.h"
 #include "goakt/actor/extension.h"
 #include "goakt/actor/grain.h"
 #include "goakt/actor/handlers.h"
 #include "goakt/actor/metric.h"
 #include "goakt/actor/pid.h"
-#include "goakt/actor/queries/query.h"
+#include "goakt/actor/query.h"
 #include "goakt/actor/receive_context.h"
 #include "goakt/actor/ref.h"
 #include "goakt/actor/scheduler.h"

@@ -6,7 +6,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
-#include "goakt/state/options.h"
+#include "goakt/actor/state_options.h"
 
 #include <chrono>
 #include <cstddef>

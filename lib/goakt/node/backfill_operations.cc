@@ -1,10 +1,10 @@
 #include "goakt/node/backfill_operations.h"
 
 #include "goakt/cluster/members/io/member_states.h"
-#include "goakt/maintenance/maintenance.h"
-#include "goakt/maintenance/operations.h"
-#include "goakt/manage/local_node.h"
-#include "goakt/problem/problem.h"
+#include "goakt/node/operations/maintenance.h"
+#include "goakt/node/operations/operations.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/base/problem/problem.h"
 
 #include <algorithm>
 #include <cstdint>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/indexing/backfill_host.h"
+#include "goakt/durable/query/backfill_host.h"
 
 #include <memory>
 #include <string_view>

@@ -1,11 +1,11 @@
 #include "goakt/node/cluster_services.h"
 
-#include "goakt/actor/cluster/move.h"
-#include "goakt/actor/durability/state_access.h"
+#include "goakt/actor/ports/move.h"
+#include "goakt/durable/transactions/state_access.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/quarantine/construction.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/async/pending_call.h"
 #include "goakt/base/hash.h"
@@ -29,14 +29,14 @@
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/cluster/topics/remote_topics.h"
-#include "goakt/data/io/replication.h"
+#include "goakt/cluster/crdt/io/replication.h"
 #include "goakt/node/internal/clustering.h"
 #include "goakt/node/internal/split_brain.h"
 #include "goakt/node/remoting.h"
 #include "goakt/plugin/hosting.h"
-#include "goakt/remoting/client.h"
-#include "goakt/state/client.h"
-#include "goakt/wire/member_requests.h"
+#include "goakt/remote/client.h"
+#include "goakt/durable/storage/client.h"
+#include "goakt/remote/wire/member_requests.h"
 
 #include <algorithm>
 #include <chrono>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/async/executor.h"
 #include "goakt/base/clock.h"
@@ -11,9 +11,9 @@
 #include "goakt/cluster/placement/io/cluster_parts.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/config/settings.h"
-#include "goakt/observe/event_log.h"
+#include "goakt/node/telemetry/event_log.h"
 #include "goakt/plugin/kinds.h"
-#include "goakt/remoting/service.h"
+#include "goakt/remote/service.h"
 
 #include <atomic>
 #include <cstdint>

@@ -6,7 +6,7 @@
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/wire/member_requests.h"
+#include "goakt/remote/wire/member_requests.h"
 
 #include <algorithm>
 #include <chrono>

@@ -7,7 +7,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
 #include "goakt/cluster/store/actor_record.h"
-#include "goakt/observe/event_log.h"
+#include "goakt/node/telemetry/event_log.h"
 
 #include <cstdint>
 #include <functional>

@@ -7,14 +7,14 @@
 #include "goakt/cluster/members/node_names.h"
 #include "goakt/config/reload.h"
 #include "goakt/config/settings.h"
-#include "goakt/maintenance/operations.h"
-#include "goakt/manage/health.h"
-#include "goakt/manage/local_node.h"
-#include "goakt/manage/spawner.h"
-#include "goakt/observe/event_log.h"
-#include "goakt/observe/log_ring.h"
+#include "goakt/node/operations/operations.h"
+#include "goakt/node/operations/health.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/spawner.h"
+#include "goakt/node/telemetry/event_log.h"
+#include "goakt/node/telemetry/log_ring.h"
 #include "goakt/plugin/kinds.h"
-#include "goakt/schema/message_types.h"
+#include "goakt/plugin/schema/message_types.h"
 
 #include <functional>
 #include <memory>

@@ -8,12 +8,12 @@
 #include "goakt/net/loop.h"
 #include "goakt/node/internal/datacenter_setup.h"
 #include "goakt/node/internal/peer_tls.h"
-#include "goakt/observe/audit_log.h"
-#include "goakt/remoting/client.h"
-#include "goakt/remoting/client_remote_nodes.h"
-#include "goakt/remoting/server.h"
-#include "goakt/remoting/service.h"
-#include "goakt/remoting/socket_dialer.h"
+#include "goakt/node/telemetry/audit_log.h"
+#include "goakt/remote/client.h"
+#include "goakt/remote/client_remote_nodes.h"
+#include "goakt/remote/server.h"
+#include "goakt/remote/service.h"
+#include "goakt/remote/socket_dialer.h"
 
 #include <optional>
 #include <utility>

@@ -6,7 +6,7 @@
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
 #include "goakt/config/settings.h"
-#include "goakt/remoting/admin_request.h"
+#include "goakt/remote/admin_request.h"
 
 #include <chrono>
 #include <cstddef>

@@ -1,7 +1,7 @@
 #include "goakt/node/settings_check.h"
 
 #include "goakt/actor/system.h"
-#include "goakt/backend/http/address.h"
+#include "goakt/net/http/client/address.h"
 #include "goakt/base/clock.h"
 #include "goakt/config/etcd.h"
 #include "goakt/config/remoting.h"
@@ -10,7 +10,7 @@
 #include "goakt/node/internal/providers.h"
 #include "goakt/node/internal/shared_store.h"
 #include "goakt/node/system_options.h"
-#include "goakt/observe/trace_exporter.h"
+#include "goakt/node/telemetry/trace_exporter.h"
 
 #include <chrono>
 #include <cstdint>

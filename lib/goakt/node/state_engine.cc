@@ -1,10 +1,10 @@
 #include "goakt/node/state_engine.h"
 
 #include "goakt/config/data_directory.h"
-#include "goakt/state/engine.h"
-#include "goakt/state/memory.h"
-#include "goakt/state/postgres/postgres.h"
-#include "goakt/state/sqlite/sqlite.h"
+#include "goakt/durable/storage/engine.h"
+#include "goakt/durable/storage/memory.h"
+#include "goakt/durable/storage/postgres/postgres.h"
+#include "goakt/durable/storage/sqlite/sqlite.h"
 
 #include <algorithm>
 #include <filesystem>

@@ -1,7 +1,7 @@
 #include "goakt/node/system_options.h"
 
 #include "goakt/actor/inspection/inspect.h"
-#include "goakt/outbound/transfers.h"
+#include "goakt/plugin/http_client/transfers.h"
 
 #include <charconv>
 #include <memory>

@@ -4,7 +4,7 @@
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
 #include "goakt/config/settings.h"
-#include "goakt/observe/trace_exporter.h"
+#include "goakt/node/telemetry/trace_exporter.h"
 
 #include <cstddef>
 #include <map>

@@ -2,7 +2,7 @@
 
 #include "goakt/base/log.h"
 #include "goakt/config/settings.h"
-#include "goakt/discovery/provider.h"
+#include "goakt/cluster/discovery/provider.h"
 
 #include <functional>
 #include <map>

@@ -1,7 +1,7 @@
 #include "goakt/plugin/hosting.h"
 
 #include "goakt/actor/inspection/inspect.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/base/text.h"
 #include "goakt/base/type_names.h"
 

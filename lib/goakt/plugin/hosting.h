@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/remote/prepared_spawn.h"
+#include "goakt/actor/ports/prepared_spawn.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/result.h"
 #include "goakt/plugin/kinds.h"

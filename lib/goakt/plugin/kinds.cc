@@ -1,9 +1,9 @@
 #include "goakt/plugin/kinds.h"
 
-#include "goakt/actor/remote/make_dependency.h"
+#include "goakt/actor/ports/make_dependency.h"
 #include "goakt/base/text.h"
 #include "goakt/base/type_names.h"
-#include "goakt/wire/serializers.h"
+#include "goakt/remote/wire/serializers.h"
 
 #include <algorithm>
 

@@ -116,7 +116,7 @@ class GOAKT_API Plugin {
     (static_cast<void>(message_type<M>()), ...);
   }
 
-  // Lets a struct that describes its fields (wire/fields.h) be sent to other nodes, as CBOR or
+  // Lets a struct that describes its fields (remote/wire/fields.h) be sent to other nodes, as CBOR or
   // JSON. All nodes must use the same name and format; for a Go node, the name is PACKAGE.TYPE.
   template <class M>
   void message(std::string_view name, wire::Format format = wire::Format::cbor) {
@@ -173,7 +173,7 @@ class GOAKT_API Plugin {
     kinds_.extensions.push_back({name_, [make] { return internal::as_extension(make()); }});
   }
 
-  // Adds metrics (observe/metrics.h) to those of the node.
+  // Adds metrics (base/metrics/metrics.h) to those of the node.
   template <class... M>
   void metrics(const M&... each) {
     (check(kinds_.add_metric(each)), ...);

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/actor/mailbox.h"
-#include "goakt/actor/streaming/stream_actor.h"
-#include "goakt/actor/streaming/wakeup.h"
+#include "goakt/stream/runtime/stream_actor.h"
+#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/streaming/wakeup.h"
+#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 

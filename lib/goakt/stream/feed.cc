@@ -1,11 +1,11 @@
 #include "goakt/stream/feed.h"
 
-#include "goakt/actor/durability/state_access.h"
-#include "goakt/actor/streaming/wakeup.h"
+#include "goakt/durable/transactions/state_access.h"
+#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/actor/task.h"
-#include "goakt/state/client.h"
-#include "goakt/state/feed.h"
-#include "goakt/state/stable_id.h"
+#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/feed.h"
+#include "goakt/durable/storage/stable_id.h"
 
 #include <algorithm>
 #include <chrono>

@@ -3,7 +3,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/grain_id.h"
-#include "goakt/message/envelope.h"
+#include "goakt/actor/message/envelope.h"
 #include "goakt/stream/stream.h"
 
 #include <cstdint>

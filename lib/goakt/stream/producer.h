@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/actor/pid.h"
-#include "goakt/actor/streaming/stream_actor.h"
+#include "goakt/stream/runtime/stream_actor.h"
 #include "goakt/actor/task.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"

@@ -1,8 +1,8 @@
 #include "goakt/stream/run.h"
 
-#include "goakt/actor/streaming/stream_actor.h"
-#include "goakt/actor/streaming/stream_metrics.h"
-#include "goakt/actor/streaming/wakeup.h"
+#include "goakt/stream/runtime/stream_actor.h"
+#include "goakt/stream/runtime/stream_metrics.h"
+#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/base/names.h"
 #include "goakt/stream/channel.h"
 #include "goakt/stream/drain.h"

@@ -1,6 +1,6 @@
 #include "goakt/stream/selector.h"
 
-#include "goakt/actor/streaming/wakeup.h"
+#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/base/assert.h"
 #include "goakt/stream/stream.h"
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/actor/await_checks.h"
-#include "goakt/actor/streaming/wakeup.h"
+#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/actor/task.h"
 #include "goakt/base/result.h"
 #include "goakt/stream/channel.h"

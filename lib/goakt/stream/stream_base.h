@@ -2,8 +2,8 @@
 
 #include "goakt/actor/actor.h"
 #include "goakt/actor/receive_context.h"
-#include "goakt/actor/streaming/pacer.h"
-#include "goakt/actor/streaming/wakeup.h"
+#include "goakt/stream/runtime/pacer.h"
+#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/actor/task.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/streaming/stream_actor.h"
+#include "goakt/stream/runtime/stream_actor.h"
 #include "goakt/actor/task.h"
 #include "goakt/base/result.h"
 #include "goakt/stream/channel.h"

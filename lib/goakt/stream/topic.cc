@@ -2,7 +2,7 @@
 
 #include "goakt/actor/actor.h"
 #include "goakt/actor/messages.h"
-#include "goakt/actor/streaming/stream_actor.h"
+#include "goakt/stream/runtime/stream_actor.h"
 #include "goakt/base/uuid.h"
 
 namespace goakt::internal {

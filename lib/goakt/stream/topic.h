@@ -3,7 +3,7 @@
 #include "goakt/actor/mailbox.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/receive_context.h"
-#include "goakt/actor/streaming/stream_metrics.h"
+#include "goakt/stream/runtime/stream_metrics.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/stream/channel.h"

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/actor/streaming/stream_metrics.h"
-#include "goakt/actor/streaming/wakeup.h"
+#include "goakt/stream/runtime/stream_metrics.h"
+#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/activities/activity_recipe.h"
+#include "goakt/durable/activities/activity_recipe.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 

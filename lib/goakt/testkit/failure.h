@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/base/export.h"
-#include "goakt/message/type.h"
+#include "goakt/actor/message/type.h"
 
 #include <concepts>
 #include <ostream>

@@ -1,14 +1,14 @@
 #include "goakt/testkit/testkit.h"
 
 #include "goakt/actor/ask_future.h"
-#include "goakt/actor/durability/state_access.h"
+#include "goakt/durable/transactions/state_access.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/virtual_time.h"
 #include "goakt/actor/lookup.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/random.h"
-#include "goakt/state/memory.h"
+#include "goakt/durable/storage/memory.h"
 #include "goakt/testkit/internal/text.h"
 #include "goakt/testkit/test_run.h"
 

@@ -6,7 +6,7 @@
 //   kinds
 //   tell|ask NAME TEXT                 the result of an ask is the text of the reply
 //   tell|ask KIND/NAME AMOUNT [KEY]    sends grains.Add; the result of an ask is "VALUE NODE"
-#include "goakt/client/client.h"
+#include "goakt/remote/client/client.h"
 #include "grains.pb.h"
 
 #include <google/protobuf/wrappers.pb.h>

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "durable.pb.h"
-#include "goakt/delivery/outbox.h"
+#include "goakt/remote/reliable/outbox.h"
 #include "goakt/goakt.h"
 #include "goakt/streams.h"
 

@@ -2,7 +2,7 @@
 #include "durable.pb.h"
 #include "flows.h"
 #include "goakt/goakt.h"
-#include "goakt/state/delivery_failed.h"
+#include "goakt/durable/storage/delivery_failed.h"
 
 #include <chrono>
 #include <csignal>

@@ -1,6 +1,6 @@
 #include "tests/interop/etcd/etcd_server.h"
 
-#include "goakt/backend/http/client.h"
+#include "goakt/net/http/client/client.h"
 #include "tests/skip.h"
 
 #include <doctest/doctest.h>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/backend/etcd/types.h"
+#include "goakt/net/etcd/types.h"
 #include "tests/interop/server_process.h"
 
 #include <cstdint>

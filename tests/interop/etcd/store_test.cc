@@ -3,7 +3,7 @@
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/store/io/etcd_store.h"
 #include "tests/interop/etcd/etcd_server.h"
-#include "tests/unit/cluster_core/store_contract.h"
+#include "tests/unit/cluster/core/store_contract.h"
 
 #include <doctest/doctest.h>
 

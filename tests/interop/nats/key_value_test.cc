@@ -1,4 +1,4 @@
-#include "goakt/backend/nats/key_value.h"
+#include "goakt/net/nats/key_value.h"
 
 #include "tests/interop/nats/nats_server.h"
 

@@ -1,5 +1,5 @@
 #include "discovery/nats/nats_provider.h"
-#include "goakt/backend/nats/client.h"
+#include "goakt/net/nats/client.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 #include "tests/interop/nats/nats_server.h"

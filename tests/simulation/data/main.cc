@@ -2,7 +2,7 @@
 // datacenter. The invariants are listed in docs/protocols/replicated-data.md.
 
 #include "goakt/base/formats/json.h"
-#include "goakt/data/core/snapshot.h"
+#include "goakt/cluster/crdt/core/snapshot.h"
 #include "tests/simulation/data/nodes.h"
 #include "tests/simulation/sweep.h"
 

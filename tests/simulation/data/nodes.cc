@@ -1,6 +1,6 @@
 #include "tests/simulation/data/nodes.h"
 
-#include "goakt/data/core/messages.h"
+#include "goakt/cluster/crdt/core/messages.h"
 
 #include <algorithm>
 #include <memory>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/data/core/replicator.h"
+#include "goakt/cluster/crdt/core/replicator.h"
 #include "tests/simulation/machine_clock.h"
 #include "tests/simulation/world.h"
 

@@ -3,8 +3,8 @@
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 goakt_simulation(datacenters LINK datacenter/core gossip cluster/members base SWEEP 100)
 
-set(controller datacenter/core/controller.cc)
-set(view datacenter/core/view.cc)
+set(controller cluster/datacenter/core/controller.cc)
+set(view cluster/datacenter/core/view.cc)
 goakt_planted_fault(followers-write ${controller}
   "!members_.is_leader || members_.endpoints.empty()" "members_.endpoints.empty()")
 goakt_planted_fault(every-leader-deregisters ${controller}

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/datacenter/core/controller.h"
+#include "goakt/cluster/datacenter/core/controller.h"
 #include "tests/simulation/datacenters/memory_control_plane.h"
 #include "tests/simulation/world.h"
 

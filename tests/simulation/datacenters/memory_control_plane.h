@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/controlplane/control_plane.h"
+#include "goakt/cluster/datacenter/controlplane/control_plane.h"
 
 #include <functional>
 #include <map>

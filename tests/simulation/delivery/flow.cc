@@ -1,6 +1,6 @@
 #include "tests/simulation/delivery/flow.h"
 
-#include "goakt/wire/sentinel.h"
+#include "goakt/remote/wire/sentinel.h"
 
 #include <utility>
 

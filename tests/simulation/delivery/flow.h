@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/delivery/core/consumer.h"
-#include "goakt/delivery/core/producer.h"
+#include "goakt/remote/reliable/core/consumer.h"
+#include "goakt/remote/reliable/core/producer.h"
 #include "tests/simulation/world.h"
 
 #include <array>

@@ -2,7 +2,7 @@
 
 #include "goakt/cluster/store/io/map_store.h"
 #include "goakt/cluster/store/keys.h"
-#include "goakt/dmap/entry.h"
+#include "goakt/cluster/dmap/entry.h"
 
 #include <algorithm>
 #include <cstdint>

@@ -1,7 +1,7 @@
 #include "tests/simulation/map/cluster.h"
 
-#include "goakt/dmap/entry.h"
-#include "goakt/dmap/hash.h"
+#include "goakt/cluster/dmap/entry.h"
+#include "goakt/cluster/dmap/hash.h"
 
 #include <algorithm>
 #include <ostream>

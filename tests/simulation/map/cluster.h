@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/dmap/config.h"
+#include "goakt/cluster/dmap/config.h"
 #include "tests/simulation/map/node.h"
 #include "tests/simulation/world.h"
 

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/dmap/member.h"
-#include "goakt/dmap/peers.h"
+#include "goakt/cluster/dmap/member.h"
+#include "goakt/cluster/dmap/peers.h"
 #include "tests/simulation/addresses.h"
 #include "tests/simulation/world.h"
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/dmap/member.h"
+#include "goakt/cluster/dmap/member.h"
 #include "tests/simulation/machine_clock.h"
 #include "tests/simulation/map/connections.h"
 #include "tests/simulation/membership/member_machine.h"

@@ -1,9 +1,9 @@
 #include "tests/simulation/map/races.h"
 
-#include "goakt/dmap/entry.h"
-#include "goakt/dmap/hash.h"
-#include "goakt/dmap/member.h"
-#include "goakt/dmap/routing_table.h"
+#include "goakt/cluster/dmap/entry.h"
+#include "goakt/cluster/dmap/hash.h"
+#include "goakt/cluster/dmap/member.h"
+#include "goakt/cluster/dmap/routing_table.h"
 #include "tests/simulation/world.h"
 
 #include <chrono>

@@ -5,7 +5,7 @@
 #include "goakt/cluster/placement/known_singletons.h"
 #include "goakt/cluster/placement/move_progress.h"
 #include "goakt/cluster/placement/mover.h"
-#include "goakt/wire/member_requests.h"
+#include "goakt/remote/wire/member_requests.h"
 #include "tests/simulation/moves/ledger.h"
 #include "tests/simulation/pause.h"
 #include "tests/simulation/world.h"

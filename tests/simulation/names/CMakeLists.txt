@@ -35,7 +35,7 @@ goakt_planted_fault(missing-in-new-store cluster/names/lookup.cc
   "was_open && held == session" "true")
 goakt_planted_fault(renewal-ignores-key cluster/store/io/etcd_store.cc
   "renewal->lease_of_key == lease" "true")
-goakt_planted_fault(watch-continues-after-restore backend/etcd/watch_cursor.cc
+goakt_planted_fault(watch-continues-after-restore net/etcd/watch_cursor.cc
   "next_ > response.revision + 1" "false")
 goakt_planted_fault(actors-not-relocated cluster/placement/relocation.cc
   "sessions.contains(owner)" "true" --relocation)

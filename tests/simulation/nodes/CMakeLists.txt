@@ -5,10 +5,10 @@ goakt_simulation(nodes LINK testkit/cluster SWEEP 100)
 target_link_libraries(goakt_simulation_nodes PRIVATE goakt_testkit_cluster)
 
 # Connections that break.
-set(receiver remoting/internal/handlers/message_requests.cc)
+set(receiver remote/internal/handlers/message_requests.cc)
 goakt_planted_fault(older-connection-accepted ${receiver}
   "stream.attempt != request.source->attempt" "false")
-goakt_planted_fault(system-message-not-sent-again remoting/internal/system_messages.cc
+goakt_planted_fault(system-message-not-sent-again remote/internal/system_messages.cc
   "read.error().is(ErrorCode::invalid_argument)" "true")
 
 # Bounded mailboxes.

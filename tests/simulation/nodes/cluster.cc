@@ -1,6 +1,6 @@
 #include "tests/simulation/nodes/cluster.h"
 
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/base/logging/log_format.h"
 #include "tests/simulation/nodes/situations.h"
 

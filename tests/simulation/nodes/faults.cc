@@ -1,6 +1,6 @@
 #include "tests/simulation/nodes/faults.h"
 
-#include "goakt/duplex/frame.h"
+#include "goakt/remote/duplex/frame.h"
 #include "tests/simulation/nodes/situations.h"
 
 #include <algorithm>

@@ -4,7 +4,7 @@ file(GLOB sources CONFIGURE_DEPENDS *.cc)
 goakt_simulation(state LINK actor gossip cluster/members SWEEP 200)
 target_link_libraries(goakt_simulation_state PRIVATE goakt_actor)
 
-set(activation state/activation.cc)
+set(activation durable/storage/activation.cc)
 goakt_planted_fault(read-confirmed-by-save-in-flight ${activation}
   "!verifies_reads_ && unsent_.empty()"
   "unsent_.empty() && (!verifies_reads_ || (in_flight_ && in_flight_->is_save))")
@@ -29,17 +29,17 @@ goakt_planted_fault(deactivation-loses-wake-up ${activation}
 goakt_planted_fault(reminder-behind-backlog ${activation}
   "may_have_reminders_ && fetched_[0].reminder.empty()" "false")
 
-set(waker state/waker.cc)
+set(waker durable/storage/waker.cc)
 goakt_planted_fault(wake-up-stays-open ${waker}
   "open_.extract(id).mapped()" "Open(open_.at(id))")
 
-set(batcher state/batcher.cc)
+set(batcher durable/storage/batcher.cc)
 goakt_planted_fault(repeated-save-reported-as-conflict ${batcher}
   "error.is(ErrorCode::state_outcome_unknown)" "false")
 goakt_planted_fault(batch-not-sorted ${batcher}
   "std::ranges::stable_sort(taken, {}, id_of)" "taken.end()")
 
-set(memory state/memory.cc)
+set(memory durable/storage/memory.cc)
 goakt_planted_fault(late-save-applied ${memory}
   "actor->version == request->version - 1" "actor->version != request->version")
 goakt_planted_fault(new-row-has-old-token ${memory}
@@ -67,7 +67,7 @@ goakt_planted_fault(partial-result ${memory}
 goakt_planted_fault(stale-row-not-listed ${memory}
   "!query.selects(actor.indexed.stamp)" "actor.indexed.stamp.empty()")
 
-set(messages state/memory_messages.cc)
+set(messages durable/storage/memory_messages.cc)
 goakt_planted_fault(reminder-fetched-early ${messages}
   "it->due > now" "false")
 goakt_planted_fault(messages-not-polled ${messages}
@@ -75,14 +75,14 @@ goakt_planted_fault(messages-not-polled ${messages}
 
 goakt_planted_fault(dead-letter-skipped-for-ever ${activation}
   "effect.op == Effect::Op::give_up" "false")
-goakt_planted_fault(notice-repeated state/failed_attempt.cc
+goakt_planted_fault(notice-repeated durable/storage/failed_attempt.cc
   "message.attempts == limit - 1" "true")
-goakt_planted_fault(run-repeated state/recurrence.cc
+goakt_planted_fault(run-repeated durable/storage/recurrence.cc
   "(after - planned) / interval + 1" "(after - planned) / interval")
-goakt_planted_fault(expired-state-loaded state/expiry.cc
+goakt_planted_fault(expired-state-loaded durable/storage/expiry.cc
   "age >= lifetime" "age >= 2 * lifetime")
 
-set(durability actor/durability/durability.cc)
+set(durability durable/transactions/durability.cc)
 goakt_planted_fault(no-rollback ${durability}
   "refusal != nullptr && has_changes" "false")
 goakt_planted_fault(gate-always-open ${durability}
@@ -102,7 +102,7 @@ goakt_planted_fault(unapplied-attempt-uses-key ${durability}
 goakt_planted_fault(rolled-back-message-costs-back-off ${durability}
   "handling.due_message || is_from_another(cell_, *message.get())" "false")
 
-set(activities actor/activities/grain_activities.cc)
+set(activities durable/activities/grain_activities.cc)
 goakt_planted_fault(attempt-before-commit ${activities}
   "host_.after_commit(start)" "start()")
 goakt_planted_fault(cancelled-activity-reports ${activities}
@@ -111,12 +111,12 @@ goakt_planted_fault(attempt-outlasts-other-writer ${activities}
   "saved_ != loaded" "false")
 goakt_planted_fault(new-id-for-each-attempt ${activities}
   "stored.set_waits(0)" "stored.set_id(Uuid::random().to_string())")
-goakt_planted_fault(slots-unlimited actor/activities/activity_kind.cc
+goakt_planted_fault(slots-unlimited durable/activities/activity_kind.cc
   "metric_.running == options_.concurrency" "false")
-goakt_planted_fault(new-request-id-for-each-run actor/durability/request_id.cc
+goakt_planted_fault(new-request-id-for-each-run durable/transactions/request_id.cc
   "std::to_string(due->number)" "Uuid::random().to_string()")
 
-set(follower actor/projections/feed_follower.cc)
+set(follower durable/projections/feed_follower.cc)
 goakt_planted_fault(failed-event-skipped ${follower}
   "refusal != nullptr" "false")
 goakt_planted_fault(position-not-loaded ${follower}

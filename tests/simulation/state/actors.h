@@ -2,7 +2,7 @@
 
 #include "goakt/actor/grain.h"
 #include "goakt/actor/pid.h"
-#include "goakt/message/envelope.h"
+#include "goakt/actor/message/envelope.h"
 #include "tests/simulation/state/scene.h"
 
 #include <optional>

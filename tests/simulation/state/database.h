@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/state/engine.h"
-#include "goakt/state/pool.h"
+#include "goakt/durable/storage/engine.h"
+#include "goakt/durable/storage/pool.h"
 #include "tests/simulation/state/scene.h"
 
 #include <array>

@@ -1,10 +1,10 @@
 #include "tests/simulation/state/ledger.h"
 
-#include "goakt/actor/activities/activity.h"
-#include "goakt/state/delivery_failed.h"
-#include "goakt/state/expiry.h"
-#include "goakt/state/message_body.h"
-#include "goakt/state/recurrence.h"
+#include "goakt/durable/activities/activity.h"
+#include "goakt/durable/storage/delivery_failed.h"
+#include "goakt/durable/storage/expiry.h"
+#include "goakt/durable/storage/message_body.h"
+#include "goakt/durable/storage/recurrence.h"
 #include "tests/simulation/state/races.h"
 
 #include <google/protobuf/wrappers.pb.h>

@@ -3,7 +3,7 @@
 #include "goakt/base/error_codes.h"
 #include "goakt/base/result.h"
 #include "goakt/base/uuid.h"
-#include "goakt/state/engine.h"
+#include "goakt/durable/storage/engine.h"
 #include "tests/simulation/world.h"
 
 #include <chrono>

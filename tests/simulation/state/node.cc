@@ -1,13 +1,13 @@
 #include "tests/simulation/state/node.h"
 
-#include "goakt/actor/durability/state_access.h"
+#include "goakt/durable/transactions/state_access.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/grains/grain_directory.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
-#include "goakt/state/client.h"
+#include "goakt/durable/storage/client.h"
 #include "tests/simulation/state/actors.h"
 
 #include <algorithm>

@@ -1,10 +1,10 @@
 #include "tests/simulation/state/projection.h"
 
-#include "goakt/actor/projection.h"
+#include "goakt/durable/projections/projection.h"
 #include "goakt/actor/receive_context.h"
 #include "goakt/actor/system.h"
-#include "goakt/state/projections.h"
-#include "goakt/state/repair.h"
+#include "goakt/durable/storage/projections.h"
+#include "goakt/durable/storage/repair.h"
 #include "tests/simulation/state/scene.h"
 
 #include <google/protobuf/wrappers.pb.h>

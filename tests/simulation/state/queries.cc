@@ -1,6 +1,6 @@
 #include "tests/simulation/state/queries.h"
 
-#include "goakt/actor/indexing/query_access.h"
+#include "goakt/durable/query/query_access.h"
 #include "tests/simulation/state/races.h"
 #include "tests/simulation/state/scene.h"
 

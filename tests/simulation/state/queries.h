@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/state/engine.h"
+#include "goakt/durable/storage/engine.h"
 #include "tests/simulation/state/ledger.h"
 
 #include <array>

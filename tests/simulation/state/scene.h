@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/state/engine.h"
-#include "goakt/state/memory.h"
+#include "goakt/durable/storage/engine.h"
+#include "goakt/durable/storage/memory.h"
 #include "tests/simulation/machine_clock.h"
 #include "tests/simulation/state/ledger.h"
 #include "tests/simulation/state/projection.h"

@@ -4,7 +4,7 @@ file(GLOB sources CONFIGURE_DEPENDS *.cc)
 goakt_simulation(values LINK data wire gossip cluster/members base protobuf::libprotobuf SWEEP 100)
 goakt_command_test(NAME sim.values.long LONG COMMAND test_sim_values --sweep 5000)
 
-set(state data/values/internal/state.cc)
+set(state cluster/crdt/values/internal/state.cc)
 goakt_planted_fault(unseen-dots-removed ${state}
   "dot.number <= their_clock.of(writer)" "true")
 goakt_planted_fault(removed-dots-return ${state}
@@ -13,7 +13,7 @@ goakt_planted_fault(own-type-kept ${state}
   "mine.type() > theirs.type()" "true")
 goakt_planted_fault(delta-skips-dots ${state}
   "number != clock_.of(writer) + 1" "number <= clock_.of(writer)")
-goakt_planted_fault(concurrent-values-not-sent data/values/encoding.cc
+goakt_planted_fault(concurrent-values-not-sent cluster/crdt/values/encoding.cc
   "dot.value != merged" "false")
 
 goakt_fault_tests(values LINK faulty_values goakt_cluster_members goakt_gossip)

@@ -2,7 +2,7 @@
 // the states that they pass through.
 
 #include "goakt/base/random.h"
-#include "goakt/data/values/value.h"
+#include "goakt/cluster/crdt/values/value.h"
 #include "tests/simulation/sweep.h"
 
 #include <algorithm>

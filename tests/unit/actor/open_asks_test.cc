@@ -1,6 +1,6 @@
 #include "goakt/actor/ask_future.h"
 #include "goakt/actor/internal/reply_slot.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/base/limits.h"
 #include "tests/unit/actor/seeded_system.h"
 

@@ -1,4 +1,4 @@
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "tests/unit/actor/seeded_system.h"
 
 #include <doctest/doctest.h>

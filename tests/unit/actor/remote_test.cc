@@ -1,8 +1,8 @@
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 
 #include "goakt/actor/messages.h"
-#include "goakt/actor/remote/ask_group.h"
-#include "goakt/actor/remote/handle_table.h"
+#include "goakt/actor/ports/ask_group.h"
+#include "goakt/actor/ports/handle_table.h"
 #include "tests/unit/actor/seeded_system.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-#include "goakt/actor/cluster/directory.h"
+#include "goakt/actor/ports/directory.h"
 #include "goakt/actor/timers/schedule_access.h"
 #include "seeded_system.h"
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/actor/internal/system.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/clock.h"
 

@@ -1,5 +1,5 @@
-#include "goakt/actor/cluster/directory.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/directory.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/mutex.h"
 

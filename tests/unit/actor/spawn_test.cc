@@ -1,5 +1,5 @@
 #include "goakt/actor/internal/extension.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "tests/unit/actor/scripted.h"
 
 #include <atomic>

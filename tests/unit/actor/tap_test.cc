@@ -1,6 +1,6 @@
 #include "goakt/actor/inspection/tap.h"
 
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "seeded_system.h"
 

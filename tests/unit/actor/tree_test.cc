@@ -1,4 +1,4 @@
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/base/names.h"
 #include "tests/unit/actor/scripted.h"
 

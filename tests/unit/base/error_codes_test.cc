@@ -1,7 +1,7 @@
 #include "goakt/base/error_codes.h"
 
 #include "goakt/base/errors.h"
-#include "goakt/problem/problem.h"
+#include "goakt/base/problem/problem.h"
 #include "tests/unit/base/data_file.h"
 
 #include <doctest/doctest.h>

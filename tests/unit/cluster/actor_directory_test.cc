@@ -1,16 +1,16 @@
 #include "goakt/cluster/names/io/actor_directory.h"
 
 #include "goakt/actor/messages.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/async/pending_call.h"
 #include "goakt/cluster/names/io/named_route.h"
 #include "goakt/cluster/names/io/routes.h"
-#include "goakt/remoting/client.h"
-#include "tests/unit/cluster_core/memory_store.h"
+#include "goakt/remote/client.h"
+#include "tests/unit/cluster/core/memory_store.h"
 #include "tests/unit/manual_executor.h"
-#include "tests/unit/remoting/cable.h"
-#include "tests/unit/remoting/support.h"
+#include "tests/unit/remote/cable.h"
+#include "tests/unit/remote/support.h"
 
 #include <doctest/doctest.h>
 

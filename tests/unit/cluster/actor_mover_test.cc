@@ -1,9 +1,9 @@
 #include "goakt/cluster/placement/io/actor_mover.h"
 
 #include "goakt/actor/ask_future.h"
-#include "goakt/actor/cluster/move.h"
+#include "goakt/actor/ports/move.h"
 #include "goakt/actor/messages.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/async/pending_call.h"
 #include "goakt/base/async/task_thread.h"
@@ -11,12 +11,12 @@
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/remoting/client.h"
-#include "goakt/wire/member_requests.h"
-#include "tests/unit/cluster_core/memory_store.h"
+#include "goakt/remote/client.h"
+#include "goakt/remote/wire/member_requests.h"
+#include "tests/unit/cluster/core/memory_store.h"
 #include "tests/unit/manual_executor.h"
-#include "tests/unit/remoting/cable.h"
-#include "tests/unit/remoting/support.h"
+#include "tests/unit/remote/cable.h"
+#include "tests/unit/remote/support.h"
 
 #include <doctest/doctest.h>
 #include <google/protobuf/empty.pb.h>

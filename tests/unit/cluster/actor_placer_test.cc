@@ -1,14 +1,14 @@
 #include "goakt/cluster/placement/io/actor_placer.h"
 
-#include "goakt/actor/remote/prepared_spawn.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/prepared_spawn.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/cluster/members/io/membership.h"
-#include "goakt/remoting/client.h"
-#include "goakt/remoting/service.h"
-#include "tests/unit/cluster_core/memory_store.h"
-#include "tests/unit/remoting/cable.h"
-#include "tests/unit/remoting/support.h"
+#include "goakt/remote/client.h"
+#include "goakt/remote/service.h"
+#include "tests/unit/cluster/core/memory_store.h"
+#include "tests/unit/remote/cable.h"
+#include "tests/unit/remote/support.h"
 
 #include <algorithm>
 #include <atomic>

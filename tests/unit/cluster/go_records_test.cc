@@ -4,7 +4,7 @@
 #include "goakt/cluster/go/grain_record.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/store/actor_record.h"
-#include "tests/unit/cluster_core/memory_store.h"
+#include "tests/unit/cluster/core/memory_store.h"
 #include "tests/unit/manual_executor.h"
 
 #include <doctest/doctest.h>

@@ -1,8 +1,8 @@
 #include "goakt/cluster/store/io/map_store.h"
 
-#include "goakt/dmap/hash.h"
-#include "goakt/dmap/io/map_service.h"
-#include "tests/unit/cluster_core/store_contract.h"
+#include "goakt/cluster/dmap/hash.h"
+#include "goakt/cluster/dmap/io/map_service.h"
+#include "tests/unit/cluster/core/store_contract.h"
 
 #include <doctest/doctest.h>
 

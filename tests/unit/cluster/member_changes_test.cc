@@ -7,8 +7,8 @@
 #include "goakt/cluster/store/io/map_store.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/wire/grain_message.h"
-#include "tests/unit/dmap/map_cluster.h"
+#include "goakt/remote/wire/grain_message.h"
+#include "tests/unit/cluster/dmap/map_cluster.h"
 
 #include <doctest/doctest.h>
 

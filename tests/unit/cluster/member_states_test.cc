@@ -2,8 +2,8 @@
 
 #include "goakt/actor/system.h"
 #include "goakt/cluster/members/io/membership.h"
-#include "goakt/remoting/client.h"
-#include "tests/unit/remoting/cable.h"
+#include "goakt/remote/client.h"
+#include "tests/unit/remote/cable.h"
 
 #include <doctest/doctest.h>
 

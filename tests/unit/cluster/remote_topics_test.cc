@@ -1,12 +1,12 @@
 #include "goakt/cluster/topics/remote_topics.h"
 
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/text.h"
-#include "goakt/remoting/client.h"
-#include "goakt/remoting/service.h"
-#include "tests/unit/remoting/cable.h"
-#include "tests/unit/remoting/support.h"
+#include "goakt/remote/client.h"
+#include "goakt/remote/service.h"
+#include "tests/unit/remote/cable.h"
+#include "tests/unit/remote/support.h"
 
 #include <algorithm>
 #include <array>

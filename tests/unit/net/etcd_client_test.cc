@@ -1,4 +1,4 @@
-#include "goakt/backend/etcd/client.h"
+#include "goakt/net/etcd/client.h"
 #include "tests/unit/net/raw_socket.h"
 
 #include <doctest/doctest.h>

@@ -1,7 +1,7 @@
 #include "goakt/net/reactor.h"
 
 #include "goakt/actor/internal/system.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/base/async/sending_scope.h"
 #include "goakt/goakt.h"
 #include "goakt/net/internal/socket.h"

@@ -1,9 +1,9 @@
 #include "goakt/node/node.h"
 
 #include "goakt/actor/messages.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/base/logging/log_format.h"
-#include "goakt/manage/lookup.h"
+#include "goakt/node/operations/lookup.h"
 #include "goakt/plugin/plugin.h"
 
 #include <doctest/doctest.h>

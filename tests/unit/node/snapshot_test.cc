@@ -1,6 +1,6 @@
 #include "goakt/base/uuid.h"
 #include "goakt/data.h"
-#include "goakt/data/inspection.h"
+#include "goakt/cluster/crdt/inspection.h"
 #include "goakt/node/node.h"
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
 #include "goakt/actor/internal/system.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/base/sanitizers.h"
 #include "tests/unit/stream/script.h"
 

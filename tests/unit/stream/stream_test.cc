@@ -1,6 +1,6 @@
 #include "goakt/stream/stream.h"
 
-#include "goakt/actor/durable.h"
+#include "goakt/durable/durable.h"
 #include "goakt/base/log.h"
 #include "tests/unit/stream/script.h"
 

@@ -1,4 +1,4 @@
-#include "goakt/actor/activities/activity.h"
+#include "goakt/durable/activities/activity.h"
 #include "goakt/goakt.h"
 #include "goakt/testkit/cluster/test_cluster.h"
 

@@ -1,8 +1,8 @@
-#include "goakt/actor/cluster/directory.h"
-#include "goakt/actor/cluster/move.h"
+#include "goakt/actor/ports/directory.h"
+#include "goakt/actor/ports/move.h"
 #include "goakt/actor/held_message.h"
-#include "goakt/actor/remote/remote.h"
-#include "goakt/delivery/flows.h"
+#include "goakt/actor/ports/remote.h"
+#include "goakt/remote/reliable/flows.h"
 #include "goakt/testkit/cluster/test_cluster.h"
 
 #include <doctest/doctest.h>

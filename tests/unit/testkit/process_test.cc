@@ -1,6 +1,6 @@
 #include "goakt/testkit/cluster/process.h"
 
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 
 #include <doctest/doctest.h>
 #include <google/protobuf/wrappers.pb.h>

@@ -1,5 +1,5 @@
 #include "goakt/data.h"
-#include "goakt/data/inspection.h"
+#include "goakt/cluster/crdt/inspection.h"
 #include "goakt/testkit/cluster/test_cluster.h"
 
 #include <doctest/doctest.h>

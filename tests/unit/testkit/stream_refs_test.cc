@@ -1,10 +1,10 @@
-#include "goakt/actor/remote/remote.h"
-#include "goakt/remoting/client.h"
-#include "goakt/remoting/client_remote_nodes.h"
-#include "goakt/stream/refs/drain.h"
+#include "goakt/actor/ports/remote.h"
+#include "goakt/remote/client.h"
+#include "goakt/remote/client_remote_nodes.h"
+#include "goakt/remote/stream_refs/drain.h"
 #include "goakt/streams.h"
 #include "goakt/testkit/cluster/test_cluster.h"
-#include "goakt/wire/stream_messages.h"
+#include "goakt/remote/wire/stream_messages.h"
 
 #include <doctest/doctest.h>
 #include <google/protobuf/empty.pb.h>

@@ -1,6 +1,6 @@
 // The table of verbs by forms of address. Each test case is a verb, its template argument is the
 // form, and it runs with the receiver on the caller's node and on another one. The verbs of
-// goakt::Client, which has no handles, are tested in tests/unit/client/client_test.cc.
+// goakt::Client, which has no handles, are tested in tests/unit/remote/client/client_test.cc.
 
 #include "goakt/goakt.h"
 #include "goakt/testkit/cluster/test_cluster.h"

@@ -1,14 +1,14 @@
 #include "goakt/actor/grains/grain_access.h"
 
-#include "goakt/actor/cluster/forwarders.h"
+#include "goakt/actor/ports/forwarders.h"
 #include "goakt/actor/grains/grain_admission.h"
 #include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/grains/grains.h"
 #include "goakt/actor/handlers.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/system.h"
-#include "goakt/message/context.h"
-#include "goakt/message/exposure.h"
+#include "goakt/actor/message/context.h"
+#include "goakt/actor/message/exposure.h"
 
 #include <algorithm>
 #include <utility>

@@ -4,7 +4,7 @@
 #include "goakt/actor/grains/grain_kind.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/result.h"
-#include "goakt/message/envelope.h"
+#include "goakt/actor/message/envelope.h"
 
 #include <string_view>
 

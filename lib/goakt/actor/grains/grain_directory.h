@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/actor/pid.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/result.h"
 

@@ -1,6 +1,6 @@
 #include "goakt/actor/grains/grains.h"
 
-#include "goakt/actor/cluster/forwarders.h"
+#include "goakt/actor/ports/forwarders.h"
 #include "goakt/actor/grains/grain_admission.h"
 #include "goakt/actor/grains/grain_eviction.h"
 #include "goakt/actor/grains/grain_lifecycle.h"
@@ -13,7 +13,7 @@
 #include "goakt/actor/internal/spawn.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
-#include "goakt/actor/remote/remote_cell.h"
+#include "goakt/actor/ports/remote_cell.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/text.h"
 #include "goakt/base/thread_role.h"

@@ -2,7 +2,7 @@
 
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/base/result.h"
-#include "goakt/message/envelope.h"
+#include "goakt/actor/message/envelope.h"
 
 #include <string_view>
 

@@ -9,7 +9,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/messages.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/thread_role.h"

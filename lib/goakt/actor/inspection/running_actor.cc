@@ -1,6 +1,6 @@
 #include "goakt/actor/inspection/running_actor.h"
 
-#include "goakt/actor/activities/attempt.h"
+#include "goakt/durable/activities/attempt.h"
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/dispatch/worker_pool.h"
@@ -12,7 +12,7 @@
 #include "goakt/actor/quarantine/crash_log.h"
 #include "goakt/actor/quarantine/screening.h"
 #include "goakt/base/grain_id.h"
-#include "goakt/message/type.h"
+#include "goakt/actor/message/type.h"
 
 namespace goakt {
 

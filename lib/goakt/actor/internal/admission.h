@@ -4,7 +4,7 @@
 #include "goakt/actor/internal/cell/spin.h"
 #include "goakt/actor/mailbox.h"
 #include "goakt/base/result.h"
-#include "goakt/message/envelope.h"
+#include "goakt/actor/message/envelope.h"
 
 #include <algorithm>
 #include <atomic>

@@ -14,9 +14,9 @@
 #include "goakt/base/assert.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/thread_role.h"
-#include "goakt/message/context.h"
-#include "goakt/message/exposure.h"
-#include "goakt/message/key_refusal.h"
+#include "goakt/actor/message/context.h"
+#include "goakt/actor/message/exposure.h"
+#include "goakt/actor/message/key_refusal.h"
 
 #include <optional>
 #include <string>

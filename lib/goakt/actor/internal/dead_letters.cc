@@ -197,7 +197,7 @@ void dead_letter(System& system, std::string receiver, Envelope* message, std::s
 
 void dead_letter(System& system, std::string_view sender, std::string_view receiver,
                  std::string_view type, std::string_view reason) {
-  // The second is its name on the wire (remoting/internal/payloads.cc).
+  // The second is its name on the wire (remote/internal/payloads.cc).
   if (type == message_type<WakeUp>().name || type == "goakt::WakeUp") return;
   Deadletter letter;
   letter.sender = sender;

@@ -6,7 +6,7 @@
 #include "goakt/actor/ref.h"
 #include "goakt/base/result.h"
 #include "goakt/base/thread_role.h"
-#include "goakt/message/envelope.h"
+#include "goakt/actor/message/envelope.h"
 
 #include <functional>
 #include <memory>

@@ -6,7 +6,7 @@
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/base/result.h"
-#include "goakt/message/envelope.h"
+#include "goakt/actor/message/envelope.h"
 
 #include <cstdint>
 

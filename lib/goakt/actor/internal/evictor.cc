@@ -5,7 +5,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/base/resources.h"
 #include "goakt/base/thread_role.h"
-#include "goakt/message/pool.h"
+#include "goakt/actor/message/pool.h"
 
 #include <algorithm>
 #include <chrono>

@@ -3,7 +3,7 @@
 #include "goakt/actor/internal/dispatch/worker_pool.h"
 #include "goakt/actor/ref.h"
 #include "goakt/base/result.h"
-#include "goakt/message/envelope.h"
+#include "goakt/actor/message/envelope.h"
 
 #include <cstdint>
 #include <functional>

@@ -6,7 +6,7 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
-#include "goakt/problem/ask_outcome.h"
+#include "goakt/base/problem/ask_outcome.h"
 
 #include <array>
 #include <atomic>

@@ -3,7 +3,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/error.h"
 #include "goakt/base/result.h"
-#include "goakt/message/envelope.h"
+#include "goakt/actor/message/envelope.h"
 
 #include <atomic>
 #include <chrono>

@@ -18,7 +18,7 @@
 #include "goakt/actor/internal/tracing.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/handler_error.h"
-#include "goakt/message/context.h"
+#include "goakt/actor/message/context.h"
 
 #include <algorithm>
 

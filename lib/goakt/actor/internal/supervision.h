@@ -2,7 +2,7 @@
 
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/base/error.h"
-#include "goakt/message/envelope.h"
+#include "goakt/actor/message/envelope.h"
 
 #include <cstdint>
 #include <string>

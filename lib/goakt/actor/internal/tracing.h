@@ -2,7 +2,7 @@
 
 #include "goakt/actor/span.h"
 #include "goakt/base/export.h"
-#include "goakt/message/envelope.h"
+#include "goakt/actor/message/envelope.h"
 
 #include <cstdint>
 #include <memory>

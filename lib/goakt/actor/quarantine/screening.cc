@@ -4,8 +4,8 @@
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/base/hash.h"
-#include "goakt/message/deterministic_bytes.h"
-#include "goakt/message/type.h"
+#include "goakt/actor/message/deterministic_bytes.h"
+#include "goakt/actor/message/type.h"
 
 #include <optional>
 

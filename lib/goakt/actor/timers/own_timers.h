@@ -5,7 +5,7 @@
 #include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/timers/cron_schedule.h"
 #include "goakt/base/clock.h"
-#include "goakt/message/envelope.h"
+#include "goakt/actor/message/envelope.h"
 
 #include <cstdint>
 #include <map>

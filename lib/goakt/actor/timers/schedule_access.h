@@ -4,7 +4,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/message/context.h"
+#include "goakt/actor/message/context.h"
 
 #include <chrono>
 #include <string>

@@ -5,7 +5,7 @@
 #include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/pid.h"
-#include "goakt/actor/remote/remote_cell.h"
+#include "goakt/actor/ports/remote_cell.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/uuid.h"
 

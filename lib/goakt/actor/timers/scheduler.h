@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/cluster/directory.h"
+#include "goakt/actor/ports/directory.h"
 #include "goakt/actor/internal/dispatch/timers.h"
 #include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/ref.h"
@@ -10,7 +10,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
-#include "goakt/message/envelope.h"
+#include "goakt/actor/message/envelope.h"
 
 #include <atomic>
 #include <cstdint>

@@ -2,7 +2,7 @@
 
 #include "goakt/actor/pid.h"
 #include "goakt/base/result.h"
-#include "goakt/message/envelope.h"
+#include "goakt/actor/message/envelope.h"
 
 #include <chrono>
 #include <cstddef>

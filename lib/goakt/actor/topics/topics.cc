@@ -7,7 +7,7 @@
 #include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/actor/topics/topic_relay.h"
 #include "goakt/base/names.h"

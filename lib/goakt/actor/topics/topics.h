@@ -8,7 +8,7 @@
 #include "goakt/actor/topics/recent_keys.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
-#include "goakt/message/envelope.h"
+#include "goakt/actor/message/envelope.h"
 
 #include <cstddef>
 #include <initializer_list>

@@ -1,10 +1,10 @@
 #include "goakt/cluster/events/event_relay.h"
 
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/base/limits.h"
 #include "goakt/cluster/members/io/membership.h"
-#include "goakt/remoting/client.h"
-#include "goakt/wire/member_requests.h"
+#include "goakt/remote/client.h"
+#include "goakt/remote/wire/member_requests.h"
 
 namespace goakt::cluster {
 

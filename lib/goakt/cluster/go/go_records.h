@@ -5,7 +5,7 @@
 #include "goakt/base/result.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/store/store.h"
-#include "goakt/wire/call.h"
+#include "goakt/remote/wire/call.h"
 
 #include <cstddef>
 #include <functional>

@@ -2,7 +2,7 @@
 
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/names.h"
-#include "goakt/wire/member_requests.h"
+#include "goakt/remote/wire/member_requests.h"
 
 #include <array>
 #include <internal/actor.pb.h>

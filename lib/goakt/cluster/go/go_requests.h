@@ -6,7 +6,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/store/node_address.h"
-#include "goakt/wire/call.h"
+#include "goakt/remote/wire/call.h"
 
 #include <string>
 #include <vector>

@@ -4,7 +4,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/names/name_cache.h"
-#include "goakt/message/remote_actor.h"
+#include "goakt/actor/message/remote_actor.h"
 
 #include <atomic>
 #include <cstddef>

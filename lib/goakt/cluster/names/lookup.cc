@@ -3,7 +3,7 @@
 #include "goakt/base/errors.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/wire/grain_message.h"
+#include "goakt/remote/wire/grain_message.h"
 
 #include <algorithm>
 #include <utility>

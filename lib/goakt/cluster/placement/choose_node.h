@@ -2,7 +2,7 @@
 
 #include "goakt/base/export.h"
 #include "goakt/cluster/placement/host.h"
-#include "goakt/problem/problem.h"
+#include "goakt/base/problem/problem.h"
 
 #include <cstddef>
 #include <optional>

@@ -3,7 +3,7 @@
 #include "goakt/base/async/strand.h"
 #include "goakt/cluster/store/node_address.h"
 #include "goakt/cluster/store/store.h"
-#include "goakt/wire/member_requests.h"
+#include "goakt/remote/wire/member_requests.h"
 
 #include <vector>
 

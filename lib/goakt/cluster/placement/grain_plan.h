@@ -5,7 +5,7 @@
 #include "goakt/cluster/placement/host.h"
 #include "goakt/cluster/placement/placement_rules.h"
 #include "goakt/cluster/placement/survey.h"
-#include "goakt/wire/member_requests.h"
+#include "goakt/remote/wire/member_requests.h"
 
 #include <cstdint>
 #include <string>

@@ -3,7 +3,7 @@
 #include "goakt/base/export.h"
 #include "goakt/cluster/placement/choose_node.h"
 #include "goakt/cluster/placement/placement_rules.h"
-#include "goakt/problem/problem.h"
+#include "goakt/base/problem/problem.h"
 
 #include <string>
 #include <vector>

@@ -7,7 +7,7 @@
 #include "goakt/cluster/names/actor_locator.h"
 #include "goakt/cluster/placement/host.h"
 #include "goakt/cluster/store/store.h"
-#include "goakt/wire/member_requests.h"
+#include "goakt/remote/wire/member_requests.h"
 
 #include <chrono>
 #include <functional>
@@ -27,7 +27,7 @@ struct MoveOptions {
   std::function<bool()> is_cancelled = [] { return false; };
 };
 
-// A top-level actor of this node, for the duration of one move. actor/cluster/move.h describes the
+// A top-level actor of this node, for the duration of one move. actor/ports/move.h describes the
 // steps. No function blocks, and callbacks may come on any thread.
 class MovableActor {
  public:

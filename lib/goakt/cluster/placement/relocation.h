@@ -5,7 +5,7 @@
 #include "goakt/cluster/placement/choose_node.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/store.h"
-#include "goakt/wire/member_requests.h"
+#include "goakt/remote/wire/member_requests.h"
 
 #include <algorithm>
 #include <chrono>

@@ -13,7 +13,7 @@
 #include "goakt/cluster/placement/singleton_reporter.h"
 #include "goakt/cluster/placement/survey.h"
 #include "goakt/cluster/store/store.h"
-#include "goakt/wire/member_requests.h"
+#include "goakt/remote/wire/member_requests.h"
 
 #include <cstddef>
 #include <functional>

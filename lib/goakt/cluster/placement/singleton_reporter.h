@@ -5,7 +5,7 @@
 #include "goakt/base/log.h"
 #include "goakt/cluster/placement/known_singletons.h"
 #include "goakt/cluster/placement/survey.h"
-#include "goakt/wire/member_requests.h"
+#include "goakt/remote/wire/member_requests.h"
 
 #include <cstdint>
 #include <map>

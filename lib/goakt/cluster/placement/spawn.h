@@ -8,7 +8,7 @@
 #include "goakt/cluster/placement/recent_starts.h"
 #include "goakt/cluster/placement/survey.h"
 #include "goakt/cluster/store/store.h"
-#include "goakt/wire/member_requests.h"
+#include "goakt/remote/wire/member_requests.h"
 
 #include <cstdint>
 #include <functional>

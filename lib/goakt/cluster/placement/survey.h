@@ -5,7 +5,7 @@
 #include "goakt/base/export.h"
 #include "goakt/cluster/members/member_health.h"
 #include "goakt/cluster/placement/host.h"
-#include "goakt/wire/member_requests.h"
+#include "goakt/remote/wire/member_requests.h"
 
 #include <optional>
 #include <vector>

@@ -1,6 +1,6 @@
 #include "goakt/cluster/store/actor_record.h"
 
-#include "goakt/wire/grain_message.h"
+#include "goakt/remote/wire/grain_message.h"
 
 #include <google/protobuf/descriptor.h>
 #include <google/protobuf/message.h>

@@ -2,7 +2,7 @@
 
 #include "goakt/base/hash.h"
 #include "goakt/cluster/store/keys.h"
-#include "goakt/wire/record_owner.h"
+#include "goakt/remote/wire/record_owner.h"
 
 #include <algorithm>
 #include <cstdint>

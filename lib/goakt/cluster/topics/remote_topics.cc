@@ -2,13 +2,13 @@
 
 #include "goakt/actor/ask_future.h"
 #include "goakt/actor/receive_context.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/address.h"
 #include "goakt/base/names.h"
 #include "goakt/base/uuid.h"
-#include "goakt/message/context.h"
-#include "goakt/remoting/client.h"
+#include "goakt/actor/message/context.h"
+#include "goakt/remote/client.h"
 
 #include <internal/remoting.pb.h>
 #include <string>

@@ -5,7 +5,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/node_meta.h"
-#include "goakt/wire/serializers.h"
+#include "goakt/remote/wire/serializers.h"
 
 #include <chrono>
 #include <cstddef>

@@ -7,7 +7,7 @@
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/config/settings.h"
-#include "goakt/discovery/peer_finder.h"
+#include "goakt/cluster/discovery/peer_finder.h"
 #include "goakt/node/cluster_services.h"
 #include "goakt/node/internal/shared_store.h"
 #include "goakt/node/remoting.h"

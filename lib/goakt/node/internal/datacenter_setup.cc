@@ -1,13 +1,13 @@
 #include "goakt/node/internal/datacenter_setup.h"
 
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/config/etcd.h"
 #include "goakt/config/keys.h"
-#include "goakt/datacenter/actor_finder.h"
-#include "goakt/datacenter/datacenter_placer.h"
-#include "goakt/datacenter/datacenters.h"
+#include "goakt/cluster/datacenter/actor_finder.h"
+#include "goakt/cluster/datacenter/datacenter_placer.h"
+#include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/node/internal/providers.h"
 
 #include <algorithm>

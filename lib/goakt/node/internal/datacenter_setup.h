@@ -1,13 +1,13 @@
 #pragma once
 
-#include "goakt/actor/cluster/directory.h"
+#include "goakt/actor/ports/directory.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
 #include "goakt/config/reload.h"
 #include "goakt/config/settings.h"
-#include "goakt/controlplane/control_plane.h"
-#include "goakt/manage/local_node.h"
-#include "goakt/observe/event_log.h"
+#include "goakt/cluster/datacenter/controlplane/control_plane.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/telemetry/event_log.h"
 #include "goakt/plugin/adapters.h"
 
 #include <memory>

@@ -6,7 +6,7 @@
 #include "goakt/cluster/store/io/map_store.h"
 #include "goakt/config/etcd.h"
 #include "goakt/config/remoting.h"
-#include "goakt/dmap/io/map_service.h"
+#include "goakt/cluster/dmap/io/map_service.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/split_brain.h"
 

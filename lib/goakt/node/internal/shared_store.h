@@ -5,7 +5,7 @@
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/node_names.h"
 #include "goakt/config/settings.h"
-#include "goakt/manage/metered_store.h"
+#include "goakt/node/operations/metered_store.h"
 #include "goakt/node/remoting.h"
 
 #include <functional>

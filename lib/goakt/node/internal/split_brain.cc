@@ -1,8 +1,8 @@
 #include "goakt/node/internal/split_brain.h"
 
-#include "goakt/actor/cluster/move.h"
+#include "goakt/actor/ports/move.h"
 #include "goakt/actor/grains/grain_access.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 
 #include <algorithm>

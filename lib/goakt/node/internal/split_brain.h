@@ -6,7 +6,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/config/settings.h"
-#include "goakt/observe/event_log.h"
+#include "goakt/node/telemetry/event_log.h"
 
 #include <array>
 #include <cstdint>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/backend/etcd/watch_cursor.h"
+#include "goakt/net/etcd/watch_cursor.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 

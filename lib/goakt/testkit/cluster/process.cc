@@ -1,8 +1,8 @@
 #include "goakt/testkit/cluster/process.h"
 
-#include "goakt/actor/durability/state_access.h"
+#include "goakt/durable/transactions/state_access.h"
 #include "goakt/actor/grains/grain_access.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/base/async/executor.h"
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/placement/io/actor_mover.h"
@@ -15,11 +15,11 @@
 #include "goakt/node/system_options.h"
 #include "goakt/plugin/application.h"
 #include "goakt/plugin/hosting.h"
-#include "goakt/remoting/client.h"
-#include "goakt/remoting/client_remote_nodes.h"
-#include "goakt/remoting/service.h"
-#include "goakt/state/client.h"
-#include "goakt/stream/refs/drain.h"
+#include "goakt/remote/client.h"
+#include "goakt/remote/client_remote_nodes.h"
+#include "goakt/remote/service.h"
+#include "goakt/durable/storage/client.h"
+#include "goakt/remote/stream_refs/drain.h"
 
 #include <algorithm>
 #include <chrono>

@@ -1,7 +1,7 @@
 #include "goakt/testkit/cluster/servers.h"
 
 #include "goakt/cluster/store/io/etcd_store.h"
-#include "goakt/state/memory.h"
+#include "goakt/durable/storage/memory.h"
 
 #include <chrono>
 #include <optional>

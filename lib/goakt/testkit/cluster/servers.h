@@ -2,8 +2,8 @@
 
 #include "goakt/base/export.h"
 #include "goakt/cluster/store/store.h"
-#include "goakt/state/engine.h"
-#include "goakt/state/pool.h"
+#include "goakt/durable/storage/engine.h"
+#include "goakt/durable/storage/pool.h"
 #include "goakt/testkit/cluster/etcd_model.h"
 #include "goakt/testkit/cluster/world.h"
 

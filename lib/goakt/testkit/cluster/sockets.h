@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/remoting/transport.h"
+#include "goakt/remote/transport.h"
 #include "goakt/testkit/cluster/world.h"
 
 #include <cstdint>

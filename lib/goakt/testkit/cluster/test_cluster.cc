@@ -1,6 +1,6 @@
 #include "goakt/testkit/cluster/test_cluster.h"
 
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/base/errors.h"
 #include "goakt/testkit/cluster/process.h"
 #include "goakt/testkit/test_run.h"

@@ -3,7 +3,7 @@
 // must compile. With `expect each:`, every `refused:` below must have a static assertion of its
 // own.
 
-#include "goakt/actor/durable.h"
+#include "goakt/durable/durable.h"
 #include "goakt/actor/system.h"
 #include "goakt/plugin/plugin.h"
 #include "goakt/stream/stream.h"

@@ -2,7 +2,7 @@
 
 #include "goakt/actor/internal/cell/inbox.h"
 #include "goakt/base/thread_role.h"
-#include "goakt/message/envelope.h"
+#include "goakt/actor/message/envelope.h"
 
 #include <atomic>
 #include <cstddef>

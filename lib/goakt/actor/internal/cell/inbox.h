@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/message/envelope.h"
+#include "goakt/actor/message/envelope.h"
 
 #include <atomic>
 #include <cstdint>

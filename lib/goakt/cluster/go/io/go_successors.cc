@@ -8,8 +8,8 @@
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/remoting/client.h"
-#include "goakt/wire/member_requests.h"
+#include "goakt/remote/client.h"
+#include "goakt/remote/wire/member_requests.h"
 
 #include <algorithm>
 #include <chrono>

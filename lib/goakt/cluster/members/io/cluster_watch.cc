@@ -1,6 +1,6 @@
 #include "goakt/cluster/members/io/cluster_watch.h"
 
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/cluster/members/io/member_states.h"
 #include "goakt/cluster/members/io/membership.h"
 

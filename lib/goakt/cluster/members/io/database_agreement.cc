@@ -3,7 +3,7 @@
 #include "goakt/base/hash.h"
 #include "goakt/cluster/members/io/member_states.h"
 #include "goakt/cluster/members/io/membership.h"
-#include "goakt/state/engine.h"
+#include "goakt/durable/storage/engine.h"
 
 namespace goakt::cluster {
 

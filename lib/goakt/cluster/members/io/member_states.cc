@@ -3,8 +3,8 @@
 #include "goakt/base/limits.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/remoting/client.h"
-#include "goakt/wire/member_requests.h"
+#include "goakt/remote/client.h"
+#include "goakt/remote/wire/member_requests.h"
 
 #include <algorithm>
 #include <chrono>

@@ -7,10 +7,10 @@
 #include "goakt/cluster/members/io/internal/resolver_link.h"
 #include "goakt/cluster/members/io/internal/seed_search.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/dmap/io/map_service.h"
-#include "goakt/dmap/member_record.h"
-#include "goakt/gossip/io/addresses.h"
-#include "goakt/gossip/io/memberlist_service.h"
+#include "goakt/cluster/dmap/io/map_service.h"
+#include "goakt/cluster/dmap/member_record.h"
+#include "goakt/cluster/gossip/io/addresses.h"
+#include "goakt/cluster/gossip/io/memberlist_service.h"
 
 #include <algorithm>
 #include <map>

@@ -8,9 +8,9 @@
 #include "goakt/cluster/members/member_health.h"
 #include "goakt/cluster/members/node_meta.h"
 #include "goakt/cluster/members/node_names.h"
-#include "goakt/gossip/config.h"
-#include "goakt/gossip/io/gossip_stats.h"
-#include "goakt/gossip/member.h"
+#include "goakt/cluster/gossip/config.h"
+#include "goakt/cluster/gossip/io/gossip_stats.h"
+#include "goakt/cluster/gossip/member.h"
 #include "goakt/net/endpoint.h"
 #include "goakt/net/tls.h"
 

@@ -1,7 +1,7 @@
 #include "goakt/cluster/names/io/actor_directory.h"
 
-#include "goakt/actor/cluster/move.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/move.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/async/strand.h"
 #include "goakt/base/errors.h"
@@ -14,10 +14,10 @@
 #include "goakt/cluster/names/run_claimer.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/remoting/actor_calls.h"
-#include "goakt/remoting/client.h"
-#include "goakt/wire/call.h"
-#include "goakt/wire/member_requests.h"
+#include "goakt/remote/actor_calls.h"
+#include "goakt/remote/client.h"
+#include "goakt/remote/wire/call.h"
+#include "goakt/remote/wire/member_requests.h"
 
 #include <chrono>
 #include <cstddef>

@@ -5,9 +5,9 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/names.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/remoting/client.h"
-#include "goakt/wire/call.h"
-#include "goakt/wire/member_requests.h"
+#include "goakt/remote/client.h"
+#include "goakt/remote/wire/call.h"
+#include "goakt/remote/wire/member_requests.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/base/address.h"
 #include "goakt/base/async/executor.h"
 #include "goakt/base/async/task.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/base/async/task.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/actor/pid.h"
-#include "goakt/actor/remote/handle_table.h"
+#include "goakt/actor/ports/handle_table.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/names/io/named_route.h"

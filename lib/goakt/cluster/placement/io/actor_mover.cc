@@ -1,16 +1,16 @@
 #include "goakt/cluster/placement/io/actor_mover.h"
 
-#include "goakt/actor/cluster/move.h"
+#include "goakt/actor/ports/move.h"
 #include "goakt/actor/grains/grain_access.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/async/pending_call.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/delivery/flows.h"
-#include "goakt/remoting/client.h"
+#include "goakt/remote/reliable/flows.h"
+#include "goakt/remote/client.h"
 
 #include <utility>
 

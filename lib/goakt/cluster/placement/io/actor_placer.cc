@@ -1,6 +1,6 @@
 #include "goakt/cluster/placement/io/actor_placer.h"
 
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/errors.h"
@@ -9,9 +9,9 @@
 #include "goakt/cluster/placement/spawn.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/remoting/actor_calls.h"
-#include "goakt/remoting/client.h"
-#include "goakt/wire/member_requests.h"
+#include "goakt/remote/actor_calls.h"
+#include "goakt/remote/client.h"
+#include "goakt/remote/wire/member_requests.h"
 
 #include <chrono>
 #include <functional>

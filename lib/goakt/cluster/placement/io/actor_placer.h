@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/cluster/directory.h"
+#include "goakt/actor/ports/directory.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"

@@ -7,7 +7,7 @@
 #include "goakt/cluster/placement/io/grain_hand_over.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/remoting/client.h"
+#include "goakt/remote/client.h"
 
 #include <algorithm>
 #include <chrono>

@@ -1,12 +1,12 @@
 #pragma once
 
 #include "goakt/actor/grains/grain_access.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/mutex.h"
-#include "goakt/wire/member_requests.h"
+#include "goakt/remote/wire/member_requests.h"
 
 #include <atomic>
 #include <cstdint>

@@ -16,9 +16,9 @@
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/spawn.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/remoting/client.h"
-#include "goakt/remoting/grain_calls.h"
-#include "goakt/wire/grain_message.h"
+#include "goakt/remote/client.h"
+#include "goakt/remote/grain_calls.h"
+#include "goakt/remote/wire/grain_message.h"
 
 #include <algorithm>
 #include <array>

@@ -1,6 +1,6 @@
 #include "goakt/cluster/placement/io/placement_service.h"
 
-#include "goakt/actor/cluster/directory.h"
+#include "goakt/actor/ports/directory.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/names.h"
@@ -15,8 +15,8 @@
 #include "goakt/cluster/placement/io/known_members.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/remoting/actor_calls.h"
-#include "goakt/remoting/client.h"
+#include "goakt/remote/actor_calls.h"
+#include "goakt/remote/client.h"
 
 #include <algorithm>
 #include <chrono>

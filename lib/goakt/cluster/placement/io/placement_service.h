@@ -6,7 +6,7 @@
 #include "goakt/cluster/placement/grain_plan.h"
 #include "goakt/cluster/placement/known_singletons.h"
 #include "goakt/cluster/placement/move_progress.h"
-#include "goakt/remoting/placement_handler.h"
+#include "goakt/remote/placement_handler.h"
 
 #include <atomic>
 #include <functional>

@@ -1,7 +1,7 @@
 #include "goakt/cluster/placement/io/relocation_service.h"
 
-#include "goakt/actor/cluster/move.h"
-#include "goakt/actor/remote/remote.h"
+#include "goakt/actor/ports/move.h"
+#include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/address.h"
 #include "goakt/base/async/pending_call.h"
@@ -15,8 +15,8 @@
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/relocator.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/remoting/client.h"
-#include "goakt/wire/member_requests.h"
+#include "goakt/remote/client.h"
+#include "goakt/remote/wire/member_requests.h"
 
 #include <algorithm>
 #include <future>

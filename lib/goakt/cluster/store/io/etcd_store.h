@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/backend/etcd/client.h"
+#include "goakt/net/etcd/client.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"

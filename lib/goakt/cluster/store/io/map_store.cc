@@ -4,10 +4,10 @@
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/store/owner_label.h"
 #include "goakt/cluster/store/scan.h"
-#include "goakt/dmap/entry.h"
-#include "goakt/dmap/hash.h"
-#include "goakt/dmap/io/map_service.h"
-#include "goakt/dmap/member.h"
+#include "goakt/cluster/dmap/entry.h"
+#include "goakt/cluster/dmap/hash.h"
+#include "goakt/cluster/dmap/io/map_service.h"
+#include "goakt/cluster/dmap/member.h"
 
 #include <algorithm>
 #include <charconv>

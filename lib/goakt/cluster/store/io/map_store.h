@@ -6,8 +6,8 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/store/store.h"
-#include "goakt/dmap/entry_group.h"
-#include "goakt/dmap/resp.h"
+#include "goakt/cluster/dmap/entry_group.h"
+#include "goakt/cluster/dmap/resp.h"
 
 #include <chrono>
 #include <cstddef>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/backend/etcd/api.h"
+#include "goakt/net/etcd/api.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"

@@ -1,8 +1,8 @@
 #include "goakt/cluster/members/io/internal/link_service.h"
 
-#include "goakt/gossip/stream_sessions.h"
+#include "goakt/cluster/gossip/stream_sessions.h"
 #include "goakt/net/connect.h"
-#include "goakt/remoting/idle_connection.h"
+#include "goakt/remote/idle_connection.h"
 
 #include <algorithm>
 #include <map>

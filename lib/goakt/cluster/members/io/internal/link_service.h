@@ -2,7 +2,7 @@
 
 #include "goakt/base/async/executor.h"
 #include "goakt/cluster/members/link_monitor.h"
-#include "goakt/gossip/io/memberlist_service.h"
+#include "goakt/cluster/gossip/io/memberlist_service.h"
 
 #include <functional>
 #include <set>

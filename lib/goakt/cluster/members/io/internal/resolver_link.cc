@@ -2,9 +2,9 @@
 
 #include "goakt/cluster/members/node_meta.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/dmap/member_record.h"
-#include "goakt/gossip/io/addresses.h"
-#include "goakt/gossip/stream_sessions.h"
+#include "goakt/cluster/dmap/member_record.h"
+#include "goakt/cluster/gossip/io/addresses.h"
+#include "goakt/cluster/gossip/stream_sessions.h"
 #include "goakt/net/connect.h"
 
 #include <functional>

@@ -3,8 +3,8 @@
 #include "goakt/base/async/executor.h"
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
-#include "goakt/gossip/io/memberlist_service.h"
-#include "goakt/gossip/outputs.h"
+#include "goakt/cluster/gossip/io/memberlist_service.h"
+#include "goakt/cluster/gossip/outputs.h"
 
 #include <functional>
 #include <memory>

@@ -1,0 +1,72 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+#include "goakt/actor/message/type.h"
+
+#include <optional>
+#include <string_view>
+#include <vector>
+
+// What a class of actors offers on the HTTP API for applications
+// (docs/applications/authentication.md):
+//
+//   static constexpr auto exposes = goakt::messages<chat::Say, chat::GetHistory>();
+//
+//   static bool authorize(const goakt::Caller& caller, std::string_view name) {
+//     return caller.has_claim("rooms", name);
+//   }
+namespace goakt {
+
+class Caller;
+
+// The result of messages<M...>().
+template <class... M>
+struct MessageList {};
+
+// Lists the messages that an actor exposes. Its other handlers are private. An empty list
+// lets `authorize` open only the events to end users.
+template <class... M>
+constexpr MessageList<M...> messages() {
+  return {};
+}
+
+namespace internal {
+
+// The type of `handles` or `exposes` in a class that does not declare it.
+struct NotDeclared {};
+
+// The members `exposes`, `authorize` and `is_public` of a class, without its static type.
+struct Exposure {
+  using Authorize = bool (*)(const Caller&, std::string_view name);
+
+  std::optional<std::vector<const MessageType*>> messages;  // if `exposes` is declared
+  Authorize authorize = nullptr;                            // if it is declared
+  bool is_public = false;
+};
+
+// The class whose `exposes` and `authorize` apply to actors of class A.
+template <class A>
+struct GuardedAs {
+  using Class = A;
+};
+
+// In these functions, null stands for a class that declares nothing, and so exposes nothing.
+
+// Returns who may call actors of the class: "none", "services", "authorized" or "public".
+GOAKT_API std::string_view audience_of(const Exposure* exposure);
+// Returns false if the caller reaches no actor of the class.
+GOAKT_API bool is_open_to(const Exposure* exposure, const Caller& caller);
+// Tells whether the caller may call the actor of that name. It runs code of the application. Error:
+// permission_denied.
+GOAKT_API Status check_caller(const Exposure* exposure, const Caller& caller,
+                              std::string_view name);
+// The same for reading its events, which only `authorize` opens to end users.
+GOAKT_API Status check_reader(const Exposure* exposure, const Caller& caller,
+                              std::string_view name);
+// Error: permission_denied if messages of that type are private.
+GOAKT_API Status check_exposed(const Exposure* exposure, std::string_view type);
+
+}  // namespace internal
+
+}  // namespace goakt

@@ -1,0 +1,37 @@
+#pragma once
+
+#include "goakt/actor/ports/directory.h"
+#include "goakt/actor/internal/hooks.h"
+
+#include <functional>
+#include <string_view>
+
+namespace goakt::internal {
+
+class System;
+
+// Keeps the names of the top-level actors of a system in the Directory of its cluster, and finds
+// actors there. An actor of this node is found without the Directory, unless messages to its name
+// may still be on their way.
+class ClusterNames final : public NameHooks {
+ public:
+  ClusterNames(System& system, Directory& directory) : system_(system), directory_(directory) {}
+
+  Result<Pid> find(std::string_view name, NameUse use) override;
+  void find_async(std::string_view name, std::function<void(Result<Pid>)> done) override;
+  Status deliver(std::string_view name, Message& message) override;
+  void claim(Cell& cell, CompletionPtr claimed) override;
+  void on_started(Cell& cell, bool has_moved_here) override;
+  void release(Cell& cell) override;
+  bool on_arrival_failed(Cell& cell, const Arrival& arrival) override;
+
+ private:
+  Result<Pid> find_here(std::string_view name) const;
+  // Blocks.
+  Result<Pid> discover(std::string_view name);
+
+  System& system_;
+  Directory& directory_;
+};
+
+}  // namespace goakt::internal

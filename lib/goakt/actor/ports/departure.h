@@ -1,0 +1,85 @@
+#pragma once
+
+#include "goakt/actor/ports/forwarders.h"
+#include "goakt/actor/ports/move.h"
+#include "goakt/actor/internal/cell/cell.h"
+#include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/hooks.h"
+#include "goakt/base/async/first_result.h"
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+
+// An actor on its way to another node (actor/ports/move.h), until it runs there or here again:
+//
+//   begin_move: the actor handles the messages that it has, then finishes its open requests
+//   snapshot, children, post_stop: as the first half of a restart; the mailbox waits
+//     finish_move → the cell forwards its messages (forwarders.h)
+//     cancel_move → as the second half of a restart
+namespace goakt::internal {
+
+struct Departure final : FirstResult<ActorSnapshot>, Attachment {
+  using FirstResult::FirstResult;
+
+  void on_detach(Cell&) override { report(fail(ErrorCode::dead)); }
+
+  // For the thread that runs the actor's turn.
+  ActorSnapshot snapshot;
+  bool has_begun = false;
+  bool has_stopped = false;    // post_stop has run
+  bool must_stop = false;      // the actor must not continue on this node
+  bool forwards_stop = false;  // nor on another one
+};
+
+// Returns null unless the actor moves. The second function also removes it from the cell.
+inline Departure* departure_of(Cell& cell) {
+  return static_cast<Departure*>(extension_of(cell).departure.get());
+}
+
+inline std::shared_ptr<Departure> take_departure(Cell& cell) {
+  return std::static_pointer_cast<Departure>(std::exchange(extension_of(cell).departure, nullptr));
+}
+
+// The actors of a system that move away, and those that have moved.
+class Moves final : public MoveHooks {
+ public:
+  explicit Moves(System& system) : forwarders(system) {}
+
+  void on_actors_stopped(TimePoint deadline) override { forwarders.stop(deadline); }
+
+  void on_destroy() override;
+  void on_stopped_for_move(Cell& cell) override;
+  void stop(Cell& cell, StopMode mode, CompletionPtr completion) override;
+
+  const std::string& new_address(const Cell& cell) const override { return new_address_of(cell); }
+
+  Status restore(Cell& cell, const Arrival& arrival) override;
+
+  Forwarders forwarders;
+};
+
+// Calls `step` in the actor's turn, at once and then at short intervals, until it returns true or
+// the actor is gone. Polling keeps moves out of the path that every message takes.
+void poll_in_turn(Cell& cell, std::function<bool(Cell&)> step);
+
+// The end of the messages that are in a mailbox at one moment.
+class MailboxMark {
+ public:
+  explicit MailboxMark(const Cell& cell)
+      : end_(cell.processed.load(std::memory_order_relaxed) +
+             static_cast<std::uint64_t>(cell.depth())) {}
+
+  // Returns true if these messages have been handled. Messages that were dropped are not counted.
+  bool is_reached(const Cell& cell) const {
+    return cell.depth() == 0 || cell.processed.load(std::memory_order_relaxed) >= end_;
+  }
+
+ private:
+  std::uint64_t end_;
+};
+
+}  // namespace goakt::internal

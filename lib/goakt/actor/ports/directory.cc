@@ -1,0 +1,62 @@
+#include "goakt/actor/ports/directory.h"
+
+#include "goakt/actor/ports/forwarders.h"
+#include "goakt/actor/internal/output.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/actor/ports/remote.h"
+#include "goakt/actor/ports/remote_cell.h"
+#include "goakt/actor/system.h"
+#include "goakt/base/host_port.h"
+#include "goakt/base/names.h"
+
+#include <utility>
+
+// The members of ActorSystem and RemoteAccess that concern the cluster.
+
+namespace goakt {
+
+Result<Pid> ActorSystem::spawn_on(std::string_view name, std::string_view kind,
+                                  const SpawnOnOptions& options) const {
+  if (!system_->running()) return fail(ErrorCode::actor_system_not_started);
+  GOAKT_CHECK(names::check_user_actor(name));
+  GOAKT_CHECK(internal::check_spawn_on_options(options));
+  if (!remotes_of(*system_).placer) return fail(ErrorCode::type_not_registered);
+  internal::emit(internal::Immediate());
+  return remotes_of(*system_).placer->spawn(name, kind, options);
+}
+
+ClusterState ActorSystem::cluster_state() const {
+  if (const auto& read = remotes_of(*system_).cluster_state) return read();
+  const std::string address = join_host_port(system_->options.host, system_->options.port);
+  const ClusterMember self{address, address, address};
+  return {self, {self}, self};
+}
+
+void RemoteAccess::set_cluster_state(std::function<ClusterState()> read) const {
+  remotes_of(system_).cluster_state = std::move(read);
+}
+
+Pid RemoteAccess::find_moved(std::string_view name) const {
+  return forwarders_of(system_).find(name);
+}
+
+void RemoteAccess::command(const Pid& actor, RemoteCommand command, Duration timeout,
+                           std::function<void(Status)> done) const {
+  if (const auto remote = internal::remote_actor(actor))
+    return remote->route->command(remote->address, command, timeout, std::move(done));
+  if (command == RemoteCommand::flush)
+    return internal::flush_local(actor, timeout, std::move(done));
+  run_in(ThreadPool::requests, [actor, command, timeout, done = std::move(done)] {
+    Status outcome = command == RemoteCommand::stop      ? actor.stop_blocking(timeout)
+                     : command == RemoteCommand::restart ? actor.restart_blocking(timeout)
+                                                         : actor.reinstate();
+    if (done) done(std::move(outcome));
+  });
+}
+
+void RemoteAccess::node_left(const std::string& node) const {
+  if (const auto& directory = system_.ports.directory) directory->forget_node(node);
+  remotes_of(system_).watches.end(node, system_.clock.wall());
+}
+
+}  // namespace goakt

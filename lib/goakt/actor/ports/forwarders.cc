@@ -1,0 +1,246 @@
+#include "goakt/actor/ports/forwarders.h"
+
+#include "goakt/actor/ports/departure.h"
+#include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/dead_letters.h"
+#include "goakt/actor/internal/delivery.h"
+#include "goakt/actor/internal/dispatch/turn.h"
+#include "goakt/actor/internal/lifecycle.h"
+#include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/receive_access.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/actor/messages.h"
+#include "goakt/actor/ports/remote_cell.h"
+#include "goakt/base/limits.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+namespace goakt::internal {
+
+namespace {
+
+// The object of a cell whose actor has moved.
+class Forwarder final : public Actor {
+ public:
+  Forwarder(Cell& cell, const std::string& address, std::shared_ptr<RemoteRoute> route)
+      : cell_(cell),
+        address_(Address::parse(address).value_or(Address())),
+        route_(std::move(route)) {}
+
+  ~Forwarder() override {
+    if (!next_) return;
+    forwarders_of(*cell_.system).note_kept(false);
+    dead_letter(cell_, next_.release(), error_text(ErrorCode::dead));
+  }
+
+  static Forwarder& of(const Cell& cell) { return *static_cast<Forwarder*>(cell.actor); }
+
+  const Address& address() const { return address_; }
+
+  void receive(ReceiveContext& ctx) override {
+    Envelope*& envelope = ReceiveAccess::envelope(ctx);
+    // These concern the former object.
+    if (envelope->type->is_control || envelope->type == &message_type<PostStart>()) return;
+    next_ = Message(std::exchange(envelope, nullptr));
+    ReceiveAccess::outcome(ctx) |= ReceiveAccess::kTaken | ReceiveAccess::kAnswered;
+    if (in_flight_ < kWindow) return send_next();
+    cell_.masked |= kMaskDeparting;
+    forwarders_of(*cell_.system).note_kept(true);
+    command(RemoteCommand::flush, [self = pid_of(cell_)](const Status&) {
+      post(self, [](Cell& cell) { of(cell).on_flushed(); });
+    });
+  }
+
+  void command(RemoteCommand what, std::function<void(Status)> done) {
+    route_->command(address_, what, cell_.system->options.ask_timeout, std::move(done));
+  }
+
+  void reject_waiting(const Error& why) { route_->reject_waiting(why); }
+
+  // Calls `done` when all messages that have left the mailbox have arrived.
+  void flush(std::function<void(Status)> done) {
+    if (next_) return flushes_.push_back(std::move(done));
+    command(RemoteCommand::flush, std::move(done));
+  }
+
+ private:
+  // The maximum number of messages between two flushes. A long mailbox would crowd other senders
+  // out of remoting, and a route that holds messages has no limit of its own.
+  static constexpr std::size_t kWindow = 256;
+
+  void on_flushed() {
+    cell_.masked &= static_cast<std::uint8_t>(~kMaskDeparting);
+    in_flight_ = 0;
+    send_next();
+    forwarders_of(*cell_.system).note_kept(false);
+    for (auto& done : std::exchange(flushes_, {})) flush(std::move(done));
+  }
+
+  void send_next() {
+    ++in_flight_;
+    forwarders_of(*cell_.system).note_message(next_.get()->origin);
+    static_cast<void>(
+        route_or_dead_letter(*cell_.system, *route_, address_, next_.release(), true));
+  }
+
+  Cell& cell_;
+  const Address address_;
+  const std::shared_ptr<RemoteRoute> route_;
+  std::size_t in_flight_ = 0;
+  // The message that waits until those in flight have arrived, and the flushes behind it.
+  Message next_;
+  std::vector<std::function<void(Status)>> flushes_;
+};
+
+CompletionPtr stop_forwarder(const Pid& forwarder) {
+  auto stopped = std::make_shared<Completion>();
+  post(forwarder, [waiter = Waiter(stopped)](Cell& cell) {
+    // In a running system, the route continues to search for the actor.
+    if (!cell.system->running())
+      Forwarder::of(cell).reject_waiting(Error(ErrorCode::system_shutting_down));
+    end_forwarder(cell);
+  });
+  return stopped;
+}
+
+}  // namespace
+
+void Forwarders::convert(Cell& cell, const std::string& address,
+                         std::shared_ptr<RemoteRoute> route) {
+  delete_object(cell);
+  cell.actor = new Forwarder(cell, address, std::move(route));
+  cell.behaviour = &behaviour_of<Forwarder>();
+  cell.masked = 0;
+  cell.flags.fetch_or(kMoved, std::memory_order_release);
+  cell.flags.fetch_and(~std::uint32_t{kCountPassivation}, std::memory_order_release);
+  return_stash(cell);
+  Pid oldest;
+  {
+    // Before the name is given up, so that the address always leads somewhere.
+    MutexLock lock(mutex_);
+    last_use_ = system_.clock.now();
+    // After a failed return of the actor, the earlier forwarder keeps the address: it has got the
+    // messages of other nodes, and their flushes must follow those.
+    Pid& named = by_name_[std::string(cell.name())];
+    if (!named.is_running()) named = pid_of(cell);
+    all_.push_back(pid_of(cell));
+    if (at_limit(Limit::forwarders, all_.size() > kMaxForwarders)) {
+      oldest = all_.front();
+      all_.pop_front();
+      const auto entry = by_name_.find(oldest.name());
+      if (entry != by_name_.end() && entry->second == oldest) by_name_.erase(entry);
+    }
+  }
+  if (oldest) stop_forwarder(oldest);
+}
+
+void Forwarders::add_unstarted(Cell& cell, const Address& source,
+                               std::shared_ptr<RemoteRoute> route) {
+  detach(cell, &CellExtension::subscriptions);
+  end_life(cell);
+  extension_of(cell).arrival.reset();
+  cell.flags.fetch_or(kDeparting | kStoppedForMove | kRunning, std::memory_order_release);
+  convert(cell, source.text(), std::move(route));
+  system_.names.erase(cell);
+  cell.flags.fetch_and(~std::uint32_t{kStarting}, std::memory_order_release);
+  release_turn(cell);
+}
+
+void Forwarders::add(Cell& cell, const std::string& address, std::shared_ptr<RemoteRoute> route) {
+  CellExtension& x = extension_of(cell);
+  const auto departure = take_departure(cell);
+  departure->snapshot.reset();
+  convert(cell, address, std::move(route));
+  leave_after_move(cell);
+  if (!departure->forwards_stop) return;
+  if (x.completions.empty()) x.completions.emplace_back();
+  for (auto& completion : std::exchange(x.completions, {}))
+    forward_command(cell, RemoteCommand::stop, std::move(completion));
+}
+
+Pid Forwarders::find(std::string_view name) const {
+  MutexLock lock(mutex_);
+  const auto found = by_name_.find(name);
+  return found == by_name_.end() ? Pid() : found->second;
+}
+
+void Forwarders::forget(std::string_view name) {
+  MutexLock lock(mutex_);
+  if (const auto found = by_name_.find(name); found != by_name_.end()) by_name_.erase(found);
+}
+
+void Forwarders::note_message(std::uint64_t origin) {
+  MutexLock lock(mutex_);
+  last_use_ = system_.clock.now();
+  if (origin_kind(origin) != OriginKind::slot) return;
+  if (asks_.size() == asks_.capacity()) {
+    std::erase_if(asks_, [](std::uint64_t ask) { return !is_waiting(ask); });
+    asks_.reserve(2 * asks_.size());
+  }
+  asks_.push_back(origin);
+}
+
+std::uint64_t Forwarders::waiting_messages() const {
+  MutexLock lock(mutex_);
+  std::uint64_t waiting = 0;
+  for (const Pid& forwarder : all_) waiting += forwarder.mailbox_depth();
+  return waiting + static_cast<std::uint64_t>(kept_.load());
+}
+
+bool Forwarders::is_busy(Duration period) const {
+  if (waiting_messages() != 0) return true;
+  MutexLock lock(mutex_);
+  return (last_use_ && system_.clock.now() - *last_use_ < period) ||
+         std::any_of(asks_.begin(), asks_.end(), is_waiting);
+}
+
+std::vector<Pid> Forwarders::running() const {
+  MutexLock lock(mutex_);
+  std::vector<Pid> forwarders(all_.begin(), all_.end());
+  std::erase_if(forwarders, [](const Pid& pid) { return !pid.is_running(); });
+  return forwarders;
+}
+
+void Forwarders::stop(TimePoint deadline) {
+  std::vector<CompletionPtr> stops;
+  for (const Pid& forwarder : running()) stops.push_back(stop_forwarder(forwarder));
+  for (const CompletionPtr& stopped : stops)
+    static_cast<void>(await_completion(system_, *stopped, deadline - system_.clock.now()));
+}
+
+Forwarders& forwarders_of(const System& system) {
+  return static_cast<Moves&>(*system.hooks.moves).forwarders;
+}
+
+const std::string& new_address_of(const Cell& forwarder) {
+  return Forwarder::of(forwarder).address().text();
+}
+
+void forward_command(Cell& forwarder, RemoteCommand command, CompletionPtr completion) {
+  Forwarder::of(forwarder).command(command, [completion = std::move(completion)](Status outcome) {
+    if (completion) completion->finish(std::move(outcome));
+  });
+}
+
+void flush_local(const Pid& actor, Duration timeout, std::function<void(Status)> done) {
+  const Cell& target = *PidAccess::cell(actor);
+  target.system->dispatcher.normal().drain_lanes();
+  if (!target.has(kDeparting)) return done({});
+  const auto outcome = std::make_shared<FirstResult<void>>(std::move(done));
+  const auto report = [outcome](Status status) { outcome->report(std::move(status)); };
+  target.system->timers.after(timeout, [report] { report(fail(ErrorCode::request_timeout)); });
+  const auto step = [outcome, report, mark = std::optional<MailboxMark>()](Cell& cell) mutable {
+    if (!cell.has(kDeparting)) report({});
+    if (!cell.has(kMoved)) return outcome->is_reported();
+    // Only now, because the stash has returned to the mailbox.
+    if (!mark) mark.emplace(cell);
+    if (!mark->is_reached(cell)) return outcome->is_reported();
+    Forwarder::of(cell).flush(report);
+    return true;
+  };
+  if (!post(actor, [step](Cell& cell) { poll_in_turn(cell, step); })) report(fail(ErrorCode::dead));
+}
+
+}  // namespace goakt::internal

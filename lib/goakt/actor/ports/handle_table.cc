@@ -1,0 +1,59 @@
+#include "goakt/actor/ports/handle_table.h"
+
+#include "goakt/actor/ports/remote_cell.h"
+#include "goakt/base/limits.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace goakt {
+
+namespace {
+
+constexpr std::size_t kMaxHandleShards = 32;
+// Smaller shards would fill too unevenly.
+constexpr std::size_t kMinHandlesOfShard = 512;
+
+}  // namespace
+
+HandleTable::HandleTable(const RemoteAccess& runtime, std::size_t capacity)
+    : runtime_(runtime),
+      shards_(std::clamp<std::size_t>(capacity / kMinHandlesOfShard, 1, kMaxHandleShards)),
+      shard_capacity_(capacity / shards_.size()) {}
+
+Result<Pid> HandleTable::find_or_add(const std::string& key,
+                                     const std::function<Result<RemoteActor>()>& make) {
+  Shard& shard = shards_[std::hash<std::string>()(key) % shards_.size()];
+  MutexLock lock(shard.mutex);
+  if (const auto known = shard.handles.find(key); known != shard.handles.end()) {
+    internal::mark_used(known->second);
+    return known->second;
+  }
+  const TimePoint now = runtime_.clock().now();
+  evict(shard, now);
+  // Handles that are pinned or in use cannot be evicted, and a peer can ask for any number of them.
+  constexpr std::size_t kMaxExcess = 1'000'000;
+  if (at_limit(Limit::handles,
+               shard.handles.size() >= shard_capacity_ + kMaxExcess / shards_.size()))
+    return fail(ErrorCode::invalid_argument, "too many handles of remote actors are in use");
+  GOAKT_TRY(RemoteActor actor, make());
+  GOAKT_TRY(const Pid handle, runtime_.make_pid(std::move(actor.address), std::move(actor.route)));
+  shard.queue.push_back({&shard.handles.emplace(key, handle).first->first, now});
+  return handle;
+}
+
+void HandleTable::evict(Shard& shard, TimePoint now) {
+  // A handle that is used once needs two steps, so the table shrinks after a flood.
+  constexpr int kSteps = 4;
+  for (int step = 0; step < kSteps && shard.handles.size() >= shard_capacity_; ++step) {
+    if (now - shard.queue.front().queued < kMinIdleTime) return;
+    const auto oldest = shard.handles.find(*shard.queue.front().key);
+    shard.queue.pop_front();
+    if (at_limit(Limit::unused_handles, internal::release_if_unused(oldest->second)))
+      shard.handles.erase(oldest);
+    else
+      shard.queue.push_back({&oldest->first, now});
+  }
+}
+
+}  // namespace goakt

@@ -1,0 +1,63 @@
+#pragma once
+
+#include "goakt/actor/pid.h"
+#include "goakt/actor/ports/remote.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+
+#include <chrono>
+#include <cstddef>
+#include <deque>
+#include <functional>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+namespace goakt {
+
+// The handles of remote actors, one per key.
+//
+// Handles have no reference counts, so the table cannot know which of them are still held. Above
+// its capacity, it evicts those that are unused and not pinned (RemoteAccess::pin), with the
+// second-chance algorithm. An evicted handle behaves like that of an actor that has stopped, and
+// its key gets a new handle. Handles outlive the table. Thread-safe; the users of different keys
+// rarely share a lock.
+class GOAKT_API HandleTable {
+ public:
+  // A handle stays valid for at least this time after its last use, so that a flood of other keys
+  // does not take it from a handler or from a message in a mailbox. The table grows instead.
+  static constexpr Duration kMinIdleTime = std::chrono::seconds(10);
+
+  HandleTable(const RemoteAccess& runtime, std::size_t capacity);
+
+  // Returns the handle for `key`. If there is none, calls `make`, which must not use the table.
+  // Errors: invalid_argument if the table is far above its capacity, and those of `make` and of
+  // RemoteAccess::make_pid.
+  [[nodiscard]] Result<Pid> find_or_add(const std::string& key,
+                                        const std::function<Result<RemoteActor>()>& make);
+
+ private:
+  struct Candidate {
+    // Points into `Shard::handles`.
+    const std::string* key;
+    TimePoint queued;
+  };
+
+  // Each has an equal part of the capacity.
+  struct alignas(64) Shard {
+    Mutex mutex;
+    std::unordered_map<std::string, Pid> handles GOAKT_GUARDED_BY(mutex);
+    // All handles, in the order in which they are considered for eviction.
+    std::deque<Candidate> queue GOAKT_GUARDED_BY(mutex);
+  };
+
+  void evict(Shard& shard, TimePoint now) GOAKT_REQUIRES(shard.mutex);
+
+  const RemoteAccess runtime_;
+  std::vector<Shard> shards_;
+  const std::size_t shard_capacity_;
+};
+
+}  // namespace goakt

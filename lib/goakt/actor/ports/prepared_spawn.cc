@@ -1,0 +1,19 @@
+#include "goakt/actor/ports/prepared_spawn.h"
+
+#include <utility>
+
+namespace goakt {
+
+PreparedSpawn prepare_spawn(internal::ActorRecipe recipe, SpawnOptions defaults,
+                            const SpawnOnOptions& requested) {
+  SpawnOptions options = internal::with_defaults(requested.actor, std::move(defaults));
+  if (requested.singleton) {
+    recipe.singleton = requested.singleton;
+    options.passivation = Passivation::long_lived();
+    options.relocatable = true;
+  }
+  if (options.delivery) options.passivation = Passivation::long_lived();
+  return {std::move(recipe), std::move(options)};
+}
+
+}  // namespace goakt

@@ -1,0 +1,168 @@
+#include "goakt/actor/ports/remote_cell.h"
+
+#include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/dead_letters.h"
+#include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/reply_slot.h"
+#include "goakt/actor/internal/supervision.h"
+
+#include <functional>
+#include <utility>
+
+namespace goakt::internal {
+
+namespace {
+
+// The actor object of a cell with the flag kRemote. The cell has no children, so its
+// System::children_lock guards this object and the end of the cell.
+struct RemoteHandle final : Actor {
+  explicit RemoteHandle(RemoteActor target)
+      : actor(std::make_shared<const RemoteActor>(std::move(target))) {}
+
+  const std::shared_ptr<const RemoteActor> actor;
+  std::size_t watches = 0;
+  bool is_used = false;
+};
+
+// Calls `visit` under the lock, unless the handle is not remote or has been evicted.
+template <class Visit>
+void visit_handle(const Pid& pid, Visit visit) {
+  Cell* const cell = PidAccess::cell(pid);
+  if (cell == nullptr || !cell->has(kRemote)) return;
+  SpinLockGuard lock(cell->system->children_lock(*cell));
+  if (cell->is(PidAccess::generation(pid))) visit(*static_cast<RemoteHandle*>(cell->actor));
+}
+
+// A handle is not evicted while it is one end of a death watch.
+void count_watch(const Pid& pid) {
+  visit_handle(pid, [](RemoteHandle& handle) { ++handle.watches; });
+}
+
+void uncount_watch(const Pid& pid) {
+  visit_handle(pid, [](RemoteHandle& handle) {
+    --handle.watches;
+    handle.is_used = true;  // Terminated is about to be sent or handled
+  });
+}
+
+}  // namespace
+
+std::shared_ptr<const RemoteActor> remote_actor(const Pid& pid) {
+  std::shared_ptr<const RemoteActor> actor;
+  visit_handle(pid, [&](RemoteHandle& handle) {
+    handle.is_used = true;
+    actor = handle.actor;
+  });
+  return actor;
+}
+
+bool mark_used(const Pid& pid) {
+  bool exists = false;
+  visit_handle(pid, [&](RemoteHandle& handle) { exists = handle.is_used = true; });
+  return exists;
+}
+
+bool release_if_unused(const Pid& pid) {
+  std::unique_ptr<Actor> released;  // destroyed without the lock
+  visit_handle(pid, [&](RemoteHandle& handle) {
+    if (std::exchange(handle.is_used, false) || handle.watches != 0 || handle.actor.use_count() > 1)
+      return;
+    Cell& cell = *PidAccess::cell(pid);
+    released.reset(std::exchange(cell.actor, nullptr));
+    cell.system->cells.release(cell);
+  });
+  return released != nullptr;
+}
+
+Pid make_remote_handle(System& system, RemoteActor actor) {
+  Cell& cell = system.cells.allocate(actor.address.name());
+  cell.system = &system;
+  cell.actor = new RemoteHandle(std::move(actor));
+  // A remote actor has no turns: its control queue drops all tasks.
+  cell.control.store(nullptr, std::memory_order_relaxed);
+  close_control(cell);
+  cell.flags.store(kRunning | kRemote, std::memory_order_release);
+  return pid_of(cell);
+}
+
+Status route_or_dead_letter(System& system, RemoteRoute& route, const Address& to,
+                            Envelope* message, bool was_held) {
+  const Pid sender = sender_of(message->origin);
+  const std::uint64_t origin = message->origin;
+  const MessageType& type = *message->type;
+  __builtin_prefetch(to.text().data());  // as Remotes::deliver does
+  Status sent = was_held ? route.deliver_held(to, message) : route.deliver(to, message);
+  if (sent) return sent;
+  if (origin_kind(origin) == OriginKind::slot) complete_with_error(origin, sent.error().clone());
+  dead_letter(system, sender ? sender.path() : path_of(*system.no_sender), to.text(), type.name,
+              sent.error().message());
+  return sent;
+}
+
+std::shared_ptr<const void> Remotes::pin(const Pid& actor) {
+  return remote_actor(actor);
+}
+
+std::string Remotes::address_of(const Pid& actor) {
+  const auto remote = remote_actor(actor);
+  return remote ? remote->address.text() : std::string();
+}
+
+Status Remotes::deliver(const Pid& to, Envelope* message, Refused then) {
+  const auto remote = remote_actor(to);
+  if (GOAKT_UNLIKELY(!remote)) {
+    if (then == Refused::destroyed) {
+      delete_envelope(message);
+    } else {
+      fail_ask(*message, Error(ErrorCode::dead));
+      dead_letter(system_, to.path(), message, error_text(ErrorCode::dead));
+    }
+    return fail(ErrorCode::dead);
+  }
+  if (then == Refused::dead_letter)
+    return route_or_dead_letter(system_, *remote->route, remote->address, message, false);
+  // With many remote actors the address is not in the cache, and it is needed last: prefetch it.
+  __builtin_prefetch(remote->address.text().data());
+  return remote->route->deliver(remote->address, message);
+}
+
+void Remotes::command(const Pid& actor, Command command, Duration timeout,
+                      CompletionPtr completion) {
+  const auto remote = remote_actor(actor);
+  std::function<void(Status)> done;
+  if (completion) done = [completion](Status outcome) { completion->finish(std::move(outcome)); };
+  const RemoteCommand sent = command == Command::stop      ? RemoteCommand::stop
+                             : command == Command::restart ? RemoteCommand::restart
+                                                           : RemoteCommand::reinstate;
+  remote->route->command(remote->address, sent, timeout, std::move(done));
+}
+
+void Remotes::watch(Cell& watcher, const Pid& actor) {
+  // A handle that is counted here is not evicted, so unwatch() takes the same branch.
+  if (const auto pinned = remote_actor(actor)) {
+    count_watch(actor);
+    watches.add(pid_of(watcher));
+  }
+  send_watch(actor, pid_of(watcher));
+}
+
+void Remotes::unwatch(Cell& watcher, const Pid& actor, bool has_ended) {
+  if (!has_ended) send_unwatch(actor, pid_of(watcher));
+  if (!remote_actor(actor)) return;
+  watches.remove(pid_of(watcher));
+  uncount_watch(actor);
+}
+
+bool Remotes::add_watcher(Cell& actor, const Pid& watcher) {
+  if (!watches.add_remote_watcher(pid_of(actor), remote_node_of(watcher))) return false;
+  count_watch(watcher);
+  watches.keep_probing(system_, watcher);
+  return true;
+}
+
+void Remotes::remove_watcher(Cell& actor, const Pid& watcher) {
+  watches.remove_remote_watcher(pid_of(actor), remote_node_of(watcher));
+  uncount_watch(watcher);
+}
+
+}  // namespace goakt::internal

@@ -1,0 +1,68 @@
+#pragma once
+
+#include "goakt/actor/internal/hooks.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/actor/pid.h"
+#include "goakt/actor/ports/ask_group.h"
+#include "goakt/actor/ports/remote.h"
+#include "goakt/actor/ports/remote_watches.h"
+
+#include <memory>
+#include <string>
+#include <utility>
+
+// Handles to actors on other nodes are cells with the flag kRemote. Their actor object handles no
+// messages but refers to a RemoteActor. Senders check the flag together with those of actors that
+// accept no messages, so local sends pay nothing for it. All functions are thread-safe.
+namespace goakt::internal {
+
+// What an actor system has for other nodes.
+class Remotes final : public RemoteHooks {
+ public:
+  Remotes(System& system, RemoteWatches::IsMember is_member)
+      : watches(std::move(is_member)), system_(system) {}
+
+  void on_stopped() override { callback_asks.close(); }
+
+  std::shared_ptr<const void> pin(const Pid& actor) override;
+  std::string address_of(const Pid& actor) override;
+  Status deliver(const Pid& to, Envelope* message, Refused then) override;
+  void command(const Pid& actor, Command command, Duration timeout,
+               CompletionPtr completion) override;
+  void watch(Cell& watcher, const Pid& actor) override;
+  void unwatch(Cell& watcher, const Pid& actor, bool has_ended) override;
+  bool add_watcher(Cell& actor, const Pid& watcher) override;
+  void remove_watcher(Cell& actor, const Pid& watcher) override;
+
+  RemoteWatches watches;
+  AskGroup callback_asks{ErrorCode::system_shutting_down};
+  std::shared_ptr<Placer> placer;               // constant after the start
+  std::function<ClusterState()> cluster_state;  // the same; may be empty
+
+ private:
+  System& system_;
+};
+
+inline Remotes& remotes_of(const System& system) {
+  return static_cast<Remotes&>(*system.hooks.remote);
+}
+
+// The name of the actor must be valid.
+Pid make_remote_handle(System& system, RemoteActor actor);
+
+// Returns null if the handle is empty, refers to a local actor, or has been evicted. Counts as a
+// use. The handle is not evicted while the result exists.
+std::shared_ptr<const RemoteActor> remote_actor(const Pid& pid);
+
+// As deliver_or_dead_letter(), for an actor on another node. Returns the error of the route.
+Status route_or_dead_letter(System& system, RemoteRoute& route, const Address& to,
+                            Envelope* message, bool was_held);
+
+// Returns false, and does nothing, unless the handle refers to a remote actor and has not been
+// evicted.
+bool mark_used(const Pid& pid);
+
+// Ends a remote handle and returns true, unless it is pinned or has been used since the last call.
+bool release_if_unused(const Pid& pid);
+
+}  // namespace goakt::internal

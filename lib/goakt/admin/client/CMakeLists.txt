@@ -1,1 +1,0 @@
-goakt_component(NAME admin/client NOT_IN_LIBRARY DEPENDS base problem backend/http)

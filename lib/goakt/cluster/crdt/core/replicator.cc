@@ -1,0 +1,291 @@
+// Publications, received messages and anti-entropy.
+
+#include "goakt/cluster/crdt/core/replicator.h"
+
+#include "goakt/cluster/crdt/core/messages.h"
+
+#include <algorithm>
+#include <unordered_map>
+
+namespace goakt::data::core {
+
+namespace {
+
+// GoAkt before 4.6 gets all keys in answer to one in so many digests, in case an answer was lost.
+constexpr std::uint64_t kFullAnswerPeriod = 4;
+// For one key and pause. Anti-entropy covers any further writers.
+constexpr std::size_t kMaxOrigins = 16;
+// A new member may not have started its replicator yet.
+constexpr int kFetchAttempts = 4;
+constexpr Duration kFetchTimeout = std::chrono::milliseconds(500);
+
+}  // namespace
+
+Replicator::Replicator(Store& store, ReplicatorOptions options)
+    : store_(store),
+      clock_(store.clock()),
+      options_(std::move(options)),
+      last_partner_(options_.address),
+      next_round_(clock_.now() + options_.anti_entropy_interval) {}
+
+void Replicator::set_peers(std::vector<Peer> peers) {
+  std::map<std::string, Member> members;
+  for (Peer& peer : peers) {
+    const auto known = members_.find(peer.address);
+    // A Go node that has no keys does not answer.
+    Member member{.is_goaktd = peer.is_goaktd, .fetches = peer.is_goaktd ? kFetchAttempts : 1};
+    if (known != members_.end() && known->second.is_goaktd == peer.is_goaktd)
+      member = known->second;
+    members.emplace(std::move(peer.address), member);
+  }
+  members_ = std::move(members);
+  if (!members_.contains(fetching_)) fetching_.clear();
+}
+
+bool Replicator::has_caught_up() const {
+  return std::ranges::all_of(members_, [](const auto& known) { return known.second.fetches == 0; });
+}
+
+TimePoint Replicator::advance() {
+  const TimePoint now = clock_.now();
+  for (const std::string& key : store_.take_changed()) work_for(key).must_publish = true;
+  end_pauses(now);
+  if (now >= next_round_) start_round();
+  const TimePoint next = std::min({next_round_, advance_fetch(), advance_syncs(), advance_links()});
+  return pauses_.empty() ? next : std::min(next, pauses_.begin()->first);
+}
+
+void Replicator::flush() {
+  for (const std::string& key : store_.take_changed()) work_for(key).must_publish = true;
+  for (auto& [key, work] : work_)
+    if (std::exchange(work.must_publish, false)) publish(key);
+}
+
+void Replicator::tell(const std::string& to, std::shared_ptr<const Message> message) {
+  outputs_.push_back({Output::Kind::tell, to, std::move(message)});
+}
+
+std::uint64_t Replicator::ask_for(const std::string& key, const std::string& to) {
+  auto request = std::make_shared<internalpb::CRDTReadRequest>();
+  // GoAkt requires a valid type, but looks the key up without it.
+  const Content content = store_.open(key)->read();
+  write_key(key, content.value ? content.value->type() : Type::flag, *request->mutable_key());
+  request->set_from_node(options_.address);
+  outputs_.push_back({Output::Kind::ask, to, std::move(request), ++last_id_});
+  return last_id_;
+}
+
+bool Replicator::can_send(const std::string& key, const Content& content) const {
+  return content.value && store_.check_size(key, content.value->bytes());
+}
+
+void Replicator::write_delta(const std::string& key, const Value& value,
+                             internalpb::CRDTDelta& out) const {
+  write_value(key, value, out);
+  out.set_origin_node(options_.address);
+  out.set_is_whole(true);
+}
+
+// Returns a delta, a tombstone or null.
+std::shared_ptr<const Replicator::Message> Replicator::message_of(const std::string& key,
+                                                                  const Content& content) const {
+  if (content.tombstone) {
+    auto tombstone = std::make_shared<internalpb::CRDTTombstone>();
+    write_tombstone(key, *content.tombstone, options_.address, *tombstone);
+    return tombstone;
+  }
+  if (!can_send(key, content)) return nullptr;
+  auto delta = std::make_shared<internalpb::CRDTDelta>();
+  write_delta(key, *content.value, *delta);
+  return delta;
+}
+
+// Limits one key to 4 MB in a second.
+Duration Replicator::pause_after(const Content& content) {
+  const auto bytes = static_cast<std::int64_t>(content.value ? content.value->bytes() : 0);
+  return std::max(kPublishInterval, bytes * Duration(250));
+}
+
+Replicator::Work& Replicator::work_for(const std::string& key) {
+  const auto [work, is_new] = work_.try_emplace(key);
+  if (is_new) pauses_.emplace(TimePoint::min(), key);
+  return work->second;
+}
+
+void Replicator::end_pauses(TimePoint now) {
+  while (!pauses_.empty() && pauses_.begin()->first <= now) {
+    const std::string key = std::move(pauses_.extract(pauses_.begin()).mapped());
+    const Work work = std::exchange(work_.at(key), {});
+    if (!work.must_publish && work.origins.empty()) {
+      work_.erase(key);
+      continue;
+    }
+    if (work.must_publish) publish(key);
+    for (const std::string& origin : work.origins) ask_for(key, origin);
+    pauses_.emplace(now + pause_after(store_.open(key)->read()), key);
+  }
+}
+
+void Replicator::publish(const std::string& key) {
+  if (auto message = message_of(key, store_.open(key)->read_to_publish()))
+    outputs_.push_back({Output::Kind::publish, {}, std::move(message)});
+}
+
+Replicator::Received Replicator::receive(const std::string& sender, const Message& message) {
+  using google::protobuf::DynamicCastToGenerated;
+  Status status;
+  if (const auto* delta = DynamicCastToGenerated<internalpb::CRDTDelta>(&message))
+    note(receive_delta(*delta), status);
+  else if (const auto* tombstone = DynamicCastToGenerated<internalpb::CRDTTombstone>(&message))
+    note(apply_tombstone(store_, *tombstone), status);
+  else if (const auto* digest = DynamicCastToGenerated<internalpb::CRDTDigest>(&message))
+    status = answer_digest(sender, *digest);
+  else if (const auto* state = DynamicCastToGenerated<internalpb::CRDTFullState>(&message))
+    status = receive_state(sender, *state);
+  else if (const auto* batch = DynamicCastToGenerated<internalpb::CRDTDeltaBatch>(&message))
+    status = receive_batch(*batch);
+  else if (const auto* request = DynamicCastToGenerated<internalpb::CRDTReadRequest>(&message))
+    return answer_read(request->key());
+  else
+    status = fail(ErrorCode::unhandled, "the replicator does not handle " + message.GetTypeName());
+  return {.status = std::move(status)};
+}
+
+Result<bool> Replicator::receive_delta(const internalpb::CRDTDelta& delta) {
+  if (delta.origin_node() == options_.address) return false;
+  const bool is_partial = !delta.is_whole() && delta.data().has_or_set();
+  GOAKT_TRY(const bool has_changed, apply_value(store_, delta.key(), delta.data(), is_partial));
+  // GoAkt's delta of a set cannot express removals, so read the whole set from its writer.
+  if (is_partial && !delta.origin_node().empty()) {
+    std::set<std::string>& origins = work_for(delta.key().id()).origins;
+    if (origins.size() < kMaxOrigins) origins.insert(delta.origin_node());
+  }
+  return has_changed;
+}
+
+// Only one member of a datacenter gets a batch, so it publishes what is new.
+Status Replicator::receive_batch(const internalpb::CRDTDeltaBatch& batch) {
+  const internalpb::DataCenter& origin = batch.origin_dc();
+  if (DatacenterName{origin.name(), origin.region(), origin.zone()} == options_.datacenter)
+    return {};
+  Status status;
+  for (const auto& tombstone : batch.tombstones())
+    if (note(apply_tombstone(store_, tombstone), status))
+      work_for(tombstone.key().id()).must_publish = true;
+  for (const auto& delta : batch.deltas())
+    if (note(receive_delta(delta), status)) work_for(delta.key().id()).must_publish = true;
+  return status;
+}
+
+Replicator::Received Replicator::answer_read(const internalpb::CRDTKey& key) {
+  if (Status valid = check_key(key.id()); !valid) return {.status = std::move(valid)};
+  const Content content = store_.open(key.id())->read();
+  auto response = std::make_shared<internalpb::CRDTReadResponse>();
+  *response->mutable_key() = key;
+  response->set_from_node(options_.address);
+  if (content.tombstone)
+    write_tombstone(key.id(), *content.tombstone, options_.address, *response->mutable_tombstone());
+  if (content.value) {
+    // A reply without the value would claim that there is none.
+    if (Status fits = store_.check_size(key.id(), content.value->bytes()); !fits)
+      return {.status = std::move(fits)};
+    write_value(key.id(), *content.value, *response);
+  }
+  return {.reply = std::move(response)};
+}
+
+// The members take turns, so that each is reached within a known time.
+void Replicator::start_round() {
+  next_round_ = clock_.now() + options_.anti_entropy_interval;
+  if (members_.empty()) return;
+  const auto next = members_.upper_bound(last_partner_);
+  last_partner_ = (next == members_.end() ? members_.begin() : next)->first;
+  send_digest(last_partner_);
+}
+
+// After a start or a partition, the data of new members does not wait for their rounds. They are
+// asked one after the other, so that each key is transferred only once.
+TimePoint Replicator::advance_fetch() {
+  if (!fetching_.empty()) {
+    if (clock_.now() < fetch_deadline_) return fetch_deadline_;
+    --members_.at(std::exchange(fetching_, {})).fetches;
+  }
+  const auto next = std::ranges::max_element(
+      members_, {}, [](const auto& known) { return known.second.fetches; });
+  if (next == members_.end() || next->second.fetches == 0) return TimePoint::max();
+  fetching_ = next->first;
+  send_digest(fetching_, true);
+  return fetch_deadline_ = clock_.now() + kFetchTimeout;
+}
+
+Status Replicator::receive_state(const std::string& sender,
+                                 const internalpb::CRDTFullState& state) {
+  Status status = apply_state(store_, state);
+  const auto member = members_.find(sender);
+  if (member == members_.end()) return status;
+  if (sender == fetching_) fetch_deadline_ = clock_.now() + kFetchTimeout;
+  // GoAkt's answer is a single message.
+  if (state.is_last() || !member->second.is_goaktd) {
+    member->second.fetches = 0;
+    if (sender == fetching_) fetching_.clear();
+  }
+  return status;
+}
+
+// All versions are 0, since those of different nodes cannot be compared. GoAkt answers with all
+// keys: before 4.6 because its versions are higher, and later because its hashes differ.
+void Replicator::send_digest(const std::string& to, bool wants_end) {
+  auto digest = std::make_shared<internalpb::CRDTDigest>();
+  digest->set_wants_end(wants_end);
+  for (const auto& entry : store_.entries()) {
+    const Content content = entry->read();
+    if (content.tombstone)
+      write_tombstone(entry->id(), *content.tombstone, options_.address, *digest->add_tombstones());
+    if (!content.value) continue;
+    internalpb::CRDTDigestEntry& listed = *digest->add_entries();
+    write_key(entry->id(), content.value->type(), *listed.mutable_key());
+    listed.set_state_hash(content.value->hash());
+  }
+  tell(to, std::move(digest));
+}
+
+Status Replicator::answer_digest(const std::string& sender, const internalpb::CRDTDigest& digest) {
+  Status status = apply_tombstones(store_, digest.tombstones());
+  if (sender.empty()) return status;
+  std::unordered_map<std::string_view, const internalpb::CRDTDigestEntry*> listed;
+  for (const auto& entry : digest.entries()) listed.emplace(entry.key().id(), &entry);
+  Member stranger;
+  Member& member = members_.contains(sender) ? members_.at(sender) : stranger;
+  const std::uint64_t answered = member.digests++ % kFullAnswerPeriod == 0 ? 0 : member.answered;
+
+  std::shared_ptr<internalpb::CRDTFullState> part;
+  std::size_t part_size = 0;
+  for (const auto& entry : store_.entries()) {
+    const Content content = entry->read();
+    member.answered = std::max(member.answered, content.revision);
+    if (const auto found = listed.find(entry->id()); found != listed.end()) {
+      // GoAkt before 4.6 knows tombstones only as messages of their own.
+      if (content.tombstone) tell(sender, message_of(entry->id(), content));
+      if (!content.value) continue;
+      const internalpb::CRDTDigestEntry& theirs = *found->second;
+      if (theirs.has_state_hash() ? theirs.state_hash() == content.value->hash()
+                                  : answered != 0 && content.revision <= answered)
+        continue;
+    }
+    if (!can_send(entry->id(), content)) continue;
+    const std::size_t size = entry->id().size() + content.value->bytes();
+    if (!part || part_size + size > options_.part_size) {
+      tell(sender, part = std::make_shared<internalpb::CRDTFullState>());
+      part_size = 0;
+    }
+    write_value(entry->id(), *content.value, *part->add_entries());
+    part_size += size;
+  }
+  if (digest.wants_end()) {
+    if (!part) tell(sender, part = std::make_shared<internalpb::CRDTFullState>());
+    part->set_is_last(true);
+  }
+  return status;
+}
+
+}  // namespace goakt::data::core

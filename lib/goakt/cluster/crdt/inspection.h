@@ -1,0 +1,54 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+#include "goakt/cluster/crdt/values/value.h"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt {
+class ActorSystem;
+}
+
+// This node's replicated data for operators, whatever its types. Thread-safe.
+namespace goakt::data {
+
+struct KeyInfo {
+  std::string key;
+  std::optional<Value> value;  // empty if the key is deleted
+  WallTime deleted_at{};
+};
+
+// Returns the values and tombstones, ordered by key.
+GOAKT_API std::vector<KeyInfo> list_keys(ActorSystem& system);
+GOAKT_API std::optional<KeyInfo> find_key(ActorSystem& system, std::string_view key);
+// As Replicated::erase.
+GOAKT_API Status erase_key(ActorSystem& system, std::string_view key);
+
+// How many keys have a value, and how many are deleted.
+struct KeyCounts {
+  std::uint64_t values = 0;
+  std::uint64_t tombstones = 0;
+};
+
+GOAKT_API KeyCounts count_keys(ActorSystem& system);
+
+struct ReplicationStatus {
+  // The other members that have a replicator.
+  std::uint64_t peers = 0;
+  // These count messages.
+  std::uint64_t sent = 0;
+  std::uint64_t received = 0;
+  std::uint64_t refused = 0;
+  // What has lately kept data from being replicated or saved. Empty if nothing has.
+  std::string problem;
+};
+
+GOAKT_API ReplicationStatus replication_status(ActorSystem& system);
+
+}  // namespace goakt::data

@@ -1,0 +1,63 @@
+#include "goakt/cluster/crdt/io/snapshot_file.h"
+
+#include "goakt/base/async/executor.h"
+#include "goakt/base/replace_file.h"
+#include "goakt/cluster/crdt/core/snapshot.h"
+#include "goakt/cluster/crdt/replica.h"
+
+#include <chrono>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+#include <utility>
+
+namespace goakt::data {
+
+namespace {
+
+// For how long a damaged file is a finding.
+constexpr std::chrono::minutes kDamageReported{15};
+
+Status snapshot_error(const std::string& path, const std::string& what) {
+  return unexpected(Error(ErrorCode::permission_denied, "the snapshot " + path + " " + what)
+                        .with_hint("check the permissions of data.dir, or remove the file"));
+}
+
+}  // namespace
+
+Status SnapshotFile::restore(ActorSystem& system, const std::string& path) {
+  internal::Replica& replica = internal::Replica::of(system);
+  std::error_code error;
+  if (!std::filesystem::exists(path, error) && !error) return {};
+  const std::ifstream file(path, std::ios::binary);
+  if (!file) return snapshot_error(path, "cannot be opened");
+  std::ostringstream bytes;
+  bytes << file.rdbuf();
+  const Status restored = core::restore_snapshot(replica.store, std::move(bytes).str());
+  if (restored) return {};
+  const std::string aside = path + ".damaged";
+  std::filesystem::rename(path, aside, error);
+  if (error) return snapshot_error(path, "is damaged and cannot be renamed: " + error.message());
+  replica.report("the snapshot " + aside + " was set aside: " + restored.error().message(),
+                 kDamageReported);
+  return {};
+}
+
+SnapshotFile::SnapshotFile(ActorSystem& system, std::string path, Duration interval)
+    : replica_(internal::Replica::of(system)), path_(std::move(path)), interval_(interval) {
+  post_repeatedly(thread_.executor(), interval_, [this] { save(); });
+}
+
+SnapshotFile::~SnapshotFile() {
+  thread_.stop();
+  save();
+}
+
+void SnapshotFile::save() {
+  std::error_code ignored;  // replace_file() reports the effect
+  std::filesystem::create_directories(std::filesystem::path(path_).parent_path(), ignored);
+  if (const Status saved = replace_file(path_, core::encode_snapshot(replica_.store)); !saved)
+    replica_.report("the snapshot is not saved: " + saved.error().message(), 2 * interval_);
+}
+
+}  // namespace goakt::data

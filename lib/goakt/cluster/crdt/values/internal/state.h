@@ -1,0 +1,147 @@
+#pragma once
+
+#include "goakt/cluster/crdt/values/value.h"
+
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <variant>
+
+// The four structures from which the seven types are made. Each merge() computes a least upper
+// bound, and returns true if that differs from the object.
+namespace goakt::data::internal {
+
+// A number for each writer that only grows. Zeros are left out.
+class Tally {
+ public:
+  using Slots = std::map<std::string, std::uint64_t, std::less<>>;
+
+  const Slots& slots() const noexcept { return slots_; }
+
+  std::uint64_t of(std::string_view writer) const;
+  bool raise(std::string_view writer, std::uint64_t number);
+  bool merge(const Tally& other);
+  std::size_t bytes() const;
+  bool operator==(const Tally&) const = default;
+
+ private:
+  Slots slots_;
+  std::size_t slot_bytes_ = 0;
+};
+
+// Both counters.
+struct Counts {
+  Tally up;
+  Tally down;
+
+  bool merge(const Counts& other);
+  std::size_t bytes() const;
+  bool operator==(const Counts&) const = default;
+};
+
+// A flag.
+struct Switch {
+  bool is_on = false;
+
+  bool merge(const Switch& other);
+  std::size_t bytes() const;
+  bool operator==(const Switch&) const = default;
+};
+
+// A register. The greatest write wins; the content decides only if a writer reuses a time.
+struct LastWrite {
+  struct Write {
+    std::int64_t nanos = 0;
+    std::string writer;
+    Element content;
+
+    auto operator<=>(const Write&) const = default;
+  };
+
+  std::optional<Write> write;
+
+  bool merge(const LastWrite& other);
+  std::size_t bytes() const;
+  bool operator==(const LastWrite&) const = default;
+};
+
+// A set, a map or a multi-value register.
+//
+// Each write has a dot: its writer and a number that the writer uses once. An entry holds the dots
+// of the writes that nothing has replaced or removed. The clock covers all dots that this copy has
+// seen, so a dot that is covered but missing was removed.
+//
+// In a map, each dot has the value that its write left, and readers see their merge. With one value
+// for each key, as in GoAkt, the result of a removal would depend on the order of merges. A
+// multi-value register has one entry, under the empty element, whose values are registers.
+class Dotted {
+ public:
+  struct Dot {
+    std::uint64_t number = 0;
+    std::optional<Value> value;
+
+    bool operator==(const Dot&) const = default;
+  };
+
+  // By writer. One dot is enough for each, because its later writes replace its earlier ones.
+  using Dots = std::map<std::string, Dot, std::less<>>;
+  using Entries = std::map<Element, Dots>;
+
+  Dotted() = default;
+  // The clock must cover all dots, and no entry may be empty.
+  Dotted(Entries entries, Tally clock);
+
+  const Entries& entries() const noexcept { return entries_; }
+
+  const Tally& clock() const noexcept { return clock_; }
+
+  // Replaces the dots of the key with a new one.
+  void write(Element key, std::optional<Value> value, Writer& writer);
+  // Removes the entry and returns its dots.
+  Dots take(const Element& key);
+
+  bool merge(const Dotted& other);
+  // See Value::merge_delta().
+  bool add_next_dots(const Dotted& delta);
+
+  std::size_t bytes() const { return entry_bytes_ + clock_.bytes(); }
+
+  bool operator==(const Dotted&) const = default;
+
+ private:
+  void measure();
+
+  Entries entries_;
+  Tally clock_;
+  std::size_t entry_bytes_ = 0;
+};
+
+// Merges the values of the dots of a map's entry.
+Value merged_value(const Dotted::Dots& dots);
+
+struct State {
+  Type type;
+  std::variant<Counts, Switch, LastWrite, Dotted> content;
+
+  static const State& of(const Value& value) noexcept { return value.state(); }
+
+  template <class Content>
+  static Value make(Type type, Content content) {
+    Value value(type);
+    value.own_state().content = std::move(content);
+    return value;
+  }
+
+  bool operator==(const State&) const = default;
+};
+
+// Convert between an element and the value that stands for it in a multi-value register.
+Value make_register(Element content);
+const Element& register_content(const Value& value);
+
+}  // namespace goakt::data::internal

@@ -1,0 +1,27 @@
+#pragma once
+
+#include "goakt/base/result.h"
+#include "goakt/cluster/datacenter/controlplane/control_plane.h"
+#include "goakt/cluster/datacenter/controlplane/record.h"
+
+#include <cstdint>
+#include <vector>
+
+namespace goakt::datacenter {
+
+// A call of the control plane, as a value.
+struct Request {
+  enum class Kind : std::uint8_t { list, create, replace, heartbeat, set_state, deregister };
+
+  Kind kind = Kind::list;
+  // What is written, with the version that it replaces.
+  controlplane::Record record = {};
+};
+
+// All records for `list`, none for `deregister`, otherwise the one that was written.
+using Response = Result<std::vector<controlplane::Record>>;
+
+// Makes the call. Blocks as the control plane does.
+[[nodiscard]] Response execute(const Request& request, controlplane::ControlPlane& plane);
+
+}  // namespace goakt::datacenter

@@ -1,0 +1,102 @@
+#pragma once
+
+#include "goakt/actor/spawn_options.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/log.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+#include "goakt/cluster/datacenter/controlplane/control_plane.h"
+#include "goakt/cluster/datacenter/core/controller.h"
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <thread>
+#include <vector>
+
+namespace goakt::datacenter {
+
+struct DatacentersOptions {
+  ControllerOptions controller;
+  // The members are read at least this often.
+  Duration leader_check = std::chrono::seconds(5);
+  // If it is false, stale records are used with a warning.
+  bool fail_on_stale = true;
+  Logger log = {};
+};
+
+// A node's connection to the control plane: runs the Controller on a thread of its own, and answers
+// from its view without blocking. Thread-safe, except for start() and stop().
+class GOAKT_API Datacenters {
+ public:
+  // Called on the thread of the controller, until stop() returns.
+  struct Hooks {
+    std::function<Members()> members;
+    // A datacenter has appeared, or has another state or other endpoints. The state is "gone" if it
+    // has disappeared.
+    std::function<void(const std::string& id, std::string_view state)> on_change;
+  };
+
+  Datacenters(DatacentersOptions options, std::unique_ptr<controlplane::ControlPlane> plane);
+  // Calls stop().
+  ~Datacenters();
+
+  // Does not wait for the control plane, so that a node also starts without it. Call it once.
+  void start(Hooks hooks);
+  // Removes the record if this is the last member. Waits for a call that is in flight.
+  void stop();
+  // Reads the members again soon.
+  void members_changed();
+  // Continues with another client of the same control plane, for example with a new password. It
+  // must have the same ttl. Calls that are in flight end on the previous one.
+  void set_plane(std::unique_ptr<controlplane::ControlPlane> plane);
+
+  const controlplane::Datacenter& self() const { return options_.controller.self; }
+
+  // Returns true for the name and the id of this datacenter.
+  bool is_self(std::string_view name) const { return name == self().name || name == self().id(); }
+
+  Snapshot snapshot() const;
+
+  // Counts the changes that Hooks::on_change reports.
+  std::uint64_t changes() const { return changes_; }
+
+  // Returns the other datacenters to which messages may be sent. Errors: datacenter_not_ready,
+  // datacenter_stale_records.
+  [[nodiscard]] Result<std::vector<Record>> others() const;
+  // Returns the datacenters that may run a new actor of that name, the preferred one first. That is
+  // only this one, without endpoints, if it matches and is not drained. Errors: those of others()
+  // and rank().
+  [[nodiscard]] Result<std::vector<Record>> choose(const DatacenterSelector& selector,
+                                                   std::string_view actor) const;
+
+  // Drains any datacenter, or activates it if there is no reason. With `version`, only if the
+  // record has it. Blocks. Errors: those of ControlPlane, datacenter_not_ready (no response).
+  [[nodiscard]] Result<Record> set_drained(const std::string& id,
+                                           const std::optional<std::string>& reason,
+                                           std::optional<controlplane::Version> version);
+
+ private:
+  std::shared_ptr<controlplane::ControlPlane> plane() const;
+  void run(const Hooks& hooks);
+  void on_event(const controlplane::Event& event);
+  void report(const Snapshot& before, const Snapshot& now, const Hooks& hooks);
+
+  const DatacentersOptions options_;
+  std::atomic<std::uint64_t> changes_{0};
+  mutable Mutex mutex_;
+  CondVar woken_;
+  Controller controller_ GOAKT_GUARDED_BY(mutex_);
+  std::shared_ptr<controlplane::ControlPlane> plane_ GOAKT_GUARDED_BY(mutex_);
+  bool has_input_ GOAKT_GUARDED_BY(mutex_) = false;
+  bool is_stopping_ GOAKT_GUARDED_BY(mutex_) = false;
+  std::thread thread_;
+};
+
+}  // namespace goakt::datacenter

@@ -1,0 +1,43 @@
+#pragma once
+
+#include "goakt/actor/spawn_options.h"
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+#include "goakt/cluster/datacenter/core/controller.h"
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+// Finds datacenters among records. All functions are pure.
+namespace goakt::datacenter {
+
+// The parts of ACTOR@DATACENTER. They refer to the text.
+struct QualifiedName {
+  std::string_view actor;
+  // Empty if the text names none.
+  std::string_view datacenter = {};
+};
+
+GOAKT_API QualifiedName split_name(std::string_view text);
+
+bool matches(const DatacenterSelector& selector, const Record& record);
+// Returns a text like "region=eu,tier=gold".
+GOAKT_API std::string describe(const DatacenterSelector& selector);
+
+// Returns the active datacenters that match. The order depends on the actor's name alone, so that
+// names are spread evenly and a repeated spawn reaches the same datacenter. Errors:
+// datacenter_record_not_found, no_eligible_node (all that match are drained).
+[[nodiscard]] Result<std::vector<Record>> rank(std::vector<Record> records,
+                                               const DatacenterSelector& selector,
+                                               std::string_view actor);
+
+// Returns the datacenter with that id, or else the only one with that name. Errors:
+// datacenter_record_not_found, ambiguous_name.
+[[nodiscard]] GOAKT_API Result<Record> find_record(const std::vector<Record>& records,
+                                                   std::string_view name);
+
+// Returns why a stale snapshot cannot be used: datacenter_not_ready or datacenter_stale_records.
+GOAKT_API Error staleness_error(const Snapshot& snapshot);
+
+}  // namespace goakt::datacenter

@@ -1,0 +1,142 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/cluster/dmap/config.h"
+#include "goakt/cluster/dmap/member_record.h"
+#include "goakt/cluster/dmap/peers.h"
+#include "goakt/cluster/dmap/resp.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::dmap {
+
+class Subscriptions;
+
+// A reply to goaktd.list ends with the entry with which it reaches this size.
+inline constexpr std::size_t kListPageBytes = std::size_t{4} * 1024 * 1024;
+
+// The state of a partition, for tools.
+struct PartitionStatus {
+  // The names of the members that have copies; the first is the owner (or the backup) and the
+  // others are about to hand over their entries.
+  std::vector<std::string> owners;
+  std::vector<std::string> backups;
+  // Entries on this member.
+  std::size_t primary_entries = 0;
+  std::size_t backup_entries = 0;
+};
+
+struct MapStatus {
+  bool is_ready = false;
+  // The name of the member that distributes the partitions.
+  std::string coordinator;
+  // The signature of the routing table.
+  std::uint64_t epoch = 0;
+  std::vector<PartitionStatus> partitions;
+  // The number of partitions of a routing table that this member has rejected, because it is
+  // configured with another one. 0: none.
+  std::size_t other_partitions = 0;
+  // Bytes of memory that the entries on this member occupy.
+  std::size_t memory = 0;
+};
+
+// A member of a distributed map that is compatible with Olric: it owns partitions, has backups of
+// others, and coordinates the cluster if it is the oldest member.
+//
+// Owns no socket, thread or clock. Its user reports members, passes on requests, and calls tick().
+// docs/protocols/distributed-map.md describes the protocol.
+//
+// Besides Olric's commands, it knows these, for cluster::Store. The version of an entry is its
+// timestamp, 0 if there is none. Owners written in Go reject them as unknown; this member then uses
+// Olric's commands, which are not atomic.
+//
+//   goaktd.write MAP KEY VERSION VALUE [PX milliseconds]   if the entry has this version; keeps its
+//                                                          expiry without PX
+//   goaktd.remove MAP KEY VERSION                          the same; also succeeds without an entry
+//       reply of both: [1 if the condition was met, else 0; the encoded entry after that, or null]
+//   goaktd.renew MAP KEY PX milliseconds                   sets the expiry and keeps the version
+//       reply: 1, or 0 if there is no entry
+//   goaktd.list MAP PARTITION PREFIX [AFTER [OMITTED [OWNER]]]   only keys greater than AFTER
+//       reply: an array of encoded entries, ordered by key; if they have kListPageBytes or more,
+//       further ones may follow. Unless OMITTED is empty, it may be limited to the groups that have
+//       this PREFIX and none of these labels, each of which is 8 bytes in big-endian order.
+//   goaktd.checksum MAP PARTITION LABEL [OWNER]
+//       reply: the checksum of the groups with this label, as text; null if the owner knows no
+//       groups; the error INCOMPLETE while it collects the partition
+//
+// Members written in C++ also use these among each other:
+//
+//   goaktd.owner.COMMAND …       one of the commands above, or one of Olric's that concerns a key.
+//                                Unlike without the prefix, or without OWNER, a member that does
+//                                not own the partition replies with the error NOTOWNER. Otherwise,
+//                                members with different routing tables could wait for each other.
+//   goaktd.ping                  distinguishes them from members written in Go; reply: see MapClock
+//   goaktd.epoch                 reply: the signature of the routing table, after the end of all
+//                                writes that have begun with an earlier one
+//   goaktd.maps PARTITION        reply: the names of maps with entries in this partition
+//   goaktd.compare MAP PARTITION PRIMARY|BACKUP READ|WRITE ENTRIES CHECKSUM
+//                                reply: null if the copy has this checksum, else the checksums of
+//                                its buckets (Selection). With WRITE, a member that cannot take the
+//                                differences now replies with an error.
+//   goaktd.fetch MAP PARTITION PRIMARY|BACKUP SELECTION CURSOR
+//                                reply: the next cursor, or 0; the encoded entries of one page
+//   goaktd.report COORDINATOR    reply: a LeftOverReport of the partitions that the member owns,
+//                                backs up or has entries of; 1 if it is about to leave, else 0
+//   goaktd.leave MEMBER          to the coordinator: the member should have no partitions
+//
+// Not thread-safe: all calls, including those of Peers::Done, must be on one thread.
+class GOAKT_API Member {
+ public:
+  using Later = std::function<void(std::string reply)>;
+
+  // The other objects must outlive the member.
+  Member(Config config, MemberRecord self, Peers& peers, Clock& clock);
+  ~Member();
+  Member(const Member&) = delete;
+  Member& operator=(const Member&) = delete;
+
+  // Sets the other members that are alive, in any order, whenever they change.
+  void set_members(std::vector<MemberRecord> others);
+  // Call it once, when the attempts to join other members have ended. The oldest member then
+  // distributes the partitions.
+  void start();
+  // Call it every 50 ms.
+  void tick();
+  // Gives all partitions to other members, without interrupting their use. Call it before the leave
+  // message is broadcast, and continue to pass on requests until `done` is called, at the latest
+  // after `timeout`. Does nothing if the coordinator is written in Go, or if all members leave.
+  void leave(Duration timeout, std::function<void()> done);
+  // Sends the entries that are left to the members that will have them after this one has left.
+  // Call it after the leave message has been broadcast, and continue as for leave().
+  void hand_over(Duration timeout, std::function<void()> done);
+
+  // Handles a request. Either appends the reply to `reply` and returns true, or returns false and
+  // calls `later` once with the reply, unless the member is destroyed first. Copies the arguments
+  // that it needs later. Handles neither subscriptions nor `quit`, which concern a connection
+  // (Session).
+  //
+  // A request that has to wait for the first routing table is not executed any more if `caller` has
+  // been destroyed before: another member may have repeated it, or changed the entry since.
+  bool execute(const Arguments& arguments, std::string& reply, const Later& later,
+               const std::shared_ptr<const void>& caller = nullptr);
+
+  // True after the first routing table has been received or distributed.
+  bool is_ready() const noexcept;
+  MapStatus status() const;
+
+  Subscriptions& subscriptions() noexcept;
+
+ private:
+  class Impl;
+
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace goakt::dmap

@@ -1,0 +1,52 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/cluster/gossip/context.h"
+#include "goakt/cluster/gossip/membership.h"
+#include "goakt/cluster/gossip/packet_sender.h"
+#include "goakt/cluster/gossip/stream_sessions.h"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::gossip {
+
+// Declares members dead whose process has ended, without the timeouts of a suspicion. memberlist
+// has no counterpart.
+//
+// A machine refuses connections to a port on which no process listens. It does not if the process
+// is paused, and a lost machine or network refuses nothing. A member that sees this asks others to
+// connect, too, and each one that is refused as well declares the member dead, so two have seen it.
+// If there are no others, one is enough.
+class GOAKT_API CrashDetector {
+ public:
+  CrashDetector(Context& context, Membership& membership, PacketSender& packets,
+                StreamSessions& streams)
+      : context_(context), membership_(membership), packets_(packets), streams_(streams) {}
+
+  // A connection to the member has ended, or could not be opened.
+  void on_connection_lost(std::string_view member);
+  // Another member was refused.
+  void on_report(const Suspect& message);
+
+  // Returns which of `members` the member `self` should have connections to, so that each one is
+  // observed by a few others: those that follow it in the order of the names.
+  static std::vector<std::string> observed_by(std::string_view self,
+                                              std::vector<std::string> members);
+
+ private:
+  // Connects to the member, and declares it dead if it refuses and another one has reported that.
+  // `reported` is the incarnation in that report.
+  void check(std::string_view name, std::optional<std::uint32_t> reported);
+  void on_refused(const std::string& name, std::uint32_t incarnation, bool is_reported);
+
+  Context& context_;
+  Membership& membership_;
+  PacketSender& packets_;
+  StreamSessions& streams_;
+};
+
+}  // namespace goakt::gossip

@@ -1,0 +1,43 @@
+#pragma once
+
+#include "goakt/cluster/gossip/member.h"
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+namespace goakt::gossip {
+
+// Hooks through which an application takes part in the protocol, as memberlist's delegates do. They
+// are called while the Memberlist handles an input, and must neither block nor call it. GoAkt's
+// nodes use none of them.
+class Delegate {
+ public:
+  Delegate() = default;
+  Delegate(const Delegate&) = delete;
+  Delegate& operator=(const Delegate&) = delete;
+  virtual ~Delegate() = default;
+
+  // Returns application state to send in a push/pull.
+  virtual std::string local_state(bool /*join*/) { return {}; }
+
+  // Returns messages to piggyback on a packet. Each one uses its length and `overhead` bytes of
+  // `budget`.
+  virtual std::vector<std::string> broadcasts(std::size_t /*overhead*/, std::size_t /*budget*/) {
+    return {};
+  }
+
+  // Returns true if broadcasts() may return messages.
+  virtual bool has_broadcasts() { return false; }
+
+  // Returns data to send in responses to pings.
+  virtual std::string ack_payload() { return {}; }
+
+  // Returns false to ignore alive messages about this member.
+  virtual bool accepts(const MemberInfo& /*member*/) { return true; }
+
+  // Returns false to reject the push/pull of a joining member.
+  virtual bool accepts_merge(const std::vector<PushPullNode>& /*members*/) { return true; }
+};
+
+}  // namespace goakt::gossip

@@ -1,0 +1,158 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+#include "goakt/cluster/gossip/config.h"
+#include "goakt/cluster/gossip/context.h"
+#include "goakt/cluster/gossip/crash_detector.h"
+#include "goakt/cluster/gossip/delegate.h"
+#include "goakt/cluster/gossip/membership.h"
+#include "goakt/cluster/gossip/outputs.h"
+#include "goakt/cluster/gossip/packet_sender.h"
+#include "goakt/cluster/gossip/prober.h"
+#include "goakt/cluster/gossip/stream_sessions.h"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::gossip {
+
+// The protocol core of one cluster member, compatible with HashiCorp's memberlist. It is a state
+// machine without sockets, threads or clocks: its behaviour depends only on its configuration, its
+// seed and its inputs. docs/protocols/membership.md describes the protocol.
+//
+// Each input passes the current time and may produce outputs. The caller takes them with
+// take_outputs() and executes them in order, and calls advance() at wakeup(). Inputs never fail:
+// invalid data from peers is dropped and counted.
+//
+// Not thread-safe. The delegate must outlive the object.
+class GOAKT_API Memberlist {
+ public:
+  // The configuration must be valid (Config::validate).
+  Memberlist(Config config, Delegate& delegate, std::uint64_t seed);
+  Memberlist(const Memberlist&) = delete;
+  Memberlist& operator=(const Memberlist&) = delete;
+
+  // Starts the protocol. Call before all other inputs.
+  void start(TimePoint now);
+  // Closes all streams and ends all calls without notifying other members.
+  void stop(TimePoint now);
+
+  // Inputs from the network. After a suspension of the process, pass all data that waits in the
+  // sockets before calling advance(): it may contain refutations of suspicions that have timed out.
+  void packet_received(TimePoint now, const Endpoint& from, std::string_view bytes);
+  // The operating system has rejected a packet. Speeds up failure detection.
+  void packet_send_failed(TimePoint now, PacketId packet);
+  // A peer has opened a stream. Returns the id of the stream for the other functions.
+  StreamId stream_accepted(TimePoint now, const Endpoint& from);
+  // A stream that OpenStream requested is connected.
+  void stream_opened(TimePoint now, StreamId stream);
+  void stream_received(TimePoint now, StreamId stream, std::string_view bytes);
+  // The peer has closed the stream, or it has failed for the reason `why`, which is
+  // kConnectionRefused if no process listens at the address.
+  void stream_closed(TimePoint now, StreamId stream, const std::string& why = {});
+
+  // A connection of the application to the member has ended, or could not be opened. If its process
+  // has ended as well, this is noticed at once. False alarms do no harm.
+  void connection_lost(TimePoint now, std::string_view member);
+
+  // Runs all timers that are due, in order.
+  void advance(TimePoint now);
+
+  // Returns when to call advance() next.
+  std::optional<TimePoint> wakeup() const { return context_.timers.next(); }
+
+  // Asynchronous calls. Each ends with one CallDone, immediately or later.
+  //
+  // Performs a push/pull with each address in turn. Fails if none succeeds. The member's own
+  // address may be among them and counts as a success.
+  CallId join(TimePoint now, std::vector<Endpoint> addresses);
+  // Broadcasts that this member leaves.
+  CallId leave(TimePoint now, Duration timeout);
+  // Broadcasts new metadata.
+  CallId update(TimePoint now, std::string meta, Duration timeout);
+  // Sends application data to a member over a stream.
+  CallId send(TimePoint now, std::string_view member, std::string bytes);
+
+  // The same for an address, whether a member is present there or not. The error of the call is
+  // kConnectionRefused if no process listens there.
+  CallId send_to(TimePoint now, const Endpoint& to, std::string bytes);
+  // Sends application data to an address in a packet, which may get lost.
+  void send_best_effort_to(TimePoint now, const Endpoint& to, std::string_view bytes);
+
+  // Sends application data to an address, where it is a UserRequest, and waits for the response.
+  // HashiCorp's memberlist takes it for an ordinary message, so the error is kClosedByPeer then.
+  CallId ask(TimePoint now, const Endpoint& to, std::string_view bytes, Duration timeout);
+  // Does nothing if the stream has ended.
+  void respond(TimePoint now, StreamId stream, std::string bytes);
+
+  // A muted member sends and accepts nothing but these requests and their responses. To the others,
+  // its machine has failed. Its calls fail with kMuted, unless their connections fail before.
+  void mute(bool is_muted) { context_.is_muted = is_muted; }
+
+  // Adopts probe_interval, probe_timeout and tcp_pings of a valid profile. Probes and suspicions
+  // that have begun keep their deadlines.
+  void probe_like(const Config& profile);
+
+  Outputs take_outputs() { return std::exchange(context_.outputs, {}); }
+
+  // Returns the members that are present, including this one.
+  std::vector<MemberInfo> members() const;
+
+  const Config& config() const noexcept { return context_.config; }
+
+  const Membership& membership() const noexcept { return membership_; }
+
+  const Prober& prober() const noexcept { return prober_; }
+
+  const StreamSessions& streams() const noexcept { return streams_; }
+
+  const Counters& counters() const noexcept { return context_.counters; }
+
+  // Returns the health score (Awareness): 0 is healthy.
+  int health() const noexcept { return context_.health.score(); }
+
+ private:
+  struct Join {
+    std::vector<Endpoint> addresses;
+    std::size_t next = 0;
+    std::size_t reached = 0;
+    std::string errors;
+  };
+
+  // The clock of the protocol never goes back.
+  void set_time(TimePoint now) { context_.now = std::max(now, context_.now); }
+
+  void handle_message(std::string_view bytes, const Endpoint& from);
+  template <class M, class Handler>
+  void decode_and(std::string_view body, Handler handler);
+  template <class Tick>
+  void every(Duration Config::*interval, TimePoint due, Tick tick);
+  void schedule_push_pull(Duration delay);
+  void push_pull();
+  void join_next(CallId call);
+  // Ends the call when the returned function is called, or with an error after `timeout`.
+  BroadcastQueue::Finished finish_within(CallId call, Duration timeout, std::string what);
+  void finish_call(CallId call, std::string error);
+  // Ends the leave and update calls if no other member is present any more. If all members leave at
+  // once, nobody is left to receive their broadcasts.
+  void finish_calls_without_peers();
+
+  Context context_;
+  Membership membership_;
+  PacketSender packets_;
+  StreamSessions streams_;
+  Prober prober_;
+  CrashDetector crashes_;
+  std::map<CallId, Join> joins_;
+  // The timeouts of leave and update calls that have not ended.
+  std::map<CallId, TimerId> broadcast_calls_;
+  bool running_ = false;
+};
+
+}  // namespace goakt::gossip

@@ -1,0 +1,199 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/cluster/gossip/endpoint.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+// The messages of the membership protocol and their MessagePack encoding, which equals that of
+// HashiCorp's memberlist v0.6.0 byte for byte. docs/protocols/membership.md explains their use.
+namespace goakt::gossip {
+
+// The first byte of a message, its type.
+enum class Kind : std::uint8_t {
+  ping = 0,
+  indirect_ping = 1,
+  ack = 2,
+  suspect = 3,
+  alive = 4,
+  dead = 5,
+  push_pull = 6,
+  compound = 7,
+  user = 8,
+  compress = 9,
+  encrypt = 10,
+  nack = 11,
+  crc = 12,
+  error = 13,
+  label = 244,
+};
+
+// Go's []byte. Nil and empty slices are encoded differently, but compare equal.
+struct Blob {
+  Blob() = default;
+
+  Blob(std::string content) : bytes(std::move(content)), present(true) {}  // NOLINT: a value
+
+  bool operator==(const Blob& other) const noexcept { return bytes == other.bytes; }
+
+  std::string bytes;
+  bool present = false;
+};
+
+// Asks a member to respond with an Ack that has the same sequence number.
+struct Ping {
+  static constexpr Kind kind = Kind::ping;
+  std::uint32_t seq = 0;
+  // Name of the receiver. Another member ignores the ping. Empty: any member responds.
+  std::string node;
+  Blob source_ip;
+  std::uint16_t source_port = 0;
+  std::string source_node;
+};
+
+// Asks the receiver to ping the member `node` at the given address, and to forward its Ack.
+struct IndirectPing {
+  static constexpr Kind kind = Kind::indirect_ping;
+  std::uint32_t seq = 0;
+  Blob target_ip;
+  // Zero (protocol version 1): use the receiver's own port.
+  std::uint16_t port = 0;
+  std::string node;
+  // Asks for a Nack if `node` does not respond.
+  bool nack = false;
+  Blob source_ip;
+  std::uint16_t source_port = 0;
+  std::string source_node;
+};
+
+struct Ack {
+  static constexpr Kind kind = Kind::ack;
+  std::uint32_t seq = 0;
+  Blob payload;
+};
+
+// Response to an IndirectPing: the member has not responded in time.
+struct Nack {
+  static constexpr Kind kind = Kind::nack;
+  std::uint32_t seq = 0;
+};
+
+// Member `from` suspects that `node` has failed.
+struct Suspect {
+  static constexpr Kind kind = Kind::suspect;
+  std::uint32_t incarnation = 0;
+  std::string node;
+  std::string from;
+  // No process listens at the address of `node` (CrashDetector). memberlist ignores this field.
+  bool refused = false;
+};
+
+// Member `from` declares `node` dead. If both are the same, the member leaves.
+struct Dead {
+  static constexpr Kind kind = Kind::dead;
+  std::uint32_t incarnation = 0;
+  std::string node;
+  std::string from;
+};
+
+// A member joins, changes its metadata, or refutes a suspicion.
+struct Alive {
+  static constexpr Kind kind = Kind::alive;
+  std::uint32_t incarnation = 0;
+  std::string node;
+  Blob ip;
+  std::uint16_t port = 0;
+  Blob meta;
+  // Six bytes (see Versions): protocol min, max, current; delegate min, max, current.
+  Blob versions;
+};
+
+// Response to a stream that cannot be read.
+struct ErrorMessage {
+  static constexpr Kind kind = Kind::error;
+  std::string text;
+};
+
+// Contains another message in compressed form.
+struct Compressed {
+  static constexpr Kind kind = Kind::compress;
+  // Always zero, for LZW.
+  std::uint8_t algorithm = 0;
+  Blob bytes;
+};
+
+// Start of a push/pull, followed by `nodes` entries and the application's state.
+struct PushPullHeader {
+  static constexpr Kind kind = Kind::push_pull;
+  std::int64_t nodes = 0;
+  std::int64_t user_state_length = 0;
+  bool join = false;
+};
+
+// One entry of the sender's member table.
+struct PushPullNode {
+  std::string name;
+  Blob ip;
+  std::uint16_t port = 0;
+  Blob meta;
+  std::uint32_t incarnation = 0;
+  // A value of State. Entries with other values are ignored.
+  std::int64_t state = 0;
+  Blob versions;
+};
+
+// Start of a user message on a stream, followed by `length` bytes.
+struct UserHeader {
+  static constexpr Kind kind = Kind::user;
+  std::int64_t length = 0;
+};
+
+// A complete push/pull: the sender's member table and its application's state.
+struct PushPull {
+  bool join = false;
+  std::vector<PushPullNode> nodes;
+  std::string user_state;
+};
+
+// A complete user message on a stream.
+struct UserMessage {
+  std::string bytes;
+};
+
+// The result of decode(): the number of bytes read, or whether the input is invalid or truncated.
+struct Decoded {
+  bool ok = false;
+  std::size_t size = 0;
+  // On failure: the minimum input size that might succeed, or zero if the input is invalid.
+  std::size_t needed = 0;
+};
+
+// Decodes a message body, which is a message without its type byte. Accepts all that Go's codec
+// accepts: keys in any order, unknown keys, integers of any width, and the array form. Bytes after
+// the body are ignored.
+template <class M>
+GOAKT_API Decoded decode(std::string_view body, M& message);
+
+// Appends the message body to `out`.
+template <class M>
+GOAKT_API void encode_body(const M& message, std::string& out);
+
+// Returns the type byte and the body.
+template <class M>
+std::string encode(const M& message) {
+  std::string out(1, static_cast<char>(M::kind));
+  encode_body(message, out);
+  return out;
+}
+
+// Return the complete stream message: header, entries and data.
+GOAKT_API std::string encode(const PushPull& state);
+GOAKT_API std::string encode(const UserMessage& message);
+
+}  // namespace goakt::gossip

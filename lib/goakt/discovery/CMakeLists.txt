@@ -1,2 +1,0 @@
-# The interface of discovery providers, and the search that uses them.
-goakt_component(NAME discovery DEPENDS config net)

@@ -1,0 +1,93 @@
+#include "goakt/durable/activities/activity_context.h"
+
+#include "goakt/durable/activities/activity.h"
+#include "goakt/durable/activities/error_marks.h"
+#include "goakt/actor/internal/reply_slot.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/actor/message/trace_parent.h"
+
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace goakt {
+
+namespace {
+
+// The types of wrapped errors, which each operation on an error preserves.
+constexpr const char* kFinalMark = "goakt.Final";
+constexpr const char* kPostponementMark = "goakt.Postponement";
+constexpr const char* kAcceptedMark = "goakt.Accepted";
+
+constexpr std::size_t kMaxAcceptedBody = 64 * 1024;
+
+const Error* find_mark(const Error& error, std::string_view mark) {
+  const Error* link = &error;
+  while (link != nullptr && link->type_name() != mark) link = link->cause();
+  return link;
+}
+
+}  // namespace
+
+Error final_error(Error error) {
+  return std::move(error).and_also(Error::user(kFinalMark, {}));
+}
+
+bool is_final_error(const Error& error) {
+  return find_mark(error, kFinalMark) != nullptr;
+}
+
+// A body can contain secrets, so it travels as the hint of the mark, which no message or log shows.
+Error accepted_error(Error error, int status, std::string_view body) {
+  ActivityAccepted notice;
+  notice.set_status(status);
+  notice.set_body(std::string(body.substr(0, kMaxAcceptedBody)));
+  return std::move(error).and_also(
+      Error::user(kAcceptedMark, {}).with_hint(notice.SerializeAsString()));
+}
+
+bool is_accepted_error(const Error& error) {
+  return find_mark(error, kAcceptedMark) != nullptr;
+}
+
+ActivityAccepted internal::acceptance_in(const Error& error) {
+  ActivityAccepted notice;
+  notice.ParseFromString(std::string(find_mark(error, kAcceptedMark)->hint()));
+  return notice;
+}
+
+Error internal::postponement(Error error) {
+  return std::move(error).and_also(Error::user(kPostponementMark, {}));
+}
+
+bool internal::is_postponement(const Error& error) {
+  return find_mark(error, kPostponementMark) != nullptr && !is_final_error(error);
+}
+
+void internal::finish_call(std::uint64_t origin, Result<Message> result) {
+  if (result)
+    complete(origin, result->release());
+  else
+    complete_with_error(origin, std::move(result).error());
+}
+
+const Clock& ActivityContext::clock() const {
+  return internal::System::of(system_).clock;
+}
+
+Logger ActivityContext::log() const {
+  const Logger log = internal::System::of(system_)
+                         .options.logger.named("activity")
+                         .with({{"actor", grain().text()}, {"activity", name()}});
+  const auto trace = TraceParent::of(context().get());
+  return trace ? log.with({{"traceId", trace->trace_id_text()}}) : log;
+}
+
+ReceiveContext& ActivityContext::handler() const {
+  if (handler_ == nullptr)
+    throw final_error(
+        Error(ErrorCode::invalid_argument, "only an activity whose `run` returns a Task can wait"));
+  return *handler_;
+}
+
+}  // namespace goakt

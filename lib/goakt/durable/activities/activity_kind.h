@@ -1,0 +1,120 @@
+#pragma once
+
+#include "goakt/durable/activities/activity_metrics.h"
+#include "goakt/durable/activities/activity_recipe.h"
+#include "goakt/actor/internal/dispatch/blocking_pool.h"
+#include "goakt/base/async/quota.h"
+#include "goakt/base/circuit_breaker.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/mutex.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string_view>
+
+namespace goakt::internal {
+
+class System;
+
+// The bulkhead of one kind of activity on one node: its slots, the line of the activities that wait
+// for one, its circuit breaker and its threads. The line is only a shortcut, because the database
+// has all that is in it. Thread-safe. Outlives its slots and tickets.
+class ActivityKind {
+ public:
+  // Of the line. Each activity counts with its request and 4 KiB.
+  static constexpr std::size_t kMaxWaitingBytes = std::size_t{64} << 20;
+
+  // The right to make one attempt. It returns to the kind when it is destroyed.
+  class Slot {
+   public:
+    Slot(ActivityKind& kind, std::optional<CircuitBreaker::Permit> permit)
+        : kind_(kind), permit_(std::move(permit)) {}
+
+    Slot(const Slot&) = delete;
+    Slot& operator=(const Slot&) = delete;
+    ~Slot();
+
+    ActivityKind& kind() const { return kind_; }
+
+    // Counts the end of the attempt. Call it at most once.
+    void report(AttemptEnd end, Duration duration, std::string_view error);
+
+   private:
+    ActivityKind& kind_;
+    std::optional<CircuitBreaker::Permit> permit_;
+  };
+
+  // A place in the line, which is given up when this is destroyed.
+  class Ticket {
+   public:
+    Ticket(ActivityKind& kind, std::uint64_t number, Quota::Share share)
+        : kind_(kind), number_(number), share_(std::move(share)) {}
+
+    Ticket(const Ticket&) = delete;
+    Ticket& operator=(const Ticket&) = delete;
+    ~Ticket();
+
+   private:
+    ActivityKind& kind_;
+    const std::uint64_t number_;
+    const Quota::Share share_;
+  };
+
+  using Admit = std::function<void(std::unique_ptr<Slot>)>;
+
+  ActivityKind(System& system, ActivityRecipe recipe);
+
+  const ActivityOptions& options() const { return options_; }
+
+  std::shared_ptr<const ActivityRecipe> recipe() const { return recipe_.get(); }
+
+  // Later attempts run this one. Its options are ignored.
+  void replace(ActivityRecipe recipe);
+
+  // Returns null if the caller would have to wait.
+  std::unique_ptr<Slot> take_slot();
+  // Calls `admit` on any thread when it is the caller's turn. Returns null if the line is full.
+  std::unique_ptr<Ticket> wait_for_slot(std::size_t bytes, Admit admit);
+
+  // Runs the attempt of a blocking activity. There is a thread for each slot.
+  void run_blocking(std::function<void()> attempt);
+
+  // Waits for those threads. Returns false if that time of the real clock has passed first.
+  bool stop_threads(TimePoint deadline) { return threads_.stop(deadline); }
+
+  ActivityMetric metric() const;
+
+ private:
+  // The attempts since the last one to which the service has responded.
+  struct Failures {
+    TimePoint first;
+    TimePoint last = {};
+    std::string error = {};
+  };
+
+  std::unique_ptr<Slot> make_slot() GOAKT_REQUIRES(mutex_);
+  void admit_waiting();
+  void recheck_breaker_later() GOAKT_REQUIRES(mutex_);
+
+  System& system_;
+  const ActivityOptions options_;
+  Guarded<std::shared_ptr<const ActivityRecipe>> recipe_;
+  const std::unique_ptr<CircuitBreaker> breaker_;  // may be null
+  Quota line_quota_{Limit::waiting_activities, kMaxWaitingBytes};
+
+  mutable Mutex mutex_;
+  ActivityMetric metric_ GOAKT_GUARDED_BY(mutex_);  // without what metric() derives
+  std::optional<Failures> failures_ GOAKT_GUARDED_BY(mutex_);
+  std::map<std::uint64_t, Admit> line_ GOAKT_GUARDED_BY(mutex_);  // by the number of the ticket
+  std::uint64_t tickets_ GOAKT_GUARDED_BY(mutex_) = 0;
+  bool is_admitting_ GOAKT_GUARDED_BY(mutex_) = false;    // A thread is in admit_waiting().
+  bool awaits_breaker_ GOAKT_GUARDED_BY(mutex_) = false;  // A timer will call it.
+
+  BlockingPool threads_;  // last, because its tasks have slots
+};
+
+}  // namespace goakt::internal

@@ -1,0 +1,44 @@
+#pragma once
+
+#include "goakt/durable/activities/activity_kind.h"
+#include "goakt/durable/activities/activity_recipe.h"
+#include "goakt/actor/internal/hooks.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::internal {
+
+class System;
+
+// The kinds of activity of one actor system. None is ever removed. Thread-safe.
+class ActivityKinds final : public Feature {
+ public:
+  static ActivityKinds& of(const System& system);
+
+  explicit ActivityKinds(System& system) : system_(system) {}
+
+  // Error: invalid_argument.
+  Status add(ActivityRecipe recipe);
+  // Returns null if there is none.
+  ActivityKind* find(std::string_view name) const;
+  std::vector<ActivityKind*> all() const;
+
+  // Error: request_timeout, with the kinds whose blocking attempts have not returned.
+  Status stop_threads(TimePoint deadline) override;
+
+  void on_destroy() override { static_cast<void>(stop_threads(TimePoint::max())); }
+
+ private:
+  System& system_;
+  mutable Mutex mutex_;
+  std::map<std::string, std::unique_ptr<ActivityKind>, std::less<>> kinds_ GOAKT_GUARDED_BY(mutex_);
+};
+
+}  // namespace goakt::internal

@@ -1,0 +1,78 @@
+#pragma once
+
+#include "goakt/durable/activities/activity_context.h"
+#include "goakt/durable/activities/activity_kind.h"
+#include "goakt/actor/internal/dispatch/timers.h"
+#include "goakt/actor/span.h"
+#include "goakt/actor/task.h"
+#include "goakt/base/async/executor.h"
+#include "goakt/durable/storage/engine.h"
+
+#include <atomic>
+#include <memory>
+#include <optional>
+#include <stop_token>
+#include <string>
+#include <string_view>
+
+namespace goakt::internal {
+
+class System;
+struct Cell;
+
+// One attempt of an activity. A coroutine runs as the only handler of a short-lived actor, so it
+// waits, is cancelled and is simulated like any other. A blocking function runs on a thread of its
+// kind.
+//
+// The first of three events ends the attempt: the result of `run`, the timeout, or cancel(). The
+// slot returns only when `run` has ended too, so code that ignores a cancellation cannot exceed the
+// concurrency.
+class Attempt : public std::enable_shared_from_this<Attempt> {
+ public:
+  // `done` is called on any thread, unless the attempt is cancelled or its system stops. The value
+  // has no type if the activity has no result.
+  Attempt(System& system, std::unique_ptr<ActivityKind::Slot> slot, AttemptInfo info,
+          std::string request, Callback<state::Value> done);
+
+  // These are for the turn of the grain. After cancel(), start() has no effect.
+  void start();
+  void cancel();
+
+  bool has_started() const { return began_.has_value(); }
+
+  // Calls `run` of the activity. `handler` is null on a thread that may block.
+  Task<> run(ReceiveContext* handler);
+
+  // Returns the text form of the grain, which is blamed if the attempt crashes the process.
+  const std::string& blamed() const { return blamed_; }
+
+  std::stop_token stop_token() const { return stop_.get_token(); }
+
+  const MessageContext* context() const { return info_.context.get(); }
+
+ private:
+  Task<Result<state::Value>> call(ReceiveContext* handler);
+  Result<state::Value> storable(const Message& result) const;
+  void spawn_actor();
+  void finish(AttemptEnd end, Result<state::Value> outcome);
+
+  System& system_;
+  const std::unique_ptr<ActivityKind::Slot> slot_;
+  const std::shared_ptr<const ActivityRecipe> recipe_;
+  AttemptInfo info_;  // constant after start()
+  const std::string blamed_;
+  const std::string request_;  // encoded
+  const Callback<state::Value> done_;
+
+  std::optional<TimePoint> began_;
+  Span span_;
+  std::atomic<Timers::Id> timer_{0};
+  std::atomic<bool> has_ended_{false};
+  std::stop_source stop_;
+};
+
+// Returns Attempt::blamed() if the actor runs an attempt, and else an empty text.
+// Async-signal-safe.
+std::string_view blamed_for_attempt(const Cell& cell) noexcept;
+
+}  // namespace goakt::internal

@@ -1,0 +1,356 @@
+#include "goakt/durable/activities/grain_activities.h"
+
+#include "goakt/durable/activities/activity.h"
+#include "goakt/durable/activities/activity_kinds.h"
+#include "goakt/durable/activities/activity_row.h"
+#include "goakt/durable/activities/attempt.h"
+#include "goakt/durable/activities/error_marks.h"
+#include "goakt/actor/grains/newer_member.h"
+#include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/base/assert.h"
+#include "goakt/base/backoff.h"
+#include "goakt/base/random.h"
+#include "goakt/base/uuid.h"
+#include "goakt/durable/storage/failed_attempt.h"
+
+#include <chrono>
+
+namespace goakt::internal {
+
+namespace {
+
+using state::Effect;
+
+constexpr std::string_view kTypeUrlPrefix = "type.googleapis.com/";
+// The time for the commits before and after an attempt.
+constexpr auto kCommitAllowance = std::chrono::seconds(2);
+// The row of a waiting activity is written ever more rarely, so that a long backlog costs little.
+constexpr RetryBackoff kWaitBackoff{std::chrono::seconds(5), std::chrono::minutes(10)};
+// An activity that ends its process without a signal must not do so for ever.
+constexpr int kMaxInterruptions = 10;
+
+// Returns a type of the application, such as "pay.Declined", or else the name of the code.
+std::string failure_type_of(const Error& error) {
+  if (error.code() == ErrorCode::user) return state::short_utf8(error.type_name());
+  return std::string(error_name(error.code()));
+}
+
+}  // namespace
+
+state::Value new_activity(std::string_view kind, state::Value request) {
+  StoredActivity stored;
+  stored.set_kind(std::string(kind));
+  stored.set_id(Uuid::random().to_string());
+  stored.mutable_request()->set_type_url(std::string(kTypeUrlPrefix) + request.type);
+  stored.mutable_request()->set_value(std::move(request.bytes));
+  return {std::string(kStoredActivityType), stored.SerializeAsString()};
+}
+
+// It has a ticket while it waits, and an attempt, with its slot, until the outcome arrives.
+struct GrainActivities::Entry {
+  ~Entry() {
+    if (attempt) attempt->cancel();
+  }
+
+  Effect row_with(state::Value message, Duration delay) const {
+    return {Effect::Op::remind, reminder,
+            std::chrono::ceil<std::chrono::milliseconds>(delay).count(),
+            encode(state::MessageBody{std::move(message), sender, context})};
+  }
+
+  Effect row(Duration delay) const {
+    return row_with({std::string(kStoredActivityType), stored.SerializeAsString()}, delay);
+  }
+
+  // Returns the row for the time that this node needs to take the next step.
+  Effect leased_row() {
+    if (stored.running()) return row(kind->options().timeout + kCommitAllowance);
+    const auto waits = static_cast<unsigned>(stored.waits());
+    stored.set_waits(stored.waits() + 1);
+    return row(kWaitBackoff.after(waits, Rng::local()));
+  }
+
+  state::Value failure_notice(const Error& error) const {
+    ActivityFailed notice;
+    notice.set_error(state::short_utf8(error.message()));
+    notice.set_error_type(failure_type_of(error));
+    notice.set_attempts(stored.attempts());
+    return with_activity(std::move(notice));
+  }
+
+  state::Value acceptance_notice(const Error& error) const {
+    ActivityAccepted notice = acceptance_in(error);
+    notice.set_reason(state::short_utf8(error.message()));
+    return with_activity(std::move(notice));
+  }
+
+  template <class Notice>
+  state::Value with_activity(Notice notice) const {
+    notice.set_name(std::string(activity_of_reminder(reminder)));
+    notice.set_kind(stored.kind());
+    notice.set_id(stored.id());
+    *notice.mutable_request() = stored.request();
+    return {notice.GetTypeName(), notice.SerializeAsString()};
+  }
+
+  std::string reminder;
+  std::uint64_t serial = 0;  // distinguishes it from other entries of that name
+  std::string sender;
+  MessageContext::Values context;
+  StoredActivity stored;
+  ActivityKind* kind = nullptr;
+  std::unique_ptr<ActivityKind::Ticket> ticket;
+  std::shared_ptr<Attempt> attempt;
+};
+
+GrainActivities::GrainActivities(Cell& cell, Host& host) : cell_(cell), host_(host) {}
+
+GrainActivities::~GrainActivities() = default;
+
+// -- Rows
+
+// The error says why this node cannot run the activity.
+Result<std::unique_ptr<GrainActivities::Entry>> GrainActivities::read(const std::string& reminder,
+                                                                      state::MessageBody body) {
+  auto entry = std::make_unique<Entry>();
+  entry->reminder = reminder;
+  entry->serial = ++serials_;
+  entry->sender = std::move(body.sender);
+  entry->context = std::move(body.context);
+  const StoredActivity& stored = entry->stored;
+  if (!entry->stored.ParseFromString(body.message.bytes))
+    return fail(ErrorCode::state_unreadable, "the stored activity is corrupt");
+  entry->kind = ActivityKinds::of(*cell_.system).find(stored.kind());
+  if (entry->kind == nullptr)
+    return fail(ErrorCode::type_not_registered, "the node of the grain has no kind of activity \"" +
+                                                    stored.kind() +
+                                                    "\"; register it with plugin.activity<A>()");
+  const std::string& expected = entry->kind->recipe()->request->name;
+  if (const std::string& url = stored.request().type_url(); !url.ends_with("/" + expected))
+    return fail(ErrorCode::invalid_message, "the kind of activity \"" + stored.kind() +
+                                                "\" takes " + expected + ", not " + url);
+  return entry;
+}
+
+void GrainActivities::replace_row(const std::string& reminder, std::optional<Effect> row,
+                                  const state::DueMessage* fetched) {
+  state::Transaction changes;
+  if (fetched != nullptr) changes.effects.push_back({Effect::Op::done, {}, fetched->number});
+  changes.effects.push_back({Effect::Op::forget, reminder});
+  if (row) changes.effects.push_back(*std::move(row));
+  host_.add_step(std::move(changes));
+}
+
+void GrainActivities::on_effects(std::vector<Effect>& effects) {
+  for (Effect& effect : effects) {
+    if (effect.op == Effect::Op::forget) cancel(effect.key);
+    if (effect.op != Effect::Op::remind || activity_of_reminder(effect.key).empty()) continue;
+    Result<state::MessageBody> body = state::decode_message_body(effect.body);
+    GOAKT_ASSERT(body.has_value());
+    // If this node cannot run it, the row stays due, and on_due() reports that.
+    if (auto entry = read(effect.key, *std::move(body))) effect = admit(*std::move(entry));
+  }
+}
+
+// An empty name stands for all, as in Effect::Op::forget.
+void GrainActivities::cancel(const std::string& reminder) {
+  if (reminder.empty())
+    entries_.clear();
+  else
+    entries_.erase(reminder);
+}
+
+Status GrainActivities::on_due(const state::DueMessage& due, state::MessageBody body) {
+  if (const auto known = entries_.find(due.reminder); known != entries_.end()) {
+    replace_row(due.reminder, known->second->leased_row(), &due);
+    return {};
+  }
+  Result<std::unique_ptr<Entry>> entry = read(due.reminder, std::move(body));
+  if (leaves_for_newer_member(entry)) return {};
+  if (!entry) return unexpected(std::move(entry).error());
+
+  StoredActivity& stored = (*entry)->stored;
+  if (stored.running()) stored.set_interruptions(stored.interruptions() + 1);
+  stored.set_running(false);
+  if (stored.interruptions() < kMaxInterruptions || (*entry)->kind->options().attempts == 0) {
+    replace_row(due.reminder, admit(*std::move(entry)), &due);
+    return {};
+  }
+  const Error error =
+      Error::user("interrupted", std::to_string(kMaxInterruptions) +
+                                     " attempts in a row were interrupted, for example by a crash");
+  replace_row(due.reminder, conclude(**entry, (*entry)->failure_notice(error)), &due);
+  return {};
+}
+
+// A newer version of the application may have the kind, or know more fields of the request.
+bool GrainActivities::leaves_for_newer_member(const Result<std::unique_ptr<Entry>>& entry) {
+  if (!has_newer_member(cell_, {})) return false;
+  if (entry) {
+    const Result<Message> request =
+        Message::parse((*entry)->kind->recipe()->request->name, (*entry)->stored.request().value());
+    if (request && !has_unknown_fields(*request)) return false;
+  }
+  if (!check_newer_member_is_ready(cell_, {})) return false;
+  leave_for_newer_member(cell_, {});
+  return true;
+}
+
+// -- Attempts
+
+// Returns a function for any thread, which passes its argument to receive().
+template <class What>
+auto GrainActivities::reporter_for(const Entry& entry) {
+  return [grain = pid_of(cell_), weak = weak_from_this(), reminder = entry.reminder,
+          serial = entry.serial](What what) {
+    post(grain, [weak, news = News{reminder, serial, std::move(what)}](Cell&) mutable {
+      if (const auto self = weak.lock()) self->receive(std::move(news));
+    });
+  };
+}
+
+void GrainActivities::receive(News news) {
+  Entry* const entry = addressee_of(news);
+  if (entry == nullptr) return;
+  entry->attempt.reset();  // Its slot must not wait until the outcome can be stored.
+  news_.push_back(std::move(news));
+  proceed();
+}
+
+// Returns null if the activity has been cancelled or replaced.
+GrainActivities::Entry* GrainActivities::addressee_of(const News& news) const {
+  const auto found = entries_.find(news.reminder);
+  if (found == entries_.end() || found->second->serial != news.serial) return nullptr;
+  return found->second.get();
+}
+
+Effect GrainActivities::admit(std::unique_ptr<Entry> added) {
+  watch_for_stall();
+  Entry& entry = *added;
+  SlotPtr slot = entry.kind->take_slot();
+  if (!slot)
+    entry.ticket = entry.kind->wait_for_slot(entry.stored.request().value().size(),
+                                             reporter_for<SlotPtr>(entry));
+  // If the line is full, the activity waits in the database alone.
+  if (slot || entry.ticket) entries_.insert_or_assign(entry.reminder, std::move(added));
+  return slot ? begin_attempt(entry, std::move(slot)) : entry.leased_row();
+}
+
+Effect GrainActivities::begin_attempt(Entry& entry, SlotPtr slot) {
+  StoredActivity& stored = entry.stored;
+  stored.set_attempts(stored.attempts() + 1);
+  stored.set_running(true);
+  stored.set_waits(0);
+  AttemptInfo info{stored.id(), std::string(activity_of_reminder(entry.reminder)),
+                   grain_id_of(cell_), stored.attempts()};
+  if (!entry.context.empty()) info.context = make_context(entry.context);
+  entry.ticket.reset();
+  entry.attempt = std::make_shared<Attempt>(*cell_.system, std::move(slot), std::move(info),
+                                            stored.request().value(), reporter_for<Outcome>(entry));
+  const auto start = [weak = std::weak_ptr(entry.attempt)] {
+    if (const auto attempt = weak.lock()) attempt->start();
+  };
+  host_.after_commit(start);
+  return entry.leased_row();
+}
+
+// Returns nothing if the actor is to get no message.
+std::optional<Effect> GrainActivities::end_attempt(Entry& entry, Outcome outcome) {
+  if (outcome && outcome->type.empty()) return std::nullopt;
+  if (outcome) return conclude(entry, *std::move(outcome));
+  const Error& error = outcome.error();
+  if (is_accepted_error(error)) return conclude(entry, entry.acceptance_notice(error));
+  const ActivityOptions& options = entry.kind->options();
+  StoredActivity& stored = entry.stored;
+  if (!is_postponement(error)) stored.set_failures(stored.failures() + 1);
+  stored.set_error(state::short_utf8(error.message()));
+  stored.set_running(false);
+  stored.set_interruptions(0);
+  if (is_final_error(error) || (options.attempts != 0 && stored.failures() >= options.attempts))
+    return conclude(entry, entry.failure_notice(error));
+  const auto earlier = static_cast<unsigned>(stored.attempts() - 1);
+  return entry.row(options.backoff.after(earlier, Rng::local()));
+}
+
+Effect GrainActivities::conclude(const Entry& entry, state::Value message) {
+  host_.fetch_after_commit();
+  return entry.row_with(std::move(message), Duration::zero());
+}
+
+void GrainActivities::proceed() {
+  while (!news_.empty() && !is_suspended_ && host_.has_room()) {
+    News news = std::move(news_.front());
+    news_.pop_front();
+    store(std::move(news));
+  }
+}
+
+void GrainActivities::store(News news) {
+  Entry* const entry = addressee_of(news);
+  if (entry == nullptr) return;
+  if (SlotPtr* const slot = std::get_if<SlotPtr>(&news.what))
+    return replace_row(news.reminder, begin_attempt(*entry, std::move(*slot)));
+  std::optional<Effect> row = end_attempt(*entry, std::get<Outcome>(std::move(news.what)));
+  entries_.erase(news.reminder);
+  replace_row(news.reminder, std::move(row));
+}
+
+void GrainActivities::watch_for_stall() {
+  if (std::exchange(is_watched_, true)) return;
+  System& system = *cell_.system;
+  system.timers.after(system.options.state.timeout,
+                      [grain = pid_of(cell_), weak = weak_from_this()] {
+                        post(grain, [weak](Cell&) {
+                          if (const auto self = weak.lock()) self->check_for_stall();
+                        });
+                      });
+}
+
+// A grain that cannot commit, as when its row is locked, must not keep slots from other grains.
+void GrainActivities::check_for_stall() {
+  is_watched_ = false;
+  if (!host_.is_served()) {
+    std::erase_if(entries_, [](const auto& named) {
+      const Entry& entry = *named.second;
+      return entry.ticket || (entry.attempt && !entry.attempt->has_started());
+    });
+    std::erase_if(news_, [this](const News& news) { return addressee_of(news) == nullptr; });
+  }
+  if (!entries_.empty()) watch_for_stall();
+}
+
+// -- Restarts and stops of the grain
+
+void GrainActivities::suspend(bool restarts) {
+  is_suspended_ = true;
+  if (!restarts) hand_back();
+}
+
+// The attempts that this interrupts count neither as failures nor as interruptions.
+void GrainActivities::hand_back() {
+  for (News& news : std::exchange(news_, {}))
+    if (std::holds_alternative<Outcome>(news.what)) store(std::move(news));
+  for (const auto& [reminder, entry] : std::exchange(entries_, {})) {
+    if (!host_.has_room()) break;  // The other rows become due by themselves.
+    entry->stored.set_running(false);
+    host_.fetch_after_commit();
+    replace_row(reminder, entry->row(Duration::zero()));
+  }
+}
+
+void GrainActivities::on_activation_end(std::optional<Version> saved) {
+  is_suspended_ = true;
+  saved_ = saved;
+  if (!saved) entries_.clear();
+}
+
+// Attempts outlast a restart, which every exception of a handler may cause.
+void GrainActivities::resume(Version loaded) {
+  if (saved_ != loaded) entries_.clear();
+  is_suspended_ = false;
+  proceed();
+}
+
+}  // namespace goakt::internal

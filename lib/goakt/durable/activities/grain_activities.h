@@ -1,0 +1,135 @@
+#pragma once
+
+#include "goakt/durable/activities/activity_kind.h"
+#include "goakt/actor/internal/output.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/result.h"
+#include "goakt/durable/storage/activation.h"
+#include "goakt/durable/storage/engine.h"
+#include "goakt/durable/storage/message_body.h"
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <variant>
+#include <vector>
+
+namespace goakt::internal {
+
+struct Cell;
+
+// Returns the message of the row of a new activity, which gets its id here.
+state::Value new_activity(std::string_view kind, state::Value request);
+
+// The activities that one durable grain is working on (docs/design/050-activities.md).
+//
+// The row of an activity always says when to look at it again, so whatever this object holds may be
+// lost at any time. Each arrow is a step of the grain that replaces the row:
+//
+//   started or due ---> waiting ---> running ---> outcome, an ordinary reminder that is due
+//        ^    |                       ^   |
+//        |    `------ a free slot ----'   | failure
+//        `-------- after a back-off ------'
+//
+// The row of a waiting or running activity is due only if this object has been lost, or has taken
+// longer than expected.
+//
+// Invariant: each entry stands for the row of its name, as of the last step. So an entry ends with
+// a step that removes its row, and with each doubt about what the database has.
+//
+// For the thread that runs the grain's turn.
+class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
+ public:
+  // The transactions of the grain. All functions but is_served() require an activation.
+  class Host {
+   public:
+    // Returns false if further steps should wait for a commit.
+    virtual bool has_room() const = 0;
+    // Returns false if the database has not served the grain for some time.
+    virtual bool is_served() const = 0;
+    // Runs the action when the next step is committed.
+    virtual void after_commit(Action action) = 0;
+    // Fetches the due messages when the next step is committed.
+    virtual void fetch_after_commit() = 0;
+    // Adds a step that belongs to no handler.
+    virtual void add_step(state::Transaction changes) = 0;
+
+   protected:
+    ~Host() = default;
+  };
+
+  // Identifies all that has been saved for a grain: Loaded::created and Loaded::version.
+  using Version = std::pair<std::int64_t, std::int64_t>;
+
+  GrainActivities(Cell& cell, Host& host);
+  ~GrainActivities();
+
+  bool is_busy() const { return !entries_.empty(); }
+
+  // Call it with the effects of each step but those of Host::add_step, before it is added. Starts
+  // and cancels activities as they say, and completes the rows of the new ones.
+  void on_effects(std::vector<state::Effect>& effects);
+  // The row of an activity is due. After an error, the caller settles it as a failed message.
+  Status on_due(const state::DueMessage& due, state::MessageBody body);
+  // Stores the slots and outcomes that have arrived, as far as there is room.
+  void proceed();
+
+  // The grain stops, and no step may follow until resume(). Unless it `restarts`, its activities
+  // are first made due for its next activation.
+  void suspend(bool restarts);
+  // The activation has ended, with all its steps saved as that version, or with some in doubt.
+  void on_activation_end(std::optional<Version> saved);
+  // The grain has loaded that version.
+  void resume(Version loaded);
+
+ private:
+  struct Entry;
+  using Entries = std::map<std::string, std::unique_ptr<Entry>, std::less<>>;  // by reminder
+  using SlotPtr = std::unique_ptr<ActivityKind::Slot>;
+  using Outcome = Result<state::Value>;
+
+  // What another thread has for an entry.
+  struct News {
+    std::string reminder;
+    std::uint64_t serial;
+    std::variant<SlotPtr, Outcome> what;
+  };
+
+  Result<std::unique_ptr<Entry>> read(const std::string& reminder, state::MessageBody body);
+  bool leaves_for_newer_member(const Result<std::unique_ptr<Entry>>& entry);
+  template <class What>
+  auto reporter_for(const Entry& entry);
+
+  // These return the new row.
+  state::Effect admit(std::unique_ptr<Entry> entry);
+  state::Effect begin_attempt(Entry& entry, SlotPtr slot);
+  std::optional<state::Effect> end_attempt(Entry& entry, Outcome outcome);
+  state::Effect conclude(const Entry& entry, state::Value message);
+
+  void replace_row(const std::string& reminder, std::optional<state::Effect> row,
+                   const state::DueMessage* fetched = nullptr);
+  void receive(News news);
+  void store(News news);
+  void cancel(const std::string& reminder);
+  void hand_back();
+  void watch_for_stall();
+  void check_for_stall();
+  Entry* addressee_of(const News& news) const;
+
+  Cell& cell_;
+  Host& host_;
+  Entries entries_;
+  std::deque<News> news_;  // at most one for each entry
+  std::uint64_t serials_ = 0;
+  bool is_suspended_ = false;
+  bool is_watched_ = false;       // check_for_stall() will be called
+  std::optional<Version> saved_;  // between two activations
+};
+
+}  // namespace goakt::internal

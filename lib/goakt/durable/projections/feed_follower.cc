@@ -1,0 +1,192 @@
+#include "goakt/durable/projections/feed_follower.h"
+
+#include "goakt/actor/grains/newer_member.h"
+#include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/base/grain_id.h"
+#include "goakt/durable/storage/stable_id.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace goakt::internal {
+
+using state::ProjectionPosition;
+
+// -- Start
+
+Result<std::shared_ptr<FeedFollower>> FeedFollower::start(Host host, const state::Loaded& row) {
+  ProjectionPosition position;
+  const auto stored =
+      std::ranges::find_if(row.reminders, [](const state::StoredReminder& reminder) {
+        return reminder.name == ProjectionPosition::kReminder;
+      });
+  if (stored != row.reminders.end()) {
+    GOAKT_TRY(position, ProjectionPosition::decode(stored->schedule));
+  }
+  auto follower = std::make_shared<FeedFollower>(std::move(host), std::move(position));
+  if (!follower->is_stopped_) follower->read();
+  return follower;
+}
+
+FeedFollower::FeedFollower(Host host, ProjectionPosition position)
+    : host_(std::move(host)),
+      position_(std::move(position)),
+      is_stopped_(position_.failure.has_value()) {}
+
+// -- Reading
+
+template <class... Args>
+auto FeedFollower::in_turn(void (FeedFollower::*step)(Args...)) {
+  return [pid = pid_of(host_.cell), weak = weak_from_this(), step](Args... args) {
+    post(pid, [weak, step, ... kept = std::move(args)](Cell&) mutable {
+      if (const auto self = weak.lock()) ((*self).*step)(std::move(kept)...);
+    });
+  };
+}
+
+void FeedFollower::read() {
+  host_.client.read_events({.after = position_.after, .limit = kPageSize},
+                           in_turn(&FeedFollower::on_read));
+}
+
+void FeedFollower::read_later() {
+  has_reached_end_ = true;
+  host_.cell.system->timers.after(kReadInterval, in_turn(&FeedFollower::read));
+}
+
+void FeedFollower::on_read(Result<state::EventPage> page) {
+  // The client reports the failures of the database.
+  const bool is_news = page ? page->next != position_.after || position_.failure.has_value()
+                            : page.error().is(ErrorCode::cursor_expired);
+  if (!is_news) return read_later();
+  page_ = std::move(page);
+  index_ = 0;
+}
+
+// -- Events
+
+Message FeedFollower::next_event(state::Transaction& changes) {
+  if (!*page_) {
+    stop({}, page_->error(), changes);
+    return {};
+  }
+  for (; index_ < (*page_)->events.size(); pass_event()) {
+    const state::EventRow& row = current();
+    Result<Message> value = parse(row.event);
+    if (needs_newer_member(row.event, value)) {
+      const std::string type = name_of_event_type(row.event.type);
+      if (const Status ready = check_newer_member_is_ready(host_.cell, type); !ready)
+        stop_at_event(ready.error(), changes);
+      else
+        leave_for_newer_member(host_.cell, type);
+      return {};
+    }
+    value = upgrade_if_needed(row.event, std::move(value));
+    if (!value) {
+      stop_at_event(value.error(), changes);
+      return {};
+    }
+    if (const FollowedType* const followed = *value ? find_type(value->type().name) : nullptr)
+      return followed->make_event({state::event_id(row), GrainId(row.id), row.number, row.at},
+                                  std::move(*value));
+  }
+  end_page(changes);
+  return {};
+}
+
+void FeedFollower::settle(const Error* refusal, state::Transaction& changes) {
+  if (refusal != nullptr) return stop_at_event(*refusal, changes);
+  pass_event();
+  store_position(changes);
+}
+
+void FeedFollower::pass_event() {
+  position_.advance({current().position, current().tag});
+  ++index_;
+}
+
+void FeedFollower::end_page(state::Transaction& changes) {
+  const bool has_more = (*page_)->has_more;
+  position_ = {(*page_)->next};
+  page_.reset();
+  store_position(changes);
+  if (has_more)
+    read();
+  else
+    read_later();
+}
+
+const FollowedType* FeedFollower::find_type(std::string_view name) const {
+  for (const FollowedType& followed : host_.types)
+    if (followed.type->name == name) return &followed;
+  return nullptr;
+}
+
+// Returns an empty message if the type has no handler.
+Result<Message> FeedFollower::parse(const state::Value& stored) const {
+  if (find_type(stored.type) == nullptr) return Message();
+  return Message::parse(stored.type, stored.bytes);
+}
+
+Result<Message> FeedFollower::upgrade_if_needed(const state::Value& stored,
+                                                Result<Message> value) const {
+  if (value && *value) return value;
+  Result<Message> upgraded = host_.upgrade(stored);
+  if (!upgraded && upgraded.error().code() == ErrorCode::unhandled) return value;
+  return upgraded;
+}
+
+// Returns true if this node would ignore the event or some of its fields, and a newer one would
+// not.
+bool FeedFollower::needs_newer_member(const state::Value& stored,
+                                      const Result<Message>& value) const {
+  if (!has_newer_member(host_.cell, {})) return false;
+  return has_newer_member(host_.cell, name_of_event_type(stored.type)) &&
+         (!value || !*value || has_unknown_fields(*value));
+}
+
+// -- Failures
+
+void FeedFollower::stop_at_event(const Error& error, state::Transaction& changes) {
+  const state::EventRow& row = current();
+  // Deleted events may precede it. The cursor also lets it notice if this first event expires.
+  if (!position_.after || position_.next() != row.position) position_.advance({row.position - 1});
+  stop(row.event.type, error, changes);
+}
+
+void FeedFollower::stop(std::string event_type, const Error& error, state::Transaction& changes) {
+  position_.stop(std::move(event_type), error);
+  host_.cell.system->options.logger.log(LogLevel::error, "a projection has stopped, and will retry",
+                                        error,
+                                        {{"actor", grain_id_of(host_.cell).text()},
+                                         {"position", position_.next()},
+                                         {"eventType", position_.failure->event_type},
+                                         {"attempts", position_.failure->attempts}});
+  store_position(changes);
+  is_stopped_ = true;
+  page_.reset();
+}
+
+state::Transaction FeedFollower::retry(const state::DueMessage& reminder) {
+  state::Transaction changes{.effects = {{state::Effect::Op::done, {}, reminder.number}}};
+  store_position(changes);
+  if (std::exchange(is_stopped_, false)) read();
+  return changes;
+}
+
+// -- The stored position
+
+void FeedFollower::store_position(state::Transaction& changes) {
+  if (!std::exchange(is_removed_, true)) changes.effects.push_back(ProjectionPosition::removal());
+}
+
+void FeedFollower::renew(state::Save& save) {
+  const state::DueMessage stored{.reminder = std::string(ProjectionPosition::kReminder)};
+  const auto removes_it = [&](const state::Effect& effect) { return forgets(effect, stored); };
+  if (std::ranges::any_of(save.effects, removes_it)) save.effects.push_back(position_.reminder());
+  is_removed_ = false;
+}
+
+}  // namespace goakt::internal

@@ -1,0 +1,117 @@
+#pragma once
+
+#include "goakt/actor/grains/grain_kind.h"
+#include "goakt/durable/query/backfill_host.h"
+#include "goakt/base/async/strand.h"
+#include "goakt/base/async/task.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+#include "goakt/durable/storage/index.h"
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace goakt::state {
+class Client;
+}
+
+namespace goakt::internal {
+
+class System;
+
+// Writes the index entries of the stored states of one kind that were saved with other indexes
+// than its class has (docs/design/051-indexes.md).
+//
+// It keeps no progress of its own: the stamps of the rows say what is left, so any node continues
+// where another has stopped. Results of queries never depend on it, only their availability.
+//
+// Its coroutines run in turns of the kind's system actor. The public functions are thread-safe.
+class Backfill {
+ public:
+  static constexpr auto kCheckInterval = std::chrono::seconds(2);
+  // Entries of removed indexes only take space, and an update that is in progress may need them.
+  static constexpr auto kCleanupInterval = std::chrono::minutes(10);
+  static constexpr auto kPauseAfterCancel = std::chrono::minutes(10);
+  // A stale row that stays as it is for so long, while no other is written, is an obstacle.
+  static constexpr auto kLongestStall = std::chrono::minutes(2);
+  // These two limit the rate to 5,000 grains per second.
+  static constexpr std::size_t kBatchSize = 250;
+  static constexpr auto kShortestRest = std::chrono::milliseconds(50);
+
+  Backfill(System& system, const GrainKind& kind, state::Client& client,
+           std::shared_ptr<BackfillHost> host);
+  Backfill(const Backfill&) = delete;
+  Backfill& operator=(const Backfill&) = delete;
+
+  ~Backfill() { stop(); }
+
+  void stop() { strand_->close(); }
+
+  IndexStatus status() const { return published_.get(); }
+
+ private:
+  enum class Goal : std::uint8_t {
+    fill,   // No row lacks an index.
+    clean,  // No row has another one.
+  };
+
+  // One backfill: passes over the stale rows, until one of them writes nothing.
+  struct Run {
+    Goal goal;
+    std::unique_ptr<BackfillOperation> operation = {};  // null until there is something to report
+    std::int64_t passes = 0;
+    std::string after = {};  // the id of the last row that this pass has handled
+    std::int64_t written = 0;
+    // The first rows of the last pass that cannot be indexed.
+    std::vector<std::pair<std::string, Error>> failures = {};
+    bool is_abandoned = false;
+  };
+
+  // What the checks have seen unchanged since a time, while this node was responsible.
+  struct Standstill {
+    std::string id;  // of the first stale row
+    std::int64_t version;
+    std::uint64_t backfilled;
+    TimePoint since;
+  };
+
+  coro::Task<> watch();
+  void note_first_stale(const state::StaleRow& row);
+  void publish();
+  coro::Task<> work();
+  // Returns how long to rest afterwards.
+  coro::Task<Duration> pursue(Goal goal);
+  void report(Run& run, const Status& outcome);
+  coro::Task<Status> pass(Run& run);
+  // Ends early if the rows have more entries than one transaction should write.
+  coro::Task<Status> write_batch(Run& run, const std::vector<state::StaleRow>& rows);
+  coro::Task<> estimate(Run& run);
+  coro::Task<Result<std::vector<state::StaleRow>>> list_stale(Goal goal, std::string after,
+                                                              std::size_t limit);
+  Result<state::Indexed> entries_of(const state::StaleRow& row) const;
+  BackfillOperation& operation_of(Run& run);
+  bool may_continue(const Run& run) const;
+
+  System& system_;
+  const GrainKind& kind_;
+  state::Client& client_;
+  const std::shared_ptr<BackfillHost> host_;
+  const std::shared_ptr<coro::Strand> strand_;
+
+  // Inside the strand.
+  coro::Wakeup has_work_{*strand_};
+  IndexStatus status_;
+  std::optional<Standstill> standstill_;
+
+  // A copy, because the strand can be busy with the upgrade() of an application.
+  Guarded<IndexStatus> published_;
+};
+
+}  // namespace goakt::internal

@@ -1,0 +1,22 @@
+#pragma once
+
+#include "goakt/actor/grains/grain_kind.h"
+#include "goakt/base/result.h"
+#include "goakt/durable/storage/engine.h"
+
+#include <string_view>
+
+namespace goakt::internal {
+
+class System;
+
+// Converts stored states to the type of their class, without an activation.
+struct StateUpgrade {
+  // Calls Durable::upgrade on a new object that never starts, and returns the encoded result. That
+  // is code of the application, so it must run on a worker, and a crash is blamed on the grain
+  // `id`. Errors: those of upgrade(), quarantined, held_off.
+  static Result<state::Value> run(System& system, const GrainKind& kind, std::string_view id,
+                                  const state::Value& stored);
+};
+
+}  // namespace goakt::internal

@@ -1,0 +1,292 @@
+#include "goakt/durable/storage/batcher.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace goakt::state {
+
+namespace {
+
+using Results = Result<std::vector<Verdict>>;
+
+std::string_view id_of(const CallPtr& call) {
+  return call->id();
+}
+
+TransactionSize size_of(const Request& request) {
+  const auto* save = std::get_if<Save>(&request);
+  if (save == nullptr) return {};
+  return {save->size(), save->effects.size() + save->indexed.entries.size()};
+}
+
+template <class R>
+std::vector<const R*> requests_of(const std::vector<CallPtr>& calls) {
+  std::vector<const R*> requests;
+  requests.reserve(calls.size());
+  for (const CallPtr& call : calls) requests.push_back(&std::get<R>(call->request));
+  return requests;
+}
+
+Results load(Connection& connection, const std::vector<CallPtr>& calls) {
+  std::vector<std::string_view> ids(calls.size());
+  std::ranges::transform(calls, ids.begin(), id_of);
+  GOAKT_TRY(auto rows, connection.load(ids));
+  Results::value_type results;
+  for (Loaded& row : rows)
+    results.push_back(row.is_locked ? Verdict(tl::unexpect, Refusal::locked)
+                                    : Verdict(Response{.row = std::move(row)}));
+  return results;
+}
+
+Results save(Connection& connection, const std::vector<CallPtr>& calls) {
+  GOAKT_TRY(const auto saves, connection.save(requests_of<Save>(calls)));
+  Results::value_type results;
+  for (const Saved& saved : saves)
+    results.push_back(saved ? Verdict() : Verdict(tl::unexpect, saved.error()));
+  return results;
+}
+
+Results verify(Connection& connection, const std::vector<CallPtr>& calls) {
+  GOAKT_TRY(auto verifies, connection.verify(requests_of<Verify>(calls)));
+  Results::value_type results;
+  for (Verified& verified : verifies)
+    results.push_back(verified ? Verdict(Response{.messages = std::move(*verified)})
+                               : Verdict(tl::unexpect, verified.error()));
+  return results;
+}
+
+Results look_up(Connection& connection, const std::vector<CallPtr>& calls) {
+  GOAKT_TRY(auto replies, connection.look_up(requests_of<Lookup>(calls)));
+  Results::value_type results;
+  for (Found& reply : replies) results.push_back(Response{.reply = std::move(reply)});
+  return results;
+}
+
+Results probe(Connection& connection) {
+  GOAKT_CHECK(connection.store_id());
+  return Results::value_type{Response()};
+}
+
+// Returns the error of a call that will not be sent again.
+Batcher::Finished give_up(CallPtr call, ErrorCode code, const std::string& reason) {
+  if (call->may_be_applied) code = ErrorCode::state_outcome_unknown;
+  return {std::move(call), fail(code, std::string(error_text(code)) + ": " + reason)};
+}
+
+}  // namespace
+
+std::string_view Call::id() const {
+  return std::visit(
+      [](const auto& what) -> std::string_view {
+        if constexpr (requires { what.id; })
+          return what.id;
+        else
+          return {};
+      },
+      request);
+}
+
+Result<std::vector<Verdict>> Batch::execute(Connection& connection) const {
+  const Request& first = calls.front()->request;
+  return std::holds_alternative<Load>(first)     ? load(connection, calls)
+         : std::holds_alternative<Save>(first)   ? save(connection, calls)
+         : std::holds_alternative<Verify>(first) ? verify(connection, calls)
+         : std::holds_alternative<Lookup>(first) ? look_up(connection, calls)
+                                                 : probe(connection);
+}
+
+void Batcher::add(CallPtr call, TimePoint now) {
+  call->submitted = now;
+  call->size = size_of(call->request);
+  if (call->size.is_full()) return send_apart(std::move(call), now);
+  Queue& queue = queues_[call->request.index()];
+  queue.push_back(std::move(call));
+}
+
+// -- Batches
+
+std::optional<Batch> Batcher::take(TimePoint now) {
+  for (std::size_t tried = 0; tried <= queues_.size(); ++tried) {
+    const std::size_t turn = (turn_ + tried) % (queues_.size() + 1);
+    if (auto batch = turn == queues_.size() ? take_apart(now) : take_from(queues_[turn])) {
+      turn_ = turn + 1;
+      return batch;
+    }
+  }
+  return {};
+}
+
+std::optional<Batch> Batcher::take_from(Queue& queue) {
+  std::vector<CallPtr> taken;
+  for (TransactionSize size; !queue.empty() && taken.size() < kMaxCalls; queue.pop_front()) {
+    if (drop_if_abandoned(queue.front())) continue;
+    size = size + queue.front()->size;
+    if (size.is_full()) break;
+    taken.push_back(std::move(queue.front()));
+  }
+  if (taken.empty()) return {};
+
+  // Two activations of one actor may both have a request. The later one waits.
+  std::ranges::stable_sort(taken, {}, id_of);
+  Batch batch;
+  std::vector<CallPtr> repeated;
+  for (CallPtr& call : taken) {
+    const bool is_repeated = !batch.calls.empty() && id_of(batch.calls.back()) == id_of(call);
+    (is_repeated ? repeated : batch.calls).push_back(std::move(call));
+  }
+  requeue(std::move(repeated));
+  return batch;
+}
+
+std::optional<Batch> Batcher::take_apart(TimePoint now) {
+  while (apart_in_flight_ < max_apart_ && !apart_.empty() && apart_.front().not_before <= now) {
+    Batch batch = std::move(apart_.front());
+    apart_.pop_front();
+    std::erase_if(batch.calls, [this](const CallPtr& call) { return drop_if_abandoned(call); });
+    if (batch.calls.empty()) continue;
+    ++apart_in_flight_;
+    return batch;
+  }
+  return {};
+}
+
+bool Batcher::drop_if_abandoned(const CallPtr& call) {
+  if (!call->is_abandoned) return false;
+  last_errors_.erase(call);
+  return true;
+}
+
+// -- Retries
+
+void Batcher::send_apart(CallPtr call, TimePoint not_before) {
+  apart_.push_back({.calls = {std::move(call)}, .is_apart = true, .not_before = not_before});
+}
+
+// One batch for all of them takes at most one lock timeout, however many rows are locked. A
+// statement that was cancelled counts too, because it has usually waited for a lock.
+void Batcher::retry_locked(CallPtr call, TimePoint not_before) {
+  for (Batch& batch : apart_) {
+    if (!batch.locked || batch.calls.empty() || batch.calls.size() == kMaxCalls ||
+        batch.calls.front()->request.index() != call->request.index() ||
+        (*batch.locked + call->size).is_full())
+      continue;
+    const auto place = std::ranges::lower_bound(batch.calls, call->id(), {}, id_of);
+    if (place != batch.calls.end() && id_of(*place) == call->id()) continue;
+    batch.locked = *batch.locked + call->size;
+    batch.calls.insert(place, std::move(call));
+    return;
+  }
+  const TransactionSize size = call->size;
+  send_apart(std::move(call), not_before);
+  apart_.back().locked = size;
+}
+
+void Batcher::requeue(std::vector<CallPtr> calls) {
+  if (calls.empty()) return;
+  Queue& queue = queues_[calls.front()->request.index()];
+  queue.insert(queue.begin(), calls.begin(), calls.end());
+}
+
+// Most of these calls are not at fault, so they precede those that are known to be slow.
+void Batcher::split(const std::vector<CallPtr>& calls) {
+  const std::size_t part_size = (calls.size() + kMaxParts - 1) / kMaxParts;
+  for (std::size_t i = 0; i < calls.size(); ++i) {
+    if (i % part_size == 0) apart_.push_front({.calls = {}, .is_apart = true});
+    apart_.front().calls.push_back(calls[i]);
+  }
+}
+
+// -- Results
+
+std::vector<Batcher::Finished> Batcher::finish(Batch batch, TimePoint now) {
+  if (batch.is_apart) --apart_in_flight_;
+  std::vector<Finished> finished;
+  if (batch.results)
+    on_verdicts(std::move(batch), now, finished);
+  else
+    on_failure(std::move(batch), now, finished);
+  for (const Finished& one : finished) last_errors_.erase(one.call);
+  return finished;
+}
+
+void Batcher::on_verdicts(Batch batch, TimePoint now, std::vector<Finished>& finished) {
+  constexpr const char* kLocked = "another transaction holds a lock that the request needs";
+  bool has_locked = false;
+  finished.reserve(batch.calls.size());
+  for (std::size_t i = 0; i < batch.calls.size(); ++i) {
+    CallPtr& call = batch.calls[i];
+    if (Verdict& verdict = (*batch.results)[i]) {
+      finished.push_back({std::move(call), std::move(*verdict)});
+    } else if (verdict.error() != Refusal::locked) {
+      finished.push_back(give_up(std::move(call), ErrorCode::state_conflict,
+                                 verdict.error() == Refusal::lost
+                                     ? "the database has lost committed changes of the grain"
+                                     : "another activation has loaded the grain"));
+    } else {
+      has_locked = true;
+      last_errors_[call] = kLocked;
+      // At first, the lock is usually that of a passing commit.
+      retry_locked(std::move(call), batch.locked ? now + kRetryDelay : now);
+    }
+  }
+  if (has_locked) expire_loads(kLocked, now, finished);
+}
+
+void Batcher::on_failure(Batch batch, TimePoint now, std::vector<Finished>& finished) {
+  const Error& error = batch.results.error();
+  const std::string reason = error.message();
+  // Any other failure may be due to a single call: to its data, a lock, or the time that it takes.
+  bool is_outage = error.is(ErrorCode::state_unavailable);
+  for (const CallPtr& call : batch.calls) {
+    call->first_failure = std::min(call->first_failure, now);
+    if (last_success_ > call->first_failure) is_outage = false;
+    if (error.is(ErrorCode::state_outcome_unknown) && std::holds_alternative<Save>(call->request))
+      call->may_be_applied = true;
+    last_errors_[call] = reason;
+  }
+  if (is_outage && !batch.calls.front()->size.is_full())
+    requeue(std::move(batch.calls));
+  else if (batch.calls.size() > 1)
+    split(batch.calls);
+  else if (is_rejection(error))
+    finished.push_back(give_up(batch.calls.front(), ErrorCode::state_unavailable, reason));
+  else if (error.is(ErrorCode::request_timeout))
+    retry_locked(batch.calls.front(), now + kRetryDelay);
+  else
+    send_apart(batch.calls.front(), now + kRetryDelay);
+  expire_loads(reason, now, finished);
+}
+
+// Also those that were never sent, because other requests may occupy all connections.
+void Batcher::expire_loads(const std::string& reason, TimePoint now,
+                           std::vector<Finished>& finished) {
+  const auto expire = [&](const CallPtr& call) {
+    if (!std::holds_alternative<Load>(call->request) || now - call->submitted < timeout_)
+      return false;
+    finished.push_back(give_up(call, ErrorCode::state_unavailable, reason));
+    return true;
+  };
+  std::erase_if(queues_[Request(Load()).index()], expire);
+  for (Batch& waiting : apart_) std::erase_if(waiting.calls, expire);
+}
+
+const std::string* Batcher::last_error(const CallPtr& call) const {
+  const auto found = last_errors_.find(call);
+  return found == last_errors_.end() ? nullptr : &found->second;
+}
+
+Blockage Batcher::blockage(TimePoint now) const {
+  Blockage blockage;
+  TimePoint oldest = TimePoint::max();
+  for (const auto& [call, error] : last_errors_) {
+    if (call->is_abandoned || call->id().empty() || now - call->submitted < timeout_) continue;
+    ++blockage.calls;
+    if (call->submitted >= oldest) continue;
+    oldest = call->submitted;
+    blockage.id = call->id();
+    blockage.error = error;
+  }
+  return blockage;
+}
+
+}  // namespace goakt::state

@@ -1,0 +1,154 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/result.h"
+#include "goakt/durable/storage/engine.h"
+#include "goakt/durable/storage/transaction_size.h"
+
+#include <algorithm>
+#include <array>
+#include <atomic>
+#include <chrono>
+#include <cstddef>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+namespace goakt::state {
+
+struct Load {
+  std::string id;
+};
+
+// Only finds out whether the database serves requests.
+struct Probe {};
+
+using Request = std::variant<Load, Save, Verify, Lookup, Probe>;
+
+// Only the member for the type of the request is set.
+struct Response {
+  Loaded row = {};
+  std::vector<DueMessage> messages = {};
+  Found reply = {};
+};
+
+// What the database says to one request of a batch that it has executed.
+using Verdict = tl::expected<Response, Refusal>;
+
+// A request from its submission until it has a result.
+struct Call {
+  // Errors: state_conflict and state_unavailable if the request was not applied and never will be;
+  // otherwise state_outcome_unknown.
+  using Done = std::function<void(Result<Response>)>;
+
+  Call(Request what, Done then) : request(std::move(what)), done(std::move(then)) {}
+
+  // Returns the id of the actor. It is empty for a Probe.
+  std::string_view id() const;
+
+  const Request request;
+  const Done done;
+  // Any thread may set it. The request is then not sent again, and may get no result.
+  std::atomic<bool> is_abandoned{false};
+
+  // Batcher::add sets these two.
+  TimePoint submitted{};
+  TransactionSize size;
+
+  // For the Batcher.
+  TimePoint first_failure = TimePoint::max();  // of a batch with this call
+  bool may_be_applied = false;                 // an attempt has had no response
+};
+
+using CallPtr = std::shared_ptr<Call>;
+
+// Calls of one type that are sent as one transaction.
+struct Batch {
+  // Sends the requests, and returns the value for `results`. Blocks.
+  Result<std::vector<Verdict>> execute(Connection& connection) const;
+
+  std::vector<CallPtr> calls;
+  Result<std::vector<Verdict>> results = {};  // one for each call
+
+  // For the Batcher.
+  bool is_apart = false;
+  std::optional<TransactionSize> locked = {};  // the size, if all its calls have met a lock
+  TimePoint not_before = TimePoint::min();
+};
+
+// The calls that have failed, and have had no result for the timeout.
+struct Blockage {
+  std::size_t calls = 0;
+  std::string id = {};     // of the oldest one
+  std::string error = {};  // of its last attempt
+};
+
+// Group commit, without I/O: a connection that becomes free takes the requests that have arrived
+// meanwhile. Retries requests until they have a result; only loads expire. Not thread-safe.
+//
+// Requests that could hold up others are sent apart, on at most half of the connections: large
+// saves, the calls that have met a lock, which share a batch, and the parts of a batch whose
+// failure one of its calls may have caused. The types of requests and those that are apart take
+// turns. So any number of them delays a later batch by at most one lock timeout or one transaction.
+class Batcher {
+ public:
+  static constexpr std::size_t kMaxCalls = 1'000;
+  // Two splits leave each call of a batch alone.
+  static constexpr std::size_t kMaxParts = 32;
+  static constexpr auto kRetryDelay = std::chrono::milliseconds(100);
+
+  struct Finished {
+    CallPtr call;
+    Result<Response> result;
+  };
+
+  // `timeout` is how long a load may take, and how long a call may be blocked without a report.
+  Batcher(Duration timeout, std::size_t connections)
+      : timeout_(timeout), max_apart_(std::max<std::size_t>(1, connections / 2)) {}
+
+  void add(CallPtr call, TimePoint now);
+  std::optional<Batch> take(TimePoint now);
+  // Returns the calls of an executed batch that have a result, and queues the others again. take()
+  // may hold those back for kRetryDelay.
+  std::vector<Finished> finish(Batch batch, TimePoint now);
+
+  // Records that the database has served a request, which need not be one of these calls.
+  void on_success(TimePoint now) { last_success_ = now; }
+
+  TimePoint last_success() const { return last_success_; }
+
+  // Returns the error of the last attempt of a call that has no result yet, or null.
+  const std::string* last_error(const CallPtr& call) const;
+  Blockage blockage(TimePoint now) const;
+
+ private:
+  using Queue = std::deque<CallPtr>;
+
+  std::optional<Batch> take_from(Queue& queue);
+  std::optional<Batch> take_apart(TimePoint now);
+  bool drop_if_abandoned(const CallPtr& call);
+  void send_apart(CallPtr call, TimePoint not_before);
+  void retry_locked(CallPtr call, TimePoint not_before);
+  void requeue(std::vector<CallPtr> calls);
+  void split(const std::vector<CallPtr>& calls);
+  void on_verdicts(Batch batch, TimePoint now, std::vector<Finished>& finished);
+  void on_failure(Batch batch, TimePoint now, std::vector<Finished>& finished);
+  void expire_loads(const std::string& reason, TimePoint now, std::vector<Finished>& finished);
+
+  const Duration timeout_;
+  const std::size_t max_apart_;
+  std::array<Queue, std::variant_size_v<Request>> queues_;  // no save in them fills a transaction
+  std::deque<Batch> apart_;
+  std::size_t apart_in_flight_ = 0;
+  TimePoint last_success_ = TimePoint::min();
+  std::size_t turn_ = 0;  // an index of `queues_`; their number means `apart_`
+  std::map<CallPtr, std::string> last_errors_;  // of calls that are queued or in flight
+};
+
+}  // namespace goakt::state

@@ -1,0 +1,354 @@
+#include "goakt/durable/storage/client.h"
+
+#include "goakt/base/checked_time.h"
+#include "goakt/base/grain_id.h"
+#include "goakt/base/limits.h"
+
+#include <algorithm>
+#include <type_traits>
+#include <utility>
+#include <vector>
+
+namespace goakt::state {
+
+namespace {
+
+constexpr auto kBackgroundRetryDelay = std::chrono::seconds(1);
+constexpr auto kBacklogInterval = std::chrono::seconds(4);
+constexpr std::size_t kMaxWaitingReads = 4'096;
+// While polls succeed, no probe is needed.
+constexpr auto kMaxSilence = 2 * Client::kPollInterval;
+constexpr auto kWarningInterval = std::chrono::seconds(10);
+
+// Returns the error with which the node refuses its database, or else the result of `request`.
+template <class Send>
+auto if_admitted(const std::function<Status(Connection&)>& admit, Connection& connection,
+                 const Send& request) -> std::invoke_result_t<Send, Connection&> {
+  if (admit) GOAKT_CHECK(admit(connection));
+  return std::invoke(request, connection);
+}
+
+Status unavailable(const std::string& reason) {
+  return fail(ErrorCode::state_unavailable,
+              std::string(error_text(ErrorCode::state_unavailable)) + ": " + reason);
+}
+
+}  // namespace
+
+Client::Client(Options options, Host host, Waker::Host of_waker)
+    : options_(std::move(options)),
+      host_(std::move(host)),
+      waker_(std::move(of_waker), std::bind_front(&Client::send_poll, this)),
+      projections_({host_.clock, std::bind_front(&Waker::wake, &waker_),
+                    std::bind_front(&Client::send_background<ProjectionMonitor::Statuses>, this,
+                                    std::ref(projection_reading_))}),
+      batcher_(options_.timeout, options_.connections),
+      free_connections_(options_.connections) {}
+
+Client::~Client() {
+  close();
+}
+
+void Client::close() {
+  if (options_.index_pool) options_.index_pool->close();
+  options_.pool->close();
+}
+
+CallPtr Client::submit(Request request, Call::Done done) {
+  if (auto* save = std::get_if<Save>(&request)) waker_.take_receivers(*save);
+  auto call = std::make_shared<Call>(std::move(request), std::move(done));
+  MutexLock lock(mutex_);
+  const TimePoint now = host_.clock.now();
+  batcher_.add(call, now);
+  dispatch(now);
+  return call;
+}
+
+void Client::dispatch(TimePoint now) {
+  for (; free_connections_ > 0 && !due_background_.empty();
+       --free_connections_, due_background_.pop_front())
+    due_background_.front()();
+  for (; free_connections_ > 0; --free_connections_) {
+    auto taken = batcher_.take(now);
+    if (!taken) break;
+    const auto batch = std::make_shared<Batch>(std::move(*taken));
+    options_.pool->run(
+        // It does not refer to the client, so a simulation can let it arrive after a crash.
+        [admit = options_.admit, batch](Connection& connection) {
+          batch->results = if_admitted(admit, connection, std::bind_front(&Batch::execute, batch));
+        },
+        [this, batch, now] { finish(std::move(*batch), now); });
+  }
+  if (free_connections_ < options_.connections && silent_since_.load() == TimePoint::max())
+    silent_since_ = now;
+}
+
+void Client::finish(Batch batch, TimePoint began) {
+  const bool was_served = batch.results || is_rejection(batch.results.error()) ||
+                          batch.results.error().is(ErrorCode::request_timeout);
+  const std::size_t calls = batch.calls.size();
+  std::vector<Batcher::Finished> finished;
+  {
+    MutexLock lock(mutex_);
+    const TimePoint now = host_.clock.now();
+    record(batch, now - began);
+    finished = batcher_.finish(std::move(batch), now);
+  }
+  const bool has_retries = finished.size() != calls;
+  EventWatchers::Ids recorders;
+  for (auto& [call, result] : finished) {
+    if (const auto* save = std::get_if<Save>(&call->request); save != nullptr && result) {
+      waker_.on_commit(*save);
+      if (std::ranges::count(save->effects, Effect::Op::event, &Effect::op) != 0)
+        recorders.push_back(save->id);
+    }
+    call->done(std::move(result));
+  }
+  if (!recorders.empty()) watchers_.on_commit(recorders);
+  // Afterwards, so that the next batch has the requests that these results cause. During an outage,
+  // the connection rests first.
+  if (!was_served) return host_.timers(Batcher::kRetryDelay, [this] { free_connection(); });
+  free_connection();
+  if (has_retries)
+    host_.timers(Batcher::kRetryDelay, [this] {
+      MutexLock lock(mutex_);
+      dispatch(host_.clock.now());
+    });
+}
+
+void Client::free_connection() {
+  MutexLock lock(mutex_);
+  ++free_connections_;
+  dispatch(host_.clock.now());
+}
+
+void Client::record_success() {
+  batcher_.on_success(host_.clock.now());
+  silent_since_ = TimePoint::max();
+}
+
+void Client::record(const Batch& batch, Duration duration) {
+  metrics_.request_ns.record(static_cast<std::uint64_t>(duration.count()));
+  if (std::holds_alternative<Save>(batch.calls.front()->request))
+    metrics_.batch_size.record(batch.calls.size());
+  if (batch.results) {
+    record_success();
+    for (std::size_t i = 0; i < batch.calls.size(); ++i) {
+      const Verdict& verdict = (*batch.results)[i];
+      if (verdict) continue;
+      if (verdict.error() == Refusal::lost)
+        report_loss(*batch.calls[i]);
+      else if (verdict.error() == Refusal::fenced)
+        ++metrics_.conflicts;
+    }
+    return;
+  }
+  last_failure_ = host_.clock.now();
+  last_error_ = batch.results.error().message();
+  if (const TimePoint now = host_.clock.now(); now >= next_warning_) {
+    next_warning_ = now + kWarningInterval;
+    host_.logger.log(LogLevel::warn, "a request to the state store has failed",
+                     batch.results.error());
+  }
+}
+
+void Client::report_loss(const Call& call) {
+  const auto* save = std::get_if<Save>(&call.request);
+  const std::string id(call.id());
+  const std::int64_t seen = save ? save->version - 1 : std::get<Verify>(call.request).version;
+  host_.logger.error("data loss: the database lacks a version that it has committed",
+                     {{"actor", GrainId(id).text()}, {"version", seen}});
+  ++metrics_.losses;
+  last_loss_ = host_.clock.now();
+  // The finding does not wait for the next reading of the backlog.
+  if (metrics_.backlog.lost_actors == 0) {
+    metrics_.backlog.lost_actors = 1;
+    metrics_.backlog.first_lost = id;
+  }
+}
+
+template <class T>
+void Client::send_background(BackgroundRequest& background,
+                             std::function<Result<T>(Connection&)> request, Callback<T> done) {
+  const auto result = std::make_shared<Result<T>>();
+  const auto execute = [admit = options_.admit, request, result](Connection& connection) {
+    *result = if_admitted(admit, connection, request);
+  };
+  const auto finish = [this, &background, done, result](TimePoint began) {
+    record_background(background, *result ? nullptr : &result->error(), began);
+    // First, so that a waiting batch gets its turn even if the next poll follows at once.
+    free_connection();
+    done(std::move(*result));
+  };
+  MutexLock lock(mutex_);
+  due_background_.emplace_back([this, execute, finish] {
+    options_.pool->run(execute, std::bind_front(finish, host_.clock.now()));
+  });
+  dispatch(host_.clock.now());
+}
+
+void Client::record_background(BackgroundRequest& background, const Error* error, TimePoint began) {
+  MutexLock lock(mutex_);
+  const TimePoint now = host_.clock.now();
+  metrics_.request_ns.record(static_cast<std::uint64_t>((now - began).count()));
+  background.began = began;
+  if (error == nullptr || error->is(ErrorCode::cursor_expired)) {
+    record_success();
+    // One success proves little: a poll skips the rows that a slow, failing one still has locked.
+    if (now >= time_after(background.last_failure, options_.timeout))
+      background.failing_since.reset();
+    return;
+  }
+  // An outage is reported as such.
+  if (!background.failing_since || !is_available()) background.failing_since = now;
+  background.last_failure = now;
+  background.error = error->message();
+  if (const Status health = health_of(background); !health && now >= background.next_warning) {
+    background.next_warning = now + kWarningInterval;
+    host_.logger.log(LogLevel::warn, "a background request to the state store keeps failing",
+                     health.error());
+  }
+}
+
+Status Client::health_of(const BackgroundRequest& background) const {
+  if (!background.failing_since || std::min(batcher_.last_success(), background.last_failure) <
+                                       time_after(*background.failing_since, options_.timeout))
+    return {};
+  return fail(ErrorCode::state_unavailable,
+              std::string(background.consequence) + ": " + background.error);
+}
+
+Status Client::background_health() const {
+  MutexLock lock(mutex_);
+  GOAKT_CHECK(health_of(poll_));
+  GOAKT_CHECK(health_of(backlog_reading_));
+  return health_of(projection_reading_);
+}
+
+void Client::start_polling() {
+  if (is_polling_.exchange(true)) return;
+  probe_if_silent();
+  waker_.start_polling();
+  read_backlog();
+}
+
+void Client::send_poll(Poll poll, Callback<std::vector<WakeUp>> done) {
+  send_background<std::vector<WakeUp>>(
+      poll_, [poll = std::move(poll)](Connection& connection) { return connection.poll(poll); },
+      std::move(done));
+}
+
+void Client::add_projection(const std::string& id) {
+  projections_.add(id);
+  if (is_polling_) waker_.wake(id);
+}
+
+void Client::read_backlog() {
+  projections_.check();
+  send_background<Backlog>(backlog_reading_, &Connection::backlog, [this](Result<Backlog> backlog) {
+    host_.timers(backlog ? kBacklogInterval : kBackgroundRetryDelay, [this] { read_backlog(); });
+    if (!backlog) return;
+    waker_.on_backlog(backlog->kinds);
+    MutexLock lock(mutex_);
+    // A reading that began before a loss may not show it.
+    if (backlog->lost_actors != 0 || backlog_reading_.began > last_loss_)
+      metrics_.backlog = *std::move(backlog);
+  });
+}
+
+void Client::read_events(EventQuery query, Callback<EventPage> done) {
+  if (Status available = health(); !available)
+    return done(unexpected(std::move(available).error()));
+  MutexLock lock(mutex_);
+  if (at_limit(Limit::feed_requests, reads_.size() == kMaxWaitingReads)) {
+    lock.unlock();
+    return done(fail(ErrorCode::state_unavailable, "too many reads of events are waiting"));
+  }
+  reads_.emplace_back(std::move(query), std::move(done));
+  const bool is_first = reads_.size() == 1;
+  lock.unlock();
+  if (is_first) send_next_read();
+}
+
+void Client::send_next_read() {
+  MutexLock lock(mutex_);
+  const auto read = [query = reads_.front().first](Connection& connection) {
+    return state::read_events(connection, query);
+  };
+  lock.unlock();
+  send_background<EventPage>(event_reading_, read, [this](Result<EventPage> page) {
+    MutexLock finishing(mutex_);
+    const Callback<EventPage> done = std::move(reads_.front().second);
+    reads_.pop_front();
+    const bool has_next = !reads_.empty();
+    finishing.unlock();
+    if (has_next) send_next_read();
+    done(std::move(page));
+  });
+}
+
+void Client::query(IndexQuery query, Callback<IndexPage> done) {
+  if (Status available = health(); !available)
+    return done(unexpected(std::move(available).error()));
+  index_requests_.query(std::move(query), std::move(done));
+}
+
+void Client::list_stale(StaleQuery query, Callback<std::vector<StaleRow>> done) {
+  if (Status available = health(); !available)
+    return done(unexpected(std::move(available).error()));
+  index_requests_.list_stale(std::move(query), std::move(done));
+}
+
+void Client::reindex(std::vector<Reindex> rows, Callback<std::int64_t> done) {
+  if (Status available = health(); !available)
+    return done(unexpected(std::move(available).error()));
+  index_requests_.reindex(std::move(rows), std::move(done));
+}
+
+void Client::probe_if_silent() {
+  const auto again_after = [this](Duration delay) {
+    host_.timers(delay, [this] { probe_if_silent(); });
+  };
+  MutexLock lock(mutex_);
+  const TimePoint due = batcher_.last_success() + kMaxSilence, now = host_.clock.now();
+  lock.unlock();
+  if (now < due) return again_after(due - now);
+  submit(Probe(), [again_after](Result<Response>) { again_after(kMaxSilence); });
+}
+
+bool Client::is_available() const {
+  return silent_since_.load() > host_.clock.now() - options_.timeout;
+}
+
+Status Client::health() const {
+  if (is_available()) return {};
+  MutexLock lock(mutex_);
+  const bool has_failed = last_failure_ >= silent_since_.load();
+  return unavailable(has_failed ? last_error_ : "the database does not respond");
+}
+
+Status Client::health(const CallPtr& call) const {
+  const TimePoint overdue = host_.clock.now() - options_.timeout;
+  if (silent_since_.load() <= overdue) return health();
+  if (call == nullptr || call->submitted > overdue) return {};
+  MutexLock lock(mutex_);
+  const std::string* const error = batcher_.last_error(call);
+  return error == nullptr ? Status() : unavailable(*error);
+}
+
+Status Client::readiness() const {
+  GOAKT_CHECK(health());
+  MutexLock lock(mutex_);
+  if (batcher_.last_success() != TimePoint::min() || last_error_.empty()) return {};
+  return unavailable(last_error_);
+}
+
+ClientMetrics Client::metrics() const {
+  MutexLock lock(mutex_);
+  ClientMetrics metrics = metrics_;
+  metrics.pending_bytes = static_cast<std::size_t>(pending_bytes_.load());
+  if (is_available()) metrics.blockage = batcher_.blockage(host_.clock.now());
+  return metrics;
+}
+
+}  // namespace goakt::state

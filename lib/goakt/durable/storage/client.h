@@ -1,0 +1,185 @@
+#pragma once
+
+#include "goakt/base/async/executor.h"
+#include "goakt/base/async/rate_limit.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/histogram.h"
+#include "goakt/base/log.h"
+#include "goakt/base/mutex.h"
+#include "goakt/durable/storage/batcher.h"
+#include "goakt/durable/storage/event_watchers.h"
+#include "goakt/durable/storage/feed.h"
+#include "goakt/durable/storage/index_requests.h"
+#include "goakt/actor/state_options.h"
+#include "goakt/durable/storage/pool.h"
+#include "goakt/durable/storage/projections.h"
+#include "goakt/durable/storage/waker.h"
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace goakt::state {
+
+// What a Client has observed since its start.
+struct ClientMetrics {
+  Histogram request_ns;           // the duration of each batch
+  Histogram batch_size;           // the requests in each batch of saves
+  std::size_t pending_bytes = 0;  // of changes that are not committed
+  std::uint64_t conflicts = 0;    // saves and verifies that were refused with Refusal::fenced
+  std::uint64_t losses = 0;       // those with Refusal::lost
+  Backlog backlog;                // of the whole database, a few seconds ago
+  Blockage blockage;              // at this moment; empty during an outage
+};
+
+// Sends the requests of all durable actors of a node in batches, and polls for due messages.
+// Thread-safe.
+//
+// The database is down if no request succeeds. The poll and the reading of the backlog, which are
+// background requests, use other tables and privileges than the actors and can fail alone. So if no
+// request succeeds for a moment, a Probe finds out.
+class GOAKT_API Client {
+ public:
+  static constexpr auto kPollInterval = Waker::kPollInterval;
+  static constexpr std::size_t kMaxPendingBytes = 64 << 20;
+
+  // What the client needs from its actor system.
+  struct Host {
+    const Clock& clock;
+    Logger logger;
+    Executor timers;  // must not run tasks after close()
+  };
+
+  // Uses `options.pool`, not the engine.
+  Client(Options options, Host host, Waker::Host of_waker);
+  ~Client();
+
+  const Options& options() const { return options_; }
+
+  Waker& waker() { return waker_; }
+
+  const Waker& waker() const { return waker_; }
+
+  // Applies Options::user_budget. A token is a byte.
+  RateLimit& user_budgets() { return user_budgets_; }
+
+  EventWatchers& watchers() { return watchers_; }
+
+  // Keeps the projection with that id active, from the start of polling.
+  void add_projection(const std::string& id);
+
+  const ProjectionMonitor& projections() const { return projections_; }
+
+  // `done` is called on any thread, but not after close(). When a save has succeeded, the receivers
+  // of its messages are woken.
+  CallPtr submit(Request request, Call::Done done);
+  // Calls state::read_events() and then `done`, on any thread, but not after close(). Reads take
+  // turns on one connection at a time, so that any number of readers leaves the others to actors.
+  // They fail with state_unavailable while the database is unavailable.
+  void read_events(EventQuery query, Callback<EventPage> done);
+  // These call the functions of Connection and then `done`, on any thread, but not after close().
+  // Errors, besides those of a Connection:
+  //   state_unavailable   The database is unavailable, or too many requests are waiting.
+  //   request_timeout     The request has waited for Options::timeout.
+  void query(IndexQuery query, Callback<IndexPage> done);
+  void list_stale(StaleQuery query, Callback<std::vector<StaleRow>> done);
+  void reindex(std::vector<Reindex> rows, Callback<std::int64_t> done);
+  // Has no effect if the client is polling already.
+  void start_polling();
+  // Waits for the requests that can be sent at once.
+  void close();
+
+  // Returns false if requests have been sent for Options::timeout, and none has succeeded.
+  bool is_available() const;
+  // Error: state_unavailable, with the last error of the database.
+  Status health() const;
+  // The health as one actor sees it, whose open call this is: also fails if the call has failed,
+  // and has had no result for Options::timeout. `call` may be null.
+  Status health(const CallPtr& call) const;
+  // Like health(), but reports at once a database that has failed and never served this node.
+  // Otherwise a rolling update would take a node with wrong settings for ready.
+  Status readiness() const;
+  // Error: state_unavailable, if a background request has kept failing for Options::timeout while
+  // others have succeeded. The error lasts until it has not failed for as long.
+  Status background_health() const;
+
+  // Actors count the changes that they have not committed yet.
+  void add_pending_bytes(std::ptrdiff_t bytes) { pending_bytes_ += bytes; }
+
+  bool is_congested() const { return pending_bytes_ >= std::ptrdiff_t{kMaxPendingBytes}; }
+
+  ClientMetrics metrics() const;
+
+ private:
+  // A background request, and its current series of failures.
+  struct BackgroundRequest {
+    const char* const consequence;  // of a lasting failure
+    TimePoint began = {};           // its last attempt that has ended
+    std::optional<TimePoint> failing_since = {};
+    TimePoint last_failure = {};
+    std::string error = {};
+    TimePoint next_warning = {};
+  };
+
+  void dispatch(TimePoint now) GOAKT_REQUIRES(mutex_);
+  void finish(Batch batch, TimePoint began);
+  void record(const Batch& batch, Duration duration) GOAKT_REQUIRES(mutex_);
+  void record_success() GOAKT_REQUIRES(mutex_);
+  void free_connection();
+  void report_loss(const Call& call) GOAKT_REQUIRES(mutex_);
+
+  // Sends the request on the next free connection.
+  template <class T>
+  void send_background(BackgroundRequest& background, std::function<Result<T>(Connection&)> request,
+                       Callback<T> done);
+  void record_background(BackgroundRequest& background, const Error* error, TimePoint began);
+  Status health_of(const BackgroundRequest& background) const GOAKT_REQUIRES(mutex_);
+  void send_poll(Poll poll, Callback<std::vector<WakeUp>> done);
+  void read_backlog();
+  void send_next_read();
+  void probe_if_silent();
+
+  const Options options_;
+  const Host host_;
+  Waker waker_;
+  EventWatchers watchers_;
+  ProjectionMonitor projections_;
+  IndexRequests index_requests_{options_, host_.clock};
+  RateLimit user_budgets_{static_cast<double>(options_.user_budget) / 3600, 0, host_.clock,
+                          std::chrono::hours(1)};
+  std::atomic<bool> is_polling_{false};
+  std::atomic<std::ptrdiff_t> pending_bytes_{0};
+  // Since when requests have been sent without a success. Only written with the mutex.
+  std::atomic<TimePoint> silent_since_{TimePoint::max()};
+
+  mutable Mutex mutex_;
+  Batcher batcher_ GOAKT_GUARDED_BY(mutex_);
+  std::size_t free_connections_ GOAKT_GUARDED_BY(mutex_);
+  // Each takes the next free connection.
+  std::deque<std::function<void()>> due_background_ GOAKT_GUARDED_BY(mutex_);
+  // The first one has been sent. A reader waits for its result, so each has at most one.
+  std::deque<std::pair<EventQuery, Callback<EventPage>>> reads_ GOAKT_GUARDED_BY(mutex_);
+  // The mutex guards their members.
+  BackgroundRequest event_reading_{"events cannot be read"};
+  BackgroundRequest poll_{
+      "the poll fails, so reminders, retries of durable messages and the feed stall"};
+  BackgroundRequest backlog_reading_{
+      "the backlog cannot be read, so failed messages and lost data are not reported"};
+  BackgroundRequest projection_reading_{"the positions of projections cannot be read"};
+  TimePoint last_loss_ GOAKT_GUARDED_BY(mutex_) = TimePoint::min();
+  TimePoint last_failure_ GOAKT_GUARDED_BY(mutex_) = TimePoint::min();
+  std::string last_error_ GOAKT_GUARDED_BY(mutex_);  // of that failure
+  TimePoint next_warning_ GOAKT_GUARDED_BY(mutex_){};
+  ClientMetrics metrics_ GOAKT_GUARDED_BY(mutex_);
+};
+
+}  // namespace goakt::state

@@ -1,0 +1,422 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/result.h"
+#include "goakt/base/uuid.h"
+#include "goakt/durable/storage/event_cursor.h"
+#include "goakt/durable/storage/index.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <vector>
+
+// The interface of the databases that keep the state of durable grains. Applications only open an
+// engine, with open_postgres(), open_sqlite() or open_memory(). The rest of this header is the
+// contract between the runtime and an engine.
+//
+// An actor's id is KIND/NAME. Its row has a token, a version and its state. A load replaces the
+// token, and all other requests of the actor are conditional on it, so the database alone decides
+// which activation may write.
+//
+// The versions of a row only increase. A row that is removed leaves a tombstone, so a refused
+// request also shows whether the database has lost a version that the activation saw committed.
+//
+// An actor with waiting messages has one wake-up, which says when a poll should return it. The
+// requests that change its messages keep the wake-up current, and never wait for each other to do
+// so.
+//
+// Each event is in two sequences without gaps: the history of its actor, which gives it a number,
+// and the feed of all actors, which gives it a position. Both outlive the actor's row, and both
+// remember the cursor of their last event that has expired.
+namespace goakt::state {
+
+// The state of an actor as it is stored.
+struct Value {
+  std::string type;   // the protobuf full name; empty if the actor has no state
+  std::string bytes;  // the protobuf encoding
+};
+
+// What a save does besides writing the state.
+struct Effect {
+  // Each operation says which of the other members it uses.
+  enum class Op : std::uint8_t {
+    send,       // Adds the message `body` for the actor `key`. It is due at once. If `number` is
+                // not 0, the sender takes its wake-up for that many milliseconds, as a poll would.
+    done,       // Removes the actor's message `number`.
+    fail,       // Keeps the error `key` with the message `number`, which is due again after
+                // retry_delay().
+    give_up,    // Like `fail`, but the message becomes a dead letter, which is not due until
+                // Connection::retry_message().
+    forget,     // Removes the actor's reminder `key`, or all its reminders if `key` is empty.
+    remind,     // Adds the reminder `key` with `body` and `schedule`, due in `number` milliseconds.
+    remind_at,  // Like `remind`, but `number` is the due time, in milliseconds since 1970.
+    event,      // Appends the event `body` of type `key`, with the tag `number`.
+    reply,      // Keeps `body` under the idempotency key `key` for `number` milliseconds.
+    release,    // Removes the actor's row if it has no state.
+  };
+
+  Op op;                      // what it does
+  std::string key = {};       // an id, a name, a type, an error or an idempotency key
+  std::int64_t number = 0;    // of a message, a delay, or a tag
+  std::string body = {};      // of a message, an event or a reply
+  std::string schedule = {};  // of a recurring reminder; the database does not interpret it
+};
+
+// Returns the bytes that a state and effects take.
+inline std::size_t size_of(const std::optional<Value>& state, const std::vector<Effect>& effects) {
+  std::size_t bytes = state ? state->bytes.size() : 0;
+  for (const Effect& effect : effects) bytes += effect.key.size() + effect.body.size();
+  return bytes;
+}
+
+// The maximum number of expired idempotency keys that one poll removes.
+inline constexpr std::size_t kMaxExpiredKeys = 10'000;
+// How long no poll returns an actor again, unless another of its messages becomes due.
+inline constexpr auto kWakeInterval = std::chrono::seconds(5);
+
+// How long the tombstone of a removed row is kept. Afterwards, the absence of any row that was
+// created before that one no longer counts as a loss.
+inline constexpr std::chrono::seconds kTombstoneTime = std::chrono::hours(1);
+
+// The delay of a message that fails after `earlier_failures`: 1 second, doubling up to 10 minutes.
+inline std::chrono::seconds retry_delay(int earlier_failures) {
+  return std::chrono::seconds(earlier_failures < 10 ? 1 << earlier_failures : 600);
+}
+
+// A load returns at most one reminder more than this, which shows that there are too many.
+inline constexpr std::size_t kMaxLoadedReminders = 10'000;
+
+// A reminder without its message.
+struct StoredReminder {
+  std::string name;             // Effect::key
+  WallTime due{};               // see MessageRow::due
+  std::string schedule = {};    // Effect::schedule
+  bool is_dead_letter = false;  // see MessageRow::is_dead_letter
+};
+
+// The result of a load. A new row has version 0 and no state.
+struct Loaded {
+  Uuid token;                // that this load has written
+  std::int64_t version = 0;  // of the last save
+  Value state = {};          // as of that version
+  // The idempotency keys that have not expired, up to EngineOptions::max_loaded_keys.
+  std::vector<std::string> keys = {};
+  bool has_more_keys = false;  // than that
+  // Distinguishes the row from earlier and later ones of the actor. It is greater for newer rows.
+  std::int64_t created = 0;
+  // The actor's reminders, in the bytewise order of their names; see kMaxLoadedReminders.
+  std::vector<StoredReminder> reminders = {};
+  WallTime now{};  // by the database's clock
+  // The row was not loaded, for the reason of Refusal::locked. The other members mean nothing.
+  bool is_locked = false;
+};
+
+// Why the database refuses a Save or a Verify.
+enum class Refusal : std::uint8_t {
+  // The row was loaded again or removed.
+  fenced,
+  // The row is below the version that the request builds on, or is missing without a tombstone. The
+  // database keeps a record of this; see Backlog::lost_actors.
+  lost,
+  // Another transaction holds a lock that this request needs, so nothing of it was applied. A
+  // Verify is never refused for this, nor is a request that is alone in its batch: that one waits
+  // for the lock.
+  locked,
+};
+
+// Writes `version` with its effects, if the row has this token and the version before. If the row
+// has this token and this version, the save is a retry: it succeeds and has no effects.
+struct Save {
+  std::string id;                    // of the actor
+  Uuid token;                        // of its load
+  std::int64_t version = 0;          // the new one
+  std::optional<Value> state = {};   // no value: the state is unchanged
+  std::vector<Effect> effects = {};  // in the order in which they are applied
+  std::int64_t created = 0;          // of its load
+  Indexed indexed = {};              // of `state`, if it has a value; only changes are written
+
+  // Of the state, its index entries and the effects, in bytes.
+  std::size_t size() const { return size_of(state, effects) + indexed.size(); }
+};
+
+// The result of a Save.
+using Saved = tl::expected<void, Refusal>;
+
+// A fetch ends after the message with which the bodies reach this size.
+inline constexpr std::size_t kMaxFetchedBytes = 1 << 20;
+
+// Checks that the row has this token and version, and fetches due messages. They wait in three
+// queues, so that no backlog in one of them delays the others:
+//
+//   1. reminders that have not failed, in the order of their due times;
+//   2. sent messages that have not failed, in the order of their numbers;
+//   3. messages and reminders that have failed, in the order of their due times.
+struct Verify {
+  std::string id;               // of the actor
+  Uuid token;                   // of its load
+  std::int64_t version = 0;     // of its last save
+  std::size_t limit = 0;        // of messages from each queue; 0 fetches nothing
+  std::int64_t created = 0;     // of its load
+  bool only_reminders = false;  // fetches from the first queue alone
+};
+
+// A durable message or a reminder, as its receiver fetches it.
+struct DueMessage {
+  std::int64_t number = 0;    // increases in the order of the sends; never used again
+  std::string reminder = {};  // its name; empty for a message of Effect::Op::send
+  std::string body = {};      // see message_body.h
+  std::string schedule = {};  // Effect::schedule
+  int attempts = 0;           // that have failed
+  WallTime fetched_at{};      // by the database's clock; only a Verify sets it
+};
+
+// Returns true if the effect removes the message because it is a reminder.
+inline bool forgets(const Effect& effect, const DueMessage& message) {
+  return effect.op == Effect::Op::forget && !message.reminder.empty() &&
+         (effect.key.empty() || effect.key == message.reminder);
+}
+
+// The result of a Verify: the messages of one queue after the other.
+using Verified = tl::expected<std::vector<DueMessage>, Refusal>;
+
+// Reads the reply that is stored under an idempotency key. It needs no token: a stored reply is
+// committed, and if an activation that is fenced finds none, its save is refused.
+struct Lookup {
+  std::string id;   // of the actor
+  std::string key;  // of the message
+};
+
+// The result of a Lookup: the body, or no value if the key is unknown or has expired.
+using Found = std::optional<std::string>;
+
+// Takes wake-ups that are due.
+//
+// The kinds share the limit evenly, and earlier ones get the remainder. Half of a kind's share goes
+// to the actors whose reminders have become due last, so that a backlog does not delay them, and
+// the rest to those that have waited longest.
+struct Poll {
+  std::vector<std::string> kinds = {};  // in any case; others are neither read nor written
+  std::size_t limit = 0;                // of actors; may be 0
+};
+
+// An actor that has a due message.
+struct WakeUp {
+  std::string id;  // KIND/NAME
+  // A poll or a sender has taken its wake-up before, and it has had due messages ever since.
+  bool is_repeated = false;
+};
+
+// The messages and reminders that do not get through, and the losses that await an operator.
+struct Backlog {
+  // These bound the cost of reading it. Beyond them, the values can be too low.
+  static constexpr std::int64_t kMaxRows = 10'000;   // that are counted
+  static constexpr std::int64_t kMaxKinds = 1'000;   // with waiting messages
+  static constexpr std::int64_t kMaxActors = 1'000;  // of each kind, whose delay is read
+
+  // A kind with wake-ups that are due, and that no poll has taken.
+  struct Kind {
+    std::string first_id;  // of the actor with the oldest one
+    Duration delay{};      // how long that has been due
+  };
+
+  std::int64_t failed = 0;        // those that wait for another attempt
+  Duration delay{};               // how long the oldest due one has been due
+  std::int64_t lost_actors = 0;   // with a Refusal::lost that has not been acknowledged
+  std::string first_lost = {};    // the lowest of their ids
+  std::int64_t dead_letters = 0;  // They count neither as failed nor as due.
+  std::vector<Kind> kinds = {};   // in the order of their names in lower case
+};
+
+// The identity and the contents of a store.
+struct StoreStatus {
+  Uuid store;                   // random; made with the tables
+  std::string version;          // of the database, for example "SQLite 3.40.1"
+  std::int64_t actors = 0;      // rows with a state
+  std::int64_t empty_rows = 0;  // rows without one
+  std::int64_t messages = 0;    // without reminders
+  std::int64_t reminders = 0;   // including those that are not due
+  std::int64_t last_event = 0;  // the highest position that was assigned
+  std::int64_t keys = 0;        // idempotency keys, including expired ones that are still stored
+};
+
+// The row of an actor that has a state.
+struct ActorRow {
+  std::string id;            // KIND/NAME
+  std::int64_t version = 0;  // of the last save
+  std::size_t size = 0;      // of the state, in bytes
+  Value state = {};          // Connection::list_actors leaves the bytes empty
+};
+
+// A durable message or a reminder that has not been handled.
+struct MessageRow {
+  std::string id;               // of the receiver
+  DueMessage message;           // as the receiver fetches it
+  WallTime due{};               // by the database's clock; for a dead letter, when it became one
+  std::string error = {};       // of the last attempt
+  bool is_dead_letter = false;  // It was given up, and has not been retried since.
+};
+
+// Selects messages, in the order of id and number. With `only_reminders`, the order is that of id
+// and name instead, because a reminder gets a new number whenever it is set again.
+struct MessageQuery {
+  std::string id = {};               // empty: of all actors
+  std::string reminder = {};         // with `only_reminders`, only the one of that name
+  std::string reminder_prefix = {};  // with `only_reminders`, only names that begin with it
+  bool only_failed = false;          // those with a failed attempt
+  bool only_sent = false;            // those without a name
+  bool only_reminders = false;       // those with a name
+  bool only_dead_letters = false;    // see MessageRow::is_dead_letter
+  std::string after_id = {};         // of the last row of the previous page
+  std::int64_t after_number = 0;     // of that row, unless `only_reminders` is set
+  std::string after_reminder = {};   // of that row, if it is set
+  std::size_t limit = 100;           // of rows
+};
+
+// An event that an actor has recorded.
+struct EventRow {
+  std::int64_t position = 0;  // in the feed, from 1; it may be 0 until the next poll
+  std::string id;             // of the actor; empty if Connection::delete_events has emptied it
+  Value event;                // what it has recorded
+  WallTime at{};              // by the database's clock
+  std::int64_t number = 0;    // in the history of the actor, from 1
+  std::uint32_t tag = 0;      // see EventCursor
+};
+
+// Selects consecutive events. They end after the one with which the bodies reach kMaxFetchedBytes.
+struct EventRange {
+  std::string id = {};        // of the actor whose history is read; empty for the feed
+  std::int64_t after = 0;     // a number in that history, or a position in the feed
+  std::size_t limit = 100;    // of rows; may be 0
+  bool omits_bodies = false;  // leaves the bytes of the events empty
+};
+
+// What one moment of the database has for an EventRange.
+struct EventRows {
+  // The last stored event that is not behind `after`. If there is none, the last expired event.
+  EventCursor before = {};
+  std::vector<EventRow> rows = {};
+};
+
+// One connection to a database. Each call blocks, at most for the engine's timeout, and connects
+// first if necessary. Use it from one thread at a time.
+//
+// The ids of a batch are distinct and ascending, so that concurrent batches cannot deadlock. The
+// results have the order of the requests.
+//
+// Errors:
+//   state_unavailable       The database cannot serve requests now. Nothing was applied.
+//   state_outcome_unknown   There was no response. The request may be applied, even later.
+//   request_timeout         Another transaction is in the way: a lock timeout, a deadlock, a
+//                           serialization failure or a cancelled statement. Nothing was applied.
+//   any other               The database has rejected this request. Nothing was applied.
+class Connection {
+ public:
+  Connection() = default;
+  Connection(const Connection&) = delete;
+  Connection& operator=(const Connection&) = delete;
+  virtual ~Connection() = default;
+
+  // -- Requests of actors
+
+  // Gives each row a new random token, creating it if necessary, and then reads it.
+  virtual Result<std::vector<Loaded>> load(std::span<const std::string_view> ids) = 0;
+  // Applies the saves in one transaction.
+  virtual Result<std::vector<Saved>> save(std::span<const Save* const> saves) = 0;
+  // Reads only, except to record a loss.
+  virtual Result<std::vector<Verified>> verify(std::span<const Verify* const> verifies) = 0;
+  // Reads only.
+  virtual Result<std::vector<Found>> look_up(std::span<const Lookup* const> lookups) = 0;
+  // Returns distinct actors. If they are fewer than the limit, no others are due, except for those
+  // that concurrent requests hold. Also gives new events their positions, and removes some expired
+  // events, keys and tombstones.
+  virtual Result<std::vector<WakeUp>> poll(const Poll& poll) = 0;
+
+  // -- Requests for indexes; see index.h. They neither fence an actor nor change its version.
+
+  // Reads only.
+  virtual Result<IndexPage> query(const IndexQuery& query) = 0;
+  // Reads only the rows that it returns.
+  virtual Result<std::vector<StaleRow>> list_stale(const StaleQuery& query) = 0;
+  // Skips the rows that have changed, and those that another transaction has locked. Returns the
+  // number of the others.
+  virtual Result<std::int64_t> reindex(std::span<const Reindex> rows) = 0;
+
+  // -- Requests of operators
+
+  // Returns the id of the store, without reading its tables.
+  virtual Result<Uuid> store_id() = 0;
+  // Returns the name of the actor system that the store belongs to. It is empty if there is none.
+  virtual Result<std::string> owner() = 0;
+  // Gives the store to that actor system. Later requests of all others are refused.
+  virtual Status reassign(std::string_view system) = 0;
+  // Removes the records of losses. Returns their number.
+  virtual Result<std::int64_t> acknowledge_losses() = 0;
+  // Reads only indexed rows, so nodes call it regularly.
+  virtual Result<Backlog> backlog() = 0;
+  // Counts the rows of all tables.
+  virtual Result<StoreStatus> status() = 0;
+  // Returns the first actors whose ids begin with `prefix` and are greater than `after`.
+  virtual Result<std::vector<ActorRow>> list_actors(std::string_view prefix, std::string_view after,
+                                                    std::size_t limit) = 0;
+  // Returns no value if the actor has no state. Does not fence it.
+  virtual Result<std::optional<ActorRow>> get_actor(std::string_view id) = 0;
+  // Returns the waiting messages and reminders that match.
+  virtual Result<std::vector<MessageRow>> list_messages(const MessageQuery& query) = 0;
+  // Makes a message or a dead letter due at once. Returns false if there is none of that number.
+  virtual Result<bool> retry_message(std::string_view id, std::int64_t number) = 0;
+  // Reads only the rows that it returns. Readers use read_events() of feed.h.
+  virtual Result<EventRows> list_events(const EventRange& range) = 0;
+  // Removes the history of an actor, which then counts from 1 again. In the feed, its events keep
+  // their positions and tags, and lose all else. Returns their number.
+  virtual Result<std::int64_t> delete_events(std::string_view id) = 0;
+  // Removes the rows without a state, which fences their activations, and returns their number.
+  // Also removes the histories of actors that have neither a state nor a stored event.
+  virtual Result<std::int64_t> prune() = 0;
+  // Copies the store to a new file. Error: invalid_argument if the engine cannot do that.
+  virtual Status backup(const std::string& path) = 0;
+};
+
+// Returns true for the errors of a Connection that a retry of the request would get again.
+inline bool is_rejection(const Error& error) {
+  return !error.is(ErrorCode::state_unavailable) && !error.is(ErrorCode::state_outcome_unknown) &&
+         !error.is(ErrorCode::request_timeout);
+}
+
+// What all engines can be configured with.
+struct EngineOptions {
+  // How long a call of a connection waits for the database.
+  Timespan timeout = std::chrono::seconds(5);
+  // Older events are removed. Zero keeps them for ever.
+  Timespan event_retention{};
+  // Bounds the time that the load of a busy actor takes.
+  std::size_t max_loaded_keys = 250'000;
+};
+
+// A database. All its connections refuse, with state_unavailable, a store with another id than the
+// first one that any of them has seen. Thread-safe.
+class Engine {
+ public:
+  Engine() = default;
+  Engine(const Engine&) = delete;
+  Engine& operator=(const Engine&) = delete;
+  virtual ~Engine() = default;
+
+  // Returns a connection for the actor system of that name. Does no I/O. The connection may outlive
+  // the engine.
+  //
+  // A request first migrates a store with an older layout. A store belongs to the first system that
+  // uses it, and refuses the requests of others with state_unavailable. A connection without a name
+  // is for tools: it neither claims a store nor is refused by one.
+  virtual std::unique_ptr<Connection> connect(std::string_view system = {}) = 0;
+
+  // Returns an error if that system could not use the store. Neither migrates nor claims it, so the
+  // nodes that use it are not affected. Blocks.
+  virtual Status check(std::string_view system) = 0;
+};
+
+}  // namespace goakt::state

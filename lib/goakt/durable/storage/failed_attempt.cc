@@ -1,0 +1,56 @@
+#include "goakt/durable/storage/failed_attempt.h"
+
+#include "goakt/base/text.h"
+#include "goakt/durable/storage/delivery_failed.h"
+#include "goakt/durable/storage/message_body.h"
+
+#include <cstddef>
+#include <string>
+#include <utility>
+
+namespace goakt::state {
+
+namespace {
+
+// The notice has no limit itself, so it cannot cause another one.
+Effect notice_to_sender(std::string_view id, const DueMessage& message, MessageBody body,
+                        const Error& error) {
+  DeliveryFailed notice;
+  notice.set_receiver(short_utf8(id));
+  notice.set_reminder(message.reminder);
+  notice.mutable_message()->set_type_url("type.googleapis.com/" + body.message.type);
+  notice.mutable_message()->set_value(std::move(body.message.bytes));
+  notice.set_error(short_utf8(error.message()));
+  notice.set_error_type(short_utf8(error.type_name()));
+  const MessageBody reply{
+      {notice.GetTypeName(), notice.SerializeAsString()}, std::string(id), std::move(body.context)};
+  return {Effect::Op::send, std::move(body.sender), 0, encode(reply)};
+}
+
+}  // namespace
+
+std::string short_utf8(std::string_view text) {
+  constexpr std::size_t kMaxText = 1'024;
+  std::string valid;
+  while (!text.empty() && valid.size() < kMaxText) {
+    const std::size_t length = utf8_length(text);
+    valid += length == 0 ? std::string_view("?") : text.substr(0, length);
+    text.remove_prefix(length == 0 ? 1 : length);
+  }
+  return valid;
+}
+
+std::vector<Effect> effects_of_failure(std::string_view id, const DueMessage& message,
+                                       const Error& error) {
+  std::vector<Effect> effects = {{Effect::Op::fail, short_utf8(error.message()), message.number}};
+  Result<MessageBody> body = decode_message_body(message.body);
+  const int limit = body ? body->max_attempts : 0;
+  if (limit == 0 || message.attempts < limit - 1) return effects;
+  effects.front().op = Effect::Op::give_up;
+  // Further attempts are those of an operator.
+  if (message.attempts == limit - 1)
+    effects.push_back(notice_to_sender(id, message, std::move(*body), error));
+  return effects;
+}
+
+}  // namespace goakt::state

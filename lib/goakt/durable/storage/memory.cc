@@ -1,0 +1,474 @@
+#include "goakt/durable/storage/memory.h"
+
+#include "goakt/base/checked_time.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/random.h"
+#include "goakt/durable/storage/memory_messages.h"
+
+#include <algorithm>
+#include <deque>
+#include <map>
+#include <set>
+#include <utility>
+
+namespace goakt::state {
+
+namespace {
+
+struct Actor {
+  std::int64_t created = 0;
+  Uuid token = {};
+  std::int64_t version = 0;
+  Value state = {};
+  std::int64_t state_version = 0;  // of the last save that had a state
+  Indexed indexed = {};
+};
+
+// Returns the position of an actor in the order of a query, or nothing if it does not match.
+std::optional<IndexPosition> position_in(const IndexQuery& query, const std::string& id,
+                                         const std::vector<IndexEntry>& entries) {
+  for (const IndexEntry& equality : query.equal)
+    if (!std::ranges::binary_search(entries, equality)) return {};
+  const IndexRange& range = query.range;
+  if (range.field.empty()) return IndexPosition{{}, id};
+  const auto first = std::ranges::lower_bound(entries, IndexEntry{range.field, range.from});
+  const auto last = std::ranges::lower_bound(entries, IndexEntry{range.field, range.to});
+  if (first >= last) return {};
+  return IndexPosition{(range.is_descending ? last - 1 : first)->value, id};
+}
+
+struct Reply {
+  std::string body;
+  WallTime expires;
+};
+
+// The history of an actor.
+struct MemoryHistory {
+  EventCursor expired = {};
+  std::deque<std::int64_t> positions = {};  // of its stored events
+
+  std::int64_t last_number() const { return expired.position + std::ssize(positions); }
+};
+
+using ActorMap = std::map<std::string, Actor, std::less<>>;
+
+struct ActorSpan {
+  ActorMap::const_iterator first, last;
+
+  auto begin() const { return first; }
+
+  auto end() const { return last; }
+};
+
+using ReplyKey = std::pair<std::string, std::string>;  // actor and idempotency key
+
+struct Tables {
+  const std::shared_ptr<const Clock> clock;
+  const EngineOptions options;
+  const Uuid store = Uuid::random();
+  Mutex mutex = {};
+  ActorMap actors = {};
+  MemoryMessages messages = {};
+  std::deque<EventRow> events = {};
+  EventCursor last_expired = {};  // of the feed
+  std::map<std::string, MemoryHistory, std::less<>> histories = {};
+  std::map<ReplyKey, Reply> replies = {};
+  std::set<std::pair<WallTime, ReplyKey>> expiries = {};  // of the replies
+  std::map<std::int64_t, WallTime> tombstones = {};       // their expiries, by Actor::created
+  std::int64_t forgotten = 0;  // the greatest key of a tombstone that has expired
+  std::set<std::string> losses = {};
+  std::int64_t last_created = 0;
+  std::int64_t last_event = 0;
+};
+
+// Each call is a transaction, because it holds the mutex.
+class MemoryConnection final : public Connection {
+ public:
+  explicit MemoryConnection(std::shared_ptr<Tables> tables) : db_(std::move(tables)) {}
+
+  Result<std::vector<Loaded>> load(std::span<const std::string_view> ids) override {
+    MutexLock lock(db_->mutex);
+    std::vector<Loaded> rows;
+    for (const std::string_view id : ids) {
+      Actor& actor = db_->actors[std::string(id)];
+      if (actor.created == 0) actor.created = ++db_->last_created;
+      actor.token = Uuid::random();
+      rows.push_back({.token = actor.token,
+                      .version = actor.version,
+                      .state = actor.state,
+                      .created = actor.created,
+                      .reminders = db_->messages.reminders_of(std::string(id)),
+                      .now = now()});
+      read_keys(std::string(id), rows.back());
+    }
+    return rows;
+  }
+
+  Result<std::vector<Saved>> save(std::span<const Save* const> saves) override {
+    MutexLock lock(db_->mutex);
+    const WallTime time = now();
+    std::vector<Saved> saved;
+    for (const Save* request : saves) {
+      Actor* const actor = find(request->id, request->token);
+      const bool is_new = actor != nullptr && actor->version == request->version - 1;
+      if (is_new || (actor != nullptr && actor->version == request->version))
+        saved.emplace_back();
+      else
+        saved.push_back(refuse(request->id, request->created, request->version - 1));
+      if (!is_new) continue;
+      actor->version = request->version;
+      if (request->state) {
+        actor->state = *request->state;
+        actor->state_version = request->version;
+        actor->indexed = request->indexed;
+      }
+      for (const Effect& effect : request->effects) apply(request->id, effect, time);
+    }
+    db_->messages.update_wake_ups(time);
+    return saved;
+  }
+
+  Result<std::vector<Verified>> verify(std::span<const Verify* const> verifies) override {
+    MutexLock lock(db_->mutex);
+    std::vector<Verified> results;
+    for (const Verify* request : verifies) {
+      const Actor* const actor = find(request->id, request->token);
+      if (actor == nullptr || actor->version != request->version)
+        results.push_back(refuse(request->id, request->created, request->version));
+      else
+        results.push_back(db_->messages.fetch(*request, now()));
+    }
+    return results;
+  }
+
+  Result<std::vector<Found>> look_up(std::span<const Lookup* const> lookups) override {
+    MutexLock lock(db_->mutex);
+    std::vector<Found> results;
+    for (const Lookup* request : lookups) {
+      Found& body = results.emplace_back();
+      const auto reply = db_->replies.find({request->id, request->key});
+      if (reply != db_->replies.end() && reply->second.expires > now()) body = reply->second.body;
+    }
+    return results;
+  }
+
+  Result<std::vector<WakeUp>> poll(const Poll& poll) override {
+    MutexLock lock(db_->mutex);
+    const Duration retention = db_->options.event_retention;
+    while (retention.count() > 0 && !db_->events.empty() &&
+           db_->events.front().at < now() - retention)
+      expire_oldest_event();
+    for (auto& expiries = db_->expiries; !expiries.empty() && expiries.begin()->first <= now();
+         expiries.erase(expiries.begin()))
+      db_->replies.erase(expiries.begin()->second);
+    for (auto& tombstones = db_->tombstones;
+         !tombstones.empty() && tombstones.begin()->second <= now();
+         tombstones.erase(tombstones.begin()))
+      db_->forgotten = std::max(db_->forgotten, tombstones.begin()->first);
+    return db_->messages.poll(poll, now());
+  }
+
+  // Reads all actors of the kind.
+  Result<IndexPage> query(const IndexQuery& query) override {
+    MutexLock lock(db_->mutex);
+    const std::vector<std::string> fields = query.fields();
+    const IndexPosition lower = query.lower_bound(), upper = query.upper_bound();
+    std::vector<IndexPosition> found;
+    for (const auto& [id, actor] : of_kind(query.kind, {})) {
+      if (actor.state.type.empty()) continue;
+      if (const std::string field = first_missing(actor.indexed.stamp, fields); !field.empty())
+        return IndexPage{.incomplete_field = std::string(field)};
+      if (auto at = position_in(query, id, actor.indexed.entries); at && lower < *at && *at < upper)
+        found.push_back(*std::move(at));
+    }
+    if (query.output == IndexQuery::Output::count) return IndexPage{.count = std::ssize(found)};
+    std::ranges::sort(found);
+    if (!query.range.field.empty() && query.range.is_descending) std::ranges::reverse(found);
+    return page_of(query, std::move(found));
+  }
+
+  Result<std::vector<StaleRow>> list_stale(const StaleQuery& query) override {
+    MutexLock lock(db_->mutex);
+    std::vector<StaleRow> rows;
+    std::size_t bytes = 0;
+    for (const auto& [id, actor] : of_kind(query.kind, query.after)) {
+      if (rows.size() == query.limit || bytes >= kMaxFetchedBytes) break;
+      if (actor.state.type.empty() || !query.selects(actor.indexed.stamp)) continue;
+      rows.push_back({id, actor.created, actor.state_version, actor.state.type, actor.state.bytes});
+      bytes += actor.state.bytes.size();
+    }
+    return rows;
+  }
+
+  Result<std::int64_t> reindex(std::span<const Reindex> rows) override {
+    MutexLock lock(db_->mutex);
+    std::int64_t written = 0;
+    for (const Reindex& row : rows) {
+      const auto found = db_->actors.find(row.id);
+      if (found == db_->actors.end()) continue;
+      Actor& actor = found->second;
+      if (actor.created != row.created || actor.state.type.empty()) continue;
+      if (actor.state_version != row.version) continue;
+      actor.indexed = row.indexed;
+      ++written;
+    }
+    return written;
+  }
+
+  Result<Uuid> store_id() override { return db_->store; }
+
+  Result<std::string> owner() override { return std::string(); }
+
+  Status reassign(std::string_view) override { return {}; }
+
+  Result<std::int64_t> acknowledge_losses() override {
+    MutexLock lock(db_->mutex);
+    return std::ssize(std::exchange(db_->losses, {}));
+  }
+
+  Result<Backlog> backlog() override {
+    MutexLock lock(db_->mutex);
+    Backlog backlog = db_->messages.backlog(now());
+    backlog.lost_actors = std::ssize(db_->losses);
+    if (!db_->losses.empty()) backlog.first_lost = *db_->losses.begin();
+    return backlog;
+  }
+
+  Result<StoreStatus> status() override {
+    MutexLock lock(db_->mutex);
+    StoreStatus status{.store = db_->store, .version = "memory", .last_event = db_->last_event};
+    status.keys = std::ssize(db_->replies);
+    for (const auto& [id, actor] : db_->actors)
+      ++(actor.state.type.empty() ? status.empty_rows : status.actors);
+    for (const auto& [key, row] : db_->messages.rows())
+      ++(row.message.reminder.empty() ? status.messages : status.reminders);
+    return status;
+  }
+
+  Result<std::vector<ActorRow>> list_actors(std::string_view prefix, std::string_view after,
+                                            std::size_t limit) override {
+    MutexLock lock(db_->mutex);
+    std::vector<ActorRow> rows;
+    for (const auto& [id, actor] : db_->actors)
+      if (rows.size() < limit && id.starts_with(prefix) && id > after && !actor.state.type.empty())
+        rows.push_back({id, actor.version, actor.state.bytes.size(), {actor.state.type, {}}});
+    return rows;
+  }
+
+  Result<std::optional<ActorRow>> get_actor(std::string_view id) override {
+    MutexLock lock(db_->mutex);
+    const auto found = db_->actors.find(id);
+    if (found == db_->actors.end() || found->second.state.type.empty()) return std::nullopt;
+    const Actor& actor = found->second;
+    return ActorRow{found->first, actor.version, actor.state.bytes.size(), actor.state};
+  }
+
+  Result<std::vector<MessageRow>> list_messages(const MessageQuery& query) override {
+    MutexLock lock(db_->mutex);
+    return db_->messages.list(query);
+  }
+
+  Result<bool> retry_message(std::string_view id, std::int64_t number) override {
+    MutexLock lock(db_->mutex);
+    return db_->messages.retry(std::string(id), number, now());
+  }
+
+  Result<EventRows> list_events(const EventRange& range) override {
+    MutexLock lock(db_->mutex);
+    if (range.id.empty())
+      return list_range(range, db_->last_expired, std::ssize(db_->events),
+                        [&](std::size_t index) -> EventRow& { return db_->events[index]; });
+    const auto found = db_->histories.find(range.id);
+    if (found == db_->histories.end()) return EventRows();
+    const MemoryHistory& history = found->second;
+    return list_range(
+        range, history.expired, std::ssize(history.positions),
+        [&](std::size_t index) -> EventRow& { return event_at(history.positions[index]); });
+  }
+
+  Result<std::int64_t> delete_events(std::string_view id) override {
+    MutexLock lock(db_->mutex);
+    const auto history = db_->histories.extract(std::string(id));
+    if (!history) return 0;
+    for (const std::int64_t position : history.mapped().positions) {
+      event_at(position).id.clear();
+      event_at(position).event = {};
+    }
+    return std::ssize(history.mapped().positions);
+  }
+
+  Result<std::int64_t> prune() override {
+    MutexLock lock(db_->mutex);
+    std::erase_if(db_->histories, [&](const auto& entry) {
+      const auto actor = db_->actors.find(entry.first);
+      return entry.second.positions.empty() &&
+             (actor == db_->actors.end() || actor->second.state.type.empty());
+    });
+    return std::erase_if(db_->actors, [&](const auto& entry) {
+      const Actor& actor = entry.second;
+      if (actor.state.type.empty() && actor.version > 0) add_tombstone(actor);
+      return actor.state.type.empty();
+    });
+  }
+
+  Status backup(const std::string&) override {
+    return fail(ErrorCode::invalid_argument, "the memory engine makes no backups");
+  }
+
+ private:
+  WallTime now() const { return (db_->clock ? *db_->clock : SystemClock::instance()).wall(); }
+
+  Actor* find(const std::string& id, Uuid token) {
+    const auto found = db_->actors.find(id);
+    return found != db_->actors.end() && found->second.token == token ? &found->second : nullptr;
+  }
+
+  // Returns the rows of a kind whose ids are greater than `after`.
+  ActorSpan of_kind(const std::string& kind, const std::string& after) const {
+    const std::string from = std::max(kind + '/', after);
+    return {db_->actors.upper_bound(from), db_->actors.upper_bound(std::max(kind + '0', from))};
+  }
+
+  IndexPage page_of(const IndexQuery& query, std::vector<IndexPosition> positions) const {
+    IndexPage page;
+    std::size_t bytes = 0;
+    for (IndexPosition& position : positions) {
+      page.has_more = page.rows.size() == query.limit || bytes >= kMaxFetchedBytes;
+      if (page.has_more) break;
+      const Actor& actor = db_->actors.at(position.id);
+      if (query.output == IndexQuery::Output::ids)
+        page.rows.push_back({std::move(position)});
+      else
+        page.rows.push_back(
+            {std::move(position), actor.version, actor.state.type, actor.state.bytes});
+      bytes += page.rows.back().state.size();
+    }
+    return page;
+  }
+
+  void add_tombstone(const Actor& actor) {
+    db_->tombstones[actor.created] = now() + kTombstoneTime;
+  }
+
+  // Refuses the request of an activation that has seen that version of that row committed.
+  tl::unexpected<Refusal> refuse(const std::string& id, std::int64_t created, std::int64_t seen) {
+    const auto found = db_->actors.find(id);
+    const bool is_lost =
+        found != db_->actors.end() && found->second.created == created
+            ? found->second.version < seen
+            : seen > 0 && created > db_->forgotten && !db_->tombstones.contains(created);
+    if (is_lost) db_->losses.insert(id);
+    return tl::unexpected(is_lost ? Refusal::lost : Refusal::fenced);
+  }
+
+  void read_keys(const std::string& id, Loaded& row) const {
+    for (auto it = db_->replies.lower_bound({id, {}});
+         it != db_->replies.end() && it->first.first == id && !row.has_more_keys; ++it) {
+      if (it->second.expires <= now()) continue;
+      row.has_more_keys = row.keys.size() == db_->options.max_loaded_keys;
+      if (!row.has_more_keys) row.keys.push_back(it->first.second);
+    }
+  }
+
+  void add_reply(const ReplyKey& key, Reply reply) {
+    Reply& stored = db_->replies[key];
+    db_->expiries.erase({stored.expires, key});
+    stored = std::move(reply);
+    db_->expiries.emplace(stored.expires, key);
+  }
+
+  EventRow& event_at(std::int64_t position) {
+    return *std::ranges::lower_bound(db_->events, position, {}, &EventRow::position);
+  }
+
+  // Lists from a sequence in which `count` events follow the expired ones.
+  template <class At>
+  static EventRows list_range(const EventRange& range, EventCursor expired, std::int64_t count,
+                              At at) {
+    const std::int64_t skipped = std::clamp<std::int64_t>(range.after - expired.position, 0, count);
+    auto index = static_cast<std::size_t>(skipped);
+    EventRows found{expired};
+    if (index > 0) found.before = {expired.position + skipped, at(index - 1).tag};
+    for (std::size_t bytes = 0;
+         std::cmp_less(index, count) && found.rows.size() < range.limit && bytes < kMaxFetchedBytes;
+         ++index) {
+      EventRow& row = found.rows.emplace_back(at(index));
+      if (range.omits_bodies) row.event.bytes.clear();
+      bytes += row.event.bytes.size();
+    }
+    return found;
+  }
+
+  void add_event(const std::string& id, const Effect& effect, WallTime time) {
+    MemoryHistory& history = db_->histories[id];
+    history.positions.push_back(++db_->last_event);
+    db_->events.push_back({db_->last_event, id, Value{effect.key, effect.body}, time,
+                           history.last_number(), static_cast<std::uint32_t>(effect.number)});
+  }
+
+  void expire_oldest_event() {
+    const EventRow& row = db_->events.front();
+    db_->last_expired = {row.position, row.tag};
+    if (!row.id.empty()) {
+      MemoryHistory& history = db_->histories.at(row.id);
+      history.expired = {row.number, row.tag};
+      history.positions.pop_front();
+    }
+    db_->events.pop_front();
+  }
+
+  void apply(const std::string& id, const Effect& effect, WallTime time) {
+    switch (effect.op) {
+      case Effect::Op::send:
+        return db_->messages.send(effect, time);
+      case Effect::Op::done:
+        return db_->messages.remove(id, effect.number);
+      case Effect::Op::fail:
+      case Effect::Op::give_up:
+        return db_->messages.postpone_failed(id, effect, time);
+      case Effect::Op::forget:
+        return db_->messages.forget(id, effect);
+      case Effect::Op::remind:
+      case Effect::Op::remind_at:
+        return db_->messages.remind(id, effect, time);
+      case Effect::Op::event:
+        return add_event(id, effect, time);
+      case Effect::Op::reply:
+        return add_reply({id, effect.key},
+                         {effect.body, time_after(time, std::chrono::milliseconds(effect.number))});
+      case Effect::Op::release:
+        if (const Actor& actor = db_->actors[id]; actor.state.type.empty()) {
+          // No activation sees the version that the release itself has written.
+          if (actor.version > 1) add_tombstone(actor);
+          db_->actors.erase(id);
+        }
+        return;
+    }
+  }
+
+  const std::shared_ptr<Tables> db_;
+};
+
+class MemoryEngine final : public Engine {
+ public:
+  MemoryEngine(std::shared_ptr<const Clock> clock, const EngineOptions& options)
+      : tables_(new Tables{std::move(clock), options}) {}
+
+  std::unique_ptr<Connection> connect(std::string_view) override {
+    return std::make_unique<MemoryConnection>(tables_);
+  }
+
+  Status check(std::string_view) override { return {}; }
+
+ private:
+  const std::shared_ptr<Tables> tables_;
+};
+
+}  // namespace
+
+std::shared_ptr<Engine> open_memory(std::shared_ptr<const Clock> clock,
+                                    const EngineOptions& options) {
+  return std::make_shared<MemoryEngine>(std::move(clock), options);
+}
+
+}  // namespace goakt::state

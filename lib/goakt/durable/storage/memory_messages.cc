@@ -1,0 +1,228 @@
+#include "goakt/durable/storage/memory_messages.h"
+
+#include "goakt/base/checked_time.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <tuple>
+
+namespace goakt::state {
+
+class MemoryMessages::Polling final : public DueWakeUps {
+ public:
+  Polling(MemoryMessages& messages, WallTime now) : messages_(messages), now_(now) {}
+
+ private:
+  std::vector<WakeUp> find(const std::string& kind, Order order, std::size_t limit) override {
+    const ByTime& index =
+        order == Order::oldest ? messages_.by_time_ : messages_.reminders_by_time_;
+    auto first = index.lower_bound({kind, WallTime::min(), std::string()});
+    auto last = index.lower_bound({kind, now_ + Duration(1), std::string()});
+    std::vector<WakeUp> found;
+    for (std::size_t left = limit; left != 0 && first != last; --left) {
+      const std::string& id = std::get<2>(order == Order::oldest ? *first++ : *--last);
+      found.push_back({id, messages_.wake_ups_.at(id).was_taken});
+    }
+    return found;
+  }
+
+  bool postpone(const std::string& id) override {
+    const Outlook outlook = messages_.outlook_of(id, now_);
+    messages_.store(id, next_wake_up(outlook, {.at = now_ + kWakeInterval, .was_taken = true}));
+    return outlook.has_due;
+  }
+
+  MemoryMessages& messages_;
+  const WallTime now_;
+};
+
+MemoryMessages::Place MemoryMessages::place_of(const MessageRow& row) {
+  const DueMessage& message = row.message;
+  const Queue queue = row.is_dead_letter         ? Queue::dead_letters
+                      : message.attempts > 0     ? Queue::retries
+                      : message.reminder.empty() ? Queue::sent
+                                                 : Queue::reminders;
+  // A sent message is due even if the clock has stepped back, so that no later one overtakes it.
+  return {row.id, queue, queue == Queue::sent ? WallTime::min() : row.due, message.number};
+}
+
+void MemoryMessages::add(MessageRow row) {
+  queues_.insert(place_of(row));
+  if (!row.message.reminder.empty())
+    reminders_.emplace(row.id, row.message.reminder, row.message.number);
+  changed_.insert(row.id);
+  Rows::key_type key{row.id, row.message.number};
+  rows_.emplace(std::move(key), std::move(row));
+}
+
+std::optional<MessageRow> MemoryMessages::extract(const std::string& id, std::int64_t number) {
+  auto node = rows_.extract(Rows::key_type{id, number});
+  if (node.empty()) return std::nullopt;
+  queues_.erase(place_of(node.mapped()));
+  reminders_.erase(std::tuple(id, node.mapped().message.reminder, number));
+  changed_.insert(id);
+  return std::move(node.mapped());
+}
+
+void MemoryMessages::send(const Effect& effect, WallTime now) {
+  add({effect.key, {++last_number_, {}, effect.body}, now});
+  wake_now(effect.key, wake_up_of_send(effect, now));
+}
+
+void MemoryMessages::remind(const std::string& id, const Effect& effect, WallTime now) {
+  const WallTime due = time_after(effect.op == Effect::Op::remind ? now : WallTime(),
+                                  std::chrono::milliseconds(effect.number));
+  add({id, {++last_number_, effect.key, effect.body, effect.schedule}, due});
+  if (due <= now) wake_now(id, {now, true});
+}
+
+void MemoryMessages::forget(const std::string& id, const Effect& effect) {
+  for (auto it = reminders_.lower_bound({id, effect.key, 0});
+       it != reminders_.end() && std::get<0>(*it) == id &&
+       (effect.key.empty() || std::get<1>(*it) == effect.key);)
+    extract(id, std::get<2>(*it++));
+}
+
+void MemoryMessages::remove(const std::string& id, std::int64_t number) {
+  extract(id, number);
+}
+
+void MemoryMessages::postpone_failed(const std::string& id, const Effect& effect, WallTime now) {
+  std::optional<MessageRow> row = extract(id, effect.number);
+  if (!row) return;
+  row->is_dead_letter = effect.op == Effect::Op::give_up;
+  row->due = row->is_dead_letter ? now : now + retry_delay(row->message.attempts);
+  ++row->message.attempts;
+  row->error = effect.key;
+  add(*std::move(row));
+}
+
+bool MemoryMessages::retry(const std::string& id, std::int64_t number, WallTime now) {
+  std::optional<MessageRow> row = extract(id, number);
+  if (!row) return false;
+  row->is_dead_letter = false;
+  row->due = now;
+  add(*std::move(row));
+  wake_now(id, {now});
+  update_wake_ups(now);
+  return true;
+}
+
+void MemoryMessages::wake_now(const std::string& id, StoredWakeUp wake_up) {
+  const auto stored = wake_ups_.find(id);
+  store(id, stored == wake_ups_.end() ? wake_up : merge(stored->second, wake_up));
+}
+
+void MemoryMessages::update_wake_ups(WallTime now) {
+  for (const std::string& id : std::exchange(changed_, {})) {
+    const auto stored = wake_ups_.find(id);
+    store(id, next_wake_up(outlook_of(id, now),
+                           stored == wake_ups_.end() ? StoredWakeUp{now} : stored->second));
+  }
+}
+
+// Returns the due time of the first message from that place to the end of its queue.
+std::optional<WallTime> MemoryMessages::first_from(const Place& place) const {
+  const auto it = queues_.lower_bound(place);
+  if (it == queues_.end() || it->id != place.id || it->queue != place.queue) return std::nullopt;
+  return it->due;
+}
+
+Outlook MemoryMessages::outlook_of(const std::string& id, WallTime now) const {
+  const auto has_due = [&](Queue queue) {
+    return first_from({id, queue}).value_or(WallTime::max()) <= now;
+  };
+  return {has_due(Queue::sent) || has_due(Queue::reminders) || has_due(Queue::retries),
+          first_from({id, Queue::reminders, now + Duration(1)}),
+          first_from({id, Queue::retries, now + Duration(1)})};
+}
+
+void MemoryMessages::store(const std::string& id, const std::optional<StoredWakeUp>& wake_up) {
+  const std::string kind = wake_up_kind(id);
+  if (const auto old = wake_ups_.extract(id))
+    for (ByTime* index : {&by_time_, &reminders_by_time_})
+      index->erase(std::tuple(kind, old.mapped().at, id));
+  if (!wake_up) return;
+  wake_ups_.emplace(id, *wake_up);
+  by_time_.emplace(kind, wake_up->at, id);
+  if (wake_up->is_reminder) reminders_by_time_.emplace(kind, wake_up->at, id);
+}
+
+std::vector<WakeUp> MemoryMessages::poll(const Poll& poll, WallTime now) {
+  return Polling(*this, now).take(poll);
+}
+
+std::vector<DueMessage> MemoryMessages::fetch(const Verify& verify, WallTime now) const {
+  std::vector<DueMessage> due;
+  if (verify.limit == 0) return due;
+  std::size_t bytes = 0;
+  for (const Queue queue : {Queue::reminders, Queue::sent, Queue::retries}) {
+    auto it = queues_.lower_bound({verify.id, queue});
+    for (std::size_t left = verify.limit; left != 0 && bytes < kMaxFetchedBytes; --left, ++it) {
+      if (it == queues_.end() || it->id != verify.id || it->queue != queue) break;
+      if (it->due > now) break;
+      due.emplace_back(rows_.at({verify.id, it->number}).message).fetched_at = now;
+      bytes += due.back().body.size();
+    }
+    if (verify.only_reminders) break;
+  }
+  return due;
+}
+
+std::vector<StoredReminder> MemoryMessages::reminders_of(const std::string& id) const {
+  std::vector<StoredReminder> reminders;
+  for (auto it = reminders_.lower_bound({id, std::string(), 0});
+       it != reminders_.end() && std::get<0>(*it) == id && reminders.size() <= kMaxLoadedReminders;
+       ++it) {
+    const MessageRow& row = rows_.at({id, std::get<2>(*it)});
+    reminders.push_back({row.message.reminder, row.due, row.message.schedule, row.is_dead_letter});
+  }
+  return reminders;
+}
+
+std::vector<MessageRow> MemoryMessages::list(const MessageQuery& query) const {
+  const auto name_key = [](const MessageRow& row) {
+    return std::tie(row.id, row.message.reminder);
+  };
+  const auto has_selected_name = [&](const MessageRow& row) {
+    const std::string& name = row.message.reminder;
+    if (!query.only_reminders) return name.empty() || !query.only_sent;
+    return !name.empty() && name.starts_with(query.reminder_prefix) &&
+           (query.reminder.empty() || name == query.reminder) &&
+           name_key(row) > std::tie(query.after_id, query.after_reminder);
+  };
+  std::vector<MessageRow> rows;
+  for (auto it = rows_.upper_bound({query.after_id, query.only_reminders ? 0 : query.after_number});
+       it != rows_.end() && (query.only_reminders || rows.size() < query.limit); ++it) {
+    const MessageRow& row = it->second;
+    if ((query.id.empty() || row.id == query.id) && has_selected_name(row) &&
+        (!query.only_failed || row.message.attempts > 0) &&
+        (!query.only_dead_letters || row.is_dead_letter))
+      rows.push_back(row);
+  }
+  if (query.only_reminders) std::ranges::stable_sort(rows, {}, name_key);
+  rows.resize(std::min(rows.size(), query.limit));
+  return rows;
+}
+
+Backlog MemoryMessages::backlog(WallTime now) const {
+  Backlog backlog;
+  for (const auto& [key, row] : rows_) {
+    if (row.is_dead_letter) {
+      ++backlog.dead_letters;
+      continue;
+    }
+    if (row.message.attempts > 0) ++backlog.failed;
+    backlog.delay = std::max(backlog.delay, now - row.due);
+  }
+  const std::string* previous = nullptr;
+  for (const auto& [kind, at, id] : by_time_) {
+    if ((previous == nullptr || *previous != kind) && at <= now)
+      backlog.kinds.push_back({id, now - at});
+    previous = &kind;
+  }
+  return backlog;
+}
+
+}  // namespace goakt::state

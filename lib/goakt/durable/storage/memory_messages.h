@@ -1,0 +1,85 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/durable/storage/engine.h"
+#include "goakt/durable/storage/wake_up_rules.h"
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <tuple>
+#include <utility>
+#include <vector>
+
+namespace goakt::state {
+
+// The messages and the wake-ups of the memory engine. Not thread-safe.
+class MemoryMessages {
+ public:
+  using Rows = std::map<std::pair<std::string, std::int64_t>, MessageRow>;  // by id and number
+
+  // -- The effects of a save, which must end with update_wake_ups() for the same time
+
+  void send(const Effect& effect, WallTime now);
+  void remind(const std::string& id, const Effect& effect, WallTime now);
+  void forget(const std::string& id, const Effect& effect);
+  void remove(const std::string& id, std::int64_t number);
+  void postpone_failed(const std::string& id, const Effect& effect, WallTime now);
+
+  void update_wake_ups(WallTime now);
+
+  // -- Other requests
+
+  bool retry(const std::string& id, std::int64_t number, WallTime now);
+  std::vector<WakeUp> poll(const Poll& poll, WallTime now);
+  std::vector<DueMessage> fetch(const Verify& verify, WallTime now) const;
+  std::vector<StoredReminder> reminders_of(const std::string& id) const;
+  std::vector<MessageRow> list(const MessageQuery& query) const;
+  // Returns the members that concern messages.
+  Backlog backlog(WallTime now) const;
+
+  const Rows& rows() const { return rows_; }
+
+ private:
+  class Polling;
+
+  // See Verify.
+  enum class Queue : std::uint8_t { reminders, sent, retries, dead_letters };
+
+  // The place of a message.
+  struct Place {
+    std::string id;
+    Queue queue;
+    WallTime due = WallTime::min();
+    std::int64_t number = 0;
+
+    bool operator<(const Place& other) const {
+      return std::tie(id, queue, due, number) <
+             std::tie(other.id, other.queue, other.due, other.number);
+    }
+  };
+
+  using ByTime = std::set<std::tuple<std::string, WallTime, std::string>>;  // kind, time and id
+
+  static Place place_of(const MessageRow& row);
+  void add(MessageRow row);
+  std::optional<MessageRow> extract(const std::string& id, std::int64_t number);
+  std::optional<WallTime> first_from(const Place& place) const;
+  void wake_now(const std::string& id, StoredWakeUp wake_up);
+  Outlook outlook_of(const std::string& id, WallTime now) const;
+  void store(const std::string& id, const std::optional<StoredWakeUp>& wake_up);
+
+  Rows rows_;
+  std::set<Place> queues_;
+  std::set<std::tuple<std::string, std::string, std::int64_t>> reminders_;  // id, name and number
+  std::int64_t last_number_ = 0;
+
+  std::map<std::string, StoredWakeUp> wake_ups_;
+  ByTime by_time_;
+  ByTime reminders_by_time_;
+  std::set<std::string> changed_;  // the actors whose wake-ups are not up to date
+};
+
+}  // namespace goakt::state

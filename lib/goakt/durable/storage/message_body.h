@@ -1,0 +1,27 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+#include "goakt/durable/storage/engine.h"
+
+#include <functional>
+#include <map>
+#include <string>
+#include <string_view>
+
+namespace goakt::state {
+
+// The contents of a durable message or a reminder.
+struct MessageBody {
+  Value message;
+  std::string sender = {};                                       // the id of the actor
+  std::map<std::string, std::string, std::less<>> context = {};  // MessageContext::values
+  int max_attempts = 0;                                          // 0 for no limit
+};
+
+// Returns the stored form: a MessagePack array of type, bytes, sender, context and max_attempts.
+GOAKT_API std::string encode(const MessageBody& body);
+// Error: state_unreadable.
+GOAKT_API Result<MessageBody> decode_message_body(std::string_view bytes);
+
+}  // namespace goakt::state

@@ -1,0 +1,65 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+#include "goakt/base/uuid.h"
+#include "goakt/durable/storage/postgres/internal/layout.h"
+#include "goakt/durable/storage/postgres/internal/session.h"
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace goakt::state::postgres {
+
+// Returns the first argument of the functions of the store; see functions.h.
+Parameter caller(Uuid store, std::string_view system, std::int64_t layout = current_layout());
+
+// Finds the server that has the store and accepts writes. The first store that it finds or creates
+// is the only one that it uses. Thread-safe.
+class Store {
+ public:
+  // What a session is opened for. Either creates the store if there is none.
+  enum class Purpose : std::uint8_t {
+    requests,  // The store is migrated and claimed if necessary.
+    check,     // It is left as it is.
+  };
+
+  Store(std::function<Result<std::string>()> url, std::string schema)
+      : url_(std::move(url)), schema_(std::move(schema)) {}
+
+  // For `system`, see Engine::connect. Error: state_unavailable, with the reason for each host.
+  Result<std::unique_ptr<Session>> open_session(std::string_view system, Purpose purpose,
+                                                TimePoint deadline);
+
+  // Runs a statement with the placeholder of in_schema().
+  Result<Table> execute(Session& session, std::string_view statement,
+                        std::span<const Parameter> parameters, TimePoint deadline) const;
+
+  // None until a session was opened.
+  Uuid id() const {
+    MutexLock lock(mutex_);
+    return id_;
+  }
+
+ private:
+  struct Meta;
+
+  Result<Meta> find_or_create(Session& session, TimePoint deadline) const;
+  Status prepare(Session& session, std::string_view system, Purpose purpose, TimePoint deadline);
+
+  const std::function<Result<std::string>()> url_;
+  const std::string schema_;
+  std::atomic<std::size_t> last_target_ = 0;  // that has worked
+  mutable Mutex mutex_;
+  Uuid id_ GOAKT_GUARDED_BY(mutex_);
+};
+
+}  // namespace goakt::state::postgres

@@ -1,0 +1,139 @@
+#include "goakt/durable/storage/postgres/internal/values.h"
+
+#include "goakt/base/checked_time.h"
+#include "goakt/base/text.h"
+
+#include <chrono>
+#include <cstddef>
+#include <libpq-fe.h>
+#include <utility>
+
+namespace goakt::state::postgres {
+
+namespace {
+
+constexpr char kLowEscape = 1;
+constexpr char kHighEscape = 127;
+constexpr std::size_t kArrayHeaderSize = 20;
+
+void append_big_endian(std::string& out, std::uint64_t value, int bytes) {
+  for (int shift = 8 * (bytes - 1); shift >= 0; shift -= 8)
+    out += static_cast<char>(value >> shift);
+}
+
+std::uint64_t read_big_endian(std::string_view bytes) {
+  std::uint64_t value = 0;
+  for (const char byte : bytes) value = value << 8 | static_cast<unsigned char>(byte);
+  return value;
+}
+
+Type array_of(Type element) {
+  return element == Type::bytea    ? Type::bytea_array
+         : element == Type::text   ? Type::text_array
+         : element == Type::bigint ? Type::bigint_array
+                                   : Type::uuid_array;
+}
+
+}  // namespace
+
+Parameter boolean(bool value) {
+  return {Type::boolean, std::string(1, static_cast<char>(value))};
+}
+
+Parameter bigint(std::int64_t value) {
+  Parameter parameter{Type::bigint, {}};
+  append_big_endian(parameter.bytes, static_cast<std::uint64_t>(value), 8);
+  return parameter;
+}
+
+Parameter text(std::string_view value) {
+  Parameter parameter{Type::text, {}};
+  parameter.bytes.reserve(value.size());
+  for (const char& c : value) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (byte > kLowEscape && byte < kHighEscape) {
+      parameter.bytes += c;
+    } else {
+      parameter.bytes += byte <= kLowEscape ? kLowEscape : kHighEscape;
+      parameter.bytes += hex_encode({&c, 1});
+    }
+  }
+  return parameter;
+}
+
+Parameter uuid(Uuid value) {
+  Parameter parameter{Type::uuid, {}};
+  append_big_endian(parameter.bytes, value.high(), 8);
+  append_big_endian(parameter.bytes, value.low(), 8);
+  return parameter;
+}
+
+Array::Array(Type element) : element_(element), bytes_(kArrayHeaderSize, '\0') {}
+
+void Array::add_bytes(std::string_view bytes) {
+  ++size_;
+  append_big_endian(bytes_, bytes.size(), 4);
+  bytes_ += bytes;
+}
+
+void Array::add_null() {
+  ++size_;
+  append_big_endian(bytes_, 0xffffffff, 4);
+}
+
+Parameter Array::finish() && {
+  std::string header;
+  // Dimensions, flags, the type of the elements, their number, and the index of the first.
+  for (const std::uint32_t field : {1U, 0U, static_cast<unsigned>(element_), size_, 1U})
+    append_big_endian(header, field, 4);
+  header.copy(bytes_.data(), kArrayHeaderSize);
+  return {array_of(element_), std::move(bytes_)};
+}
+
+void Table::Clear::operator()(pg_result* result) const {
+  PQclear(result);
+}
+
+int Table::rows() const {
+  return PQntuples(get());
+}
+
+bool Table::is_null(int row, int column) const {
+  return PQgetisnull(get(), row, column) != 0;
+}
+
+std::int64_t Table::number(int row, int column) const {
+  return static_cast<std::int64_t>(read_big_endian(bytes(row, column)));
+}
+
+std::string_view Table::bytes(int row, int column) const {
+  return {PQgetvalue(get(), row, column),
+          static_cast<std::size_t>(PQgetlength(get(), row, column))};
+}
+
+std::string Table::text(int row, int column) const {
+  const std::string_view stored = bytes(row, column);
+  std::string value;
+  for (std::size_t i = 0; i < stored.size(); ++i) {
+    if (stored[i] == kLowEscape || stored[i] == kHighEscape) {
+      value += hex_decode(stored.substr(i + 1, 2)).value_or("?");
+      i += 2;
+    } else {
+      value += stored[i];
+    }
+  }
+  return value;
+}
+
+Uuid Table::uuid(int row, int column) const {
+  const std::string_view value = bytes(row, column);
+  if (value.size() != 16) return {};
+  return {read_big_endian(value.substr(0, 8)), read_big_endian(value.substr(8))};
+}
+
+WallTime Table::time(int row, int column) const {
+  constexpr WallTime kEpoch = std::chrono::sys_days(std::chrono::year(2000) / 1 / 1);
+  return time_after(kEpoch, std::chrono::microseconds(number(row, column)));
+}
+
+}  // namespace goakt::state::postgres

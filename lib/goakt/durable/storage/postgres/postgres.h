@@ -1,0 +1,27 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+#include "goakt/durable/storage/engine.h"
+
+#include <functional>
+#include <memory>
+#include <string>
+
+namespace goakt::state {
+
+// Returns an engine for PostgreSQL 15 or later. Does no I/O: the first connection creates the
+// store in the schema, and the schema itself, if they do not exist. The name of the schema has at
+// most 63 letters, digits, '-' and '_'.
+//
+// `url` returns a connection string of libpq, in either form. It is called for each new connection,
+// on any thread, so credentials can change. Of several hosts, the first that accepts writes is
+// used. Errors never contain the string or its password.
+//
+// Requests fail with state_unavailable if the server is read-only, if it has turned off `fsync` or
+// `synchronous_commit`, or if a newer version has written the store.
+GOAKT_API std::shared_ptr<Engine> open_postgres(std::function<Result<std::string>()> url,
+                                                const EngineOptions& options = {},
+                                                std::string schema = "goakt");
+
+}  // namespace goakt::state

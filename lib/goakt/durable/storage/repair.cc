@@ -1,0 +1,104 @@
+#include "goakt/durable/storage/repair.h"
+
+#include "goakt/durable/storage/expiry.h"
+#include "goakt/durable/storage/projection_position.h"
+
+#include <string_view>
+#include <utility>
+
+namespace goakt::state {
+
+namespace {
+
+// A busy actor loads again as soon as it notices the fence. It backs off if that happens
+// repeatedly.
+constexpr int kRepairAttempts = 8;
+
+// Returns true if the actor has a reminder of that name, or any reminder if the name is empty.
+Result<bool> has_reminder(Connection& database, const std::string& id, const std::string& name) {
+  const MessageQuery query{
+      .id = id, .reminder = name, .only_reminders = true, .after_id = id, .limit = 1};
+  GOAKT_TRY(const auto rows, database.list_messages(query));
+  return !rows.empty();
+}
+
+Result<std::optional<MessageRow>> find_message(Connection& database, const std::string& id,
+                                               std::int64_t number) {
+  const MessageQuery query{.id = id, .after_id = id, .after_number = number - 1, .limit = 1};
+  GOAKT_TRY(auto rows, database.list_messages(query));
+  if (rows.empty() || rows.front().message.number != number) return std::nullopt;
+  return std::move(rows.front());
+}
+
+// A projection that kept its state and lost its position would count each event again.
+Status check_removable(std::string_view reminder) {
+  if (reminder != ProjectionPosition::kReminder) return {};
+  return unexpected(
+      Error(ErrorCode::invalid_argument, "the position of a projection cannot be removed alone")
+          .with_hint("use goaktctl projection skip, or goaktctl projection reset"));
+}
+
+}  // namespace
+
+Repair put_state(const std::string& id, std::int64_t version, Value state) {
+  const auto has_version = [id, version](Connection& database) -> Result<bool> {
+    GOAKT_TRY(const auto row, database.get_actor(id));
+    return (row ? row->version : 0) == version;
+  };
+  // The next load begins the time to live again.
+  return {
+      id, has_version, std::move(state), {{Effect::Op::forget, std::string(Expiry::kReminder)}}};
+}
+
+Repair delete_state(const std::string& id) {
+  const auto exists = [id](Connection& database) -> Result<bool> {
+    GOAKT_TRY(const auto row, database.get_actor(id));
+    return row ? true : has_reminder(database, id, {});
+  };
+  return {id, exists, Value(), {{Effect::Op::forget}}};
+}
+
+Repair drop_message(const std::string& id, std::int64_t number) {
+  const auto is_waiting = [id, number](Connection& database) -> Result<bool> {
+    GOAKT_TRY(const auto row, find_message(database, id, number));
+    if (!row) return false;
+    GOAKT_CHECK(check_removable(row->message.reminder));
+    return true;
+  };
+  return {id, is_waiting, {}, {{Effect::Op::done, {}, number}}};
+}
+
+Repair cancel_reminder(const std::string& id, const std::string& name) {
+  const auto is_waiting = [id, name](Connection& database) -> Result<bool> {
+    GOAKT_CHECK(check_removable(name));
+    return name.empty() ? false : has_reminder(database, id, name);
+  };
+  return {id, is_waiting, {}, {{Effect::Op::forget, name}}};
+}
+
+Result<std::optional<std::int64_t>> apply_repair(Connection& database, const Repair& repair) {
+  Save save{repair.id, {}, 0, repair.state, repair.effects};
+  // The load creates the row of an actor that has none.
+  save.effects.push_back({Effect::Op::release});
+  const std::string_view ids[] = {repair.id};
+  const Save* const saves[] = {&save};
+  GOAKT_TRY(bool applies, repair.condition(database));
+  for (int attempt = 0; applies; ++attempt) {
+    if (attempt == kRepairAttempts)
+      return fail(
+          ErrorCode::state_conflict,
+          repair.id + " was activated again during each attempt to change its state; retry");
+    GOAKT_TRY(const auto rows, database.load(ids));
+    // The actor could write until the load. If it writes later, the save is refused.
+    GOAKT_TRY(applies, repair.condition(database));
+    if (!applies) break;
+    save.token = rows.front().token;
+    save.created = rows.front().created;
+    save.version = rows.front().version + 1;
+    GOAKT_TRY(const auto saved, database.save(saves));
+    if (saved.front()) return save.version;
+  }
+  return std::nullopt;
+}
+
+}  // namespace goakt::state

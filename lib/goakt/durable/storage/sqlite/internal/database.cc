@@ -1,0 +1,150 @@
+#include "goakt/durable/storage/sqlite/internal/database.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <sqlite3.h>
+#include <system_error>
+#include <thread>
+
+namespace goakt::state::sqlite {
+
+namespace {
+
+// Returns true for errors that concern the data of a request, so that other requests may succeed.
+bool concerns_request(int code) {
+  return code == SQLITE_TOOBIG || code == SQLITE_CONSTRAINT || code == SQLITE_MISMATCH ||
+         code == SQLITE_CORRUPT;
+}
+
+// SQLite would store NULL for the null pointer of an empty view.
+const char* data_of(std::string_view bytes) {
+  return bytes.empty() ? "" : bytes.data();
+}
+
+}  // namespace
+
+Database::Rows::~Rows() {
+  sqlite3_reset(statement_);
+}
+
+bool Database::Rows::next() {
+  if (database_.has_failed()) return false;
+  const int code = sqlite3_step(statement_);
+  if (code != SQLITE_ROW && code != SQLITE_DONE) database_.check(code);
+  return code == SQLITE_ROW;
+}
+
+std::int64_t Database::Rows::number(int column) const {
+  return sqlite3_column_int64(statement_, column);
+}
+
+std::string Database::Rows::bytes(int column) const {
+  const auto* const data = static_cast<const char*>(sqlite3_column_blob(statement_, column));
+  if (data != nullptr)
+    return {data, static_cast<std::size_t>(sqlite3_column_bytes(statement_, column))};
+  // Otherwise a lack of memory would look like an empty state.
+  if (sqlite3_errcode(database_.handle_) == SQLITE_NOMEM) database_.check(SQLITE_NOMEM);
+  return {};
+}
+
+Result<std::unique_ptr<Database>> Database::open(const std::string& path, TimePoint deadline) {
+  std::unique_ptr<Database> db(new Database(path));
+  db->set_deadline(deadline);
+  db->check(sqlite3_open_v2(path.c_str(), &db->handle_, SQLITE_OPEN_READWRITE | SQLITE_OPEN_NOMUTEX,
+                            nullptr));
+  if (db->has_failed()) return unexpected(std::move(*db->error_));
+  sqlite3_busy_handler(db->handle_, &wait_for_lock, db.get());
+
+  // If two connections switch a new file at once, SQLite fails one without calling the handler.
+  int attempts = 0;
+  while (sqlite3_exec(db->handle_, "PRAGMA journal_mode = WAL", nullptr, nullptr, nullptr) ==
+             SQLITE_BUSY &&
+         wait_for_lock(db.get(), attempts++) != 0) {
+  }
+  if (Rows mode = db->query("PRAGMA journal_mode = WAL"); mode.next() && mode.bytes(0) != "wal")
+    db->refuse("the file system does not support a write-ahead log");
+  db->run_script("PRAGMA synchronous = FULL; PRAGMA journal_size_limit = 67108864");
+  // A container with a read-only root has no directory for temporary files.
+  db->run_script("PRAGMA temp_store = MEMORY");
+  if (db->has_failed()) return fail(ErrorCode::state_unavailable, db->error_->message());
+  return db;
+}
+
+Database::~Database() {
+  for (const auto& [sql, statement] : statements_) sqlite3_finalize(statement);
+  sqlite3_close(handle_);
+}
+
+// SQLite's own handler sleeps up to 100 ms, and so rarely finds the lock of a busy process free.
+int Database::wait_for_lock(void* database, int attempts) {
+  if (SystemClock::instance().now() >= static_cast<Database*>(database)->deadline_) return 0;
+  std::this_thread::sleep_for(std::chrono::microseconds(100 << std::min(attempts, 4)));
+  return 1;
+}
+
+bool Database::has_moved() const {
+  int moved = 0;
+  sqlite3_file_control(handle_, "main", SQLITE_FCNTL_HAS_MOVED, &moved);
+  return moved != 0;
+}
+
+void Database::run_script(const char* sql) {
+  if (!error_) check(sqlite3_exec(handle_, sql, nullptr, nullptr, nullptr));
+}
+
+void Database::refuse(std::string_view reason) {
+  if (!error_) error_.emplace(ErrorCode::state_unavailable, path_ + ": " + std::string(reason));
+}
+
+Status Database::finish() {
+  if (!error_ && sqlite3_get_autocommit(handle_) == 0) {
+    const bool has_written = sqlite3_txn_state(handle_, nullptr) == SQLITE_TXN_WRITE;
+    run("COMMIT");
+    // The log may contain the whole transaction although a write or the sync has failed. A recovery
+    // would then apply it.
+    if (error_ && has_written) error_ = Error(ErrorCode::state_outcome_unknown, error_->message());
+  }
+  if (!error_) return {};
+  // Some errors have ended the transaction already.
+  sqlite3_exec(handle_, "ROLLBACK", nullptr, nullptr, nullptr);
+  return unexpected(*std::exchange(error_, std::nullopt));
+}
+
+sqlite3_stmt* Database::prepare(const char* sql) {
+  if (error_) return nullptr;
+  sqlite3_stmt*& statement = statements_[sql];
+  if (statement == nullptr)
+    check(sqlite3_prepare_v3(handle_, sql, -1, SQLITE_PREPARE_PERSISTENT, &statement, nullptr));
+  return statement;
+}
+
+void Database::bind(sqlite3_stmt* statement, int index, std::int64_t number) {
+  check(sqlite3_bind_int64(statement, index, number));
+}
+
+void Database::bind(sqlite3_stmt* statement, int index, std::string_view text) {
+  check(sqlite3_bind_text64(statement, index, data_of(text), text.size(), SQLITE_STATIC,
+                            SQLITE_UTF8));
+}
+
+void Database::bind(sqlite3_stmt* statement, int index, Blob blob) {
+  check(
+      sqlite3_bind_blob64(statement, index, data_of(blob.bytes), blob.bytes.size(), SQLITE_STATIC));
+}
+
+std::int64_t Database::changes() const {
+  return error_ ? 0 : sqlite3_changes64(handle_);
+}
+
+void Database::check(int code) {
+  if (code == SQLITE_OK || error_) return;
+  std::string text = path_ + ": " + sqlite3_errmsg(handle_);
+  if (code == SQLITE_IOERR || code == SQLITE_CANTOPEN)
+    if (const int cause = sqlite3_system_errno(handle_); cause != 0)
+      text += " (" + std::generic_category().message(cause) + ")";
+  error_.emplace(concerns_request(code) ? ErrorCode::internal : ErrorCode::state_unavailable,
+                 std::move(text));
+}
+
+}  // namespace goakt::state::sqlite

@@ -1,0 +1,36 @@
+#pragma once
+
+#include "goakt/durable/storage/engine.h"
+#include "goakt/durable/storage/sqlite/internal/database.h"
+
+#include <cstdint>
+#include <string_view>
+
+namespace goakt::state::sqlite {
+
+// The tables `events` and `horizons` within one transaction. Times are as they are stored.
+class Events {
+ public:
+  explicit Events(Database& db) : db_(db) {}
+
+  void add(std::string_view id, const Effect& effect, std::int64_t now);
+  EventRows list(const EventRange& range);
+
+  // Returns the position up to which all events are older than `time`, but at most that of the
+  // first `limit`. Returns 0 if there are none.
+  std::int64_t last_before(std::int64_t time, std::int64_t limit);
+  // Removes the events up to that of this position.
+  void expire(std::int64_t position);
+
+  // See Connection::delete_events.
+  std::int64_t remove_history(std::string_view id);
+  // See Connection::prune.
+  void prune();
+
+ private:
+  EventCursor cursor_before(const EventRange& range);
+
+  Database& db_;
+};
+
+}  // namespace goakt::state::sqlite

@@ -1,0 +1,57 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/durable/storage/engine.h"
+#include "goakt/durable/storage/sqlite/internal/database.h"
+#include "goakt/durable/storage/wake_up_rules.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::state::sqlite {
+
+// The tables `messages` and `wake_ups` during one transaction, which has one time of day.
+class Messages final : public DueWakeUps {
+ public:
+  explicit Messages(Database& db) : db_(db), now_(SystemClock::instance().wall()) {}
+
+  // -- Changes, after which the transaction must call update_wake_ups()
+
+  void send(const Effect& effect);
+  void remind(const std::string& id, const Effect& effect);
+  void forget(const std::string& id, const Effect& effect);
+  void remove(const std::string& id, std::int64_t number);
+  void postpone_failed(const std::string& id, const Effect& effect);
+  bool retry(const std::string& id, std::int64_t number);
+
+  void update_wake_ups();
+
+  // -- Reads
+
+  std::vector<DueMessage> fetch(const Verify& verify);
+  std::vector<StoredReminder> reminders_of(std::string_view id);
+  std::vector<MessageRow> list(const MessageQuery& query);
+  bool has_due_wake_up(const Poll& poll);
+  // Returns the members that concern messages.
+  Backlog backlog();
+
+ private:
+  std::vector<WakeUp> find(const std::string& kind, Order order, std::size_t limit) override;
+  bool postpone(const std::string& id) override;
+
+  void wake_now(const std::string& id, StoredWakeUp wake_up);
+  Outlook outlook_of(const std::string& id);
+  void store(const std::string& id, const std::optional<StoredWakeUp>& wake_up);
+
+  Database& db_;
+  const WallTime now_;
+  // The actors whose messages have changed, with the wake-up of those that were added as due.
+  std::map<std::string, std::optional<StoredWakeUp>> changed_;
+};
+
+}  // namespace goakt::state::sqlite

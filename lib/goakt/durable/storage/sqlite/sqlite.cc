@@ -1,0 +1,484 @@
+#include "goakt/durable/storage/sqlite/sqlite.h"
+
+#include "goakt/base/checked_time.h"
+#include "goakt/durable/storage/sqlite/internal/database.h"
+#include "goakt/durable/storage/sqlite/internal/events.h"
+#include "goakt/durable/storage/sqlite/internal/files.h"
+#include "goakt/durable/storage/sqlite/internal/indexes.h"
+#include "goakt/durable/storage/sqlite/internal/layout.h"
+#include "goakt/durable/storage/sqlite/internal/messages.h"
+#include "goakt/durable/storage/sqlite/internal/writer_queue.h"
+
+#include <algorithm>
+#include <cstdio>
+#include <filesystem>
+#include <utility>
+
+namespace goakt::state {
+
+namespace sqlite {
+namespace {
+
+constexpr std::int64_t kMaxExpired = 10'000;  // events, and tombstones, per poll
+
+// What the connections of an engine share.
+struct Store {
+  const std::string path;
+  const EngineOptions options;
+  const Uuid id;
+  WriterQueue writers = {};
+};
+
+TimePoint deadline_of(const EngineOptions& options) {
+  return time_after(SystemClock::instance().now(), options.timeout);
+}
+
+// Returns the time of day after a delay, as it is stored.
+std::int64_t stored_time(Duration delay = {}) {
+  return time_after(SystemClock::instance().wall(), delay).time_since_epoch().count();
+}
+
+void apply_effect(Database& db, Messages& messages, const std::string& id, const Effect& effect) {
+  switch (effect.op) {
+    case Effect::Op::send:
+      return messages.send(effect);
+    case Effect::Op::done:
+      return messages.remove(id, effect.number);
+    case Effect::Op::fail:
+    case Effect::Op::give_up:
+      return messages.postpone_failed(id, effect);
+    case Effect::Op::forget:
+      return messages.forget(id, effect);
+    case Effect::Op::remind:
+    case Effect::Op::remind_at:
+      return messages.remind(id, effect);
+    case Effect::Op::event:
+      return Events(db).add(id, effect, stored_time());
+    case Effect::Op::reply:
+      db.run("INSERT OR REPLACE INTO replies (id, key, expires, body) VALUES (?, ?, ?, ?)", id,
+             effect.key, stored_time(saturated(std::chrono::milliseconds(effect.number))),
+             Blob{effect.body});
+      return;
+    case Effect::Op::release:
+      // No activation sees the version that the release itself has written.
+      db.run(
+          "INSERT OR REPLACE INTO tombstones "
+          "SELECT id, created, ? FROM actors WHERE id = ? AND type = '' AND version > 1",
+          stored_time(kTombstoneTime), id);
+      db.run("DELETE FROM actors WHERE id = ? AND type = ''", id);
+      return;
+  }
+}
+
+bool has_version(Database& db, const std::string& id, Uuid token, std::int64_t version) {
+  return db.number("SELECT 1 FROM actors WHERE id = ? AND token = ? AND version = ?", id,
+                   token.to_string(), version) != 0;
+}
+
+// Refuses the request of an activation that has seen that version of that row committed.
+tl::unexpected<Refusal> refuse_request(Database& db, const std::string& id, std::int64_t created,
+                                       std::int64_t seen) {
+  const bool is_lost =
+      db.number(
+          "SELECT coalesce((SELECT version < ?3 FROM actors WHERE id = ?1 AND created = ?2), "
+          "?3 > 0 AND ?2 > forgotten AND NOT EXISTS (SELECT 1 FROM tombstones WHERE id = ?1 AND "
+          "created = ?2)) "
+          "FROM meta",
+          id, created, seen) != 0;
+  return tl::unexpected(is_lost ? Refusal::lost : Refusal::fenced);
+}
+
+void record_loss(Database& db, const std::string& id, std::int64_t seen) {
+  db.run("INSERT OR IGNORE INTO losses VALUES (?, ?, ?)", id, seen, stored_time());
+}
+
+// Writes the version and the state, if the row has the token and the version before.
+bool update_row(Database& db, const Save& save) {
+  const std::string token = save.token.to_string();
+  if (!save.state)
+    return db.run(
+               "UPDATE actors SET version = ?3 WHERE id = ?1 AND token = ?2 AND version = ?3 - 1",
+               save.id, token, save.version) != 0;
+  const auto update = [&, digest = save.indexed.digest()](const char* sql) {
+    return db.run(sql, save.id, token, save.version, Blob{save.state->bytes}, save.state->type,
+                  save.indexed.stamp, digest) != 0;
+  };
+  // SQLite rewrites the index `stamps` if a statement sets one of its columns, even to the same
+  // value. So each of these statements sets no more than has changed.
+  if (update("UPDATE actors SET version = ?3, state_version = ?3, state = ?4 WHERE id = ?1 "
+             "AND token = ?2 AND version = ?3 - 1 AND type = ?5 AND stamp = ?6 AND digest = ?7"))
+    return true;
+  if (!update("UPDATE actors SET version = ?3, state_version = ?3, state = ?4, digest = ?7 "
+              "WHERE id = ?1 AND token = ?2 AND version = ?3 - 1 AND type = ?5 AND stamp = ?6") &&
+      !update("UPDATE actors SET version = ?3, state_version = ?3, state = ?4, type = ?5, "
+              "stamp = ?6, digest = ?7 WHERE id = ?1 AND token = ?2 AND version = ?3 - 1"))
+    return false;
+  write_entries(db, save.id, save.indexed.entries);
+  return true;
+}
+
+Saved save_one(Database& db, Messages& messages, const Save& save) {
+  if (update_row(db, save)) {
+    for (const Effect& effect : save.effects) apply_effect(db, messages, save.id, effect);
+  } else if (!has_version(db, save.id, save.token, save.version)) {
+    const auto refusal = refuse_request(db, save.id, save.created, save.version - 1);
+    if (refusal.value() == Refusal::lost) record_loss(db, save.id, save.version - 1);
+    return refusal;
+  }
+  return {};
+}
+
+Verified verify_one(Database& db, const Verify& verify) {
+  if (!has_version(db, verify.id, verify.token, verify.version))
+    return refuse_request(db, verify.id, verify.created, verify.version);
+  if (verify.limit == 0) return {};
+  return Messages(db).fetch(verify);
+}
+
+void read_keys(Database& db, std::string_view id, std::size_t limit, Loaded& loaded) {
+  auto row = db.query("SELECT key FROM replies WHERE id = ? AND expires > ?", id, stored_time());
+  while (!loaded.has_more_keys && row.next()) {
+    loaded.has_more_keys = loaded.keys.size() == limit;
+    if (!loaded.has_more_keys) loaded.keys.push_back(row.bytes(0));
+  }
+}
+
+Found look_up_one(Database& db, const Lookup& lookup) {
+  auto row = db.query("SELECT body FROM replies WHERE id = ? AND key = ? AND expires > ?",
+                      lookup.id, lookup.key, stored_time());
+  return row.next() ? Found(row.bytes(0)) : std::nullopt;
+}
+
+void remove_expired_tombstones(Database& db) {
+  std::int64_t newest = 0;
+  for (auto row = db.query("DELETE FROM tombstones WHERE rowid IN "
+                           "(SELECT rowid FROM tombstones WHERE expires <= ? ORDER BY expires "
+                           "LIMIT ?) RETURNING created",
+                           stored_time(), kMaxExpired);
+       row.next();)
+    newest = std::max(newest, row.number(0));
+  db.run("UPDATE meta SET forgotten = ?1 WHERE forgotten < ?1", newest);
+}
+
+class FileConnection final : public Connection {
+ public:
+  FileConnection(std::shared_ptr<Store> store, std::string_view system)
+      : store_(std::move(store)), system_(system) {}
+
+  Result<std::vector<Loaded>> load(std::span<const std::string_view> ids) override {
+    return write<std::vector<Loaded>>([&](Database& db) {
+      std::vector<Loaded> rows;
+      for (const std::string_view id : ids) {
+        const Uuid token = Uuid::random();
+        db.run(
+            "INSERT INTO actors (id, token, created) VALUES (?1, ?2, ?3) "
+            "ON CONFLICT DO UPDATE SET token = ?2",
+            id, token.to_string(), stored_time());
+        auto row = db.query("SELECT version, type, state, created FROM actors WHERE id = ?", id);
+        if (!row.next()) continue;
+        rows.push_back({.token = token,
+                        .version = row.number(0),
+                        .state = {row.bytes(1), row.bytes(2)},
+                        .created = row.number(3),
+                        .reminders = Messages(db).reminders_of(id),
+                        .now = SystemClock::instance().wall()});
+        read_keys(db, id, store_->options.max_loaded_keys, rows.back());
+      }
+      return rows;
+    });
+  }
+
+  Result<std::vector<Saved>> save(std::span<const Save* const> saves) override {
+    return write<std::vector<Saved>>([&](Database& db) {
+      std::vector<Saved> saved;
+      Messages messages(db);
+      for (const Save* request : saves) saved.push_back(save_one(db, messages, *request));
+      messages.update_wake_ups();
+      return saved;
+    });
+  }
+
+  Result<std::vector<Verified>> verify(std::span<const Verify* const> verifies) override {
+    std::vector<const Verify*> lost;
+    auto results = read<std::vector<Verified>>([&](Database& db) {
+      std::vector<Verified> all;
+      for (const Verify* request : verifies) {
+        all.push_back(verify_one(db, *request));
+        if (!all.back() && all.back().error() == Refusal::lost) lost.push_back(request);
+      }
+      return all;
+    });
+    if (!results || lost.empty()) return results;
+    return write<std::vector<Verified>>([&](Database& db) {
+      for (const Verify* request : lost) record_loss(db, request->id, request->version);
+      return *std::move(results);
+    });
+  }
+
+  Result<std::vector<Found>> look_up(std::span<const Lookup* const> lookups) override {
+    return read<std::vector<Found>>([&](Database& db) {
+      std::vector<Found> results;
+      for (const Lookup* request : lookups) results.push_back(look_up_one(db, *request));
+      return results;
+    });
+  }
+
+  Result<std::vector<WakeUp>> poll(const Poll& poll) override {
+    const Duration retention = store_->options.event_retention;
+    const auto last_expired = [retention](Database& db, std::int64_t limit) -> std::int64_t {
+      if (retention <= Duration::zero()) return 0;
+      return Events(db).last_before(stored_time(-retention), limit);
+    };
+    // An idle poll does not take the write lock.
+    GOAKT_TRY(const bool has_work, read<bool>([&](Database& db) {
+                return Messages(db).has_due_wake_up(poll) ||
+                       db.number("SELECT 1 FROM replies WHERE expires <= ?", stored_time()) != 0 ||
+                       db.number("SELECT 1 FROM tombstones WHERE expires <= ?", stored_time()) !=
+                           0 ||
+                       last_expired(db, 1) != 0;
+              }));
+    if (!has_work) return {};
+    return write<std::vector<WakeUp>>([&](Database& db) {
+      if (const std::int64_t last = last_expired(db, kMaxExpired)) Events(db).expire(last);
+      db.run(
+          "DELETE FROM replies WHERE rowid IN "
+          "(SELECT rowid FROM replies WHERE expires <= ? ORDER BY expires LIMIT ?)",
+          stored_time(), row_limit(kMaxExpiredKeys));
+      remove_expired_tombstones(db);
+      return Messages(db).take(poll);
+    });
+  }
+
+  Result<IndexPage> query(const IndexQuery& query) override {
+    GOAKT_CHECK(begin("BEGIN", deadline_of(store_->options)));
+    Result<IndexPage> page = run_query(*db_, query);
+    GOAKT_CHECK(db_->finish());
+    return page;
+  }
+
+  Result<std::vector<StaleRow>> list_stale(const StaleQuery& query) override {
+    return read<std::vector<StaleRow>>([&](Database& db) { return stale_rows(db, query); });
+  }
+
+  Result<std::int64_t> reindex(std::span<const Reindex> rows) override {
+    return write<std::int64_t>([&](Database& db) {
+      std::int64_t written = 0;
+      for (const Reindex& row : rows) written += reindex_row(db, row) ? 1 : 0;
+      return written;
+    });
+  }
+
+  Result<Uuid> store_id() override {
+    return read<Uuid>([&](Database&) { return store_->id; });
+  }
+
+  Result<std::string> owner() override {
+    return read<std::string>([](Database& db) { return read_meta(db, {}, {}).system; });
+  }
+
+  Status reassign(std::string_view system) override {
+    GOAKT_CHECK(write<std::int64_t>(
+        [&](Database& db) { return db.run("UPDATE meta SET system = ?", system); }));
+    return {};
+  }
+
+  Result<std::int64_t> acknowledge_losses() override {
+    return write<std::int64_t>([](Database& db) { return db.run("DELETE FROM losses"); });
+  }
+
+  Result<Backlog> backlog() override {
+    return read<Backlog>([&](Database& db) {
+      Backlog backlog = Messages(db).backlog();
+      backlog.lost_actors =
+          db.number("SELECT count(*) FROM (SELECT 1 FROM losses LIMIT ?)", Backlog::kMaxRows);
+      if (auto row = db.query("SELECT min(id) FROM losses"); row.next())
+        backlog.first_lost = row.bytes(0);
+      return backlog;
+    });
+  }
+
+  Result<StoreStatus> status() override {
+    return read<StoreStatus>([&](Database& db) {
+      StoreStatus status{.store = store_->id, .version = "SQLite "};
+      if (auto row =
+              db.query("SELECT sqlite_version(), sum(type <> ''), sum(type = '') FROM actors");
+          row.next()) {
+        status.version += row.bytes(0);
+        status.actors = row.number(1);
+        status.empty_rows = row.number(2);
+      }
+      if (auto row = db.query("SELECT sum(name = ''), sum(name <> '') FROM messages"); row.next()) {
+        status.messages = row.number(0);
+        status.reminders = row.number(1);
+      }
+      status.last_event = db.number("SELECT seq FROM sqlite_sequence WHERE name = 'events'");
+      status.keys = db.number("SELECT count(*) FROM replies");
+      return status;
+    });
+  }
+
+  Result<std::vector<ActorRow>> list_actors(std::string_view prefix, std::string_view after,
+                                            std::size_t limit) override {
+    return read<std::vector<ActorRow>>([&](Database& db) {
+      std::vector<ActorRow> rows;
+      auto row = db.query(
+          "SELECT id, version, length(state), type FROM actors "
+          "WHERE id >= ? AND id <> ? AND type <> '' ORDER BY id LIMIT ?",
+          std::max(prefix, after), after, row_limit(limit));
+      while (row.next() && row.bytes(0).starts_with(prefix))
+        rows.push_back({row.bytes(0),
+                        row.number(1),
+                        static_cast<std::size_t>(row.number(2)),
+                        {row.bytes(3), {}}});
+      return rows;
+    });
+  }
+
+  Result<std::optional<ActorRow>> get_actor(std::string_view id) override {
+    return read<std::optional<ActorRow>>([&](Database& db) -> std::optional<ActorRow> {
+      auto row =
+          db.query("SELECT version, type, state FROM actors WHERE id = ? AND type <> ''", id);
+      if (!row.next()) return {};
+      Value state{row.bytes(1), row.bytes(2)};
+      return ActorRow{std::string(id), row.number(0), state.bytes.size(), std::move(state)};
+    });
+  }
+
+  Result<std::vector<MessageRow>> list_messages(const MessageQuery& query) override {
+    return read<std::vector<MessageRow>>([&](Database& db) { return Messages(db).list(query); });
+  }
+
+  Result<bool> retry_message(std::string_view id, std::int64_t number) override {
+    return write<bool>([&](Database& db) {
+      Messages messages(db);
+      const bool exists = messages.retry(std::string(id), number);
+      messages.update_wake_ups();
+      return exists;
+    });
+  }
+
+  Result<EventRows> list_events(const EventRange& range) override {
+    return read<EventRows>([&](Database& db) { return Events(db).list(range); });
+  }
+
+  Result<std::int64_t> delete_events(std::string_view id) override {
+    return write<std::int64_t>([&](Database& db) { return Events(db).remove_history(id); });
+  }
+
+  Result<std::int64_t> prune() override {
+    return write<std::int64_t>([](Database& db) {
+      Events(db).prune();
+      db.run(
+          "INSERT OR REPLACE INTO tombstones "
+          "SELECT id, created, ? FROM actors WHERE type = '' AND version > 0",
+          stored_time(kTombstoneTime));
+      return db.run("DELETE FROM actors WHERE type = ''");
+    });
+  }
+
+  Status backup(const std::string& path) override {
+    GOAKT_CHECK(store_id());
+    std::error_code error;
+    const std::string target = std::filesystem::absolute(path, error);
+    // SQLite would take such a file for a part of the store, and delete it.
+    for (const char* suffix : {"-journal", "-wal", "-shm"})
+      if (path.ends_with(suffix))
+        return fail(ErrorCode::invalid_argument,
+                    std::string("the name of a backup must not end with ") + suffix);
+    if (!error) error = create_private_file(target);
+    if (error)
+      return fail(ErrorCode::invalid_argument, "cannot create " + path + ": " + error.message());
+    db_->run("VACUUM INTO ?", target);
+    const Status copied = db_->finish();
+    if (copied) error = sync_file(target);
+    if (copied && !error) return {};
+    std::remove(target.c_str());
+    return fail(ErrorCode::internal, "cannot write " + path + ": " +
+                                         (copied ? error.message() : copied.error().message()));
+  }
+
+ private:
+  template <class T, class Body>
+  Result<T> read(Body body) {
+    return transact<T>("BEGIN", deadline_of(store_->options), body);
+  }
+
+  template <class T, class Body>
+  Result<T> write(Body body) {
+    const TimePoint deadline = deadline_of(store_->options);
+    WriterQueue::Place place(store_->writers);
+    if (!place.wait_for_turn(deadline))
+      return fail(ErrorCode::state_unavailable, store_->path + ": database is locked");
+    return transact<T>("BEGIN IMMEDIATE", deadline, body);
+  }
+
+  template <class T, class Body>
+  Result<T> transact(const char* begin_sql, TimePoint deadline, Body body) {
+    GOAKT_CHECK(begin(begin_sql, deadline));
+    T result = body(*db_);
+    GOAKT_CHECK(db_->finish());
+    return result;
+  }
+
+  // Begins a transaction on a store that is up to date. Another process may be migrating or
+  // claiming it too, so the row `meta` is read again under the write lock.
+  Status begin(const char* sql, TimePoint deadline) {
+    // What is committed to a deleted file is lost.
+    if (db_ && db_->has_moved()) db_.reset();
+    if (!db_) {
+      GOAKT_TRY(db_, Database::open(store_->path, deadline));
+    }
+    db_->set_deadline(deadline);
+    db_->run(sql);
+    while (!read_meta(*db_, store_->id, system_).is_up_to_date(system_) && !db_->has_failed()) {
+      db_->run_script("ROLLBACK; BEGIN IMMEDIATE");
+      bring_up_to_date(*db_, read_meta(*db_, store_->id, system_), system_);
+      db_->run("COMMIT");
+      db_->run(sql);
+    }
+    if (!db_->has_failed()) return {};
+    const Status failed = db_->finish();
+    db_.reset();
+    return fail(ErrorCode::state_unavailable, failed.error().message());
+  }
+
+  const std::shared_ptr<Store> store_;
+  const std::string system_;
+  std::unique_ptr<Database> db_;
+};
+
+class FileEngine final : public Engine {
+ public:
+  FileEngine(std::string path, const EngineOptions& options, Uuid id)
+      : store_(new Store{std::move(path), options, id}) {}
+
+  std::unique_ptr<Connection> connect(std::string_view system) override {
+    return std::make_unique<FileConnection>(store_, system);
+  }
+
+  Status check(std::string_view system) override {
+    GOAKT_TRY(const auto db, Database::open(store_->path, deadline_of(store_->options)));
+    read_meta(*db, store_->id, system);
+    return db->finish();
+  }
+
+ private:
+  const std::shared_ptr<Store> store_;
+};
+
+}  // namespace
+}  // namespace sqlite
+
+Result<std::shared_ptr<Engine>> open_sqlite(const std::string& path, const EngineOptions& options) {
+  // SQLite gives names such as ":memory:" a meaning of their own, but not absolute paths.
+  std::error_code error;
+  std::string file = std::filesystem::absolute(path, error);
+  if (!error) error = sqlite::create_private_file(file);
+  if (error && error != std::errc::file_exists)
+    return fail(ErrorCode::state_unavailable, "cannot create " + path + ": " + error.message());
+  GOAKT_TRY(const auto db, sqlite::Database::open(file, sqlite::deadline_of(options)));
+  GOAKT_TRY(const Uuid id, sqlite::set_up(*db));
+  return std::make_shared<sqlite::FileEngine>(std::move(file), options, id);
+}
+
+}  // namespace goakt::state

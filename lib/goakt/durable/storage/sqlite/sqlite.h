@@ -1,0 +1,20 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+#include "goakt/durable/storage/engine.h"
+
+#include <memory>
+#include <string>
+
+namespace goakt::state {
+
+// Opens the store in an SQLite file. If there is none, it is created with mode 0600; its directory
+// must exist. Several processes of one machine may share the file.
+//
+// The timeout limits the wait for other writers, but not the time that the disk takes.
+// Error: state_unavailable, also if a newer version has written the store.
+GOAKT_API Result<std::shared_ptr<Engine>> open_sqlite(const std::string& path,
+                                                      const EngineOptions& options = {});
+
+}  // namespace goakt::state

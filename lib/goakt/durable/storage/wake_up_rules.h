@@ -1,0 +1,65 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/durable/storage/engine.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+// When an actor is woken, and whose turn it is in a poll. The engines that have one writer at a
+// time share this code. PostgreSQL has the same rules in its functions `rewake` and `poll`.
+namespace goakt::state {
+
+// Returns the kind under which the wake-up of an actor is stored. It is in lower case.
+GOAKT_API std::string wake_up_kind(std::string_view id);
+
+// The wake-up of an actor that has waiting messages.
+struct StoredWakeUp {
+  WallTime at{};             // from when a poll returns the actor
+  bool is_reminder = false;  // A reminder becomes due at that time.
+  bool was_taken = false;    // see WakeUp::is_repeated
+
+  bool operator==(const StoredWakeUp&) const = default;
+};
+
+// Returns the wake-up that an Effect::Op::send adds.
+GOAKT_API StoredWakeUp wake_up_of_send(const Effect& effect, WallTime now);
+
+// Returns the earlier one, which was taken if either was.
+GOAKT_API StoredWakeUp merge(const std::optional<StoredWakeUp>& stored, StoredWakeUp added);
+
+// What the queues of an actor hold at some time.
+struct Outlook {
+  bool has_due = false;
+  std::optional<WallTime> next_reminder = {};  // the first that is not due yet
+  std::optional<WallTime> next_retry = {};     // likewise
+};
+
+// Returns the wake-up that an actor needs. `for_due` is the one that its due messages have, if any.
+GOAKT_API std::optional<StoredWakeUp> next_wake_up(const Outlook& outlook,
+                                                   const StoredWakeUp& for_due);
+
+// The wake-ups of an engine that are due, during one transaction.
+class GOAKT_API DueWakeUps {
+ public:
+  enum class Order : std::uint8_t { newest_reminders, oldest };
+
+  virtual ~DueWakeUps() = default;
+
+  // Returns the actors of a poll.
+  std::vector<WakeUp> take(const Poll& poll);
+
+ private:
+  // Returns the first wake-ups of a kind.
+  virtual std::vector<WakeUp> find(const std::string& kind, Order order, std::size_t limit) = 0;
+  // Replaces the actor's wake-up with the next one, at most kWakeInterval later. Returns false if
+  // the actor has no due message, as after a step of the clock.
+  virtual bool postpone(const std::string& id) = 0;
+};
+
+}  // namespace goakt::state

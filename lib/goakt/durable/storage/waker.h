@@ -1,0 +1,140 @@
+#pragma once
+
+#include "goakt/base/async/executor.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/log.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+#include "goakt/durable/storage/engine.h"
+#include "goakt/durable/storage/wake_window.h"
+
+#include <atomic>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <optional>
+#include <set>
+#include <string>
+#include <unordered_map>
+#include <unordered_set>
+#include <utility>
+#include <vector>
+
+namespace goakt::state {
+
+// What a Waker has observed.
+struct WakerMetrics {
+  std::uint64_t polled = 0;             // the wake-ups that polls have taken since the start
+  std::set<std::string> missing_kinds;  // Messages wait for them, and no member can run them.
+};
+
+// Wakes the receivers of due messages, as fast as they can be activated and no faster
+// (docs/design/038-wake-ups.md).
+//
+// Wake-ups have two sources, each with a window of its own, so that neither starves the other:
+//
+//   polled   They are taken from the database when their window has room. All others stay
+//            there, for this node or another one.
+//   direct   They spare the receivers of a commit the wait for a poll, and repeat what has failed.
+//
+// Thread-safe. Its state belongs to the tasks of Host::workers.
+class GOAKT_API Waker {
+ public:
+  static constexpr auto kPollInterval = std::chrono::milliseconds(250);
+  // Further receivers of one commit are left to the polls of all nodes.
+  static constexpr std::size_t kMaxPerCommit = 32;
+  // Of direct wake-ups. A poll makes up for those that are dropped.
+  static constexpr std::size_t kMaxQueued = 16'384;
+
+  // What the waker needs from its actor system.
+  struct Host {
+    const Clock& clock;
+    Logger logger;
+    // Runs tasks in line with the turns of actors, so that a node whose workers are behind takes no
+    // wake-ups. Must not run them after the end of the waker.
+    Executor workers;
+    // Activates the actor if necessary. Calls `done` on any thread when it has fetched its due
+    // messages, or at the latest after kWakeInterval.
+    std::function<void(const WakeUp&, Callback<void> done)> wake;
+    // Returns false while no actor of this node can run.
+    std::function<bool()> can_run;
+  };
+
+  // Sends the request to the database, and calls back on any thread.
+  using SendPoll = std::function<void(Poll, Callback<std::vector<WakeUp>>)>;
+
+  Waker(Host host, SendPoll send_poll) : host_(std::move(host)), send_poll_(std::move(send_poll)) {}
+
+  // Polls take the wake-ups of these kinds only. `kind` is in lower case.
+  void add_kind(std::string kind);
+  void start_polling();
+
+  // Later polls and saves take no wake-ups, which would be late if the process ended with them.
+  void retire() { is_retired_ = true; }
+
+  // Wakes the actor with the id KIND/NAME soon.
+  void wake(std::string id);
+  // Lets a save take the wake-ups of as many of its receivers as this node can wake directly. If
+  // the node ends because of one of them, the next poll then knows that it makes a second attempt.
+  void take_receivers(Save& save) const;
+  // Wakes the receivers that the save has taken.
+  void on_commit(const Save& save);
+  // Finds out which of the kinds that no poll serves no member has.
+  void on_backlog(std::vector<Backlog::Kind> kinds);
+
+  WakerMetrics metrics() const;
+
+ private:
+  // A direct wake-up that waits for room.
+  struct Queued {
+    std::string id;
+    unsigned failures = 0;
+    bool is_repeated = false;  // see WakeUp
+  };
+
+  // A wake-up that has no result yet. An actor has at most one.
+  struct Open {
+    WakeWindow* window;
+    TimePoint began;
+    unsigned failures;
+    bool needs_another = false;  // The actor has got more messages since it began.
+  };
+
+  void post(std::function<void()> task) { host_.workers(Duration::zero(), std::move(task)); }
+
+  void enqueue(Queued wake_up);
+  void refill();
+  void poll_if_due(TimePoint now);
+  void on_polled(const Result<std::vector<WakeUp>>& polled, std::size_t limit, TimePoint began);
+  void begin(const WakeUp& wake_up, WakeWindow& window, unsigned failures);
+  void end(const std::string& id, std::optional<ErrorCode> error);
+  bool is_missing(const std::string& id) const;
+  void set_missing(const std::string& id, bool is_now_missing);
+
+  const Host host_;
+  const SendPoll send_poll_;
+  std::atomic<bool> is_retired_{false};
+  std::atomic<bool> is_behind_{false};  // Direct wake-ups wait for more than one window.
+
+  std::vector<std::string> kinds_;
+  TimePoint next_poll_ = TimePoint::max();  // the maximum before the start, and during a poll
+  bool has_more_ = false;                   // The database has wake-ups that are due.
+  // Only a success earns a poll before the next regular one. Otherwise receivers that fail at once
+  // would keep the node and the database busy.
+  bool has_progress_ = false;
+  Duration shortest_poll_ = Duration::max();
+  WakeWindow polled_;
+  WakeWindow direct_;
+  std::deque<Queued> queue_;
+  std::unordered_set<std::string> queued_ids_;
+  std::unordered_map<std::string, Open> open_;
+  std::unordered_map<std::string, TimePoint> last_refusals_;  // by missing kind
+
+  mutable Mutex mutex_;
+  WakerMetrics metrics_ GOAKT_GUARDED_BY(mutex_);
+};
+
+}  // namespace goakt::state

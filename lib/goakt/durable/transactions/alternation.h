@@ -1,0 +1,73 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/durable/storage/activation.h"
+
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <utility>
+
+namespace goakt::internal {
+
+// Shares the time of a durable actor between its mailbox and its due messages, which are the
+// durable messages and reminders that it has fetched. Each round has three phases:
+//
+//   mailbox   lasts until the mailbox is empty, or for kMailboxSlice
+//   replies   lasts until the steps so far are confirmed; the mailbox continues meanwhile
+//   due       lasts for kDueSlice, and for at least one message
+//
+// An actor sees the responses of the database only between its handlers. Without the second phase,
+// a reply would wait for one more slow message with each request that it needs.
+class Alternation {
+ public:
+  static constexpr auto kMailboxSlice = std::chrono::milliseconds(100);
+  static constexpr auto kDueSlice = std::chrono::milliseconds(10);
+
+  // The actor has taken a message from its mailbox.
+  void on_mail() { has_had_mail_ = true; }
+
+  // Returns true if the actor should take the due message that it has.
+  bool is_due_message_next(const state::Activation& activation, bool has_mail, TimePoint now) {
+    if (has_used_due_slice(now)) enter(Phase::mailbox, now + kMailboxSlice);
+    if (phase_ == Phase::mailbox && (!has_mail || now >= slice_end_)) {
+      phase_ = Phase::replies;
+      awaited_ = std::exchange(has_had_mail_, false) ? activation.last_step() : 0;
+    }
+    if (phase_ == Phase::replies && activation.confirmed() >= awaited_ && now >= rest_end_)
+      enter(Phase::due, now + kDueSlice);
+    return phase_ == Phase::due;
+  }
+
+  bool has_used_due_slice(TimePoint now) const { return phase_ == Phase::due && now >= slice_end_; }
+
+  // A handler gives up its thread.
+  void on_wait() { has_waited_ = true; }
+
+  // Returns for how long due messages have occupied a thread, if they have used their slice so.
+  std::optional<Duration> busy_slice(TimePoint now) const {
+    if (has_waited_ || !has_used_due_slice(now)) return std::nullopt;
+    return now - slice_end_ + kDueSlice;
+  }
+
+  // The second phase lasts at least until then, so that other actors get the workers.
+  void rest_until(TimePoint time) { rest_end_ = time; }
+
+ private:
+  enum class Phase : std::uint8_t { mailbox, replies, due };
+
+  void enter(Phase phase, TimePoint end) {
+    phase_ = phase;
+    slice_end_ = end;
+    has_waited_ = false;
+  }
+
+  Phase phase_ = Phase::due;
+  bool has_had_mail_ = false;
+  bool has_waited_ = false;  // in this slice
+  TimePoint rest_end_ = TimePoint::min();
+  TimePoint slice_end_ = TimePoint::min();
+  state::Activation::Step awaited_ = 0;
+};
+
+}  // namespace goakt::internal

@@ -1,0 +1,271 @@
+#include "goakt/durable/activities/activity_row.h"
+#include "goakt/durable/transactions/durability.h"
+#include "goakt/durable/transactions/durable_grains.h"
+#include "goakt/actor/grain.h"
+#include "goakt/actor/grains/grain_lifecycle.h"
+#include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/lifecycle.h"
+#include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/reply_slot.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/actor/messages.h"
+#include "goakt/actor/span.h"
+#include "goakt/base/grain_id.h"
+#include "goakt/durable/storage/failed_attempt.h"
+#include "goakt/durable/storage/message_body.h"
+
+#include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <iterator>
+#include <optional>
+#include <string>
+#include <utility>
+#include <variant>
+#include <vector>
+
+// How a durable actor handles the durable messages and reminders that it fetches from the database.
+
+namespace goakt::internal {
+
+namespace {
+
+bool is_activity(const state::DueMessage& due, const state::MessageBody& body) {
+  return !activity_of_reminder(due.reminder).empty() && body.message.type == kStoredActivityType;
+}
+
+// An event passes for a due message whose number is its negative position in the feed.
+bool is_event(const state::DueMessage& due) {
+  return due.number < 0;
+}
+
+// Each run of a reminder has a trace of its own, if it is sampled. Otherwise a reminder that sets
+// itself again would extend one trace for ever.
+void begin_new_trace(const ActorSystem& system, std::string_view kind,
+                     MessageContext::Values& metadata) {
+  metadata.erase(std::string(TraceParent::kHeader));
+  metadata.erase(std::string(TraceParent::kStateHeader));
+  const Span root = Span::of_request(system, "remind " + std::string(kind), {});
+  if (const ContextRef& trace = root.context())
+    metadata.insert(trace->values.begin(), trace->values.end());
+}
+
+}  // namespace
+
+// -- Wake-ups
+
+void Durability::wake(std::uint64_t origin) {
+  std::erase_if(wake_ups_, [](std::uint64_t earlier) { return !is_waiting(earlier); });
+  if (origin_kind(origin) == OriginKind::slot) wake_ups_.push_back(origin);
+  owes_messages_ = true;
+  if (!activation_) return;  // Each activation begins with a fetch.
+  activation_->wake();
+  advance();
+}
+
+void Durability::on_request_done(const state::Request& request, bool has_fetched_any) {
+  owes_messages_ = (owes_messages_ || has_fetched_any) && activation_->has_messages_left();
+  const auto* verify = std::get_if<state::Verify>(&request);
+  if (verify == nullptr || verify->limit == 0) return;
+  for (const std::uint64_t origin : std::exchange(wake_ups_, {}))
+    complete(origin, Message::make<Ack>().release());
+}
+
+// The grain has ended, and no poll would return it for some time.
+void Durability::pass_on_wake_ups() {
+  if (!owes_messages_) return;
+  // Otherwise the next activation would end in the same way, again and again.
+  const bool continues = cell_.system->running() && !has_ended_in_vain(cell_);
+  if (continues) client_->waker().wake(id_);
+  for (const std::uint64_t origin : wake_ups_) {
+    if (continues)
+      complete(origin, Message::make<Ack>().release());
+    else
+      complete_with_error(origin,
+                          Error(!cell_.system->running()  ? ErrorCode::system_shutting_down
+                                : client_->is_available() ? ErrorCode::grain_activation_failure
+                                                          : ErrorCode::state_unavailable));
+  }
+}
+
+// -- Messages
+
+bool Durability::is_due_message_next(bool may_have_mail) {
+  return has_due_message() &&
+         alternation_.is_due_message_next(*activation_, may_have_mail, cell_.system->clock.now());
+}
+
+// All actors with a backlog together get all workers but one, and take turns. Otherwise each of
+// them would have a slow message in front of every other actor.
+void Durability::rest_after_slice() {
+  if (!has_due_message()) return;
+  System& system = *cell_.system;
+  const TimePoint now = system.clock.now();
+  const std::optional<Duration> busy = alternation_.busy_slice(now);
+  if (!busy) return;
+  const auto workers = static_cast<Duration::rep>(system.dispatcher.normal().size());
+  const Duration cost = *busy / std::max<Duration::rep>(workers - 1, 1);
+  auto& used_until = static_cast<DurableGrains&>(*system.hooks.durability).share_used_until;
+  TimePoint before = used_until.load(), end;
+  do {
+    end = std::max(before, now - *busy) + cost;
+  } while (!used_until.compare_exchange_weak(before, end));
+  if (end <= now) return;
+  alternation_.rest_until(end);
+  system.timers.at(end, [self = pid_of(cell_)] { post(self, [](Cell&) {}); });
+}
+
+bool Durability::has_used_due_slice() const {
+  return alternation_.has_used_due_slice(cell_.system->clock.now());
+}
+
+Envelope* Durability::begin_due_message() {
+  if (!activation_->has_message()) return begin_event();
+  state::DueMessage due = activation_->take_message();
+  if (follower_ && due.reminder == state::ProjectionPosition::kReminder) {
+    end_step(follower_->retry(due));
+    return nullptr;
+  }
+  if (due.reminder == state::Expiry::kReminder || expiry_.has_passed(cell_.system->clock)) {
+    reload();  // The message stays in its row.
+    return nullptr;
+  }
+  Result<Message> message =
+      state::decode_message_body(due.body).and_then([&](state::MessageBody body) {
+        if (!due.reminder.empty() && activity_of_reminder(due.reminder).empty())
+          begin_new_trace(*cell_.system->facade, kind_.name, body.context);
+        if (!is_activity(due, body)) return read_stored(std::move(body));
+        return use_activities().on_due(due, std::move(body)).map([] { return Message(); });
+      });
+  if (message && !*message) return nullptr;
+  if (!message) {
+    state::Transaction changes;
+    settle(due, &message.error(), changes);
+    end_step(std::move(changes));
+    return nullptr;
+  }
+  // A refusal would count as an attempt, although the message may be innocent.
+  if (System& system = *cell_.system;
+      system.screens_messages && !system.hooks.quarantine->admit_message(cell_, *message->get())) {
+    constexpr auto kCheckInterval = std::chrono::milliseconds(500);
+    activation_->put_back(std::move(due));
+    is_held_off_ = true;
+    call_at(system.clock.now() + kCheckInterval, &Durability::end_hold_off);
+    return nullptr;
+  }
+  handling_ = Handling{.due_message = std::move(due)};
+  return message->release();
+}
+
+// Adds the effects that remove a fetched message, or that postpone it after a refusal.
+void Durability::settle(const state::DueMessage& due, const Error* refusal,
+                        state::Transaction& changes) {
+  using Op = state::Effect::Op;
+  if (is_event(due)) {
+    if (follower_) follower_->settle(refusal, changes);
+    return;
+  }
+  const TimePoint now = cell_.system->clock.now();
+  if (refusal == nullptr) {
+    reminders_.settle(due, Op::done, now);
+    changes.effects.push_back({Op::done, {}, due.number});
+    if (auto next = reminders_.next_run(due, changes.effects, now))
+      changes.effects.push_back(std::move(*next));
+    return;
+  }
+  std::vector<state::Effect> effects = state::effects_of_failure(id_, due, *refusal);
+  reminders_.settle(due, effects.front().op, now);
+  if (effects.front().op == Op::give_up)
+    cell_.system->options.logger.log(
+        LogLevel::warn, "a durable message has used up its attempts, and is a dead letter",
+        *refusal,
+        {{"actor", GrainId(id_).text()}, {"message", id_ + "/" + std::to_string(due.number)}});
+  std::ranges::move(effects, std::back_inserter(changes.effects));
+}
+
+// -- Projections
+
+Status Durability::follow_feed(const state::Loaded& row) {
+  if (kind_.followed_types == nullptr) return {};
+  const auto upgrade = std::bind_front(&Durability::upgrade_stored, this);
+  GOAKT_TRY(follower_, FeedFollower::start({cell_, *client_, *kind_.followed_types, upgrade}, row));
+  return {};
+}
+
+Envelope* Durability::begin_event() {
+  state::Transaction changes;
+  if (Message event = follower_->next_event(changes)) {
+    handling_ = Handling{.due_message = state::DueMessage{.number = -follower_->position_of_event(),
+                                                          .body = follower_->identity_of_event()}};
+    return event.release();
+  }
+  if (!changes.empty()) end_step(std::move(changes));
+  return nullptr;
+}
+
+// -- Activities
+
+GrainActivities& Durability::use_activities() {
+  GrainActivities::Host& host = *this;
+  if (!activities_) activities_ = std::make_shared<GrainActivities>(cell_, host);
+  return *activities_;
+}
+
+bool Durability::has_room() const {
+  return !activation_->is_full();
+}
+
+bool Durability::is_served() const {
+  return activation_ && health();
+}
+
+void Durability::after_commit(Action action) {
+  gate_.hold(std::move(action));
+}
+
+void Durability::fetch_after_commit() {
+  after_commit([this] {
+    owes_messages_ = true;
+    activation_->wake();
+  });
+}
+
+// -- Reminders
+
+WallTime Durability::database_time() const {
+  return reminders_.database_time(cell_.system->clock.now());
+}
+
+std::vector<ReminderInfo> Durability::list_reminders() const {
+  const Clock& clock = cell_.system->clock;
+  if (!handling_ || (!handling_->due_message && handling_->effects.empty()))
+    return reminders_.list(clock.now());
+  Reminders after = reminders_;
+  if (const auto& due = handling_->due_message) {
+    after.settle(*due, state::Effect::Op::done, clock.now());
+    if (const auto next = after.next_run(*due, handling_->effects, clock.now()))
+      after.apply({&*next, 1}, clock);
+  }
+  after.apply(handling_->effects, clock);
+  return after.list(clock.now());
+}
+
+// -- The time to live
+
+// Restarts the actor before its next message, so that a load decides whether the state has expired.
+void Durability::reload() {
+  request_stop(pid_of(cell_), StopMode::restart, nullptr);
+}
+
+// When a million states expire, their grains must not all stay in memory until they are idle.
+void Durability::deactivate_if_unused() {
+  if (is_busy()) return;
+  has_expired_inactive_ = false;
+  if (cell_.processed.load(std::memory_order_relaxed) == 0 && cell_.depth() == 0 &&
+      grain_options_of(cell_).deactivate_after.count() > 0)
+    cell_.system->hooks.grains->deactivate(cell_);
+}
+
+}  // namespace goakt::internal

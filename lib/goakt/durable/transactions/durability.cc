@@ -1,0 +1,674 @@
+#include "goakt/durable/transactions/durability.h"
+
+#include "goakt/durable/transactions/pending_request.h"
+#include "goakt/durable/transactions/stored_reply.h"
+#include "goakt/actor/grains/grain_lifecycle.h"
+#include "goakt/actor/internal/async.h"
+#include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/lifecycle.h"
+#include "goakt/actor/internal/origin.h"
+#include "goakt/actor/internal/receive_access.h"
+#include "goakt/actor/internal/reply_slot.h"
+#include "goakt/actor/internal/supervision.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/actor/messages.h"
+#include "goakt/base/assert.h"
+#include "goakt/base/backoff.h"
+#include "goakt/base/checked_time.h"
+#include "goakt/base/grain_id.h"
+#include "goakt/base/handler_error.h"
+#include "goakt/base/limits.h"
+#include "goakt/durable/storage/message_body.h"
+#include "goakt/durable/storage/transaction_size.h"
+
+#include <chrono>
+#include <type_traits>
+#include <utility>
+#include <variant>
+
+namespace goakt::internal {
+
+namespace {
+
+using state::Effect;
+
+// Two owners of a name fence each other until the registry stops one. The delay lets each work.
+constexpr RetryBackoff kLoadBackoff{std::chrono::milliseconds(5), std::chrono::seconds(2)};
+constexpr auto kAbortWindow = std::chrono::seconds(10);
+// Roughly what a database needs for a row and its indexes, besides the content.
+constexpr std::size_t kRowOverhead = 128;
+
+Error state_error(ErrorCode code, const std::string& reason) {
+  return Error(code, std::string(error_text(code)) + ": " + reason);
+}
+
+Error stray_change() {
+  return Error(ErrorCode::invalid_argument,
+               "the state was changed through a reference that was kept from an earlier change(); "
+               "call change() in each handler that writes");
+}
+
+// Returns true for the stored errors that are no rejections. A tell has no use for them.
+bool is_result_of_applied(const Error& error) {
+  return error.code() == ErrorCode::no_reply || error.code() == ErrorCode::invalid_response;
+}
+
+// The failure of such a message is rolled back, and says nothing about the next one. What an actor
+// causes itself, such as PostStart or a timer, could fail again after each restart.
+bool is_from_another(Cell& cell, const Envelope& message) {
+  if (origin_kind(message.origin) == OriginKind::slot) return true;
+  const Pid sender = sender_of(message.origin);
+  return sender && sender != pid_of(cell) && !message.type->is_control;
+}
+
+}  // namespace
+
+Durability::Durability(Cell& cell, const DurableKind& kind, std::shared_ptr<state::Client> client)
+    : cell_(cell),
+      client_(std::move(client)),
+      kind_(kind),
+      id_(std::string(kind.name).append("/").append(grain_id_of(cell).name())),
+      gate_(cell),
+      expiry_(kind.time_to_live) {}
+
+Durability::~Durability() {
+  pass_on_wake_ups();
+  if (!activation_) return;
+  auto release = activation_->release();
+  end_activation(Error(ErrorCode::state_outcome_unknown));
+  if (release) client_->submit(std::move(*release), [](Result<state::Response>) {});
+}
+
+// -- Start and stop
+
+Duration Durability::delay_of_load() {
+  if (recent_aborts_ <= 1 || cell_.system->clock.now() - last_abort_ > kAbortWindow) return {};
+  return kLoadBackoff.after(recent_aborts_, Rng::local());
+}
+
+Task<Status> Durability::load(ReceiveContext& ctx) {
+  if (activation_ && activities_) activities_->on_activation_end(activation_->saved_version());
+  if (activation_) end_activation(Error(ErrorCode::state_unavailable));
+  gate_.drop_staged();
+  if (const Duration delay = delay_of_load(); delay.count() > 0) {
+    Status woken = co_await ctx.sleep(delay);
+    if (!woken) co_return woken;
+  }
+  // The node may have lost the name, and a load would fence the actor that has it now.
+  if ((cell_.masked & kMaskPaused) != 0)
+    co_return unexpected(state_error(ErrorCode::state_unavailable, "the node's actors are paused"));
+  // The callers should learn of an outage at once, as those of a running actor do.
+  if (Status health = client_->health(); !health) co_return health;
+  PendingRequest pending(ctx, *client_, state::Load{id_});
+  Result<state::Response> response = co_await pending;
+  if (!response) co_return unexpected(std::move(response).error());
+  state::Loaded& row = response->row;
+
+  state::Transaction expiry = expiry_.on_load(row, cell_.system->clock.now());
+  if (Status restored = restore(row.state); !restored) {
+    const std::string reason =
+        id_ + " is stored as " + row.state.type + ": " + restored.error().message();
+    on_unreadable_state(reason);
+    co_return unexpected(state_error(ErrorCode::state_unreadable, reason));
+  }
+  GOAKT_CO_CHECK(follow_feed(row));
+  object().durability_ = this;
+  stored_size_ =
+      row.state.type.empty()
+          ? 0
+          : size_of_state(encoded_,
+                          grain_kind_of(cell_).indexes->entries_of(object().state_value()));
+  return_stash(cell_);
+  activation_.emplace(id_, row, kind_.reads == Reads::verified);
+  keys_ = state::KnownKeys(row, key_retention(), cell_.system->clock.now());
+  reminders_ = Reminders(row, cell_.system->clock.now());
+  has_expired_inactive_ = expiry.state && extension_of(cell_).start->is_activation;
+  if (!expiry.empty()) end_step(std::move(expiry));
+  if (activities_) activities_->resume({row.created, row.version});
+  advance();
+  co_return Status();
+}
+
+Status Durability::restore(state::Value stored) {
+  const WireCodec& codec = *kind_.state->codec;
+  if (stored.type.empty() || stored.type == kind_.state->name) {
+    encoded_ = std::move(stored.bytes);
+    if (codec.parse(object().state_value(), encoded_)) return {};
+    return fail(ErrorCode::state_unreadable, "its bytes are corrupt");
+  }
+  GOAKT_CHECK(object().convert_state(stored.type, stored.bytes));
+  if (codec.serialize(object().state_value(), encoded_)) return {};
+  return fail(ErrorCode::state_unreadable, "the result of upgrade() cannot be encoded");
+}
+
+bool Durability::drain() {
+  // A handler that was destroyed while it waited has made no changes.
+  handling_.reset();
+  gate_.drop_staged();
+  if (std::exchange(audit_, {}).is_behind() && has_stray_change()) {
+    log_stray_change();
+    Handling last{.write = Write::changed};
+    if (auto changes = commit(last)) end_step(std::move(*changes));
+  }
+  if (activation_ && activities_)
+    activities_->suspend(extension_of(cell_).stop_mode == StopMode::restart);
+  if (!activation_ || activation_->unconfirmed() == 0) return true;
+  watch_drain();
+  return false;
+}
+
+void Durability::watch_drain() {
+  drain_deadline_ = time_after(cell_.system->clock.now(), client_->options().timeout);
+  call_at(*drain_deadline_, &Durability::check_drain);
+}
+
+void Durability::check_drain() {
+  if (!drain_deadline_ || cell_.system->clock.now() < *drain_deadline_) return;
+  // An actor that restarts could not load before the database is back, so it loses nothing by
+  // waiting.
+  if (extension_of(cell_).stop_mode == StopMode::restart) return watch_drain();
+  abort(state_error(ErrorCode::state_outcome_unknown, "the actor has stopped"));
+}
+
+void Durability::call_at(TimePoint time, void (Durability::*function)()) {
+  cell_.system->timers.at(time, [pid = pid_of(cell_), function] {
+    post(pid, [function](Cell& cell) {
+      if (Durability* const self = durability_of(cell)) (self->*function)();
+    });
+  });
+}
+
+void Durability::end_activation(const Error& cause) {
+  if (call_) std::exchange(call_, nullptr)->is_abandoned = true;
+  ++calls_;
+  gate_.discard([&](std::uint64_t step) {
+    const ErrorCode code = activation_->error_of(step, cause.code());
+    return code == cause.code() ? cause.clone() : Error(code);
+  });
+  activation_.reset();
+  follower_.reset();
+  alternation_ = {};
+  looked_up_.reset();
+  count_pending(0);
+  cell_.masked &= static_cast<std::uint8_t>(~kMaskUnconfirmed);
+}
+
+void Durability::abort(const Error& cause) {
+  if (!activation_) return;
+  System& system = *cell_.system;
+  if (activation_->unconfirmed() != 0)
+    system.options.logger.log(LogLevel::warn,
+                              "a durable grain has discarded its uncommitted changes", cause,
+                              {{"actor", GrainId(id_).text()}});
+  const TimePoint now = system.clock.now();
+  if (now - std::exchange(last_abort_, now) > kAbortWindow) recent_aborts_ = 0;
+  ++recent_aborts_;
+  if (activities_) activities_->on_activation_end(std::nullopt);
+  end_activation(cause);
+  if (std::exchange(drain_deadline_, std::nullopt)) return finish_stop(cell_);
+  if (extension_of(cell_).start) return start_again(cell_);
+  begin_stop(cell_, StopMode::restart, nullptr);
+}
+
+// -- Requests
+
+// Sends what is confirmed, and the next request.
+void Durability::advance() {
+  gate_.release(activation_->confirmed());
+  if (auto request = activation_->next_request()) {
+    if (auto* const save = std::get_if<state::Save>(&*request)) {
+      expiry_.renew(*save);
+      if (follower_) follower_->renew(*save);
+    }
+    const auto done = [pid = pid_of(cell_), id = ++calls_](Result<state::Response> response) {
+      post(pid, [id, response = std::move(response)](Cell& cell) mutable {
+        Durability* const self = durability_of(cell);
+        if (self != nullptr && self->calls_ == id) self->on_response(std::move(response));
+      });
+    };
+    call_ =
+        std::visit([&](auto& next) { return client_->submit(std::move(next), done); }, *request);
+  }
+  count_pending(activation_->pending_bytes());
+  const std::size_t waiting = activation_->unconfirmed() + extension_of(cell_).stash.size();
+  // Later messages must not overtake one that waits for a lookup. During an outage they are taken,
+  // because asks then fail at once.
+  if (at_limit(Limit::unconfirmed_steps, waiting >= kMaxWaiting) ||
+      at_limit(Limit::transaction_size, activation_->is_full()) ||
+      (waiting != 0 && client_->is_congested()) || (is_looking_up() && health()))
+    cell_.masked |= kMaskUnconfirmed;
+  else
+    cell_.masked &= static_cast<std::uint8_t>(~kMaskUnconfirmed);
+}
+
+void Durability::count_pending(std::size_t bytes) {
+  if (const std::size_t before = std::exchange(pending_bytes_, bytes); before != bytes)
+    client_->add_pending_bytes(static_cast<std::ptrdiff_t>(bytes) -
+                               static_cast<std::ptrdiff_t>(before));
+}
+
+void Durability::on_response(Result<state::Response> response) {
+  if (!response) return abort(response.error());
+  if (const auto* lookup = std::get_if<state::Lookup>(&call_->request)) {
+    looked_up_ = LookedUp{lookup->key, std::move(response->reply)};
+    return_stash(cell_);
+  }
+  const state::CallPtr call = std::exchange(call_, nullptr);
+  const bool has_fetched_any = !response->messages.empty();
+  if (has_fetched_any)
+    reminders_.observe_clock(response->messages.front().fetched_at, cell_.system->clock.now());
+  activation_->on_success(std::move(response->messages));
+  on_request_done(call->request, has_fetched_any);
+  advance();
+  if (activities_) activities_->proceed();
+  if (has_expired_inactive_) deactivate_if_unused();
+  if (activation_->unconfirmed() == 0 && std::exchange(drain_deadline_, std::nullopt))
+    finish_stop(cell_);
+}
+
+// -- Messages
+
+bool Durability::is_busy() const {
+  return has_due_message() || (activation_ && activation_->unconfirmed() != 0) ||
+         !extension_of(cell_).stash.empty() || (activities_ && activities_->is_busy());
+}
+
+Envelope* Durability::begin_message(Envelope* envelope) {
+  GOAKT_ASSERT(activation_);
+  if (cell_.system->hooks.grains->pass_to_newer_member(cell_, envelope)) return nullptr;
+  Message message(envelope);
+  alternation_.on_mail();
+  Status served = health();
+  if (!served && origin_kind(envelope->origin) == OriginKind::slot) {
+    fail_ask(*envelope, std::move(served).error());
+    return nullptr;
+  }
+  // While the database is down, tells are set aside, so that the asks behind them can fail at once.
+  // Later messages must not overtake them.
+  const EnvelopeList& aside = extension_of(cell_).stash;
+  if (!aside.empty() || (!served && !envelope->as<PostStart>())) {
+    set_aside(std::move(message));
+    return nullptr;
+  }
+  if (expiry_.has_passed(cell_.system->clock) && !envelope->as<PostStart>()) {
+    set_aside(std::move(message));
+    reload();
+    return nullptr;
+  }
+  if (!keys_.empty()) keys_.expire(cell_.system->clock.now());
+  if (!message.idempotency_key().empty()) return begin_keyed(std::move(message));
+  return begin_handler(std::move(message), std::nullopt);
+}
+
+// The budget is checked before the handler, because a rollback could not undo all its effects. A
+// tell is never refused, because nobody would retry it.
+Envelope* Durability::begin_handler(Message message, std::optional<Key> key) {
+  const std::uint64_t origin = message.get()->origin;
+  const Caller& caller = message.attributes().caller;
+  if (caller.is_user() && origin_kind(origin) == OriginKind::slot &&
+      at_limit(Limit::user_budget,
+               client_->user_budgets().take(id_view(caller), false) > Duration::zero())) {
+    fail_ask(*message.get(),
+             Error(ErrorCode::budget_exhausted).with_hint("state.user-budget sets the limit"));
+    return nullptr;
+  }
+  handling_ = Handling{.origin = origin, .caller = caller, .key = std::move(key)};
+  return message.release();
+}
+
+void Durability::set_aside(Message message) {
+  extension_of(cell_).stash.push_back(message.release());
+  await_database();
+  advance();
+}
+
+void Durability::await_database() {
+  if (std::exchange(awaits_database_, true)) return;
+  call_at(cell_.system->clock.now() + state::Client::kPollInterval, &Durability::check_database);
+}
+
+void Durability::check_database() {
+  awaits_database_ = false;
+  if (!activation_ || extension_of(cell_).stash.empty()) return;  // A restart returns them.
+  if (health() && !is_looking_up())
+    return_stash(cell_);
+  else
+    await_database();
+  advance();
+}
+
+void Durability::hold(Output output) {
+  if (const Reply* const reply = std::get_if<Reply>(&output);
+      handling_ && (reply == nullptr || reply->origin != handling_->origin))
+    handling_->has_side_effect = true;
+  std::visit(
+      [this]<class Kind>(Kind& kind) {
+        if constexpr (std::is_same_v<Kind, Outgoing>)
+          gate_.hold(std::move(kind.to), std::move(kind.message));
+        else if constexpr (!std::is_same_v<Kind, Immediate>)
+          gate_.hold(std::move(kind));
+        else if (handling_)
+          note_effect(handling_->origin);
+      },
+      output);
+}
+
+// For a step after which the message has no result yet. If it is discarded, nothing has left.
+void Durability::note_effect_on_release(std::uint64_t origin) {
+  gate_.hold([origin] { note_effect(origin); });
+}
+
+void Durability::before_wait() {
+  if (!handling_) return;
+  alternation_.on_wait();
+  if (handling_->has_changes())
+    throw Error(ErrorCode::invalid_argument,
+                "a durable grain must not co_await after a change; wait first and then call "
+                "change(), or use an activity");
+  if (gate_.has_staged() && !audit_.is_behind() &&
+      audit_.is_due(this_thread.handling, encoded_.size()) && has_stray_change()) {
+    handling_->write = Write::changed;
+    throw stray_change();
+  }
+  state::Transaction changes;
+  if (const Result<Message>* reply = gate_.staged_reply(handling_->origin)) {
+    handling_->has_replied = true;
+    if (*reply || uses_up_key(reply->error())) store_key(*handling_, *reply, changes);
+  }
+  if (!gate_.has_staged()) return;
+  note_effect_on_release(handling_->origin);
+  charge(handling_->caller, changes);
+  end_step(std::move(changes));
+}
+
+Result<state::Transaction> Durability::commit(Handling& handling) {
+  state::Transaction changes{.effects = std::move(handling.effects)};
+  if (handling.write != Write::none) {
+    const WireCodec& codec = *kind_.state->codec;
+    auto& [type, bytes] = changes.state.emplace();
+    if (!codec.serialize(object().state_value(), bytes))
+      return unexpected(state_error(ErrorCode::state_too_large, "it cannot be encoded"));
+    // Protobuf writes some values that it refuses to read. The actor could never start again. The
+    // test uses another object, so that pointers into the state stay valid.
+    GOAKT_TRY(Message copy, Message::of_type(*kind_.state));
+    if (!codec.parse(copy.mutable_value(), bytes))
+      return unexpected(mark_handler_error(
+          Error(ErrorCode::invalid_argument,
+                "the state has a string that is not UTF-8, or is nested too deeply")));
+    // A handler can write after erase() through an earlier reference.
+    if (handling.write == Write::changed || !bytes.empty()) type = kind_.state->name;
+  }
+  if (const std::size_t limit = client_->options().max_size; changes.size() > limit)
+    return unexpected(state_error(ErrorCode::state_too_large,
+                                  "the changes have " + std::to_string(changes.size()) +
+                                      " bytes, and the limit is " + std::to_string(limit)));
+  if (constexpr std::size_t kLimit = state::TransactionSize::kMaxEffectsOfMessage;
+      changes.effects.size() > kLimit)
+    return unexpected(
+        state_error(ErrorCode::state_too_large,
+                    "the handler has made " + std::to_string(changes.effects.size()) +
+                        " changes to messages, reminders and events, and the limit is " +
+                        std::to_string(kLimit)));
+  if (changes.state && !changes.state->type.empty()) {
+    GOAKT_TRY(changes.indexed,
+              grain_kind_of(cell_).indexes->entries_of_change(object().state_value(), encoded_));
+  }
+  if (changes.state) encoded_ = changes.state->bytes;
+  return changes;
+}
+
+void Durability::roll_back() {
+  gate_.drop_staged();
+  const WireCodec& codec = *kind_.state->codec;
+  void* const value = object().state_value();
+  // The entries of a map have a new order now, which has_stray_change() must not take for a change.
+  if (codec.parse(value, encoded_)) static_cast<void>(codec.serialize(value, encoded_));
+}
+
+// Returns true if the state differs from the accepted one. Requires that this object has encoded
+// that one, which holds after a commit of the state and after a rollback.
+bool Durability::has_stray_change() const {
+  thread_local std::string bytes;  // Spares each read an allocation.
+  return !kind_.state->codec->serialize(object().state_value(), bytes) || bytes != encoded_;
+}
+
+void Durability::log_stray_change() const {
+  cell_.system->options.logger.log(
+      LogLevel::error, "a durable grain has modified its state without calling change()",
+      stray_change(), {{"actor", GrainId(id_).text()}});
+}
+
+// Makes a stray write a change of this handler, which has not called change(). Fails if the handler
+// is certainly its author. Otherwise it may have been acknowledged, and must be stored.
+Status Durability::audit(Handling& handling, const MessageType& message) {
+  const bool is_due = audit_.is_due(&message, encoded_.size());
+  if (!is_due || !has_stray_change()) {
+    audit_.on_read(&message, is_due);
+    return {};
+  }
+  handling.write = Write::changed;
+  if (!audit_.is_behind()) return unexpected(stray_change());
+  log_stray_change();
+  audit_.on_change();
+  return {};
+}
+
+bool Durability::end_message(ReceiveContext& ctx) {
+  if (!handling_) return false;
+  using Access = ReceiveAccess;
+  const GateScope open(nullptr);
+  Handling handling = *std::exchange(handling_, std::nullopt);
+  Message message(std::exchange(Access::envelope(ctx), nullptr));
+  std::unique_ptr<Error> failure = std::move(Access::error(ctx));
+  std::unique_ptr<Error> rejection = std::move(Access::rejection(ctx));
+  if (handling.write == Write::none)
+    if (Status audited = audit(handling, message.type()); !audited && !failure)
+      failure = std::make_unique<Error>(std::move(audited).error());
+  const bool has_changes = handling.has_changes();
+
+  const bool forwards = (Access::outcome(ctx) & Access::kForward) != 0;
+  // A handler that only forwards its message leaves the key to the next actor.
+  bool is_final = !failure && (rejection ? uses_up_key(*rejection) : has_changes || !forwards);
+
+  if (handling.key && is_read(handling, message)) {
+    handling.key.reset();
+    // If this activation is fenced, its successor may have applied a message with that key.
+    if (activation_) activation_->verify_next_step();
+  }
+
+  state::Transaction changes;
+  if (!failure && !rejection) {
+    if (auto committed = commit(handling)) {
+      changes = std::move(*committed);
+    } else {
+      rejection = std::make_unique<Error>(std::move(committed).error());
+      is_final = false;
+    }
+  }
+  const Error* const refusal = failure ? failure.get() : rejection.get();
+  const bool is_rolled_back = refusal != nullptr && has_changes;
+  if (is_rolled_back) roll_back();
+  if (failure) {
+    const bool is_free = handling.due_message || is_from_another(cell_, *message.get());
+    actor_failed(cell_, failure->clone(), message.get(),
+                 is_free ? Restart::free : Restart::counted);
+  }
+
+  if (handling.key && is_final) {
+    if (const Result<Message>* reply = gate_.staged_reply(handling.origin))
+      store_key(handling, *reply, changes);
+    else
+      store_key(handling, unexpected(rejection ? rejection->clone() : Error(ErrorCode::no_reply)),
+                changes);
+  }
+  if (handling.due_message) settle(*handling.due_message, refusal, changes);
+  // The next receiver may refuse the message, which does not undo this step.
+  if (forwards && !is_rolled_back && (has_changes || gate_.has_staged()))
+    note_effect_on_release(handling.origin);
+  if (handling.context && (changes.state || !changes.effects.empty()))
+    if (Span span(ctx.system(), handling.context, "commit " + std::string(kind_.name),
+                  SpanKind::client);
+        span.is_recording())
+      gate_.hold(std::move(span));
+  const std::uint64_t origin = message.get()->origin;
+  const bool is_ask = origin_kind(origin) == OriginKind::slot;
+  if (forwards && !is_rolled_back) {
+    // The reply leaves first, and the next receiver would take the message for an expired ask.
+    if (is_ask && gate_.staged_reply(origin) != nullptr) message.get()->origin = 0;
+    gate_.hold(Ref(Access::forward_to(ctx)), std::move(message), !is_ask && !handling.due_message);
+  } else if (is_ask) {
+    if (failure)
+      gate_.hold(Reply{origin, unexpected(mark_handler_error(failure->clone()))});
+    else if (rejection)
+      gate_.hold(Reply{origin, unexpected(rejection->clone())});
+    else if ((Access::outcome(ctx) & Access::kAnswered) == 0)
+      gate_.hold(Reply{origin, fail(ErrorCode::no_reply)});
+  } else if (!handling.due_message) {
+    gate_.hold(OutputGate::Handled{std::move(message),
+                                   rejection ? std::optional(rejection->message()) : std::nullopt});
+  }
+  charge(handling.caller, changes);
+  end_step(std::move(changes));
+  if (handling.due_message) rest_after_slice();
+  return true;
+}
+
+void Durability::end_step(state::Transaction changes) {
+  if (!activation_) {  // It has ended while the handler was waiting.
+    gate_.seal(0);
+    return gate_.discard([](std::uint64_t) { return Error(ErrorCode::state_conflict); });
+  }
+  if (activities_) activities_->on_effects(changes.effects);
+  add_step(std::move(changes));
+}
+
+void Durability::add_step(state::Transaction changes) {
+  if (changes.state) expiry_.on_write(*changes.state, cell_.system->clock);
+  reminders_.apply(changes.effects, cell_.system->clock);
+  gate_.seal(activation_->add_step(std::move(changes)));
+  advance();
+}
+
+// -- Budgets of end users
+
+// A state replaces the previous one, so only its growth counts. Nothing is refunded, because a user
+// could otherwise gain by removing the data of others.
+void Durability::charge(const Caller& caller, const state::Transaction& changes) {
+  const std::size_t before = stored_size_;
+  if (changes.state)
+    stored_size_ =
+        changes.state->type.empty() ? 0 : size_of_state(changes.state->bytes, changes.indexed);
+  if (changes.empty() || !caller.is_user()) return;
+  const std::size_t growth = stored_size_ > before ? stored_size_ - before : 0;
+  const std::size_t effects =
+      size_of_rows(changes.effects.size(), state::size_of(std::nullopt, changes.effects));
+  client_->user_budgets().charge(id_view(caller), static_cast<double>(growth + effects));
+}
+
+std::size_t Durability::size_of_state(std::string_view bytes, const state::Indexed& indexed) const {
+  return size_of_rows(1 + indexed.entries.size(), bytes.size() + indexed.size());
+}
+
+std::size_t Durability::size_of_rows(std::size_t rows, std::size_t content) const {
+  return rows * (kRowOverhead + id_.size()) + content;
+}
+
+// -- Idempotency keys
+
+Duration Durability::key_retention() const {
+  return kind_.key_retention.count() > 0 ? kind_.key_retention : client_->options().key_retention;
+}
+
+// Like begin_message(). A message whose key may be stored comes here again after the lookup.
+Envelope* Durability::begin_keyed(Message message) {
+  Result<RequestDigest> digest = digest_of_keyed(message);
+  if (!digest) {
+    replay(std::move(message), unexpected(std::move(digest).error()));
+    return nullptr;
+  }
+  std::string key = stored_key_of(message);
+  if (looked_up_ && looked_up_->key == key) {
+    if (const state::Found stored = std::exchange(looked_up_, std::nullopt)->reply) {
+      const bool wraps = message.attributes().reports_replay && is_ask_in_mailbox(*message.get());
+      replay(std::move(message), (wraps ? wrap_replay : decode_reply)(*digest, *stored));
+      return nullptr;
+    }
+  } else if (keys_.may_contain(key)) {
+    activation_->look_up(std::move(key));
+    set_aside(std::move(message));
+    return nullptr;
+  }
+  return begin_handler(std::move(message), Key{std::move(key), digest->canonical});
+}
+
+// Returns true if the handler has done nothing but reply to an ask with data. A rejection and an
+// acknowledgement are no reads: they settle a command, which a late duplicate must not apply.
+bool Durability::is_read(const Handling& handling, const Message& message) const {
+  if (handling.has_changes() || handling.has_side_effect ||
+      origin_kind(handling.origin) != OriginKind::slot || message.attributes().always_stores_key)
+    return false;
+  const Result<Message>* const reply = gate_.staged_reply(handling.origin);
+  return reply != nullptr && reply->has_value() && !(*reply)->is<Ack>();
+}
+
+// Gives a message its result without a handler, in the order of all output.
+void Durability::replay(Message message, Result<Message> result) {
+  if (const std::uint64_t origin = message.get()->origin; origin_kind(origin) == OriginKind::slot)
+    gate_.hold(Reply{origin, std::move(result)});
+  else if (!result && !is_result_of_applied(result.error()))
+    gate_.hold(OutputGate::Handled{std::move(message), result.error().message()});
+  else
+    return;
+  end_step({});
+}
+
+void Durability::store_key(Handling& handling, const Result<Message>& result,
+                           state::Transaction& changes) {
+  std::optional<Key> key = std::exchange(handling.key, std::nullopt);
+  if (!key) return;
+  keys_.add(key->text, cell_.system->clock.now());
+  changes.effects.push_back({Effect::Op::reply, std::move(key->text),
+                             std::chrono::ceil<std::chrono::milliseconds>(key_retention()).count(),
+                             encode_reply(key->digest, result, client_->options().max_size)});
+}
+
+// -- Changes
+
+Durability& Durability::of_handler(DurableActor& actor) {
+  Durability* const self = actor.durability_;
+  if (self == nullptr || this_thread.gate != self || !self->handling_)
+    throw Error(ErrorCode::invalid_argument, "durable state can be changed only in a handler");
+  // The reply may have left, and would acknowledge a change that is not committed.
+  if (self->handling_->has_replied)
+    throw Error(ErrorCode::invalid_argument,
+                "a durable grain must not make a change after a reply and a co_await; reply after "
+                "the change");
+  return *self;
+}
+
+void Durability::write_state(bool is_erased) {
+  handling_->write = is_erased ? Write::erased : Write::changed;
+  // From here on a stray write would pass for one of this handler.
+  if (audit_.is_behind() && has_stray_change()) log_stray_change();
+  audit_.on_change();
+}
+
+void Durability::add_effect(Effect effect) {
+  handling_->effects.push_back(std::move(effect));
+}
+
+state::MessageBody Durability::body_of(const Message& message, int max_attempts) const {
+  state::MessageBody body{value_of(message), id_, {}, max_attempts};
+  if (handling_->context) body.context = handling_->context->values;
+  return body;
+}
+
+state::Value value_of(const Message& message) {
+  auto bytes = message.serialize();
+  if (!bytes) throw std::move(bytes).error();
+  if (auto parsed = Message::parse(message.type_name(), *bytes); !parsed)
+    throw std::move(parsed).error();
+  return {std::string(message.type_name()), std::move(*bytes)};
+}
+
+}  // namespace goakt::internal

@@ -1,0 +1,243 @@
+#pragma once
+
+#include "goakt/durable/activities/grain_activities.h"
+#include "goakt/durable/transactions/alternation.h"
+#include "goakt/durable/transactions/output_gate.h"
+#include "goakt/durable/transactions/reminders.h"
+#include "goakt/durable/transactions/state_audit.h"
+#include "goakt/durable/durable.h"
+#include "goakt/actor/internal/cell/cell.h"
+#include "goakt/actor/internal/extension.h"
+#include "goakt/actor/internal/hooks.h"
+#include "goakt/actor/internal/output.h"
+#include "goakt/durable/projections/feed_follower.h"
+#include "goakt/actor/receive_context.h"
+#include "goakt/actor/task.h"
+#include "goakt/durable/storage/activation.h"
+#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/expiry.h"
+#include "goakt/durable/storage/known_keys.h"
+#include "goakt/durable/storage/message_body.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace goakt::internal {
+
+// Connects a durable actor to the store: runs the requests of its state::Activation, turns each
+// message into a transaction, and opens its OutputGate. It lasts as long as the grain's cell,
+// and has a new activation after each restart. For the thread that runs the actor's turn.
+class Durability final : public Transactions, public Gate, private GrainActivities::Host {
+ public:
+  Durability(Cell& cell, const DurableKind& kind, std::shared_ptr<state::Client> client);
+  Durability(const Durability&) = delete;
+  Durability& operator=(const Durability&) = delete;
+  ~Durability() override;
+
+  // -- Start and stop
+
+  Task<Status> load(ReceiveContext& ctx) override;
+  bool drain() override;
+  // Ends the activation and restarts the actor. `cause` is what is known of its last request.
+  void abort(const Error& cause);
+
+  // -- Output
+
+  // The state that pre_start and post_stop of an activation see is committed, or has expired.
+  Gate* gate() override { return handling_ || !activation_ ? this : nullptr; }
+
+  void hold(Output output) override;
+
+  // -- Messages
+
+  bool is_busy() const override;
+
+  bool has_state() const override { return !encoded_.empty(); }
+
+  void wake(std::uint64_t origin) override;
+
+  // Returns true if it has been woken or has fetched messages, and not all of them are settled.
+  // For a projection, the events that it has found at its start count as such messages.
+  bool owes_messages() const {
+    return owes_messages_ || (follower_ && follower_->is_catching_up());
+  }
+
+  bool has_due_message() const override {
+    return activation_ && !is_held_off_ &&
+           (activation_->has_message() || (follower_ && follower_->has_work()));
+  }
+
+  bool is_due_message_next(bool may_have_mail) override;
+  bool has_used_due_slice() const override;
+  Envelope* begin_due_message() override;
+  Envelope* begin_message(Envelope* message) override;
+
+  void set_context(const MessageContext* context) override {
+    handling_->context = ContextRef::share(context);
+  }
+
+  void on_timer_change() override {
+    if (handling_) handling_->has_side_effect = true;
+  }
+
+  // Ends a step. Throws if the handler has made a change.
+  void before_wait() override;
+  bool end_message(ReceiveContext& ctx) override;
+
+  // Returns null unless a handler is running, and its message is a durable one.
+  const state::DueMessage* due_message() const {
+    return handling_ && handling_->due_message ? &*handling_->due_message : nullptr;
+  }
+
+  // KIND/NAME, with the kind as the class spells it and the name without escapes.
+  const std::string& id() const { return id_; }
+
+  // -- Reminders
+
+  WallTime database_time() const;
+  // Includes the effects of the running handler. Throws if there are too many.
+  std::vector<ReminderInfo> list_reminders() const;
+
+  // -- Changes. They throw outside a handler.
+
+  static Durability& of_handler(DurableActor& actor);
+  void write_state(bool is_erased);
+  void add_effect(state::Effect effect);
+  // Must precede the first effect that starts an activity. Other grains pay nothing for them.
+  GrainActivities& use_activities();
+  // Returns what is stored of a message that the running handler sends.
+  state::MessageBody body_of(const Message& message, int max_attempts) const;
+
+ private:
+  enum class Write : std::uint8_t { none, changed, erased };
+
+  // The idempotency key of a message.
+  struct Key {
+    std::string text;
+    std::uint64_t digest;  // of the message
+  };
+
+  // The result of a lookup, until a message with that key takes it.
+  struct LookedUp {
+    std::string key;
+    state::Found reply;
+  };
+
+  // What a handler has done so far.
+  struct Handling {
+    ContextRef context = {};
+    std::optional<state::DueMessage> due_message = {};  // if the message is a durable one
+    std::uint64_t origin = 0;                           // of the message
+    Caller caller = {};                                 // of the message
+    std::optional<Key> key = {};                        // until it is stored
+    bool has_replied = false;                           // before a wait
+    bool has_side_effect = false;                       // a timer, or output other than its reply
+    Write write = Write::none;
+    std::vector<state::Effect> effects = {};
+
+    bool has_changes() const { return write != Write::none || !effects.empty(); }
+  };
+
+  DurableActor& object() const { return static_cast<DurableActor&>(*cell_.actor); }
+
+  // Returns true while a message waits for the reply that may be stored under its key.
+  bool is_looking_up() const { return activation_ && activation_->is_looking_up(); }
+
+  // Fails while the database is down, or does not serve the request of this actor.
+  Status health() const { return client_->health(call_); }
+
+  Status restore(state::Value stored);
+  void on_unreadable_state(std::string reason);
+  // Returns an empty message if the grain leaves for a newer member, which is no failed attempt.
+  Result<Message> read_stored(state::MessageBody body);
+  Result<Message> upgrade_stored(const state::Value& stored);
+  void on_request_done(const state::Request& request, bool has_fetched_any);
+  void pass_on_wake_ups();
+  Status follow_feed(const state::Loaded& row);
+  Envelope* begin_event();
+  void rest_after_slice();
+  void settle(const state::DueMessage& due, const Error* refusal, state::Transaction& changes);
+  void reload();
+  void deactivate_if_unused();
+  Envelope* begin_keyed(Message message);
+  Envelope* begin_handler(Message message, std::optional<Key> key);
+  bool is_read(const Handling& handling, const Message& message) const;
+  void charge(const Caller& caller, const state::Transaction& changes);
+  std::size_t size_of_rows(std::size_t rows, std::size_t content) const;
+  std::size_t size_of_state(std::string_view bytes, const state::Indexed& indexed) const;
+  void set_aside(Message message);
+  void replay(Message message, Result<Message> result);
+  void store_key(Handling& handling, const Result<Message>& result, state::Transaction& changes);
+  Duration key_retention() const;
+  Result<state::Transaction> commit(Handling& handling);
+  void roll_back();
+  bool has_stray_change() const;
+  void log_stray_change() const;
+  Status audit(Handling& handling, const MessageType& message);
+  void note_effect_on_release(std::uint64_t origin);
+  void end_step(state::Transaction changes);
+  void add_step(state::Transaction changes) override;
+  bool has_room() const override;
+  bool is_served() const override;
+  void after_commit(Action action) override;
+  void fetch_after_commit() override;
+  void advance();
+  void count_pending(std::size_t bytes);
+  void on_response(Result<state::Response> response);
+  void end_activation(const Error& cause);
+  void watch_drain();
+  void check_drain();
+  void await_database();
+  void check_database();
+
+  void end_hold_off() { is_held_off_ = false; }
+
+  void call_at(TimePoint time, void (Durability::*function)());
+  Duration delay_of_load();
+
+  Cell& cell_;
+  const std::shared_ptr<state::Client> client_;
+  const DurableKind kind_;
+  const std::string id_;
+  OutputGate gate_;
+
+  std::optional<state::Activation> activation_;
+  std::string encoded_;          // the state after the last message that was accepted
+  std::size_t stored_size_ = 0;  // of that state and its index entries; see charge()
+  StateAudit audit_;
+  std::optional<Handling> handling_;
+  state::KnownKeys keys_;
+  Reminders reminders_;
+  state::Expiry expiry_;
+  std::shared_ptr<GrainActivities> activities_;  // null until the first one
+  std::shared_ptr<FeedFollower> follower_;       // of the activation of a projection
+  bool has_expired_inactive_ = false;  // The load of the activation has let the state expire.
+  std::optional<LookedUp> looked_up_;
+  bool awaits_database_ = false;             // check_database() will be called
+  state::CallPtr call_;                      // the request in flight
+  std::uint64_t calls_ = 0;                  // identifies it
+  std::size_t pending_bytes_ = 0;            // what the client counts for this actor
+  std::optional<TimePoint> drain_deadline_;  // set while a stop waits
+  Alternation alternation_;
+  std::vector<std::uint64_t> wake_ups_;  // the origins of those that wait for a fetch
+  // The actor has been woken or has fetched messages, and may not have settled all of them.
+  bool owes_messages_ = false;
+  // The first fetched message must not run now, because of crashes, and the others wait behind it.
+  bool is_held_off_ = false;
+  unsigned recent_aborts_ = 0;
+  TimePoint last_abort_{};
+};
+
+// Throws if the message cannot be encoded.
+state::Value value_of(const Message& message);
+
+// Returns null unless the actor is durable.
+inline Durability* durability_of(const Cell& cell) {
+  return static_cast<Durability*>(transactions_of(cell));
+}
+
+}  // namespace goakt::internal

@@ -1,0 +1,166 @@
+#include "goakt/durable/activities/activity_row.h"
+#include "goakt/durable/activities/grain_activities.h"
+#include "goakt/durable/transactions/durability.h"
+#include "goakt/durable/durable.h"
+#include "goakt/base/checked_time.h"
+#include "goakt/base/grain_id.h"
+#include "goakt/base/names.h"
+#include "goakt/base/random.h"
+#include "goakt/durable/storage/message_body.h"
+#include "goakt/durable/storage/recurrence.h"
+
+#include <google/protobuf/timestamp.pb.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace goakt::internal {
+
+namespace {
+
+using Op = state::Effect::Op;
+
+void check_row_name(std::string_view name, std::string_view of) {
+  if (!names::check_user_actor(name))
+    throw Error(ErrorCode::invalid_argument,
+                "\"" + std::string(name) + "\" is not a valid name of " + std::string(of));
+}
+
+// The metadata of one request does not apply to all runs of a recurring reminder.
+std::string body_of_runs(state::MessageBody body) {
+  body.context.clear();
+  return encode(body);
+}
+
+}  // namespace
+
+void DurableActor::mark_changed() {
+  Durability::of_handler(*this).write_state(false);
+}
+
+void DurableActor::mark_erased() {
+  Durability& durability = Durability::of_handler(*this);
+  durability.write_state(true);
+  durability.add_effect({Op::forget});
+}
+
+AttemptLimit DurableActor::limit_of(int attempts) {
+  if (attempts < 1)
+    throw Error(ErrorCode::invalid_argument,
+                "max_attempts is " + std::to_string(attempts) + ", and must be at least 1");
+  AttemptLimit limit;
+  limit.count_ = attempts;
+  return limit;
+}
+
+void DurableActor::add_send(std::string_view kind, std::string_view name, const Message& message,
+                            AttemptLimit limit) {
+  Durability& durability = Durability::of_handler(*this);
+  if (Status valid = GrainId(kind, name).validate(); !valid) throw std::move(valid).error();
+  durability.add_effect({Op::send, std::string(kind).append("/").append(name), 0,
+                         encode(durability.body_of(message, limit.count_))});
+}
+
+void DurableActor::add_to_outbox(std::string_view outbox, const Message& message) {
+  check_row_name(outbox, "an outbox");
+  add_send(kOutboxKind, outbox, message, {});
+}
+
+void DurableActor::add_reminder(std::string_view name, Duration delay, const Message& message,
+                                AttemptLimit limit) {
+  Durability& durability = Durability::of_handler(*this);
+  // Such a delay may have been shortened, and a reminder must not be early.
+  if (delay >= kLongestTimespan) delay = Duration::max();
+  const auto milliseconds =
+      std::chrono::ceil<std::chrono::milliseconds>(std::max(delay, Duration::zero()));
+  std::string body = encode(durability.body_of(message, limit.count_));
+  remove_reminder(name);
+  durability.add_effect({Op::remind, std::string(name), milliseconds.count(), std::move(body)});
+}
+
+void DurableActor::add_reminder_at(std::string_view name, const google::protobuf::Timestamp& time,
+                                   const Message& message, AttemptLimit limit) {
+  using std::chrono::milliseconds;
+  Durability& durability = Durability::of_handler(*this);
+  const Duration wanted =
+      saturated_sum(std::chrono::seconds(time.seconds()), Duration(time.nanos()));
+  // A due time in the past would count as a backlog of that age.
+  const milliseconds due =
+      std::max(std::chrono::ceil<milliseconds>(wanted),
+               std::chrono::floor<milliseconds>(durability.database_time().time_since_epoch()));
+  std::string body = encode(durability.body_of(message, limit.count_));
+  remove_reminder(name);
+  durability.add_effect({Op::remind_at, std::string(name), due.count(), std::move(body)});
+}
+
+void DurableActor::add_interval_reminder(std::string_view name, Duration interval,
+                                         const Message& message, AttemptLimit limit) {
+  Durability& durability = Durability::of_handler(*this);
+  auto first = state::Recurrence::every(interval, durability.database_time());
+  if (!first) throw std::move(first).error();
+  std::string body = body_of_runs(durability.body_of(message, limit.count_));
+  remove_reminder(name);
+  // By a delay, because database_time() can be too early.
+  durability.add_effect(
+      {Op::remind, std::string(name), first->interval.count(), std::move(body), first->encode()});
+}
+
+Status DurableActor::add_cron_reminder(std::string_view name, std::string_view expression,
+                                       Zone zone, const Message& message, AttemptLimit limit) {
+  Durability& durability = Durability::of_handler(*this);
+  GOAKT_TRY(const state::Recurrence first,
+            state::Recurrence::of_cron(expression, zone, durability.database_time()));
+  std::string body = body_of_runs(durability.body_of(message, limit.count_));
+  remove_reminder(name);
+  durability.add_effect({Op::remind_at, std::string(name), first.planned.time_since_epoch().count(),
+                         std::move(body), first.encode()});
+  return {};
+}
+
+std::vector<ReminderInfo> DurableActor::list_reminders() const {
+  if (durability_ == nullptr)
+    throw Error(
+        ErrorCode::invalid_argument,
+        "reminders() cannot be called in the constructor; call it in pre_start or in a handler");
+  return durability_->list_reminders();
+}
+
+void DurableActor::remove_reminder(std::string_view name) {
+  Durability& durability = Durability::of_handler(*this);
+  check_row_name(name, "a reminder");
+  durability.add_effect({Op::forget, std::string(name)});
+}
+
+void DurableActor::add_activity(std::string_view name, std::string_view kind,
+                                const Message& request) {
+  Durability& durability = Durability::of_handler(*this);
+  state::MessageBody body = durability.body_of(request, 0);
+  body.message = new_activity(kind, std::move(body.message));
+  remove_activity(name);
+  durability.use_activities();
+  durability.add_effect({Op::remind, reminder_of_activity(name), 0, encode(body)});
+}
+
+void DurableActor::remove_activity(std::string_view name) {
+  Durability& durability = Durability::of_handler(*this);
+  check_row_name(name, "an activity");
+  durability.add_effect({Op::forget, reminder_of_activity(name)});
+}
+
+std::string_view DurableActor::ended_activity() const {
+  const state::DueMessage* const due = durability_ ? durability_->due_message() : nullptr;
+  return due != nullptr ? activity_of_reminder(due->reminder) : std::string_view();
+}
+
+void DurableActor::add_event(const Message& event) {
+  Durability& durability = Durability::of_handler(*this);
+  auto [type, bytes] = value_of(event);
+  const auto tag = static_cast<std::uint32_t>(Rng::local()());
+  durability.add_effect({Op::event, std::move(type), tag, std::move(bytes)});
+}
+
+}  // namespace goakt::internal

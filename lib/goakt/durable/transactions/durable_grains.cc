@@ -1,0 +1,118 @@
+#include "goakt/durable/transactions/durable_grains.h"
+
+#include "goakt/durable/transactions/durability.h"
+#include "goakt/durable/transactions/lone_attempts.h"
+#include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/system.h"
+#include "goakt/actor/messages.h"
+#include "goakt/durable/projections/projection.h"
+#include "goakt/actor/ports/remote.h"
+#include "goakt/actor/system.h"
+#include "goakt/base/grain_id.h"
+#include "goakt/base/text.h"
+#include "goakt/durable/storage/client.h"
+
+#include <functional>
+#include <string>
+#include <utility>
+
+namespace goakt::internal {
+
+namespace {
+
+// Runs a request and its response in turns of two guardians, so that the seed decides what happens
+// before, between and after them.
+class SeededPool final : public state::Pool {
+ public:
+  SeededPool(System& system, state::Engine& engine)
+      : requests_(pid_of(*system.root)),
+        responses_(pid_of(*system.system_guardian)),
+        connection_(engine.connect(system.facade->name())) {}
+
+  void run(std::function<void(state::Connection&)> request, std::function<void()> done) override {
+    post(requests_, [this, request = std::move(request), done = std::move(done)](Cell&) {
+      request(*connection_);
+      post(responses_, [done](Cell&) { done(); });
+    });
+  }
+
+ private:
+  const Pid requests_;
+  const Pid responses_;
+  const std::unique_ptr<state::Connection> connection_;
+};
+
+std::shared_ptr<state::Client> make_state_client(System& system) {
+  state::Options options = system.options.state;
+  if (!options.pool) {
+    if (!options.engine) return nullptr;
+    if (system.dispatcher.seeded()) {
+      options.pool = std::make_shared<SeededPool>(system, *options.engine);
+    } else {
+      const std::string name(system.facade->name());
+      options.pool = state::make_thread_pool(*options.engine, name, options.connections);
+      options.index_pool =
+          state::make_thread_pool(*options.engine, name, state::IndexRequests::kConnections);
+    }
+  }
+  const auto timers = [&system](Duration delay, std::function<void()> task) {
+    system.timers.after(delay, std::move(task));
+  };
+  const auto workers = [&system, guardian = pid_of(*system.system_guardian)](
+                           Duration delay, std::function<void()> task) {
+    const auto in_turn = [guardian, task = std::move(task)] {
+      post(guardian, [task](Cell&) { task(); });
+    };
+    if (delay == Duration::zero())
+      in_turn();
+    else
+      system.timers.after(delay, in_turn);
+  };
+  const auto attempts = std::make_shared<LoneAttempts>(system, workers);
+  return std::make_shared<state::Client>(
+      std::move(options), state::Client::Host{system.clock, system.options.logger, timers},
+      state::Waker::Host{system.clock, system.options.logger, workers,
+                         std::bind_front(&LoneAttempts::wake, attempts),
+                         [&system] { return system.running() && !system.pause.has_begun(); }});
+}
+
+}  // namespace
+
+void DurableGrains::on_start() {
+  client_ = make_state_client(system_);
+}
+
+void DurableGrains::on_stopped() {
+  if (client_) client_->close();
+}
+
+Status DurableGrains::admit(std::string_view name, const DurableKind& kind,
+                            const SpawnOptions& options) {
+  const auto invalid = [&](const char* why) {
+    return fail(ErrorCode::invalid_argument,
+                "the kind of grain \"" + std::string(name) + "\" " + why);
+  };
+  if (!equal_ignoring_case(kind.name, name))
+    return invalid("must be the `kind` of its durable class");
+  if (equal_ignoring_case(name, kOutboxKind)) return invalid("is reserved");
+  if (!client_) return invalid("is durable, and needs an engine in SystemOptions::state");
+  // A rollback needs one message at a time, in the order of the mailbox.
+  if (options.stashing || (options.reentrancy && options.reentrancy->mode != ReentrancyMode::off))
+    return invalid("is durable, and cannot have a stash or reentrancy");
+  if (kind.followed_types != nullptr && kind.followed_types->empty())
+    return invalid("is a projection, and needs a handler of a goakt::Recorded");
+  client_->waker().add_kind(std::string(GrainId(name, "0").kind()));
+  if (kind.followed_types != nullptr)
+    client_->add_projection(std::string(kind.name).append("/").append(kProjectionName));
+  // Polling delivers stored reminders to grains that are not active. It starts after a delay, so
+  // that the program can register its other kinds first. A cluster member starts it after its join.
+  if (!system_.ports.grains)
+    system_.timers.after(state::Client::kPollInterval, [this] { client_->start_polling(); });
+  return {};
+}
+
+std::unique_ptr<Transactions> DurableGrains::attach(Cell& cell, const DurableKind& kind) {
+  return std::make_unique<Durability>(cell, kind, client_);
+}
+
+}  // namespace goakt::internal

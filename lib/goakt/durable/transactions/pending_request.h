@@ -1,0 +1,26 @@
+#pragma once
+
+#include "goakt/actor/receive_context.h"
+#include "goakt/durable/storage/client.h"
+
+#include <coroutine>
+
+namespace goakt::internal {
+
+// A request to the database, for a coroutine handler that awaits its response.
+class PendingRequest : public PendingReply {
+ public:
+  PendingRequest(ReceiveContext& ctx, state::Client& client, state::Request request);
+  ~PendingRequest();
+
+  bool await_ready() const noexcept { return ready(); }
+
+  void await_suspend(std::coroutine_handle<> waiting) { suspend(waiting); }
+
+  Result<state::Response> await_resume() { return reply_as<state::Response>(take()); }
+
+ private:
+  state::CallPtr call_;
+};
+
+}  // namespace goakt::internal

@@ -1,0 +1,96 @@
+#include "goakt/durable/transactions/reminders.h"
+
+#include "goakt/base/checked_time.h"
+#include "goakt/base/limits.h"
+#include "goakt/base/names.h"
+#include "goakt/durable/storage/recurrence.h"
+
+#include <algorithm>
+#include <chrono>
+#include <string_view>
+#include <utility>
+
+namespace goakt::internal {
+
+namespace {
+
+// The runtime's own reminders, such as .expiry, .position and activity:NAME, have names that
+// remind() and cancel_reminder() refuse.
+bool is_internal_reminder(std::string_view name) {
+  return !names::check_user_actor(name);
+}
+
+}  // namespace
+
+Reminders::Reminders(const state::Loaded& row, TimePoint now) {
+  observe_clock(row.now, now);
+  is_complete_ =
+      !at_limit(Limit::listed_reminders, row.reminders.size() > state::kMaxLoadedReminders);
+  for (const state::StoredReminder& stored : row.reminders)
+    add(stored.name, {stored.due, stored.schedule, stored.is_dead_letter});
+}
+
+void Reminders::add(const std::string& name, Entry entry) {
+  if (!is_complete_ || is_internal_reminder(name)) return;
+  entries_.insert_or_assign(name, std::move(entry));
+  is_complete_ = !at_limit(Limit::listed_reminders, entries_.size() > state::kMaxLoadedReminders);
+  if (!is_complete_) entries_.clear();
+}
+
+void Reminders::settle(const state::DueMessage& message, state::Effect::Op how, TimePoint now) {
+  const auto found = entries_.find(message.reminder);
+  if (found == entries_.end()) return;
+  if (how == state::Effect::Op::done) return static_cast<void>(entries_.erase(found));
+  found->second.due = database_time(now) + state::retry_delay(message.attempts);
+  found->second.is_dead_letter = how == state::Effect::Op::give_up;
+}
+
+void Reminders::apply(std::span<const state::Effect> effects, const Clock& clock) {
+  using Op = state::Effect::Op;
+  for (const state::Effect& effect : effects) {
+    if (effect.op == Op::remind || effect.op == Op::remind_at) {
+      const WallTime from = effect.op == Op::remind ? database_time(clock.now()) : WallTime();
+      add(effect.key,
+          {time_after(from, std::chrono::milliseconds(effect.number)), effect.schedule});
+    } else if (effect.op == Op::forget && !effect.key.empty()) {
+      entries_.erase(effect.key);
+    } else if (effect.op == Op::forget) {
+      entries_.clear();
+      is_complete_ = true;
+    }
+  }
+}
+
+std::optional<state::Effect> Reminders::next_run(const state::DueMessage& message,
+                                                 std::span<const state::Effect> effects,
+                                                 TimePoint now) const {
+  const auto ends_it = [&](const state::Effect& effect) { return forgets(effect, message); };
+  const auto run = state::Recurrence::decode(message.schedule);
+  if (!run || std::ranges::any_of(effects, ends_it)) return std::nullopt;
+  const auto next = run->next(database_time(now));
+  if (!next) return std::nullopt;
+  return state::Effect{state::Effect::Op::remind_at, message.reminder,
+                       next->planned.time_since_epoch().count(), message.body, next->encode()};
+}
+
+std::vector<ReminderInfo> Reminders::list(TimePoint now) const {
+  if (!is_complete_)
+    throw Error(ErrorCode::invalid_argument, "reminders() cannot list more than " +
+                                                 std::to_string(state::kMaxLoadedReminders) +
+                                                 " reminders; keep their names in the state");
+  std::vector<ReminderInfo> all;
+  for (const auto& [name, entry] : entries_) {
+    ReminderInfo& info = all.emplace_back();
+    info.name = name;
+    info.is_dead_letter = entry.is_dead_letter;
+    if (!entry.is_dead_letter)
+      info.due_in = std::max<Duration>(entry.due - database_time(now), Duration::zero());
+    if (auto rule = state::Recurrence::decode(entry.schedule)) {
+      info.interval = rule->interval;
+      info.cron = std::move(rule->cron);
+    }
+  }
+  return all;
+}
+
+}  // namespace goakt::internal

@@ -1,0 +1,55 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+#include "goakt/actor/message/envelope.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+// What a durable actor stores under an idempotency key: a digest of the request, and its result.
+namespace goakt::internal {
+
+// Identifies a request. A stored result belongs to it if it has either number.
+struct RequestDigest {
+  std::uint64_t canonical;  // the same for equal messages, on all nodes
+  // With the content of each Any as it was sent. Release 2.0 has stored this one.
+  std::uint64_t literal;
+};
+
+// Returns the digest of a message that has a key.
+// Errors: invalid_argument for a key that is not allowed, invalid_message unless the message is of
+// a protobuf type.
+Result<RequestDigest> digest_of_keyed(const Message& request);
+
+// Returns the text under which the result of a message is stored: its key, after the id of its
+// caller if it has one. A key has no tab, so it cannot name that of another caller.
+std::string stored_key_of(const Message& request);
+
+// Returns false for a rejection that a repetition of the request may not get again.
+bool uses_up_key(const Error& rejection);
+
+// The type of a reply that refers to a stream, which can be read only once.
+inline constexpr std::string_view kStreamRefType = "goaktd.v1.StreamRef";
+
+// Returns the stored form. A stream, or a result that cannot be encoded in `max_size` bytes, is
+// replaced by an error that says so.
+std::string encode_reply(std::uint64_t digest, const Result<Message>& result, std::size_t max_size);
+
+// Returns the stored result. Further errors: idempotency_mismatch if the digest differs, and
+// invalid_response if the result is corrupt.
+Result<Message> decode_reply(RequestDigest digest, std::string_view stored);
+
+// An asker that sets MessageAttributes::reports_replay gets a stored result in its stored form, as
+// a reply of a type of its own. That marks replies and errors alike, on any way between nodes.
+
+// As decode_reply(), for such an asker.
+Result<Message> wrap_replay(RequestDigest digest, std::string_view stored);
+// Returns true for a reply from wrap_replay().
+GOAKT_API bool is_replay(const Result<Message>& result);
+// Returns the result that such a reply contains, and any other result as it is.
+GOAKT_API Result<Message> unwrap_replay(Result<Message> result);
+
+}  // namespace goakt::internal

@@ -1,2 +1,0 @@
-# Runs the protocol core on sockets.
-goakt_component(NAME gossip/io DEPENDS gossip net)

@@ -1,0 +1,319 @@
+#include "goakt/net/etcd/client.h"
+
+#include "goakt/net/etcd/internal/lane.h"
+#include "goakt/net/etcd/internal/messages.h"
+#include "goakt/net/etcd/internal/watcher.h"
+
+#include <algorithm>
+#include <unordered_map>
+#include <utility>
+
+namespace goakt::etcd {
+
+namespace {
+
+// etcd accepts 128 operations in a transaction, including nested ones.
+constexpr std::size_t kMaxBatch = 100;
+// etcd accepts requests of 1.5 MiB.
+constexpr std::size_t kMaxBatchBytes = 1'000'000;
+// etcd limits a page by its number of entries only, so that number follows from the size of the
+// entries in the previous page.
+constexpr std::size_t kFirstPageSize = 32;
+constexpr std::size_t kMaxPageSize = 1'000;
+constexpr std::size_t kPageBytes = 2'000'000;
+
+struct GetCall {
+  TimePoint limit;
+  std::string key;
+  Callback<std::optional<KeyValue>> done;
+
+  void fail(Error error) const { done(unexpected(std::move(error))); }
+};
+
+struct CommitCall {
+  TimePoint limit;
+  Transaction transaction;
+  Callback<TransactionResult> done;
+
+  void fail(Error error) const { done(unexpected(std::move(error))); }
+};
+
+// A request of its own. `run` gets the gateway, or the reason why there is none.
+struct OtherCall {
+  TimePoint limit;
+  std::function<void(Result<Gateway*>)> run;
+
+  void fail(Error error) const { run(unexpected(std::move(error))); }
+};
+
+std::vector<GetCall> take_gets(std::deque<GetCall>& queue) {
+  std::vector<GetCall> batch;
+  while (!queue.empty() && batch.size() < kMaxBatch) {
+    batch.push_back(std::move(queue.front()));
+    queue.pop_front();
+  }
+  return batch;
+}
+
+std::vector<OtherCall> take_one(std::deque<OtherCall>& queue) {
+  std::vector<OtherCall> batch;
+  batch.push_back(std::move(queue.front()));
+  queue.pop_front();
+  return batch;
+}
+
+// Chooses transactions that do not affect each other, because etcd checks the conditions of a whole
+// request before its first write.
+class Batch {
+ public:
+  // Returns false if the transaction must wait for the next request.
+  bool add(const Transaction& transaction) {
+    std::size_t bytes = 0;
+    for (const Condition& condition : transaction.conditions) {
+      if (is_written(condition.key)) return false;
+      bytes += condition.key.size() + condition.value.size();
+    }
+    for (const Write& write : transaction.writes) {
+      if (keys_.contains(write.key)) return false;
+      bytes += write.key.size() + (write.value ? write.value->size() : 0);
+    }
+    if (count_ == kMaxBatch || (count_ > 0 && bytes_ + bytes > kMaxBatchBytes)) return false;
+    for (const Condition& condition : transaction.conditions) keys_.emplace(condition.key, false);
+    for (const Write& write : transaction.writes) keys_[write.key] = true;
+    ++count_;
+    bytes_ += bytes;
+    return true;
+  }
+
+ private:
+  bool is_written(const std::string& key) const {
+    const auto found = keys_.find(key);
+    return found != keys_.end() && found->second;
+  }
+
+  // The keys that are used, and whether they are written.
+  std::unordered_map<std::string, bool> keys_;
+  std::size_t count_ = 0;
+  std::size_t bytes_ = 0;
+};
+
+std::vector<CommitCall> take_commits(std::deque<CommitCall>& queue) {
+  std::vector<CommitCall> calls;
+  Batch batch;
+  while (!queue.empty() && batch.add(queue.front().transaction)) {
+    calls.push_back(std::move(queue.front()));
+    queue.pop_front();
+  }
+  return calls;
+}
+
+template <class Call>
+TimePoint limit_of(const std::vector<Call>& calls) {
+  TimePoint limit = calls.front().limit;
+  for (const Call& call : calls) limit = std::max(limit, call.limit);
+  return limit;
+}
+
+// Completes each call with its element of `results`, or all with the error.
+template <class Call, class T>
+void complete(const std::vector<Call>& calls, Result<std::vector<T>> results) {
+  for (std::size_t i = 0; i < calls.size(); ++i) {
+    if (results)
+      calls[i].done(std::move((*results)[i]));
+    else
+      calls[i].fail(results.error().clone());
+  }
+}
+
+void run_gets(Gateway& gateway, std::vector<GetCall> calls) {
+  std::vector<std::string> keys;
+  for (const GetCall& call : calls) keys.push_back(call.key);
+  complete(calls,
+           gateway.post("/v3/kv/txn", encode_gets(keys), limit_of(calls))
+               .and_then([&](const std::string& body) { return decode_gets(body, calls.size()); }));
+}
+
+Result<std::vector<TransactionResult>> commit(Gateway& gateway,
+                                              std::span<const Transaction* const> transactions,
+                                              TimePoint limit) {
+  GOAKT_TRY(const std::string body,
+            gateway.post("/v3/kv/txn", encode_transactions(transactions), limit));
+  GOAKT_TRY(auto results, decode_transactions(body, transactions.size()));
+  for (TransactionResult& result : results) result.is_repeated = gateway.is_repeated();
+  return results;
+}
+
+void run_commits(Gateway& gateway, std::vector<CommitCall> calls) {
+  std::vector<const Transaction*> transactions;
+  for (const CommitCall& call : calls) transactions.push_back(&call.transaction);
+  auto results = commit(gateway, transactions, limit_of(calls));
+  const auto is_rejected = [](const Error& error) {
+    return error.is(ErrorCode::invalid_argument) || error.is(ErrorCode::address_not_found) ||
+           error.is(ErrorCode::permission_denied);
+  };
+  if (results || calls.size() == 1 || !is_rejected(results.error()))
+    return complete(calls, std::move(results));
+  // One invalid transaction lets the whole request fail.
+  for (CommitCall& call : calls) {
+    std::vector<CommitCall> single;
+    single.push_back(std::move(call));
+    run_commits(gateway, std::move(single));
+  }
+}
+
+void run_other(Gateway& gateway, const std::vector<OtherCall>& calls) {
+  for (const OtherCall& call : calls) call.run(&gateway);
+}
+
+// etcd has deleted the state that the next page belongs to.
+bool is_compacted(const Error& error) {
+  return error.message().find("required revision has been compacted") != std::string::npos;
+}
+
+std::size_t next_page_size(const std::vector<KeyValue>& page, std::size_t max_size) {
+  std::size_t bytes = 1;
+  for (const KeyValue& entry : page) bytes += entry.key.size() + entry.value.size();
+  return std::clamp<std::size_t>(kPageBytes * page.size() / bytes, 1, max_size);
+}
+
+Result<std::vector<KeyValue>> read_range(Gateway& gateway, const std::string& prefix,
+                                         const std::string& after, std::size_t count,
+                                         TimePoint limit) {
+  std::vector<KeyValue> entries;
+  Revision revision = 0;
+  std::size_t size = kFirstPageSize;
+  std::size_t max_size = kMaxPageSize;
+  for (;;) {
+    // The smallest key that is greater than the last one.
+    const std::string& last = entries.empty() ? after : entries.back().key;
+    const std::string start = last.empty() ? last : last + '\0';
+    size = std::min(size, count - entries.size());
+    const auto body = gateway.post(
+        "/v3/kv/range", encode_page(prefix, start, revision, static_cast<int>(size)), limit);
+    if (!body && is_compacted(body.error()) && SystemClock::instance().now() < limit) {
+      entries.clear();
+      revision = 0;
+      continue;
+    }
+    // Large entries may follow small ones, so that the page cannot be read in time.
+    if (!body && body.error().is(ErrorCode::request_timeout) && size > kFirstPageSize) {
+      size = max_size = size / 8;
+      continue;
+    }
+    if (!body) return unexpected(body.error().clone());
+    GOAKT_TRY(Page page, decode_page(*body));
+    size = next_page_size(page.entries, max_size);
+    std::move(page.entries.begin(), page.entries.end(), std::back_inserter(entries));
+    if (!page.more || entries.empty() || entries.size() >= count) return entries;
+    if (revision == 0) revision = page.revision;
+  }
+}
+
+Result<Renewal> renew_key(Gateway& gateway, const std::string& key, LeaseId lease,
+                          TimePoint limit) {
+  GOAKT_TRY(const std::string renewed,
+            gateway.post("/v3/lease/keepalive", encode_lease(lease), limit));
+  GOAKT_TRY(const bool is_alive, decode_keep_alive(renewed));
+  if (!is_alive) return Renewal();
+  GOAKT_TRY(const std::string read, gateway.post("/v3/kv/txn", encode_gets({&key, 1}), limit));
+  GOAKT_TRY(const auto entries, decode_gets(read, 1));
+  return Renewal{true, entries.front() ? entries.front()->lease : 0};
+}
+
+}  // namespace
+
+class Client::Impl {
+ public:
+  explicit Impl(Options o)
+      : options(std::move(o)),
+        reads(options, shared, take_gets, run_gets),
+        writes(options, shared, take_commits, run_commits),
+        lists(options, shared, take_one, run_other),
+        leases(options, shared, take_one, run_other),
+        renewals(options, shared, take_one, run_other) {}
+
+  // The function of a call may make further calls, also to a lane that is destroyed earlier.
+  ~Impl() {
+    reads.stop();
+    writes.stop();
+    lists.stop();
+    leases.stop();
+    renewals.stop();
+  }
+
+  Impl(const Impl&) = delete;
+  Impl& operator=(const Impl&) = delete;
+
+  TimePoint limit() const { return SystemClock::instance().now() + options.timeout; }
+
+  // Sends a request of its own and passes the body of the response through `decode`.
+  template <class T, class Decode>
+  void post(std::string path, std::string body, Callback<T> done, Decode decode) {
+    const TimePoint time = limit();
+    leases.add({time, [=](Result<Gateway*> gateway) {
+                  if (!gateway) return done(unexpected(std::move(gateway).error()));
+                  done((*gateway)->post(path, body, time).and_then(decode));
+                }});
+  }
+
+  const Options options;
+  SharedState shared;
+  // Each kind of request has a connection, so that none waits for a slower one.
+  Lane<GetCall> reads;
+  Lane<CommitCall> writes;
+  Lane<OtherCall> lists;
+  Lane<OtherCall> leases;
+  Lane<OtherCall> renewals;
+};
+
+Client::Client(Options options) : impl_(std::make_unique<Impl>(std::move(options))) {}
+
+Client::~Client() = default;
+
+void Client::get(std::string key, Callback<std::optional<KeyValue>> done) {
+  impl_->reads.add({impl_->limit(), std::move(key), std::move(done)});
+}
+
+void Client::list_after(std::string prefix, std::string after, std::size_t count,
+                        Callback<std::vector<KeyValue>> done) {
+  const TimePoint limit = impl_->limit();
+  impl_->lists.add({limit, [=](Result<Gateway*> gateway) {
+                      if (!gateway) return done(unexpected(std::move(gateway).error()));
+                      done(read_range(**gateway, prefix, after, count, limit));
+                    }});
+}
+
+void Client::commit(Transaction transaction, Callback<TransactionResult> done) {
+  impl_->writes.add({impl_->limit(), std::move(transaction), std::move(done)});
+}
+
+void Client::grant(std::chrono::seconds ttl, Callback<LeaseId> done) {
+  impl_->post<LeaseId>("/v3/lease/grant", encode_grant(ttl), std::move(done),
+                       [](const std::string& body) { return decode_grant(body); });
+}
+
+void Client::keep_alive(LeaseId lease, Callback<bool> done) {
+  impl_->post<bool>("/v3/lease/keepalive", encode_lease(lease), std::move(done),
+                    [](const std::string& body) { return decode_keep_alive(body); });
+}
+
+void Client::keep_key_alive(std::string key, LeaseId lease, Callback<Renewal> done) {
+  const TimePoint limit = impl_->limit();
+  // The read uses this lane too, so that a backlog of other reads cannot delay a renewal.
+  impl_->renewals.add({limit, [=](Result<Gateway*> gateway) {
+                         if (!gateway) return done(unexpected(std::move(gateway).error()));
+                         done(renew_key(**gateway, key, lease, limit));
+                       }});
+}
+
+void Client::revoke(LeaseId lease, Callback<void> done) {
+  impl_->post<void>("/v3/lease/revoke", encode_lease(lease), std::move(done),
+                    [](const std::string&) { return Status(); });
+}
+
+Watch Client::watch(std::string prefix, bool only_deletions, WatchListener& listener) {
+  return std::make_shared<Watcher>(impl_->options, impl_->shared, std::move(prefix), only_deletions,
+                                   listener);
+}
+
+}  // namespace goakt::etcd

@@ -1,0 +1,51 @@
+#pragma once
+
+#include "goakt/net/etcd/api.h"
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+
+#include <chrono>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace goakt::etcd {
+
+// A client of etcd 3.4 or later, through its JSON gateway.
+//
+// Calls return at once. They call `done` exactly once, on a thread of the client; it must not
+// block. Calls that are made while others are in flight share a request: etcd writes the changes of
+// up to 100 transactions to disk at once. Reads are linearizable.
+//
+// Errors: `unreachable` (no endpoint has received the request), `request_timeout` (it is unknown
+// whether the request was processed), `request_canceled` (the client was destroyed),
+// `permission_denied`, `address_not_found` (the lease does not exist), `invalid_argument` (etcd
+// rejects the request). After a lost connection, requests are repeated.
+//
+// Thread-safe. The program must ignore SIGPIPE.
+class GOAKT_API Client final : public Api {
+ public:
+  explicit Client(Options options);
+  // Lets all open calls fail. Must not be called by one of their functions.
+  ~Client() override;
+
+  void get(std::string key, Callback<std::optional<KeyValue>> done) override;
+  void list_after(std::string prefix, std::string after, std::size_t count,
+                  Callback<std::vector<KeyValue>> done) override;
+  void commit(Transaction transaction, Callback<TransactionResult> done) override;
+  void grant(std::chrono::seconds ttl, Callback<LeaseId> done) override;
+  // Restarts the time of a lease. The result is false if it has expired.
+  void keep_alive(LeaseId lease, Callback<bool> done);
+  void keep_key_alive(std::string key, LeaseId lease, Callback<Renewal> done) override;
+  void revoke(LeaseId lease, Callback<void> done) override;
+  [[nodiscard]] Watch watch(std::string prefix, bool only_deletions,
+                            WatchListener& listener) override;
+
+ private:
+  class Impl;
+
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace goakt::etcd

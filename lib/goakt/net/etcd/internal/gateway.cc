@@ -1,0 +1,219 @@
+#include "goakt/net/etcd/internal/gateway.h"
+
+#include "goakt/net/etcd/internal/messages.h"
+#include "goakt/net/http/client/failover.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace goakt::etcd {
+
+namespace {
+
+constexpr auto kRetryDelay = std::chrono::milliseconds(50);
+
+// The codes that say more than that the request failed.
+Error error_of(const Rejection& rejection) {
+  const std::string text = "etcd: " + rejection.message;
+  if (rejection.message.starts_with("CommonName of client"))
+    return Error(ErrorCode::permission_denied, text)
+        .with_hint(
+            "with authentication, etcd's HTTP API accepts only client certificates without "
+            "a CommonName");
+  if (rejection.is_not_found()) return Error(ErrorCode::address_not_found, text);
+  if (rejection.is_unauthenticated() || rejection.code == 7)
+    return Error(ErrorCode::permission_denied, text);
+  // To callers, etcd is unavailable. The wrapped code says that a prompt retry is useless.
+  if (rejection.message.ends_with("database space exceeded"))
+    return Error(ErrorCode::write_quorum, "etcd has reached its quota-backend-bytes")
+        .and_also(Error(ErrorCode::invalid_argument, text));
+  return Error(rejection.is_temporary() ? ErrorCode::connection_lost : ErrorCode::invalid_argument,
+               text);
+}
+
+// The request may have reached etcd, which may have processed it.
+bool is_outcome_unknown(const Error& error) {
+  return error.is(ErrorCode::connection_lost) || error.is(ErrorCode::request_timeout);
+}
+
+}  // namespace
+
+std::string SharedState::token() {
+  MutexLock lock(mutex_);
+  return token_;
+}
+
+void SharedState::set_token(std::string token) {
+  MutexLock lock(mutex_);
+  token_ = std::move(token);
+}
+
+void SharedState::discard_token(const std::string& token) {
+  MutexLock lock(mutex_);
+  if (token_ == token) token_.clear();
+}
+
+Gateway::Gateway(const Options& options, SharedState& shared, std::chrono::milliseconds silence,
+                 std::chrono::seconds keep_alive)
+    : options_(options), shared_(shared), silence_(silence), keep_alive_(keep_alive) {}
+
+Result<std::string> Gateway::post(std::string_view path, const std::string& body, TimePoint limit) {
+  is_repeated_ = false;
+  follow_shared_endpoint();
+  for (std::size_t attempts = 1;; ++attempts) {
+    if (is_canceled()) return fail(ErrorCode::request_canceled);
+    auto response = send(path, body);
+    const bool is_unknown = !response && is_outcome_unknown(response.error());
+    if (response || (!is_unknown && !response.error().is(ErrorCode::unreachable))) {
+      if (std::exchange(failures_, 0) > 0) shared_.endpoint = endpoint_;
+      return response;
+    }
+    is_repeated_ = is_repeated_ || is_unknown;
+    use_next_endpoint();
+    if (SystemClock::instance().now() >= limit) {
+      const std::string message = response.error().message();
+      return fail(is_repeated_ ? ErrorCode::request_timeout : ErrorCode::unreachable, message);
+    }
+    if (attempts % options_.endpoints.size() == 0) sleep(kRetryDelay);
+  }
+}
+
+Result<std::string> Gateway::send(std::string_view path, const std::string& body) {
+  // The connection's token and the shared one may both be outdated; the third one is new.
+  for (const bool is_last : {false, false, true}) {
+    GOAKT_CHECK(connect());
+    GOAKT_TRY(http::Response response, exchange(request(path, body)));
+    if (response.status < 300) return std::move(response.body);
+    const Rejection rejection = decode_rejection(response.status, response.body);
+    // Tokens expire, and end with the member of etcd that has issued them.
+    if (!is_last && rejection.is_unauthenticated() && !token_.empty()) {
+      discard_token();
+      continue;
+    }
+    return unexpected(error_of(rejection));
+  }
+  return fail(ErrorCode::permission_denied);
+}
+
+Result<http::Response> Gateway::exchange(const http::Request& request) {
+  auto response = current_->send(request);
+  // The next connection reads the certificates again, which may have been replaced.
+  if (response) return response;
+  disconnect();
+  return unexpected(http::with_node_hint(response.error()));
+}
+
+Status Gateway::stream(std::string_view path, const std::string& body,
+                       const std::function<bool(std::string_view line)>& receive) {
+  follow_shared_endpoint();
+  auto client = connect();
+  std::string line;
+  bool has_responded = false;
+  auto response = std::move(client).and_then([&](http::Client* connected) {
+    return connected->stream(request(path, body), [&](std::string_view data) {
+      has_responded = true;
+      for (std::size_t end; (end = data.find('\n')) != std::string_view::npos;) {
+        line.append(data.substr(0, end));
+        if (!receive(line)) return false;
+        line.clear();
+        data.remove_prefix(end + 1);
+      }
+      line.append(data);
+      return true;
+    });
+  });
+  // A stream may also end because etcd no longer accepts the token.
+  disconnect();
+  // The next stream begins at the shared endpoint, where requests show whether etcd works.
+  if (has_responded)
+    failures_ = 0;
+  else
+    use_next_endpoint();
+  if (response && response->status < 300) return {};
+  if (!response) return unexpected(http::with_node_hint(response.error()));
+  return unexpected(error_of(decode_rejection(response->status, response->body)));
+}
+
+Result<http::Client*> Gateway::connect() {
+  if (!current_) {
+    if (options_.endpoints.empty())
+      return fail(ErrorCode::invalid_argument, "there are no endpoints of etcd");
+    GOAKT_TRY(const auto address, http::Address::parse(options_.endpoints[endpoint_], "http"));
+    auto client = std::make_unique<http::Client>(
+        address,
+        http::Client::Timeouts{.connect = std::min(options_.endpoint_timeout, silence_),
+                               .request = silence_,
+                               .keep_alive = keep_alive_},
+        options_.tls);
+    current_ = client.get();
+    MutexLock lock(mutex_);
+    client_ = std::move(client);
+  }
+  // As with http::Failover, the first round is brief.
+  const std::size_t endpoints = options_.endpoints.size();
+  const auto timeout = std::min(options_.endpoint_timeout, silence_);
+  const bool is_brief = endpoints > 1 && failures_ < endpoints;
+  current_->set_connect_timeout(is_brief ? std::min(timeout, http::kBriefConnect) : timeout);
+  if (token_.empty()) token_ = shared_.token();
+  if (!options_.credentials || !token_.empty()) return current_;
+  const Credentials credentials = options_.credentials();
+  if (credentials.username.empty()) return current_;
+  GOAKT_TRY(const http::Response response,
+            exchange(request("/v3/auth/authenticate", encode_credentials(credentials))));
+  if (response.status >= 300)
+    return unexpected(error_of(decode_rejection(response.status, response.body)));
+  GOAKT_TRY(token_, decode_token(response.body));
+  shared_.set_token(token_);
+  return current_;
+}
+
+http::Request Gateway::request(std::string_view path, const std::string& body) const {
+  http::Request request{.method = "POST",
+                        .target = std::string(path),
+                        .headers = {},
+                        .body = body,
+                        .content_type = "application/json"};
+  if (!token_.empty()) request.headers.push_back({"Authorization", token_});
+  return request;
+}
+
+void Gateway::follow_shared_endpoint() {
+  const std::size_t shared = shared_.endpoint;
+  if (failures_ == 0 && std::exchange(endpoint_, shared) != shared) disconnect();
+}
+
+void Gateway::use_next_endpoint() {
+  ++failures_;
+  endpoint_ = (endpoint_ + 1) % std::max<std::size_t>(options_.endpoints.size(), 1);
+  disconnect();
+}
+
+void Gateway::discard_token() {
+  shared_.discard_token(std::exchange(token_, {}));
+}
+
+void Gateway::disconnect() {
+  discard_token();
+  current_ = nullptr;
+  MutexLock lock(mutex_);
+  client_.reset();
+}
+
+void Gateway::sleep(Duration duration) {
+  MutexLock lock(mutex_);
+  canceled_.wait_for(lock, duration, [this]() GOAKT_REQUIRES(mutex_) { return is_canceled_; });
+}
+
+void Gateway::cancel() {
+  MutexLock lock(mutex_);
+  is_canceled_ = true;
+  canceled_.notify_all();
+  if (client_) client_->cancel();
+}
+
+bool Gateway::is_canceled() {
+  MutexLock lock(mutex_);
+  return is_canceled_;
+}
+
+}  // namespace goakt::etcd

@@ -1,0 +1,104 @@
+#pragma once
+
+#include "goakt/net/etcd/types.h"
+#include "goakt/net/http/client/client.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+
+#include <atomic>
+#include <chrono>
+#include <cstddef>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+
+namespace goakt::etcd {
+
+// What the connections of a client share: the latest token, because each check of a password costs
+// etcd about 100 ms of CPU time, and the endpoint, so that only one waits for a silent endpoint.
+// Thread-safe.
+class SharedState {
+ public:
+  // Returns an empty string if there is none.
+  std::string token();
+  void set_token(std::string token);
+  // Does nothing if another token has replaced this one.
+  void discard_token(const std::string& token);
+
+  // The index of the endpoint that has responded after the last failover.
+  std::atomic<std::size_t> endpoint = 0;
+
+ private:
+  Mutex mutex_;
+  std::string token_ GOAKT_GUARDED_BY(mutex_);
+};
+
+// Sends requests to etcd's JSON gateway, one at a time, over a persistent connection. Belongs to
+// one thread, except cancel().
+class Gateway {
+ public:
+  // `silence` is the time without data after which an endpoint counts as unreachable. For
+  // `keep_alive`, see http::Client::Timeouts.
+  Gateway(const Options& options, SharedState& shared, std::chrono::milliseconds silence,
+          std::chrono::seconds keep_alive = {});
+
+  // Returns the body of the response. If an endpoint does not respond, the request is repeated on
+  // the next one until `limit`. Errors: unreachable (no endpoint has received the request),
+  // request_timeout (one may have processed it), request_canceled, or etcd's rejection:
+  // permission_denied, address_not_found (the lease does not exist), invalid_argument.
+  [[nodiscard]] Result<std::string> post(std::string_view path, const std::string& body,
+                                         TimePoint limit);
+
+  // Returns true if etcd may have processed the last request of post() more than once.
+  bool is_repeated() const { return is_repeated_; }
+
+  // Passes the lines of a response to `receive` as they arrive, until it returns false or the
+  // connection is lost. If there was no response, the next call uses the next endpoint.
+  [[nodiscard]] Status stream(std::string_view path, const std::string& body,
+                              const std::function<bool(std::string_view line)>& receive);
+
+  // Returns early if the gateway is cancelled.
+  void sleep(Duration duration);
+
+  // Ends the current request and lets all others fail. Thread-safe. A request that is just
+  // beginning may not notice: repeat the call until the thread has ended.
+  void cancel();
+  bool is_canceled();
+
+ private:
+  // Connects and authenticates if necessary.
+  [[nodiscard]] Result<http::Client*> connect();
+  [[nodiscard]] Result<std::string> send(std::string_view path, const std::string& body);
+  // Sends a request over the current connection, and closes it after an error.
+  [[nodiscard]] Result<http::Response> exchange(const http::Request& request);
+  http::Request request(std::string_view path, const std::string& body) const;
+  // Changes to the endpoint that another connection has found, unless this one is searching.
+  void follow_shared_endpoint();
+  // Closes the connection and chooses the next endpoint.
+  void use_next_endpoint();
+  void disconnect();
+  void discard_token();
+
+  const Options& options_;
+  SharedState& shared_;
+  const std::chrono::milliseconds silence_;
+  const std::chrono::seconds keep_alive_;
+  std::size_t endpoint_ = 0;
+  // Number of attempts that have failed since the last response.
+  std::size_t failures_ = 0;
+  bool is_repeated_ = false;
+  // Proves the identity of the user. It ends with the connection, because etcd does not always
+  // reject an outdated token: after a loss of its data, it lets requests with one wait forever.
+  std::string token_;
+  // Owned by `client_`.
+  http::Client* current_ = nullptr;
+
+  Mutex mutex_;
+  CondVar canceled_;
+  bool is_canceled_ GOAKT_GUARDED_BY(mutex_) = false;
+  std::unique_ptr<http::Client> client_ GOAKT_GUARDED_BY(mutex_);
+};
+
+}  // namespace goakt::etcd

@@ -1,0 +1,67 @@
+#include "goakt/net/etcd/internal/watcher.h"
+
+#include "goakt/net/etcd/internal/messages.h"
+#include "goakt/base/thread_role.h"
+
+#include <chrono>
+#include <utility>
+
+namespace goakt::etcd {
+
+namespace {
+
+// The watch reconnects after this time without data, because the etcd server may be unresponsive.
+constexpr auto kMaxSilence = std::chrono::seconds(15);
+// A watch sends nothing, so only probes show that etcd has dropped its connection. That must be
+// known well within a session's ttl, after which other nodes trust the records of a restored etcd.
+constexpr auto kKeepAlive = std::chrono::seconds(1);
+constexpr auto kReconnectDelay = std::chrono::milliseconds(100);
+
+}  // namespace
+
+Watcher::Watcher(const Options& options, SharedState& shared, std::string prefix,
+                 bool only_deletions, WatchListener& listener)
+    : gateway_(options, shared, kMaxSilence, kKeepAlive),
+      prefix_(std::move(prefix)),
+      only_deletions_(only_deletions),
+      cursor_(listener),
+      thread_([this] { work(); }) {}
+
+Watcher::~Watcher() {
+  {
+    MutexLock lock(mutex_);
+    while (!has_ended_) {
+      lock.unlock();
+      gateway_.cancel();
+      lock.lock();
+      ended_.wait_for(lock, std::chrono::milliseconds(10));
+    }
+  }
+  thread_.join();
+}
+
+void Watcher::work() {
+  name_thread("goakt-etcd", ThreadRole::shared);
+  while (!gateway_.is_canceled()) {
+    bool has_begun = false;
+    auto last_line = std::chrono::steady_clock::now();
+    const Status result =
+        gateway_.stream("/v3/watch", encode_watch(prefix_, only_deletions_, cursor_.next()),
+                        [&](std::string_view line) {
+                          const auto response = decode_watch(line);
+                          last_line = std::chrono::steady_clock::now();
+                          has_begun = has_begun || (response && !response->canceled);
+                          return response && cursor_.handle(*response) && !gateway_.is_canceled();
+                        });
+    // A connection that this side has replaced for its silence is no sign of a restart: it has
+    // responded to the probes.
+    const auto silence = std::chrono::steady_clock::now() - last_line;
+    if (!has_begun || silence < kMaxSilence - kReconnectDelay) cursor_.interrupt();
+    if (!result || !has_begun) gateway_.sleep(kReconnectDelay);
+  }
+  MutexLock lock(mutex_);
+  has_ended_ = true;
+  ended_.notify_all();
+}
+
+}  // namespace goakt::etcd

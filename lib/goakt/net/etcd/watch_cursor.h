@@ -1,0 +1,47 @@
+#pragma once
+
+#include "goakt/net/etcd/api.h"
+
+#include <vector>
+
+namespace goakt::etcd {
+
+struct Event {
+  bool deleted = false;
+  // Only the key and the revision if it was deleted.
+  KeyValue entry;
+};
+
+struct WatchResponse {
+  Revision revision = 0;
+  // The response to the request itself.
+  bool created = false;
+  // The watch has ended. The revisions up to `compacted` do not exist any more, if that is not 0.
+  bool canceled = false;
+  Revision compacted = 0;
+  std::vector<Event> events = {};
+};
+
+// The position of a watch in the history of etcd, across connections, compactions and restores.
+// Not thread-safe.
+class WatchCursor {
+ public:
+  explicit WatchCursor(WatchListener& listener) : listener_(listener) {}
+
+  // Returns the first revision that was not reported yet, or 0 if the watch should begin now.
+  Revision next() const { return next_; }
+
+  // Calls the listener. Returns false if the watch must be requested again.
+  bool handle(const WatchResponse& response);
+
+  // The connection has failed, so etcd may have been restored from a backup.
+  void interrupt() { was_interrupted_ = true; }
+
+ private:
+  WatchListener& listener_;
+  Revision next_ = 0;
+  // Since the last reset.
+  bool was_interrupted_ = false;
+};
+
+}  // namespace goakt::etcd

@@ -1,0 +1,346 @@
+#include "goakt/net/http/client/client.h"
+
+#include "goakt/base/host_port.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/text.h"
+#include "goakt/base/thread_role.h"
+
+#include <httplib.h>
+#include <openssl/err.h>
+#include <openssl/ssl.h>
+#include <openssl/x509_vfy.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <fcntl.h>
+#include <netdb.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
+#include <thread>
+#include <unistd.h>
+
+namespace goakt::http {
+
+namespace {
+
+// Returns the IP address of a host, or `host` itself if it cannot be resolved.
+std::string numeric(const std::string& host) {
+  addrinfo hints{};
+  hints.ai_socktype = SOCK_STREAM;
+  addrinfo* found = nullptr;
+  if (::getaddrinfo(host.c_str(), nullptr, &hints, &found) != 0) return host;
+  char text[NI_MAXHOST] = {};
+  ::getnameinfo(found->ai_addr, found->ai_addrlen, text, sizeof text, nullptr, 0, NI_NUMERICHOST);
+  ::freeaddrinfo(found);
+  return text;
+}
+
+std::unique_ptr<httplib::ClientImpl> make_client(const Address& address, const Tls& tls) {
+  if (address.is_unix()) return std::make_unique<httplib::ClientImpl>(address.unix_path, 80);
+  if (!address.tls) return std::make_unique<httplib::ClientImpl>(address.host, address.port);
+  const std::string& name = tls.server_name.empty() ? address.host : tls.server_name;
+  auto client =
+      std::make_unique<httplib::SSLClient>(name, address.port, tls.cert_file, tls.key_file);
+  // Connects to the host in the address, but requests and verifies the other name.
+  if (name != address.host) client->set_hostname_addr_map({{name, numeric(address.host)}});
+  if (!tls.ca_file.empty()) client->set_ca_cert_path(tls.ca_file);
+  client->enable_server_certificate_verification(tls.verify);
+  return client;
+}
+
+}  // namespace
+
+struct Client::Connection {
+  Connection(const Address& address, const Tls& tls) : client(make_client(address, tls)) {}
+
+  // The result of OpenSSL's verification of the server's certificate.
+  long verification() const {
+    const auto* const tls = dynamic_cast<const httplib::SSLClient*>(client.get());
+    return tls ? tls->get_openssl_verify_result() : X509_V_OK;
+  }
+
+  std::unique_ptr<httplib::ClientImpl> client;
+};
+
+namespace {
+
+// Ends a streaming request whose response has not begun in time. cpp-httplib has a single timeout
+// for all reads, but a stream may be silent for longer than its beginning may take.
+class ResponseTimeout {
+ public:
+  ResponseTimeout(httplib::ClientImpl& client, std::chrono::milliseconds time) {
+    if (time.count() == 0) return;
+    thread_ = std::thread([this, &client, time] {
+      name_thread("goakt-timeout", ThreadRole::application);
+      MutexLock lock(mutex_);
+      is_expired_ =
+          !changed_.wait_for(lock, time, [this]() GOAKT_REQUIRES(mutex_) { return is_cancelled_; });
+      if (is_expired_) client.stop();
+    });
+  }
+
+  // Call when the response has begun or the request has failed. Returns true if the timeout had
+  // elapsed before.
+  bool cancel() {
+    MutexLock lock(mutex_);
+    is_cancelled_ = true;
+    changed_.notify_one();
+    return is_expired_;
+  }
+
+  ~ResponseTimeout() {
+    cancel();
+    if (thread_.joinable()) thread_.join();
+  }
+
+ private:
+  Mutex mutex_;
+  bool is_cancelled_ GOAKT_GUARDED_BY(mutex_) = false;
+  bool is_expired_ GOAKT_GUARDED_BY(mutex_) = false;
+  CondVar changed_;
+  std::thread thread_;
+};
+
+constexpr std::size_t kMaxErrorBody = 1024 * 1024;
+
+void enable_keep_alive(int socket, int seconds) {
+  const auto set = [socket](int level, int name, int value) {
+    ::setsockopt(socket, level, name, &value, sizeof value);
+  };
+  set(SOL_SOCKET, SO_KEEPALIVE, 1);
+  set(IPPROTO_TCP, TCP_KEEPIDLE, seconds);
+  set(IPPROTO_TCP, TCP_KEEPINTVL, seconds);
+  set(IPPROTO_TCP, TCP_KEEPCNT, 3);
+}
+
+std::string host_header(const Address& address) {
+  if (address.is_unix()) return "localhost";
+  return join_host_port(address.host, address.port);
+}
+
+tl::unexpected<Error> unreachable(const Address& address, std::string_view why) {
+  return fail(ErrorCode::unreachable, address.to_string().append(": ").append(why));
+}
+
+// Returns true if this user may not connect to the Unix socket.
+bool is_socket_forbidden(const Address& address) {
+  return address.is_unix() &&
+         ::faccessat(AT_FDCWD, address.unix_path.c_str(), W_OK, AT_EACCESS) != 0 && errno == EACCES;
+}
+
+bool rejects_certificate(int reason) {
+  switch (reason) {
+    case SSL_R_TLSV13_ALERT_CERTIFICATE_REQUIRED:
+    case SSL_R_TLSV1_ALERT_UNKNOWN_CA:
+    case SSL_R_TLSV1_ALERT_ACCESS_DENIED:
+    case SSL_R_SSLV3_ALERT_BAD_CERTIFICATE:
+    case SSL_R_SSLV3_ALERT_CERTIFICATE_EXPIRED:
+    case SSL_R_SSLV3_ALERT_CERTIFICATE_REVOKED:
+    case SSL_R_SSLV3_ALERT_CERTIFICATE_UNKNOWN:
+      return true;
+    default:
+      return false;
+  }
+}
+
+// With TLS 1.3, a server rejects a client's certificate after the handshake, and the next read
+// fails with its alert. Closing the connection may have added other errors to OpenSSL's queue
+// since.
+bool was_certificate_rejected() {
+  while (const unsigned long error = ::ERR_get_error())
+    if (rejects_certificate(ERR_GET_REASON(error))) return true;
+  return false;
+}
+
+// Explains why the certificate of the server was rejected. `result` is that of OpenSSL's
+// verification, which does not include the name.
+tl::unexpected<Error> untrusted(const Address& address, long result) {
+  const auto explain = [&](const std::string& why, const char* hint) {
+    return unexpected(
+        Error(ErrorCode::unreachable, address.to_string() + ": " + why).with_hint(hint));
+  };
+  switch (result) {
+    case X509_V_OK:
+      return explain("its certificate is not trusted: it is for another name",
+                     "use --server-name NAME with a name in the certificate");
+    case X509_V_ERR_CERT_HAS_EXPIRED:
+      return explain("its certificate is not trusted: it has expired",
+                     "renew the certificate of the node (admin.tls.cert) and reload the node");
+    case X509_V_ERR_CERT_NOT_YET_VALID:
+      return explain("its certificate is not trusted: it is not valid yet",
+                     "compare the clocks of both machines");
+    case X509_V_ERR_SELF_SIGNED_CERT_IN_CHAIN:
+    case X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT:
+    case X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY:
+    case X509_V_ERR_UNABLE_TO_VERIFY_LEAF_SIGNATURE:
+      return explain("its certificate is not trusted: the authority is unknown",
+                     "use --cacert FILE with the certificate of the authority");
+    default:
+      return explain(
+          "its certificate is not trusted: " + std::string(::X509_verify_cert_error_string(result)),
+          "use --cacert FILE with the certificate of the authority");
+  }
+}
+
+// `verification` is the result of OpenSSL's verification of the server's certificate.
+tl::unexpected<Error> failure(const Address& address, httplib::Error error, long verification,
+                              bool timed_out) {
+  if (address.tls && was_certificate_rejected()) {
+    return unexpected(
+        Error(ErrorCode::permission_denied,
+              address.to_string() + ": the server has rejected the client certificate")
+            .with_hint("use --cert and --key of a client that the server accepts"));
+  }
+  switch (error) {
+    case httplib::Error::Connection:
+      if (is_socket_forbidden(address)) {
+        return unexpected(
+            Error(ErrorCode::permission_denied, address.to_string() + ": permission denied")
+                .with_hint("the socket belongs to another user or group: use sudo, or log in again "
+                           "after you have joined its group"));
+      }
+      return unreachable(address, "cannot connect");
+    case httplib::Error::ConnectionTimeout:
+      return unreachable(address, "the connection attempt timed out");
+    case httplib::Error::SSLConnection:
+      return unreachable(address, "the TLS handshake failed");
+    case httplib::Error::SSLLoadingCerts:
+      return unexpected(
+          Error(ErrorCode::invalid_argument, "cannot read the file of CA certificates"));
+    case httplib::Error::SSLServerVerification:
+      return untrusted(address, verification);
+    default:
+      break;
+  }
+  if (timed_out)
+    return fail(ErrorCode::request_timeout, address.to_string() + ": the request timed out");
+  return fail(ErrorCode::connection_lost, address.to_string() + ": the connection was lost (" +
+                                              httplib::to_string(error) + ")");
+}
+
+}  // namespace
+
+std::string_view Response::header(std::string_view name) const {
+  for (const Header& header : headers)
+    if (equal_ignoring_case(header.name, name)) return header.value;
+  return {};
+}
+
+Client::Client(Address address, Timeouts timeouts, const Tls& tls)
+    : address_(std::move(address)),
+      timeouts_(timeouts),
+      connection_(std::make_unique<Connection>(address_, tls)) {
+  httplib::ClientImpl& client = *connection_->client;
+  if (address_.is_unix()) client.set_address_family(AF_UNIX);
+  client.set_keep_alive(true);
+  // Headers and body are written separately, which takes 40 ms with Nagle's algorithm.
+  client.set_tcp_nodelay(!address_.is_unix());
+  // Targets are encoded already.
+  client.set_url_encode(false);
+  client.set_connection_timeout(timeouts_.connect);
+  client.set_write_timeout(timeouts_.request);
+  if (const auto interval = static_cast<int>(timeouts_.keep_alive.count()); interval > 0)
+    client.set_socket_options([interval](int socket) { enable_keep_alive(socket, interval); });
+}
+
+Client::Client(Client&&) noexcept = default;
+Client& Client::operator=(Client&&) noexcept = default;
+Client::~Client() = default;
+
+Result<Response> Client::send(const Request& request) {
+  return run(request, nullptr);
+}
+
+Result<Response> Client::stream(const Request& request, const Receiver& receive) {
+  return run(request, &receive);
+}
+
+void Client::set_connect_timeout(std::chrono::milliseconds timeout) {
+  connection_->client->set_connection_timeout(timeout);
+}
+
+void Client::cancel() {
+  connection_->client->stop();
+}
+
+Result<Response> Client::run(const Request& request, const Receiver* receive) {
+  if (!connection_->client->is_valid())
+    return fail(ErrorCode::invalid_argument,
+                "the client certificate and key cannot be read or do not match");
+  httplib::Request out;
+  out.method = request.method;
+  out.path = request.target;
+  out.body = request.body;
+  for (const Header& header : request.headers) out.headers.emplace(header.name, header.value);
+  out.headers.emplace("Host", host_header(address_));
+  if (!request.content_type.empty()) out.headers.emplace("Content-Type", request.content_type);
+
+  Response response;
+  bool ended_by_receiver = false;
+  const std::optional<PossibleStream>& possible = request.stream;
+  connection_->client->set_read_timeout(possible ? std::max(possible->idle, timeouts_.request)
+                                                 : timeouts_.request);
+  ResponseTimeout timeout(*connection_->client, receive    ? 2 * timeouts_.connect
+                                                : possible ? timeouts_.request
+                                                           : std::chrono::milliseconds(0));
+  const auto read_head = [&](const httplib::Response& head) {
+    timeout.cancel();
+    response.status = head.status;
+    for (const auto& [name, value] : head.headers) response.headers.push_back({name, value});
+    if (possible && response.header("Content-Type") == possible->media_type)
+      receive = &possible->receive;
+    return true;
+  };
+  out.response_handler = read_head;
+  out.content_receiver = [&](const char* data, std::size_t size, std::uint64_t, std::uint64_t) {
+    if (!receive || response.status >= 400) {
+      response.body.append(data, size);
+      return !receive || response.body.size() < kMaxErrorBody;
+    }
+    ended_by_receiver = !(*receive)({data, size});
+    return !ended_by_receiver;
+  };
+  ::ERR_clear_error();
+  const auto begin = std::chrono::steady_clock::now();
+  auto result = connection_->client->send(out);
+  if (result) {
+    // Nothing was called if the response has no body.
+    if (response.status == 0) read_head(*result);
+    return response;
+  }
+  if (receive && (possible || ended_by_receiver || response.status >= 400)) return response;
+  // cpp-httplib takes trailers for an error. They follow the complete body; etcd sends them with
+  // its error messages.
+  if (!response.body.empty() && !response.header("Trailer").empty()) return response;
+  const auto took = std::chrono::steady_clock::now() - begin;
+  // cpp-httplib does not distinguish a timeout from a failed read.
+  const bool nothing_received = !receive || response.status == 0;
+  const bool timed_out = timeout.cancel() || (nothing_received && took >= timeouts_.request);
+  return failure(address_, result.error(), connection_->verification(), timed_out);
+}
+
+Error with_node_hint(const Error& error) {
+  if (error.hint().empty()) return error.clone();
+  return Error(error.code(), std::string(error.message()))
+      .with_hint("check the settings tls.ca, tls.cert and tls.key of this server, and their files");
+}
+
+std::string encode(std::string_view text) {
+  constexpr std::string_view kHex = "0123456789ABCDEF";
+  std::string out;
+  out.reserve(text.size());
+  for (const char c : text) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (is_letter_or_digit(c) || std::string_view("-_.~").find(c) != std::string_view::npos) {
+      out.push_back(c);
+    } else {
+      out.push_back('%');
+      out.push_back(kHex[byte >> 4]);
+      out.push_back(kHex[byte & 15]);
+    }
+  }
+  return out;
+}
+
+}  // namespace goakt::http

@@ -1,0 +1,104 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/result.h"
+#include "goakt/net/http/server/message.h"
+#include "goakt/net/http/server/responder.h"
+#include "goakt/net/function.h"
+#include "goakt/net/server_socket.h"
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <string>
+
+namespace goakt::net {
+class Reactor;
+class TlsContext;
+}  // namespace goakt::net
+
+namespace goakt::httpd {
+
+struct Limits {
+  // At this limit, a new connection replaces the one that has waited longest for a
+  // request or for the rest of one, so clients that never finish their requests cannot keep others
+  // out. The new one is closed if all others have a request that is being answered; see also
+  // Response::shares.
+  std::size_t connections = 1024;
+  std::size_t head = 8 << 10;   // bytes
+  std::size_t body = 16 << 20;  // bytes
+  // The bytes of all unfinished requests. Beyond it, the connection that has most is closed.
+  std::size_t unfinished = 256 << 20;
+  Duration idle = std::chrono::seconds(75);     // after this time, an idle connection is closed
+  Duration request = std::chrono::seconds(30);  // for the client to send a whole request
+  Duration write = std::chrono::seconds(5);     // for the client to read a part of a response
+  Duration stop = std::chrono::seconds(30);     // for running requests, when the server stops
+};
+
+struct ServerOptions {
+  // Runs the loops of the connections. Null: the server has a reactor and a thread of its own.
+  std::shared_ptr<net::Reactor> reactor = nullptr;
+  Limits limits = {};
+  std::shared_ptr<net::TlsContext> tls = nullptr;  // null for plain HTTP
+  // Makes the response to a request that cannot be read, on the connection's loop. Without it, the
+  // body is the reason.
+  std::function<Response(const InvalidRequest&)> reject = {};
+  // Returns true if the admission of a request takes long. Such heads take turns on a separate
+  // thread, one for each connection, so they delay only each other. It runs on the connection's
+  // loop.
+  std::function<bool(const Request& head)> is_costly = {};
+};
+
+// Serves HTTP/1.1 (RFC 9110 and 9112) on one socket, with a loop for each connection. Neither
+// connections nor requests occupy a thread. A connection has one request at a time: the next one is
+// passed to the handler after the response to the previous one.
+class Server {
+ public:
+  // Gets one request when its body has arrived. It is destroyed without a call if the rest of the
+  // request is invalid or does not arrive.
+  using Handler = net::Function<void(Request&& request, Responder responder)>;
+
+  // How the server continues with a request that it has admitted.
+  struct Admitted {
+    Handler handler;
+    std::size_t max_body = SIZE_MAX;  // in bytes; the limit of the server applies too
+  };
+
+  // The same, or the response that refuses the request.
+  using Admission = tl::expected<Admitted, Response>;
+  // Decides on each request as soon as its head has arrived, and must not use the body. The body of
+  // a refused request is not asked for with status 100, and is not stored: unless it has arrived
+  // with the head, the connection is closed after the response.
+  //
+  // This function and the handlers run on the connection's loop, except for costly heads, and must
+  // not block. Several loops may call it at the same time.
+  using Admit = std::function<Admission(const Request& head)>;
+
+  // Error: internal, if the process has no descriptors left.
+  [[nodiscard]] static Result<std::unique_ptr<Server>> start(net::ServerSocket socket,
+                                                             ServerOptions options, Admit admit);
+  // Calls stop().
+  ~Server();
+
+  // Refuses new connections, gives the others a moment to send a last request, cancels streams,
+  // waits for the responses and ends the loops. No handler is called afterwards. Do not call
+  // it on a loop. Further calls have no effect.
+  void stop();
+
+  const net::ServerSocket& socket() const;
+  // "unix:///run/goaktd/admin.sock", "http://127.0.0.1:4258" or "https://10.0.0.4:4258".
+  std::string url() const;
+  // The number of open connections. Thread-safe.
+  std::size_t connections() const;
+
+ private:
+  struct Impl;
+
+  explicit Server(std::unique_ptr<Impl> impl);
+
+  const std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace goakt::httpd

@@ -1,0 +1,264 @@
+#include "goakt/net/nats/client.h"
+
+#include "goakt/net/http/client/failover.h"
+#include "goakt/net/nats/internal/handles.h"
+#include "goakt/base/backoff.h"
+#include "goakt/base/host_port.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/random.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+
+namespace goakt::nats {
+
+namespace {
+
+using namespace std::chrono_literals;
+
+// Beyond these limits, the messages of a subscription are dropped.
+constexpr int kMaxPendingMessages = 10'000;
+constexpr int kMaxPendingBytes = 16 * 1024 * 1024;
+// What may be published while the connection is being established again.
+constexpr int kReconnectBuffer = 64 * 1024;
+
+// Does not repeat the address, which may contain a password by mistake.
+Status check_server(const std::string& server) {
+  if (server.find('@') != std::string::npos)
+    return fail(ErrorCode::invalid_argument,
+                "the address of a NATS server must not contain credentials");
+  const auto scheme_end = server.find("://");
+  const std::string scheme =
+      scheme_end == std::string::npos ? "nats" : server.substr(0, scheme_end);
+  const std::string rest = scheme_end == std::string::npos ? server : server.substr(scheme_end + 3);
+  if ((scheme != "nats" && scheme != "tls") || !parse_host_port(rest))
+    return fail(ErrorCode::invalid_argument, "\"" + server +
+                                                 "\" is not the address of a NATS server, such as "
+                                                 "nats://10.0.0.1:4222");
+  return {};
+}
+
+// Called before all servers are tried again.
+std::int64_t reconnect_delay(natsConnection*, int attempts, void*) {
+  const ExponentialBackoff backoff{.initial = 200ms, .max = 10s};
+  const auto delay = static_cast<double>(backoff.after(static_cast<unsigned>(attempts)) / 1ms);
+  return static_cast<std::int64_t>(delay * (0.5 + Rng::local().uniform() / 2));
+}
+
+// Instead of the library's handler, which prints to stderr. See flush().
+void ignore_error(natsConnection*, natsSubscription*, natsStatus, void*) {}
+
+Status set_credentials(natsOptions* out, const Options& options) {
+  if (!options.credentials_file.empty())
+    return check(
+        natsOptions_SetUserCredentialsFromFiles(out, options.credentials_file.c_str(), nullptr));
+  if (!options.token.empty()) return check(natsOptions_SetToken(out, options.token.c_str()));
+  if (options.username.empty()) return {};
+  return check(natsOptions_SetUserInfo(out, options.username.c_str(), options.password.c_str()));
+}
+
+Status set_tls(natsOptions* out, const Options& options) {
+  const http::Tls& tls = options.tls;
+  const bool wants_tls = std::any_of(options.servers.begin(), options.servers.end(),
+                                     [](const auto& text) { return text.starts_with("tls://"); });
+  if (wants_tls || !tls.ca_file.empty() || !tls.cert_file.empty())
+    GOAKT_CHECK(check(natsOptions_SetSecure(out, true)));
+  const auto is_readable = [](natsStatus status) -> Status {
+    if (status == NATS_OK) return {};
+    return fail(ErrorCode::invalid_argument, error_of(status).message());
+  };
+  if (!tls.ca_file.empty())
+    GOAKT_CHECK(is_readable(natsOptions_LoadCATrustedCertificates(out, tls.ca_file.c_str())));
+  if (!tls.cert_file.empty())
+    GOAKT_CHECK(is_readable(
+        natsOptions_LoadCertificatesChain(out, tls.cert_file.c_str(), tls.key_file.c_str())));
+  if (!tls.server_name.empty())
+    GOAKT_CHECK(check(natsOptions_SetExpectedHostname(out, tls.server_name.c_str())));
+  if (!tls.verify) GOAKT_CHECK(check(natsOptions_SkipServerVerification(out, true)));
+  return {};
+}
+
+Result<Handle<natsOptions>> convert(const Options& options) {
+  if (options.servers.empty())
+    return fail(ErrorCode::invalid_argument, "no address of a NATS server");
+  std::vector<const char*> servers;
+  for (const std::string& server : options.servers) {
+    GOAKT_CHECK(check_server(server));
+    servers.push_back(server.c_str());
+  }
+  natsOptions* raw = nullptr;
+  GOAKT_CHECK(check(natsOptions_Create(&raw)));
+  Handle<natsOptions> handle(raw);
+  const std::int64_t timeout = std::max<std::int64_t>(options.server_timeout.count(), 1);
+  for (const natsStatus status :
+       {natsOptions_SetServers(raw, servers.data(), static_cast<int>(servers.size())),
+        natsOptions_SetName(raw, options.client_name.c_str()), natsOptions_SetTimeout(raw, timeout),
+        natsOptions_SetMaxReconnect(raw, -1),
+        natsOptions_SetCustomReconnectDelay(raw, reconnect_delay, nullptr),
+        natsOptions_SetReconnectBufSize(raw, kReconnectBuffer),
+        natsOptions_SetErrorHandler(raw, ignore_error, nullptr),
+        // Detects within half a minute that a server has vanished without closing the connection.
+        natsOptions_SetPingInterval(raw, 10'000), natsOptions_SetMaxPingsOut(raw, 2)})
+    GOAKT_CHECK(check(status));
+  GOAKT_CHECK(set_credentials(raw, options));
+  GOAKT_CHECK(set_tls(raw, options));
+  return handle;
+}
+
+// Returns the URL of one of several servers that accepts a connection at once, or an empty text.
+std::string find_responsive_server(Options options) {
+  if (options.servers.size() < 2 || options.server_timeout <= http::kBriefConnect) return {};
+  options.server_timeout = http::kBriefConnect;
+  const auto converted = convert(options);
+  natsConnection* raw = nullptr;
+  if (!converted || natsConnection_Connect(&raw, converted->get()) != NATS_OK) return {};
+  const Handle<natsConnection> connection(raw);
+  char url[1024] = {};
+  return natsConnection_GetConnectedUrl(raw, url, sizeof url) == NATS_OK ? url : "";
+}
+
+// cnats 3.4 reports success if it cannot write the PING, which happens until its reader thread has
+// reported the loss of the connection. Only the last error of this thread shows that.
+natsStatus ping_server(natsConnection* connection, Duration timeout) {
+  // The public API cannot clear the last error, so it is replaced by one that no write has.
+  const natsStatus marker = natsConnection_FlushTimeout(nullptr, 1);
+  const natsStatus status =
+      natsConnection_FlushTimeout(connection, std::max<std::int64_t>(timeout / 1ms, 1));
+  if (status != NATS_OK) return status;
+  natsStatus last = NATS_OK;
+  nats_GetLastError(&last);
+  return last == marker || last == NATS_OK ? NATS_OK : NATS_CONNECTION_DISCONNECTED;
+}
+
+}  // namespace
+
+struct Subscription::Impl {
+  std::function<void(const Message&)> receive;
+  natsSubscription* handle = nullptr;
+  std::shared_ptr<EndedSubscriptions> ended;
+  Mutex mutex;
+  CondVar changed;
+  bool is_finished GOAKT_GUARDED_BY(mutex) = false;
+
+  static void on_message(natsConnection*, natsSubscription*, natsMsg* raw, void* self) {
+    const Handle<natsMsg> owner(raw);
+    const char* reply = natsMsg_GetReply(raw);
+    const auto size = static_cast<std::size_t>(natsMsg_GetDataLength(raw));
+    static_cast<Impl*>(self)->receive({.subject = natsMsg_GetSubject(raw),
+                                       .reply_to = reply == nullptr ? "" : reply,
+                                       .data = std::string(natsMsg_GetData(raw), size)});
+  }
+
+  static void on_finished(void* self) {
+    auto& impl = *static_cast<Impl*>(self);
+    MutexLock lock(impl.mutex);
+    impl.is_finished = true;
+    impl.changed.notify_all();
+  }
+
+  void end() {
+    // Fails if the connection has been closed, which ends the subscription, too.
+    natsSubscription_Unsubscribe(handle);
+    {
+      MutexLock lock(mutex);
+      changed.wait(lock, [this]() GOAKT_REQUIRES(mutex) { return is_finished; });
+    }
+    ended->add(Handle<natsSubscription>(handle));
+  }
+};
+
+Subscription::Subscription(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
+
+Subscription::Subscription(Subscription&&) noexcept = default;
+
+Subscription& Subscription::operator=(Subscription&& other) noexcept {
+  std::swap(impl_, other.impl_);
+  return *this;
+}
+
+Subscription::~Subscription() {
+  if (impl_) impl_->end();
+}
+
+Client::Client(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
+
+Client::Client(Client&&) noexcept = default;
+Client& Client::operator=(Client&&) noexcept = default;
+Client::~Client() = default;
+
+Result<Client> Client::connect(const Options& options) {
+  // The library tries one server after the other, and reconnects with the same timeout.
+  Options ordered = options;
+  const std::string responsive = find_responsive_server(options);
+  if (!responsive.empty()) ordered.servers.insert(ordered.servers.begin(), responsive);
+  GOAKT_TRY(const Handle<natsOptions> converted, convert(ordered));
+  GOAKT_CHECK(check(natsOptions_SetNoRandomize(converted.get(), !responsive.empty())));
+  natsConnection* connection = nullptr;
+  GOAKT_CHECK(check(natsConnection_Connect(&connection, converted.get())));
+  auto impl = std::make_unique<Impl>();
+  impl->connection.reset(connection);
+  return Client(std::move(impl));
+}
+
+bool Client::is_closed() const {
+  return natsConnection_IsClosed(impl_->connection.get());
+}
+
+bool Client::close_if_disconnected() {
+  if (natsConnection_Status(impl_->connection.get()) == NATS_CONN_STATUS_CONNECTED) return false;
+  natsConnection_Close(impl_->connection.get());
+  return true;
+}
+
+Status Client::publish(const std::string& subject, std::string_view data,
+                       const std::string& reply_to) {
+  const int size = static_cast<int>(std::min<std::size_t>(data.size(), INT32_MAX));
+  natsConnection* connection = impl_->connection.get();
+  if (reply_to.empty())
+    return check(natsConnection_Publish(connection, subject.c_str(), data.data(), size));
+  return check(natsConnection_PublishRequest(connection, subject.c_str(), reply_to.c_str(),
+                                             data.data(), size));
+}
+
+Result<Subscription> Client::subscribe(const std::string& subject,
+                                       std::function<void(const Message&)> receive) {
+  auto impl = std::make_unique<Subscription::Impl>();
+  impl->receive = std::move(receive);
+  impl->ended = impl_->ended;
+  GOAKT_CHECK(
+      check(natsConnection_Subscribe(&impl->handle, impl_->connection.get(), subject.c_str(),
+                                     Subscription::Impl::on_message, impl.get())));
+  const natsStatus status =
+      natsSubscription_SetOnCompleteCB(impl->handle, Subscription::Impl::on_finished, impl.get());
+  if (status != NATS_OK) {
+    // The connection has just been closed. There is no notification when a running call ends, so
+    // what it uses is never freed.
+    natsSubscription_Destroy(impl.release()->handle);
+    return unexpected(error_of(status));
+  }
+  natsSubscription_SetPendingLimits(impl->handle, kMaxPendingMessages, kMaxPendingBytes);
+  return Subscription(std::move(impl));
+}
+
+Status Client::flush(Duration timeout) {
+  natsConnection* connection = impl_->connection.get();
+  // The library would wait for the next connection.
+  if (natsConnection_Status(connection) == NATS_CONN_STATUS_RECONNECTING)
+    return fail(ErrorCode::connection_lost, "NATS: the connection to the server is lost");
+  GOAKT_CHECK(check(impl_->ended->destroy_after([&] { return ping_server(connection, timeout); })));
+  const char* text = nullptr;
+  if (natsConnection_GetLastError(connection, &text) == NATS_NOT_PERMITTED)
+    return fail(ErrorCode::permission_denied, std::string("NATS: ") + text);
+  return {};
+}
+
+std::string Client::make_inbox() {
+  natsInbox* inbox = nullptr;
+  std::string text;
+  if (natsInbox_Create(&inbox) == NATS_OK) text = inbox;
+  natsInbox_Destroy(inbox);
+  return text;
+}
+
+}  // namespace goakt::nats

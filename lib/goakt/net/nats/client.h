@@ -1,0 +1,100 @@
+#pragma once
+
+#include "goakt/net/http/client/client.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/result.h"
+
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::nats {
+
+struct Options {
+  // nats://HOST:PORT, tls://HOST:PORT or HOST:PORT. If one does not respond, the next is used, and
+  // then those of the same cluster, which the servers name.
+  std::vector<std::string> servers;
+  // The name of this client in reports of the server.
+  std::string client_name = {};
+  // Empty: no authentication. A token or a file replaces the user.
+  std::string username = {};
+  std::string password = {};
+  std::string token = {};
+  // A file of `nsc generate creds`. It is read again for each connection.
+  std::string credentials_file = {};
+  // Without any file, TLS is used if the server requires it or its address starts with tls://.
+  http::Tls tls = {};
+  // Maximum time that one server may take to accept the client.
+  std::chrono::milliseconds server_timeout{2'000};
+};
+
+struct Message {
+  std::string subject;
+  // Where a response is expected. Empty: nowhere.
+  std::string reply_to;
+  std::string data;
+};
+
+// Receives the messages of a subject until it is destroyed, which waits for a running call.
+class Subscription {
+ public:
+  struct Impl;
+
+  explicit Subscription(std::unique_ptr<Impl> impl);
+  Subscription(Subscription&&) noexcept;
+  Subscription& operator=(Subscription&&) noexcept;
+  ~Subscription();
+
+ private:
+  std::unique_ptr<Impl> impl_;
+};
+
+// A connection to a NATS server. After it was lost, it is established again, perhaps to another
+// server, with increasing delays; subscriptions continue then. Messages may be lost meanwhile.
+//
+// Errors: `unreachable` (no server accepts connections, or its certificate is not trusted),
+// `permission_denied` (of the credentials, or of a subject), `connection_lost`, `request_timeout`,
+// `invalid_argument` (of the options, or of a subject).
+//
+// Thread-safe. Subscriptions must be destroyed before the client.
+class Client {
+ public:
+  // Blocks until a server has accepted the client or all of them have failed.
+  [[nodiscard]] static Result<Client> connect(const Options& options);
+  Client(Client&&) noexcept;
+  Client& operator=(Client&&) noexcept;
+  ~Client();
+
+  // Returns true if servers have rejected the credentials repeatedly. Then there are no further
+  // attempts, and only another client can connect.
+  bool is_closed() const;
+  // If the connection is lost at the moment, gives up reconnecting and returns true. Calls then
+  // fail at once instead of waiting for the next connection.
+  bool close_if_disconnected();
+
+  [[nodiscard]] Status publish(const std::string& subject, std::string_view data,
+                               const std::string& reply_to = {});
+  // Passes each message to `receive`, on a thread of the client, one at a time. Messages are lost
+  // if it is too slow.
+  [[nodiscard]] Result<Subscription> subscribe(const std::string& subject,
+                                               std::function<void(const Message&)> receive);
+  // Returns when the server has processed all previous calls, with `permission_denied` if it has
+  // rejected one of them since the connection was established.
+  [[nodiscard]] Status flush(Duration timeout);
+
+  // Returns a subject that nobody else uses, for responses.
+  static std::string make_inbox();
+
+ private:
+  friend class Bucket;
+  struct Impl;
+
+  explicit Client(std::unique_ptr<Impl> impl);
+
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace goakt::nats

@@ -1,0 +1,107 @@
+#pragma once
+
+#include "goakt/net/nats/client.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/result.h"
+
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+// JetStream's key-value store.
+namespace goakt::nats {
+
+struct BucketOptions {
+  std::string name;
+  // An entry that is not written again for this long is deleted, which no Watch reports. 0: never.
+  // An existing bucket keeps the time that it has.
+  std::chrono::milliseconds ttl{0};
+  // Maximum time of each call.
+  std::chrono::milliseconds timeout{5'000};
+};
+
+struct Entry {
+  std::string key;
+  std::string value;
+  // Each write in the bucket has a greater one.
+  std::uint64_t revision = 0;
+
+  bool operator==(const Entry&) const = default;
+};
+
+struct Change {
+  enum class Kind : std::uint8_t {
+    put,
+    // The entry has no value.
+    removed,
+    // All entries that existed when the watch began have been reported.
+    caught_up
+  };
+
+  Kind kind = Kind::caught_up;
+  Entry entry = {};
+
+  bool operator==(const Change&) const = default;
+};
+
+// Reports all entries of a bucket, and then all changes in order. Continues after a lost
+// connection.
+class Watch {
+ public:
+  struct Impl;
+
+  explicit Watch(std::unique_ptr<Impl> impl);
+  Watch(Watch&&) noexcept;
+  Watch& operator=(Watch&&) noexcept;
+  ~Watch();
+
+  // Blocks until there is a change. Errors: those of Client, request_canceled.
+  // After an error the watch can continue.
+  [[nodiscard]] Result<Change> next(Duration timeout);
+  // Ends next(), now and later. Thread-safe.
+  void cancel();
+
+ private:
+  std::unique_ptr<Impl> impl_;
+};
+
+// A set of entries that the servers keep. Errors: those of Client; `invalid_argument` for keys with
+// other characters than letters, digits and -/_=. Thread-safe.
+class Bucket {
+ public:
+  // Creates the bucket if it does not exist. Must be destroyed before the client, and its watches
+  // before it.
+  [[nodiscard]] static Result<Bucket> open(const Client& client, const BucketOptions& options);
+  Bucket(Bucket&&) noexcept;
+  Bucket& operator=(Bucket&&) noexcept;
+  ~Bucket();
+
+  // Returns the time after which the servers delete entries; see BucketOptions.
+  [[nodiscard]] Result<std::chrono::nanoseconds> ttl() const;
+  [[nodiscard]] Result<std::optional<Entry>> get(const std::string& key) const;
+  // Returns all entries, in the order in which they were last written.
+  [[nodiscard]] Result<std::vector<Entry>> list() const;
+  // Returns the new revision.
+  [[nodiscard]] Result<std::uint64_t> put(const std::string& key, std::string_view value);
+  // Writes only if the entry has this revision, or does not exist if that is 0. Returns nothing if
+  // that is not so. After a lost connection, it is unknown whether the entry was written.
+  [[nodiscard]] Result<std::optional<std::uint64_t>> put_if(const std::string& key,
+                                                            std::string_view value,
+                                                            std::uint64_t revision);
+  // Succeeds if the entry does not exist.
+  [[nodiscard]] Status remove(const std::string& key);
+  [[nodiscard]] Result<Watch> watch() const;
+
+ private:
+  struct Impl;
+
+  explicit Bucket(std::unique_ptr<Impl> impl);
+
+  std::unique_ptr<Impl> impl_;
+};
+
+}  // namespace goakt::nats

@@ -1,0 +1,80 @@
+#include "goakt/node/operations/health.h"
+
+#include "goakt/durable/transactions/state_access.h"
+#include "goakt/actor/inspection/inspect.h"
+#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/members/split_brain_resolver.h"
+#include "goakt/node/operations/maintenance.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/plugin/application.h"
+#include "goakt/durable/storage/client.h"
+
+#include <algorithm>
+#include <chrono>
+
+namespace goakt::manage {
+
+bool Health::is_alive() const {
+  if (has_failed()) return false;
+  if (!node_.system().is_running()) return true;
+  const auto answer = ping(node_.system(), std::chrono::seconds(2));
+  return answer || !answer.error().is(ErrorCode::request_timeout);
+}
+
+std::vector<Check> Health::readiness() const {
+  const bool running = node_.system().is_running();
+  const bool stops = has_started();
+  std::vector<Check> checks = {{"actor-system", running,
+                                stops ? Problem::stopping : Problem::starting,
+                                running ? ""
+                                : stops ? "the node is stopping"
+                                        : "the node is starting"}};
+  if (are_all_workers_stalled(node_.system()))
+    checks.push_back({"stalled", false, Problem::overloaded,
+                      "all workers are stalled in handlers that do not return"});
+  const Cluster* const joined = node_.cluster();
+  if (joined != nullptr) {
+    const cluster::Membership& members = joined->members;
+    checks.push_back(
+        {"quorum", members.has_quorum(), Problem::no_quorum,
+         std::to_string(members.size()) + " of " + std::to_string(members.quorum()) + " members"});
+    if (const std::string links = members.isolation(); !links.empty())
+      checks.push_back(
+          {"links", false, Problem::no_quorum,
+           "this node has isolated itself, because links to other members are broken: " + links});
+  }
+  auto* const resolver = joined != nullptr ? joined->members.resolver() : nullptr;
+  if (const Status active = resolver != nullptr && running ? resolver->check() : Status(); !active)
+    checks.push_back({"split-brain", false, Problem::no_quorum, active.error().message()});
+  else if (node_.is_paused())
+    checks.push_back({"names", false, Problem::no_quorum,
+                      "the actor registry does not respond; the actors of this node are paused"});
+  if (const state::Client* const database = state_client(node_.system())) {
+    const Status health = database->readiness();
+    checks.push_back({"state-store", health.has_value(), Problem::state_unavailable,
+                      health ? "" : health.error().message()});
+  }
+  if (const Registry* const registry = node_.registry()) {
+    const cluster::NodeState state = registry->maintenance.placement().states()->own().state;
+    if (state != cluster::NodeState::active && state != cluster::NodeState::cordoned)
+      checks.push_back(
+          {"state", false, Problem::stopping, "the node is " + std::string(to_string(state))});
+    if (registry->maintenance.rebalancer().is_joining())
+      checks.push_back(
+          {"rebalance", false, Problem::starting, "the node is receiving its share of the actors"});
+  }
+  if (lifecycle_.is_stopping) {
+    checks.push_back({"shutdown", false, Problem::stopping, "the node is stopping"});
+    return checks;
+  }
+  for (const auto& [name, failure] : application_.readiness())
+    checks.push_back({name, failure.empty(), Problem::application_not_ready,
+                      failure.empty() ? "" : "the readiness check " + name + " fails", failure});
+  return checks;
+}
+
+bool Health::is_ready() const {
+  return std::ranges::all_of(readiness(), &Check::ok);
+}
+
+}  // namespace goakt::manage

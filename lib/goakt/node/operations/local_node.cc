@@ -1,0 +1,61 @@
+#include "goakt/node/operations/local_node.h"
+
+#include "goakt/actor/ports/remote.h"
+#include "goakt/base/host_port.h"
+#include "goakt/cluster/members/io/membership.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace goakt::manage {
+
+LocalNode::LocalNode(ActorSystem& system, const Kinds& kinds, std::string id,
+                     const cluster::NodeNames& names, WallTime birthdate, remoting::Client* client)
+    : system_(system),
+      kinds_(kinds),
+      id_(std::move(id)),
+      names_(names),
+      birthdate_(birthdate),
+      client_(client) {}
+
+void LocalNode::set_cluster(const Cluster& joined) {
+  cluster_.emplace(joined);
+  has_joined_ = true;
+}
+
+Duration LocalNode::ask_timeout() const {
+  return RemoteAccess(system_).options().ask_timeout;
+}
+
+std::string LocalNode::remoting_address() const {
+  if (client_ == nullptr) return {};
+  const SystemOptions& options = RemoteAccess(system_).options();
+  return join_host_port(options.host, static_cast<std::uint16_t>(options.port));
+}
+
+const Registry* LocalNode::registry() const {
+  return has_joined_ && cluster_->registry ? &*cluster_->registry : nullptr;
+}
+
+datacenter::Datacenters* LocalNode::datacenters() const {
+  return has_joined_ ? cluster_->datacenters : nullptr;
+}
+
+std::string LocalNode::name_of(std::string_view address) const {
+  return names_.of(address);
+}
+
+bool LocalNode::is_paused() const {
+  return RemoteAccess(system_).are_actors_paused();
+}
+
+bool LocalNode::is_paused(std::string_view remoting_address) const {
+  // Only the users of etcd announce whether they have a session.
+  if (registry() == nullptr || registry()->map != nullptr) return false;
+  return std::ranges::any_of(cluster_->members.members(), [&](const cluster::MemberInfo& member) {
+    return member.node && member.node->remoting_address().text() == remoting_address &&
+           member.node->goaktd && member.node->goaktd->store.empty();
+  });
+}
+
+}  // namespace goakt::manage

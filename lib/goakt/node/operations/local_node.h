@@ -1,0 +1,135 @@
+#pragma once
+
+#include "goakt/actor/system.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/node/telemetry/log_level.h"
+#include "goakt/plugin/kinds.h"
+
+#include <atomic>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace goakt::cluster {
+class ActorDirectory;
+class Membership;
+class NodeNames;
+class RelocationService;
+class Roster;
+}  // namespace goakt::cluster
+
+namespace goakt::datacenter {
+class Datacenters;
+}
+
+namespace goakt::discovery {
+class PeerFinder;
+}
+
+namespace goakt::dmap {
+class MapService;
+}
+
+namespace goakt::maintenance {
+class Maintenance;
+}
+
+namespace goakt::remoting {
+class Client;
+}
+
+namespace goakt::manage {
+
+class MeteredStore;
+
+// The parts of a member whose cluster has an actor registry.
+struct Registry {
+  MeteredStore& store;
+  cluster::ActorDirectory& directory;
+  cluster::RelocationService& relocator;
+  maintenance::Maintenance& maintenance;
+  dmap::MapService* map;  // null if the store is etcd
+  // How many actors this node has stopped because another node had their name.
+  const std::atomic<std::uint64_t>& stopped_duplicates;
+};
+
+// The parts that a node has only as a member of a cluster.
+struct Cluster {
+  cluster::Membership& members;
+  cluster::Roster& roster;
+  discovery::PeerFinder& peer_finder;
+  datacenter::Datacenters* datacenters;   // null unless datacenter.enabled is set
+  std::optional<Registry> registry = {};  // not set if cluster.store is "none"
+};
+
+// Who this node is, what it hosts, and how it reaches other nodes. It owns none of that, and
+// everything to which it refers must outlive it. Thread-safe.
+class GOAKT_API LocalNode {
+ public:
+  // `client` is null if remoting is disabled.
+  LocalNode(ActorSystem& system, const Kinds& kinds, std::string id,
+            const cluster::NodeNames& names, WallTime birthdate, remoting::Client* client);
+
+  // Makes all parts of the cluster visible at once. Call it once, when the node has joined.
+  void set_cluster(const Cluster& joined);
+
+  ActorSystem& system() const { return system_; }
+
+  const Kinds& kinds() const { return kinds_; }
+
+  // The member's address in a cluster, "127.0.0.1:3320". Without a cluster the remoting address,
+  // "127.0.0.1:0" if remoting is disabled.
+  const std::string& id() const { return id_; }
+
+  // What people see of this node, and of the one with that id or remoting address. See
+  // cluster::NodeNames.
+  std::string name() const { return name_of(id_); }
+
+  std::string name_of(std::string_view address) const;
+
+  WallTime birthdate() const { return birthdate_; }
+
+  // The setting system.ask-timeout.
+  Duration ask_timeout() const;
+
+  // Null if remoting is disabled, which it never is in a cluster.
+  remoting::Client* client() const { return client_; }
+
+  // HOST:PORT, by which a member can also be identified. Empty if remoting is disabled.
+  std::string remoting_address() const;
+
+  // Null until the node has joined a cluster.
+  const Cluster* cluster() const { return has_joined_ ? &*cluster_ : nullptr; }
+
+  // These two return a part of cluster(), or null if either is missing.
+  const Registry* registry() const;
+  datacenter::Datacenters* datacenters() const;
+
+  // Returns true while the actors handle no messages, because the store of the cluster's names does
+  // not respond. Another node could take over their names.
+  bool is_paused() const;
+  // The same for the member with that remoting address, as far as this one knows.
+  bool is_paused(std::string_view remoting_address) const;
+
+ private:
+  ActorSystem& system_;
+  const Kinds& kinds_;
+  const std::string id_;
+  const cluster::NodeNames& names_;
+  const WallTime birthdate_;
+  remoting::Client* const client_;
+  std::optional<Cluster> cluster_;
+  std::atomic<bool> has_joined_{false};
+};
+
+// What operators set while the node runs. Thread-safe.
+struct Attributes {
+  observe::LogLevelControl log_level;
+  std::atomic<int> weight{100};  // the relative share of actors in weighted placement
+  // Detects concurrent changes. Incremented after each change of the above, and of the state.
+  std::atomic<std::uint64_t> version{1};
+};
+
+}  // namespace goakt::manage

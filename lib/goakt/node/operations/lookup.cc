@@ -1,0 +1,69 @@
+#include "goakt/node/operations/lookup.h"
+
+#include "goakt/base/address.h"
+#include "goakt/base/async/block_on.h"
+#include "goakt/base/host_port.h"
+#include "goakt/base/names.h"
+#include "goakt/cluster/names/io/actor_directory.h"
+#include "goakt/remote/client.h"
+#include "goakt/remote/wire/member_requests.h"
+
+#include <chrono>
+#include <functional>
+#include <utility>
+
+namespace goakt::manage {
+
+namespace {
+
+constexpr std::chrono::seconds kChildLookupTimeout{5};
+
+}  // namespace
+
+Result<Pid> find_here(const LocalNode& node, std::string_view name, NameMatch match) {
+  auto pid = find_actor(node.system(), name, match);
+  if (pid || !pid.error().is(ErrorCode::actor_not_found) || !pid.error().hint().empty()) return pid;
+  return unexpected(std::move(pid).error().with_hint("names are case sensitive: goaktctl ls " +
+                                                     std::string(name.substr(0, 3))));
+}
+
+Result<Pid> find_registered(const LocalNode& node, std::string_view name) {
+  // The callback may be dropped if the node stops, which would break a promise.
+  const auto begin = [&](std::function<void(Result<Pid>)> done) {
+    node.registry()->directory.resolve(name, std::move(done));
+  };
+  return coro::block_on([&] { return coro::Strand::current().call<Pid>(begin); },
+                        node.ask_timeout());
+}
+
+Result<std::optional<std::string>> find_other_node(const LocalNode& node, std::string_view actor) {
+  if (node.registry() == nullptr || names::is_reserved(actor) || find_here(node, actor))
+    return std::nullopt;
+  if (!node.system().is_running()) return fail(ErrorCode::actor_system_not_started);
+  auto found = find_registered(node, actor);
+  if (!found && found.error().is(ErrorCode::actor_not_found)) return std::nullopt;
+  if (!found)
+    return unexpected(std::move(found).error().while_doing("finding the node of the actor"));
+  const Pid pid = *std::move(found);
+  if (pid.is_local()) return std::nullopt;
+  GOAKT_TRY(const Address address, Address::parse(pid.path()));
+  return std::string(address.host_port());
+}
+
+Result<Pid> find_on_any_node(const LocalNode& node, std::string_view name) {
+  auto here = find_here(node, name);
+  if (here || !here.error().is(ErrorCode::actor_not_found)) return here;
+  const std::string_view top = name.substr(0, name.find('/'));
+  GOAKT_TRY(const auto other, find_other_node(node, top));
+  if (name == top && (other || node.datacenters() != nullptr)) return node.system().actor_of(name);
+  if (!other) return find_here(node, name);  // it may have arrived meanwhile
+  // The names of children are known to their own node only.
+  const HostPort address = parse_host_port(*other).value_or(HostPort());
+  const auto child =
+      node.client()->call(address, wire::FindActor{std::string(name)}, kChildLookupTimeout).get();
+  if (child) return node.client()->pid_of(*child);
+  if (child.error().is(ErrorCode::address_not_found)) return here;
+  return unexpected(child.error().clone());
+}
+
+}  // namespace goakt::manage

@@ -1,0 +1,349 @@
+#include "goakt/node/operations/operations.h"
+
+#include "goakt/base/hash.h"
+#include "goakt/base/limits.h"
+#include "goakt/base/thread_role.h"
+#include "goakt/base/uuid.h"
+
+#include <algorithm>
+#include <array>
+#include <exception>
+#include <thread>
+
+namespace goakt::maintenance {
+
+namespace {
+
+constexpr std::array<std::string_view, 7> kStates{"pending", "running", "cancelling", "succeeded",
+                                                  "failed",  "partial", "cancelled"};
+
+WallTime now() {
+  return SystemClock::instance().wall();
+}
+
+}  // namespace
+
+std::string_view to_string(OperationState state) {
+  return kStates[static_cast<std::size_t>(state)];
+}
+
+bool is_finished(OperationState state) {
+  return state >= OperationState::succeeded;
+}
+
+OperationStatus::OperationStatus(const OperationStatus& other)
+    : id(other.id),
+      type(other.type),
+      target(other.target),
+      by(other.by),
+      request_id(other.request_id),
+      state(other.state),
+      phase(other.phase),
+      created(other.created),
+      started(other.started),
+      finished(other.finished),
+      deadline(other.deadline),
+      total(other.total),
+      done(other.done),
+      failed(other.failed),
+      skipped(other.skipped),
+      failures(other.failures),
+      failure_count(other.failure_count),
+      result(other.result),
+      version(other.version) {
+  if (other.problem) problem = other.problem->clone();
+}
+
+template <class Change>
+void Operation::update(Change change) {
+  {
+    MutexLock lock(mutex_);
+    change(state_);
+    ++state_.status.version;
+  }
+  changed_.notify_all();
+}
+
+bool Operation::wait_for_cancel(std::chrono::milliseconds timeout) const {
+  MutexLock lock(mutex_);
+  return changed_.wait_for(lock, timeout, [this] { return is_cancelled(); });
+}
+
+bool Operation::commit() {
+  MutexLock lock(mutex_);
+  state_.is_committed = !is_cancelled();
+  return state_.is_committed;
+}
+
+void Operation::set_phase(std::string_view name) {
+  update([&](State& state) { state.status.phase = name; });
+}
+
+void Operation::set_total(std::uint64_t total) {
+  update([&](State& state) { state.status.total = total; });
+}
+
+void Operation::item_done(std::uint64_t count) {
+  update([&](State& state) { state.status.done += count; });
+}
+
+void Operation::item_skipped(std::uint64_t count) {
+  update([&](State& state) { state.status.skipped += count; });
+}
+
+void Operation::item_failed(OperationFailure failure) {
+  update([&](State& state) {
+    ++state.status.failed;
+    ++state.status.failure_count;
+    if (state.status.failures.size() < Operations::kFailuresShown)
+      state.status.failures.push_back(failure);
+    if (state.failures.size() < Operations::kFailuresKept)
+      state.failures.push_back(std::move(failure));
+  });
+}
+
+void Operation::set_result(std::string json) {
+  update([&](State& state) { state.status.result = std::move(json); });
+}
+
+void Operation::attach(std::string content_type, std::string bytes) {
+  update([&](State& state) {
+    state.attachment =
+        std::make_shared<const Attachment>(Attachment{std::move(content_type), std::move(bytes)});
+  });
+}
+
+OperationStatus Operation::status() const {
+  MutexLock lock(mutex_);
+  return state_.status;
+}
+
+bool Operation::has_finished() const {
+  MutexLock lock(mutex_);
+  return is_finished(state_.status.state);
+}
+
+void Operation::wait(Duration timeout) const {
+  MutexLock lock(mutex_);
+  changed_.wait_for(lock, timeout,
+                    [this]() GOAKT_REQUIRES(mutex_) { return is_finished(state_.status.state); });
+}
+
+OperationStatus Operation::changed_since(std::uint64_t version,
+                                         std::chrono::milliseconds timeout) const {
+  MutexLock lock(mutex_);
+  changed_.wait_for(lock, timeout,
+                    [&]() GOAKT_REQUIRES(mutex_) { return state_.status.version != version; });
+  return state_.status;
+}
+
+std::vector<OperationFailure> Operation::failures(std::size_t from, std::size_t most) const {
+  MutexLock lock(mutex_);
+  const auto begin = std::min(from, state_.failures.size());
+  const auto end = begin + std::min(most, state_.failures.size() - begin);
+  return {state_.failures.begin() + static_cast<std::ptrdiff_t>(begin),
+          state_.failures.begin() + static_cast<std::ptrdiff_t>(end)};
+}
+
+std::shared_ptr<const Operation::Attachment> Operation::attachment() const {
+  MutexLock lock(mutex_);
+  return state_.attachment;
+}
+
+Operations::~Operations() {
+  {
+    MutexLock lock(mutex_);
+    stopping_ = true;
+  }
+  drain();
+}
+
+void Operations::drain() {
+  MutexLock lock(mutex_);
+  for (const OperationPtr& operation : kept_) {
+    // With its mutex held, because wait_for_cancel() would otherwise miss the notification.
+    operation->update(
+        [&](Operation::State&) { operation->cancelled_.store(true, std::memory_order_release); });
+  }
+  ended_.wait(lock, [this]() GOAKT_REQUIRES(mutex_) { return threads_ == 0; });
+}
+
+OperationPtr Operations::make_operation(OperationRequest request) const {
+  auto operation = std::make_shared<Operation>();
+  operation->id_ = request.id.empty() ? "op-" + owner_tag_ + "-" + make_ulid() : request.id;
+  operation->update([&](Operation::State& state) {
+    OperationStatus& status = state.status;
+    status.id = operation->id_;
+    status.type = std::move(request.type);
+    status.target = std::move(request.target);
+    status.by = std::move(request.by);
+    status.request_id = std::move(request.request_id);
+    status.created = now();
+    if (request.deadline) status.deadline = status.created + *request.deadline;
+  });
+  return operation;
+}
+
+OperationPtr Operations::begin(OperationRequest request) {
+  const OperationPtr operation = make_operation(std::move(request));
+  {
+    MutexLock lock(mutex_);
+    forget_old();
+    kept_.push_back(operation);
+  }
+  mark_running(*operation);
+  return operation;
+}
+
+Result<OperationPtr> Operations::start(OperationRequest request, Work work) {
+  OperationPtr operation = make_operation(std::move(request));
+  {
+    MutexLock lock(mutex_);
+    if (stopping_) return fail(ErrorCode::system_shutting_down);
+    if (const auto same = std::ranges::find(kept_, operation->id(), &Operation::id);
+        same != kept_.end())
+      return *same;
+    if (at_limit(Limit::operations, queue_.size() >= kMaxQueued))
+      return fail(ErrorCode::mailbox_full, "too many operations are queued");
+    forget_old();
+    kept_.push_back(operation);
+    queue_.push_back({operation, std::move(work)});
+    if (threads_ < kAtOnce) {
+      ++threads_;
+      // Detached, because threads end in any order. drain() waits until threads_ is 0.
+      std::thread([this] { run(); }).detach();
+    }
+  }
+  if (listener_) listener_(operation->status());
+  return operation;
+}
+
+void Operations::forget_old() {
+  const WallTime oldest = now() - kKeptFor;
+  std::size_t too_many = kept_.size() >= kKept ? kept_.size() - kKept + 1 : 0;
+  std::erase_if(kept_, [&](const OperationPtr& operation) {
+    const OperationStatus status = operation->status();
+    if (!is_finished(status.state)) return false;
+    if (too_many > 0) {
+      --too_many;
+      return true;
+    }
+    return status.finished && *status.finished < oldest;
+  });
+}
+
+void Operations::run() {
+  name_thread("goakt-operation", ThreadRole::application);
+  MutexLock lock(mutex_);
+  while (!queue_.empty()) {
+    const QueuedOperation next = std::move(queue_.front());
+    queue_.pop_front();
+    lock.unlock();
+    execute(*next.operation, next.work);
+    lock.lock();
+  }
+  if (--threads_ == 0) ended_.notify_all();
+}
+
+void Operations::mark_running(Operation& operation) {
+  operation.update([](Operation::State& state) {
+    state.status.state = OperationState::running;
+    state.status.started = now();
+  });
+  if (listener_) listener_(operation.status());
+}
+
+void Operations::execute(Operation& operation, const Work& work) {
+  if (operation.is_cancelled()) return finish(operation, {});
+  mark_running(operation);
+  Status outcome;
+  try {
+    outcome = work(operation);
+  } catch (const std::exception& error) {
+    outcome = fail(ErrorCode::internal, error.what());
+  }
+  finish(operation, outcome);
+}
+
+void Operations::finish(Operation& operation, const Status& outcome) {
+  operation.update([&](Operation::State& state) {
+    OperationStatus& status = state.status;
+    status.finished = now();
+    if (operation.is_cancelled()) {
+      status.state = OperationState::cancelled;
+    } else if (!outcome) {
+      status.state = OperationState::failed;
+      status.problem = outcome.error().clone();
+    } else if (status.failed == 0) {
+      status.state = OperationState::succeeded;
+    } else {
+      status.state = status.done > 0 ? OperationState::partial : OperationState::failed;
+    }
+  });
+  const OperationStatus status = operation.status();
+  {
+    MutexLock lock(mutex_);
+    const std::string_view result = to_string(status.state);
+    const auto it = std::find_if(counts_.begin(), counts_.end(), [&](const Count& count) {
+      return count.type == status.type && count.result == result;
+    });
+    if (it != counts_.end())
+      ++it->count;
+    else
+      counts_.push_back({status.type, std::string(result), 1});
+  }
+  if (listener_) listener_(status);
+}
+
+OperationPtr Operations::find(std::string_view id) const {
+  MutexLock lock(mutex_);
+  for (const OperationPtr& operation : kept_)
+    if (operation->id() == id) return operation;
+  return nullptr;
+}
+
+std::vector<OperationPtr> Operations::all() const {
+  MutexLock lock(mutex_);
+  return {kept_.rbegin(), kept_.rend()};
+}
+
+bool Operations::cancel(Operation& operation) {
+  bool is_cancelled = false;
+  operation.update([&](Operation::State& state) {
+    if (is_finished(state.status.state) || state.is_committed) return;
+    operation.cancelled_.store(true, std::memory_order_release);
+    if (state.status.state == OperationState::running)
+      state.status.state = OperationState::cancelling;
+    is_cancelled = true;
+  });
+  if (is_cancelled && listener_) listener_(operation.status());
+  return is_cancelled;
+}
+
+void Operations::abort(Operation& operation) {
+  cancel(operation);
+  MutexLock lock(mutex_);
+  const auto dequeued = std::erase_if(
+      queue_, [&](const QueuedOperation& queued) { return queued.operation.get() == &operation; });
+  lock.unlock();
+  if (dequeued != 0) finish(operation, {});
+  while (!operation.has_finished()) operation.wait(kKeptFor);
+}
+
+std::string Operations::member_tag(std::string_view remoting_address) {
+  return stable_hash_text(remoting_address, 8);
+}
+
+std::size_t Operations::running() const {
+  std::size_t running = 0;
+  for (const OperationPtr& operation : all())
+    if (!is_finished(operation->status().state)) ++running;
+  return running;
+}
+
+std::vector<Operations::Count> Operations::counts() const {
+  MutexLock lock(mutex_);
+  return counts_;
+}
+
+}  // namespace goakt::maintenance

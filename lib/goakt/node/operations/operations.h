@@ -1,0 +1,239 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+#include "goakt/base/problem/problem.h"
+
+#include <atomic>
+#include <chrono>
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::maintenance {
+
+enum class OperationState : std::uint8_t {
+  pending,
+  running,
+  cancelling,
+  succeeded,
+  failed,
+  partial,  // some items failed
+  cancelled,
+};
+
+// The state as the admin API writes it: "running".
+GOAKT_API std::string_view to_string(OperationState state);
+GOAKT_API bool is_finished(OperationState state);
+
+// An item of an operation that failed.
+struct OperationFailure {
+  std::string id;    // path or name of the item
+  std::string kind;  // "actor", "message"
+  Problem code = Problem::internal;
+  std::string detail;
+};
+
+// An operation at one moment.
+struct OperationStatus {
+  std::string id;
+  std::string type;    // "bench", "deadletter.replay"
+  std::string target;  // the actor or node that the operation is about
+  std::string by;      // the caller who started it
+  std::string request_id;
+  OperationState state = OperationState::pending;
+  std::string phase;
+  WallTime created;
+  std::optional<WallTime> started;
+  std::optional<WallTime> finished;
+  std::optional<WallTime> deadline;
+  std::uint64_t total = 0;  // items; 0 if unknown
+  std::uint64_t done = 0;
+  std::uint64_t failed = 0;
+  std::uint64_t skipped = 0;
+  std::vector<OperationFailure> failures;  // the first Operations::kFailuresShown
+  std::uint64_t failure_count = 0;
+  std::string result;            // a JSON object, or empty
+  std::optional<Error> problem;  // why the operation failed as a whole
+  std::uint64_t version = 0;     // incremented by each change
+
+  OperationStatus() = default;
+  OperationStatus(const OperationStatus& other);
+  OperationStatus& operator=(const OperationStatus&) = delete;
+  OperationStatus(OperationStatus&&) = default;
+  OperationStatus& operator=(OperationStatus&&) = default;
+};
+
+class Operations;
+
+// One operation. Its work reports progress from its own thread, while others inspect it, wait for
+// it and cancel it. Thread-safe.
+class GOAKT_API Operation {
+ public:
+  const std::string& id() const { return id_; }
+
+  // -- for the work
+
+  // Returns true if the operation was cancelled: the work should return soon.
+  bool is_cancelled() const { return cancelled_.load(std::memory_order_acquire); }
+
+  // Blocks until the operation is cancelled, or for `timeout`. Returns is_cancelled().
+  bool wait_for_cancel(std::chrono::milliseconds timeout) const;
+  // Refuses later attempts to cancel, before a step that cannot be undone. Returns false if the
+  // operation has been cancelled.
+  [[nodiscard]] bool commit();
+  void set_phase(std::string_view name);
+  // Sets the expected number of items.
+  void set_total(std::uint64_t total);
+  void item_done(std::uint64_t count = 1);
+  void item_skipped(std::uint64_t count = 1);
+  void item_failed(OperationFailure failure);
+  // Sets the result, a JSON object.
+  void set_result(std::string json);
+  // Attaches a file that clients can download.
+  void attach(std::string content_type, std::string bytes);
+
+  // -- for observers
+
+  OperationStatus status() const;
+  bool has_finished() const;
+  // Blocks until the operation has finished, or for `timeout`.
+  void wait(Duration timeout) const;
+  // Returns the status as soon as its version is not `version`, or after `timeout`.
+  OperationStatus changed_since(std::uint64_t version, std::chrono::milliseconds timeout) const;
+  // Up to `most` failures, beginning with number `from`.
+  std::vector<OperationFailure> failures(std::size_t from, std::size_t most) const;
+
+  struct Attachment {
+    std::string content_type;
+    std::string bytes;
+  };
+
+  // Null if there is none.
+  std::shared_ptr<const Attachment> attachment() const;
+
+ private:
+  friend class Operations;
+
+  struct State {
+    OperationStatus status;
+    std::vector<OperationFailure> failures;  // the first Operations::kFailuresKept
+    std::shared_ptr<const Attachment> attachment;
+    bool is_committed = false;
+  };
+
+  // Calls `change(state)` with the mutex held, and wakes those who wait for a change.
+  template <class Change>
+  void update(Change change);
+
+  std::string id_;
+  std::atomic<bool> cancelled_{false};
+  mutable Mutex mutex_;
+  mutable CondVar changed_;
+  State state_ GOAKT_GUARDED_BY(mutex_);
+};
+
+using OperationPtr = std::shared_ptr<Operation>;
+
+struct OperationRequest {
+  std::string type;
+  std::string target;
+  std::string by;
+  std::string request_id;
+  std::optional<std::chrono::milliseconds> deadline = {};
+  // Set only to take over the operation of a process that has failed.
+  std::string id = {};
+};
+
+// The long-running work of a node, for example benchmarks: see Operation. Each operation runs on a
+// thread of its own. Up to kAtOnce run at the same time, the others are queued. Finished operations
+// are kept for inspection. Thread-safe.
+class GOAKT_API Operations {
+ public:
+  static constexpr std::size_t kKept = 1'000;
+  static constexpr std::chrono::hours kKeptFor{24};
+  static constexpr std::size_t kAtOnce = 8;
+  static constexpr std::size_t kMaxQueued = 64;
+  static constexpr std::size_t kFailuresKept = 100'000;
+  static constexpr std::size_t kFailuresShown = 100;
+
+  // Called after each change of an operation's state.
+  using Listener = std::function<void(const OperationStatus&)>;
+
+  // `owner_tag` becomes a part of all ids and identifies the node.
+  Operations(std::string owner_tag, Listener listener)
+      : owner_tag_(std::move(owner_tag)), listener_(std::move(listener)) {}
+
+  // Cancels all operations and waits until they have finished.
+  ~Operations();
+
+  // Returns the tag of the member of a cluster with that remoting address, HOST:PORT.
+  static std::string member_tag(std::string_view remoting_address);
+
+  // The body of an operation. If it returns an error, the operation has failed, unless it was
+  // cancelled.
+  using Work = std::function<Status(Operation&)>;
+
+  // Queues the operation and returns at once. Errors: mailbox_full if too many are queued,
+  // system_shutting_down. If an operation with `request.id` exists, returns that one instead.
+  [[nodiscard]] Result<OperationPtr> start(OperationRequest request, Work work);
+  // Begins an operation whose work runs elsewhere, and so takes no thread and waits for none. Its
+  // owner must call finish() before this object is destroyed.
+  OperationPtr begin(OperationRequest request);
+  void finish(Operation& operation, const Status& outcome);
+  // Null if there is no such operation, or no longer.
+  OperationPtr find(std::string_view id) const;
+  // All operations that are kept, newest first.
+  std::vector<OperationPtr> all() const;
+  // Returns false if the operation has already finished or committed.
+  bool cancel(Operation& operation);
+  // Cancels the operation, and waits until it has finished. A queued one finishes at once.
+  void abort(Operation& operation);
+
+  // Cancels all operations and waits until they have finished. Call it before something is
+  // destroyed that their work uses.
+  void drain();
+
+  // The number of operations that have not finished.
+  std::size_t running() const;
+
+  struct Count {
+    std::string type;
+    std::string result;  // the final state
+    std::uint64_t count = 0;
+  };
+
+  // The numbers of operations that have finished since the start of the node.
+  std::vector<Count> counts() const;
+
+ private:
+  struct QueuedOperation {
+    OperationPtr operation;
+    Work work;
+  };
+
+  OperationPtr make_operation(OperationRequest request) const;
+  void mark_running(Operation& operation);
+  void run();
+  void execute(Operation& operation, const Work& work);
+  void forget_old() GOAKT_REQUIRES(mutex_);
+
+  const std::string owner_tag_;
+  const Listener listener_;
+  mutable Mutex mutex_;
+  CondVar ended_;
+  std::deque<OperationPtr> kept_ GOAKT_GUARDED_BY(mutex_);  // oldest first
+  std::deque<QueuedOperation> queue_ GOAKT_GUARDED_BY(mutex_);
+  std::vector<Count> counts_ GOAKT_GUARDED_BY(mutex_);
+  std::size_t threads_ GOAKT_GUARDED_BY(mutex_) = 0;
+  bool stopping_ GOAKT_GUARDED_BY(mutex_) = false;
+};
+
+}  // namespace goakt::maintenance

@@ -1,0 +1,113 @@
+#include "goakt/node/telemetry/trace_exporter.h"
+
+#include "goakt/base/random.h"
+#include "goakt/base/thread_role.h"
+
+#include <algorithm>
+#include <chrono>
+#include <iterator>
+#include <utility>
+
+namespace goakt::observe {
+
+namespace {
+
+constexpr std::size_t kMaxBatch = 512;
+// The delay of a batch that is not full, and the pause after a failure.
+constexpr std::chrono::seconds kExportInterval{1};
+// The stop of a node waits for the collector this long, and for the request that is in flight then.
+constexpr std::chrono::seconds kExportCloseTimeout{2};
+constexpr http::Client::Timeouts kExportTimeouts{std::chrono::seconds(2), std::chrono::seconds(3)};
+
+// The statuses after which OTLP repeats a request.
+bool is_retryable_status(int status) {
+  return status == 429 || status == 502 || status == 503 || status == 504;
+}
+
+}  // namespace
+
+Result<Collector> Collector::parse(std::string_view url) {
+  constexpr std::string_view kPath = "/v1/traces";
+  if (!url.starts_with("http://") && !url.starts_with("https://"))
+    return fail(ErrorCode::invalid_argument, "must be a URL such as http://127.0.0.1:4318");
+  const std::size_t slash = std::min(url.find('/', url.find("://") + 3), url.size());
+  GOAKT_TRY(http::Address address, http::Address::parse(url.substr(0, slash)));
+  std::string path(url.substr(slash));
+  if (path.ends_with('/')) path.pop_back();
+  if (!path.ends_with(kPath)) path += kPath;
+  return Collector{std::move(address), std::move(path)};
+}
+
+TraceExporter::TraceExporter(Options options)
+    : options_(std::move(options)),
+      client_(options_.collector.address, kExportTimeouts, options_.tls),
+      thread_([this] { run(); }) {}
+
+TraceExporter::~TraceExporter() {
+  close();
+}
+
+bool TraceExporter::should_sample() noexcept {
+  return static_cast<double>(Rng::local()() >> 11) * 0x1p-53 < sample_ratio_;
+}
+
+void TraceExporter::record(SpanRecord span) noexcept {
+  MutexLock lock(mutex_);
+  if (is_closed_ || queue_.size() == kMaxQueued) return static_cast<void>(++dropped_);
+  queue_.push_back(std::move(span));
+  if (queue_.size() == kMaxBatch) changed_.notify_one();
+}
+
+void TraceExporter::close() {
+  {
+    MutexLock lock(mutex_);
+    is_closed_ = true;
+    changed_.notify_one();
+  }
+  if (thread_.joinable()) thread_.join();
+}
+
+void TraceExporter::run() {
+  name_thread("goakt-spans", ThreadRole::application);
+  using Clock = std::chrono::steady_clock;
+  std::vector<SpanRecord> batch;  // stays until the collector has taken or rejected it
+  Clock::time_point end = Clock::time_point::max();
+  MutexLock lock(mutex_);
+  for (;;) {
+    changed_.wait_for(lock, kExportInterval, [&]() GOAKT_REQUIRES(mutex_) {
+      return is_closed_ || (!is_failing_ && queue_.size() >= kMaxBatch);
+    });
+    if (is_closed_) end = std::min(end, Clock::now() + kExportCloseTimeout);
+    for (; batch.size() < kMaxBatch && !queue_.empty(); queue_.pop_front())
+      batch.push_back(std::move(queue_.front()));
+    if (batch.empty() && is_closed_) return;
+    if (batch.empty()) continue;
+    lock.unlock();
+    const Outcome outcome = send(batch);
+    if (outcome != Outcome::unavailable)
+      (outcome == Outcome::accepted ? exported_ : dropped_) += std::exchange(batch, {}).size();
+    lock.lock();
+    if (is_closed_ && (is_failing_ || Clock::now() >= end)) return;
+  }
+}
+
+TraceExporter::Outcome TraceExporter::send(std::span<const SpanRecord> batch) {
+  const auto response = client_.send({.method = "POST",
+                                      .target = options_.collector.path,
+                                      .headers = options_.headers,
+                                      .body = encode_otlp(options_.resource, batch),
+                                      .content_type = "application/x-protobuf"});
+  if (response && response->status / 100 == 2) {
+    if (std::exchange(is_failing_, false)) options_.log.info("the collector accepts spans again");
+    return Outcome::accepted;
+  }
+  if (!std::exchange(is_failing_, true))
+    options_.log.warn("the collector does not accept spans",
+                      {{"collector", options_.collector.address.to_string()},
+                       {"error", response ? "HTTP status " + std::to_string(response->status)
+                                          : response.error().message()}});
+  return !response || is_retryable_status(response->status) ? Outcome::unavailable
+                                                            : Outcome::rejected;
+}
+
+}  // namespace goakt::observe

@@ -1,0 +1,79 @@
+#pragma once
+
+#include "goakt/actor/span.h"
+#include "goakt/net/http/client/client.h"
+#include "goakt/base/export.h"
+#include "goakt/base/log.h"
+#include "goakt/base/mutex.h"
+#include "goakt/node/telemetry/otlp.h"
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <span>
+#include <string>
+#include <string_view>
+#include <thread>
+#include <vector>
+
+namespace goakt::observe {
+
+// Where a collector accepts spans.
+struct GOAKT_API Collector {
+  http::Address address;
+  std::string path;
+
+  // Appends /v1/traces to the path of the URL unless it ends so. Error: invalid_argument.
+  static Result<Collector> parse(std::string_view url);
+};
+
+// Sends spans to a collector by OTLP over HTTP, in batches, from a thread of its own. While the
+// collector is slow or down, the queue fills, and further spans are dropped. Thread-safe.
+class GOAKT_API TraceExporter final : public Tracer {
+ public:
+  static constexpr std::size_t kMaxQueued = 8'192;
+
+  struct Options {
+    Collector collector;
+    std::vector<http::Header> headers = {};
+    http::Tls tls = {};
+    Resource resource = {};
+    Logger log = {};
+  };
+
+  explicit TraceExporter(Options options);
+  ~TraceExporter() override;
+
+  // Sets the share of requests for which should_sample() is true. Initially zero.
+  void set_sample_ratio(double ratio) { sample_ratio_ = ratio; }
+
+  bool should_sample() noexcept override;
+  void record(SpanRecord span) noexcept override;
+  // Sends what is queued, unless the collector fails, and ends the thread. For one thread only.
+  void close();
+
+  std::uint64_t exported() const { return exported_; }
+
+  std::uint64_t dropped() const { return dropped_; }
+
+ private:
+  enum class Outcome { accepted, rejected, unavailable };
+
+  void run();
+  Outcome send(std::span<const SpanRecord> batch);
+
+  const Options options_;
+  http::Client client_;
+  bool is_failing_ = false;  // for the thread
+  std::atomic<double> sample_ratio_ = 0;
+  std::atomic<std::uint64_t> exported_ = 0;
+  std::atomic<std::uint64_t> dropped_ = 0;
+  Mutex mutex_;
+  CondVar changed_;
+  std::deque<SpanRecord> queue_ GOAKT_GUARDED_BY(mutex_);
+  bool is_closed_ GOAKT_GUARDED_BY(mutex_) = false;
+  std::thread thread_;
+};
+
+}  // namespace goakt::observe

@@ -1,1 +1,0 @@
-goakt_component(NAME observe DEPENDS base actor backend/http)

@@ -1,0 +1,61 @@
+#pragma once
+
+#include "goakt/base/result.h"
+#include "goakt/plugin/http_client/internal/host_names.h"
+#include "goakt/plugin/http_client/internal/transfer.h"
+
+#include <cstddef>
+#include <curl/curl.h>
+#include <memory>
+#include <string>
+#include <thread>
+#include <unordered_map>
+#include <unordered_set>
+#include <vector>
+
+namespace goakt::outbound {
+
+// The thread that runs all transfers, with libcurl's multi interface. It waits in epoll, so the
+// cost of an event does not depend on the number of transfers. Its public functions are
+// thread-safe.
+class TransferLoop {
+ public:
+  // Error: overloaded if the process has no descriptor or thread left.
+  [[nodiscard]] static Result<std::unique_ptr<TransferLoop>> open();
+
+  // Requires: each transfer has been passed to dispose().
+  ~TransferLoop();
+
+  // Runs a transfer. The caller keeps it, until it calls dispose().
+  void add(Transfer& transfer);
+  // Aborts a transfer, unless it has ended, and destroys it.
+  void dispose(std::unique_ptr<Transfer> transfer);
+
+ private:
+  class Inbox;
+
+  TransferLoop();
+
+  void run();
+  void wait_and_transfer();
+  void report_finished();
+  static int watch(CURL*, curl_socket_t socket, int interest, void* self, void*);
+
+  void admit(Transfer& transfer);
+  void connect(Transfer& transfer);
+  void on_lookup(const std::string& name, const Result<std::string>& addresses);
+  void remove(Transfer& transfer);
+
+  const std::shared_ptr<Inbox> inbox_;  // shared with the threads of lookups
+  const int epoll_;
+  const std::size_t max_transfers_;
+  CURLM* const multi_;
+  HostNames names_;
+  std::vector<Transfer*> unresolved_;  // in the order of their arrival
+  std::unordered_set<Transfer*> running_;
+  std::unordered_map<std::string, std::unordered_set<Transfer*>> admitted_;  // by server
+  bool is_stopped_ = false;
+  std::thread thread_;
+};
+
+}  // namespace goakt::outbound

@@ -1,0 +1,54 @@
+#pragma once
+
+#include "goakt/actor/extension.h"
+#include "goakt/base/async/executor.h"
+#include "goakt/base/mutex.h"
+#include "goakt/plugin/http_client/http_message.h"
+
+#include <cstddef>
+#include <memory>
+#include <string>
+#include <string_view>
+
+namespace goakt::outbound {
+
+class Transfer;
+class TransferLoop;
+
+struct TransferOptions {
+  std::string ca_file = {};  // empty: the authorities of the system
+  std::size_t max_body = 1 << 20;
+};
+
+// The HTTP requests of the activities of one node. They share one thread, which the first request
+// starts, and its connections. docs/design/053-http-client.md has the reasons. Thread-safe.
+class Transfers final : public Extension {
+ public:
+  static constexpr std::string_view kId = "goakt-http-client";
+
+  struct Abort {
+    void operator()(Transfer* transfer) const;
+
+    TransferLoop* loop;
+  };
+
+  // Its destruction aborts the request, unless that has ended. It must not outlive this object.
+  using Ticket = std::unique_ptr<Transfer, Abort>;
+
+  explicit Transfers(TransferOptions options);
+  ~Transfers() override;
+
+  std::string id() const override { return std::string(kId); }
+
+  // Calls `done` at most once, on any thread and perhaps before it returns. It must be short.
+  [[nodiscard]] Ticket start(HttpRequest request, Callback<HttpResponse> done);
+
+ private:
+  [[nodiscard]] Result<TransferLoop*> running_loop();
+
+  const TransferOptions options_;
+  Mutex mutex_;
+  std::unique_ptr<TransferLoop> loop_ GOAKT_GUARDED_BY(mutex_);
+};
+
+}  // namespace goakt::outbound

@@ -1,1 +1,0 @@
-goakt_component(NAME problem DEPENDS base)

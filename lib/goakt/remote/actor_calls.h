@@ -1,0 +1,98 @@
+#pragma once
+
+#include "goakt/actor/metric.h"
+#include "goakt/actor/passivation.h"
+#include "goakt/actor/spawn_options.h"
+#include "goakt/base/address.h"
+#include "goakt/base/export.h"
+#include "goakt/remote/wire/call.h"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+// Queries and commands about one actor of another node, C++ or Go. Actors are identified by name, a
+// child by PARENT/NAME; guardians are included. See also wire/member_requests.h.
+namespace goakt::remoting {
+
+// Gets the address of the new actor, or that of the actor that is running on that node under the
+// same name. Go nodes have no options of kinds: there, the actor is not passivated unless `options`
+// say so. Errors: type_not_registered, actor_already_exists.
+struct GOAKT_API RemoteSpawn {
+  using Response = Address;
+  std::string name = {};
+  std::string kind = {};
+  std::string parent = {};  // on Go nodes of the same kind; empty: the user guardian
+  // Those that SpawnOnOptions::actor may have; a child has no role. Members of a cluster always
+  // behave as with `unique`, and other Go nodes never do.
+  SpawnOptions options = {};
+  std::optional<Singleton> singleton = {};
+  wire::Encoded<Response> encode(const HostPort& node) const;
+};
+
+// Returns an encoded internalpb.Actor that has only these options, without the role. Empty if a
+// dependency cannot be marshalled, so that the actor cannot be spawned on another node.
+GOAKT_API std::optional<std::string> encode_options(const SpawnOptions& options,
+                                                    const std::optional<Singleton>& singleton = {});
+
+// Only a stop fails if the actor does not exist, as in GoAkt.
+struct GOAKT_API CommandActor {
+  enum class Verb : std::uint8_t { stop, restart, reinstate };
+
+  using Response = void;
+  Verb verb;
+  std::string name;
+  wire::Encoded<Response> encode(const HostPort& node) const;
+};
+
+// The states that can be queried. The values are those of GoAkt's protocol.
+enum class RemoteState : std::uint8_t {
+  running = 1,
+  suspended = 2,
+  stopping = 3,
+  relocatable = 4,
+  singleton = 5,
+};
+
+struct GOAKT_API IsInState {
+  using Response = bool;
+  std::string name;
+  RemoteState state;
+  wire::Encoded<Response> encode(const HostPort& node) const;
+};
+
+struct GOAKT_API GetKind {
+  using Response = std::string;
+  std::string name;
+  wire::Encoded<Response> encode(const HostPort& node) const;
+};
+
+// Gets "" if the actor has no role.
+struct GOAKT_API GetRole {
+  using Response = std::string;
+  std::string name;
+  wire::Encoded<Response> encode(const HostPort& node) const;
+};
+
+struct GOAKT_API GetPassivation {
+  using Response = Passivation;
+  std::string name;
+  wire::Encoded<Response> encode(const HostPort& node) const;
+};
+
+// The protocol has no field for the size of the mailbox.
+struct GOAKT_API GetMetric {
+  using Response = ActorMetric;
+  std::string name;
+  wire::Encoded<Response> encode(const HostPort& node) const;
+};
+
+// Gets the ids of the actor's dependencies.
+struct GOAKT_API GetDependencies {
+  using Response = std::vector<std::string>;
+  std::string name;
+  wire::Encoded<Response> encode(const HostPort& node) const;
+};
+
+}  // namespace goakt::remoting

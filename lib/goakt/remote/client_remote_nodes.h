@@ -1,0 +1,32 @@
+#pragma once
+
+#include "goakt/base/export.h"
+#include "goakt/base/mutex.h"
+#include "goakt/remote/remote_nodes.h"
+
+#include <memory>
+#include <string_view>
+
+namespace goakt::remoting {
+
+class Client;
+
+// The extension RemoteNodes of a node, which also gives streams the node's client. Thread-safe.
+class GOAKT_API ClientRemoteNodes final : public RemoteNodes {
+ public:
+  // Returns null while the system has no remoting.
+  static std::shared_ptr<Client> client_of(const ActorSystem& system);
+
+  Result<Pid> pid_of(std::string_view address) const override;
+
+  // Call it after remoting has started, and with null before the system is destroyed.
+  void use(std::shared_ptr<Client> client);
+
+ private:
+  std::shared_ptr<Client> client() const;
+
+  mutable Mutex mutex_;
+  std::shared_ptr<Client> client_ GOAKT_GUARDED_BY(mutex_);
+};
+
+}  // namespace goakt::remoting

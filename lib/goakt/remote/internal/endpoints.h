@@ -1,0 +1,51 @@
+#pragma once
+
+#include "goakt/actor/ports/remote.h"
+#include "goakt/base/mutex.h"
+#include "goakt/remote/client.h"
+#include "goakt/remote/transport.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+namespace goakt::remoting {
+
+class RemoteEndpoint;
+
+// The endpoints of a Client, one for each peer. An idle endpoint loses its connections and buffers,
+// and is removed unless the handle of an actor refers to it. Thread-safe.
+class Endpoints final : public std::enable_shared_from_this<Endpoints> {
+ public:
+  Endpoints(const RemoteAccess& runtime, std::shared_ptr<Dialer> dialer, ClientOptions options);
+
+  // Returns null instead of adding an endpoint if there are `limit` already.
+  std::shared_ptr<RemoteEndpoint> find_or_add(const std::string& host, std::uint16_t port,
+                                              std::size_t limit = SIZE_MAX);
+  std::vector<std::shared_ptr<RemoteEndpoint>> all();
+
+  // The counters include the endpoints that have been removed.
+  ClientStats stats();
+
+  // See Client::close.
+  void close(Duration timeout);
+
+ private:
+  void schedule_sweep() GOAKT_REQUIRES(mutex_);
+  void sweep();
+
+  const RemoteAccess runtime_;
+  const std::shared_ptr<Dialer> dialer_;
+  const ClientOptions options_;
+  Mutex mutex_;
+  // By HOST:PORT.
+  std::map<std::string, std::shared_ptr<RemoteEndpoint>> by_node_ GOAKT_GUARDED_BY(mutex_);
+  ClientStats of_removed_ GOAKT_GUARDED_BY(mutex_);
+  bool is_sweep_scheduled_ GOAKT_GUARDED_BY(mutex_) = false;
+  bool is_closed_ GOAKT_GUARDED_BY(mutex_) = false;
+};
+
+}  // namespace goakt::remoting

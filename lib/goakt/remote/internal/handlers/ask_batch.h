@@ -1,0 +1,26 @@
+#pragma once
+
+#include "goakt/remote/internal/local_node.h"
+#include "goakt/remote/wire/batch.h"
+
+#include <memory>
+#include <optional>
+#include <string>
+
+namespace goakt::remoting {
+
+// The asks of one RemoteAskRequest of the legacy protocol.
+struct AskBatch {
+  std::unique_ptr<std::string> body;  // `batch` has views into it
+  wire::Batch batch;
+  ContextRef context;
+  std::optional<TimePoint> deadline;
+  // The asks then end as local ones do. For other callers, they end as on a Go node.
+  bool is_from_goaktd = false;
+};
+
+// Runs the asks one after the other, each with the full timeout, and responds with all replies or
+// with the first error. Does not block: it continues on the threads on which the replies arrive.
+void run_ask_batch(LocalNode& node, AskBatch batch, Responder responder);
+
+}  // namespace goakt::remoting

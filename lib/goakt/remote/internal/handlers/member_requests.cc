@@ -1,0 +1,107 @@
+#include "goakt/remote/wire/member_requests.h"
+
+#include "goakt/actor/ports/directory.h"
+#include "goakt/durable/transactions/state_access.h"
+#include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/quarantine/quarantine.h"
+#include "goakt/base/host_port.h"
+#include "goakt/base/type_names.h"
+#include "goakt/remote/internal/typed_handlers.h"
+#include "goakt/durable/storage/client.h"
+
+#include <internal/cluster.pb.h>
+#include <internal/goaktd.pb.h>
+#include <internal/peers.pb.h>
+#include <internal/remoting.pb.h>
+#include <string>
+#include <vector>
+
+// Requests of other members of the cluster about this node as a whole.
+
+namespace goakt::remoting {
+
+using namespace internalpb;
+
+namespace {
+
+template <class Query>
+RequestResult<void> check_member(const LocalNode& node, const Query& query) {
+  if (!node.options.kinds)
+    return reject(RemoteCode::failed_precondition, Error(ErrorCode::cluster_disabled));
+  return node.check_address(query.node_address());
+}
+
+}  // namespace
+
+void add_member_requests(Handlers& handlers, LocalNode& node) {
+  handle<GetNodeMetricRequest>(
+      handlers, [&node](const auto& query, const Request&) -> RequestResult<GetNodeMetricResponse> {
+        if (auto ok = check_member(node, query); !ok)
+          return tl::unexpected<wire::RemoteError>(ok.error());
+        GetNodeMetricResponse response;
+        response.set_node_address(query.node_address());
+        response.set_load(is_cordoned(node)
+                              ? wire::kCordonedLoad
+                              : node.system.num_actors() + GrainAccess(node.system).count());
+        return response;
+      });
+  handle<GetKindsRequest>(
+      handlers, [&node](const auto& query, const Request&) -> RequestResult<GetKindsResponse> {
+        if (auto ok = check_member(node, query); !ok)
+          return tl::unexpected<wire::RemoteError>(ok.error());
+        GetKindsResponse response;
+        for (const std::string& kind : node.options.kinds())
+          response.add_kinds(names::normalize_type(kind));
+        return response;
+      });
+  handle<goaktd::v1::ForgetNamesRequest>(
+      handlers,
+      [&node](const auto& query, const Request&) -> RequestResult<goaktd::v1::ForgetNamesResponse> {
+        if (const auto& directory = node.runtime.ports().directory)
+          for (const std::string& name : query.names()) directory->forget_name(name);
+        return goaktd::v1::ForgetNamesResponse();
+      });
+  handle<goaktd::v1::ShareCrashesRequest>(
+      handlers,
+      [&node](const auto& query,
+              const Request&) -> RequestResult<goaktd::v1::ShareCrashesResponse> {
+        if (!node.options.kinds)
+          return reject(RemoteCode::failed_precondition, Error(ErrorCode::cluster_disabled));
+        if (!node.system.is_running())
+          return reject(RemoteCode::unavailable, Error(ErrorCode::actor_system_not_started));
+        quarantine_of(node.system).merge(CrashLog::decode(query.log()));
+        return goaktd::v1::ShareCrashesResponse();
+      });
+  handle<goaktd::v1::AnnounceEventsRequest>(
+      handlers,
+      [&node](const auto& query,
+              const Request&) -> RequestResult<goaktd::v1::AnnounceEventsResponse> {
+        goaktd::v1::AnnounceEventsResponse response;
+        if (state::Client* const client =
+                node.system.is_running() ? state_client(node.system) : nullptr)
+          response.set_has_readers(
+              client->watchers().notify({query.ids().begin(), query.ids().end()}));
+        return response;
+      });
+  handle<PersistPeerStateRequest>(
+      handlers,
+      [&node](const auto& query, const Request&) -> RequestResult<PersistPeerStateResponse> {
+        if (auto enabled = node.check_enabled(); !enabled)
+          return tl::unexpected<wire::RemoteError>(enabled.error());
+        if (!node.options.on_leaving)
+          return reject(RemoteCode::failed_precondition, Error(ErrorCode::cluster_disabled));
+        const PeerState& leaving = query.peer_state();
+        std::vector<std::string> records;
+        for (const auto& [address, record] : leaving.actors())
+          records.push_back(record.SerializeAsString());
+        std::vector<std::string> grains;
+        for (const auto& [id, grain] : leaving.grains())
+          grains.push_back(grain.SerializeAsString());
+        node.options.on_leaving(
+            join_host_port(leaving.host(), static_cast<std::uint16_t>(leaving.remoting_port())),
+            records, grains);
+        return PersistPeerStateResponse();
+      });
+}
+
+}  // namespace goakt::remoting

@@ -1,0 +1,71 @@
+#include "goakt/remote/internal/payloads.h"
+
+#include "goakt/actor/grain.h"
+#include "goakt/actor/messages.h"
+#include "goakt/base/address.h"
+#include "goakt/remote/wire/sentinel.h"
+
+#include <chrono>
+#include <utility>
+#include <variant>
+
+namespace goakt::remoting {
+
+namespace {
+
+// GoAkt has no Ack. It is sent as a google.protobuf.Empty in which field 100 is set, so that Go
+// callers get a reply as well.
+constexpr std::string_view kAckPayload("\0\0\0\x20\0\0\0\x15google.protobuf.Empty\xa0\x06\x01", 32);
+// An empty message with a name by which dead_letters.cc recognizes it.
+constexpr std::string_view kWakeUpPayload("\0\0\0\x15\0\0\0\x0dgoakt::WakeUp", 21);
+constexpr std::string_view kActivatePayload("\0\0\0\x1c\0\0\0\x14goakt::ActivateGrain", 28);
+constexpr std::string_view kWatchPayload("\0\0\0\x23\0\0\0\x1bgoakt::internal::WatchGrain", 35);
+constexpr std::string_view kWatchReplyPayload(
+    "\0\0\0\x28\0\0\0\x20goakt::internal::WatchGrainReply", 40);
+
+Result<Message> runtime_message(wire::Sentinel sentinel) {
+  if (std::holds_alternative<wire::PoisonPill>(sentinel)) return Message::make<PoisonPill>();
+  if (const auto* ended = std::get_if<wire::Terminated>(&sentinel))
+    return Message::make<Terminated>(ended->actor.text(),
+                                     std::chrono::time_point_cast<WallTime::duration>(ended->at));
+  if (auto* command = std::get_if<wire::DeliveryCommand>(&sentinel))
+    return Message::make<wire::DeliveryCommand>(std::move(*command));
+  if (auto* request = std::get_if<wire::AsyncRequest>(&sentinel))
+    return Message::make<wire::AsyncRequest>(std::move(*request));
+  return fail(ErrorCode::invalid_message, "this node has not sent an asynchronous request");
+}
+
+}  // namespace
+
+Result<wire::OutgoingPayload> encode(const wire::Serializers& serializers, const Message& message) {
+  if (message.is<Ack>()) return wire::OutgoingPayload::raw_view(kAckPayload);
+  if (message.is<goakt::internal::WakeUp>()) return wire::OutgoingPayload::raw_view(kWakeUpPayload);
+  if (message.is<ActivateGrain>()) return wire::OutgoingPayload::raw_view(kActivatePayload);
+  if (message.is<goakt::internal::WatchGrain>())
+    return wire::OutgoingPayload::raw_view(kWatchPayload);
+  if (message.is<goakt::internal::WatchGrainReply>())
+    return wire::OutgoingPayload::raw_view(kWatchReplyPayload);
+  if (message.is<PoisonPill>()) return wire::encode(wire::PoisonPill());
+  if (const auto* ended = message.as<Terminated>()) {
+    GOAKT_TRY(Address actor, Address::parse(ended->path));
+    return wire::encode(wire::Terminated{std::move(actor), ended->terminated_at});
+  }
+  if (const auto* response = message.as<wire::AsyncResponse>()) return wire::encode(*response);
+  if (const auto* command = message.as<wire::DeliveryCommand>()) return wire::encode(*command);
+  return serializers.encode(message);
+}
+
+Result<Message> decode(const wire::Serializers& serializers, std::string_view payload,
+                       wire::UnknownTypes unknown) {
+  if (payload == kAckPayload) return Message::make<Ack>();
+  if (payload == kWakeUpPayload) return Message::make<goakt::internal::WakeUp>();
+  if (payload == kActivatePayload) return Message::make<ActivateGrain>();
+  if (payload == kWatchPayload) return Message::make<goakt::internal::WatchGrain>();
+  if (payload == kWatchReplyPayload) return Message::make<goakt::internal::WatchGrainReply>();
+  if (auto message = wire::Serializers::decode_protobuf(payload)) return *std::move(message);
+  GOAKT_TRY(wire::Incoming incoming, serializers.decode_other(payload, unknown));
+  if (auto* message = std::get_if<Message>(&incoming)) return std::move(*message);
+  return runtime_message(std::get<wire::Sentinel>(std::move(incoming)));
+}
+
+}  // namespace goakt::remoting

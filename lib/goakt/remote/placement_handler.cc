@@ -1,0 +1,217 @@
+#include "goakt/remote/placement_handler.h"
+
+#include "goakt/actor/grains/grain_access.h"
+#include "goakt/remote/internal/typed_handlers.h"
+
+#include <internal/placement.pb.h>
+#include <memory>
+#include <utility>
+
+namespace goakt::remoting {
+
+using goaktd::v1::AdoptScheduleRequest;
+using goaktd::v1::AdoptScheduleResponse;
+using goaktd::v1::GrainLoadsRequest;
+using goaktd::v1::GrainLoadsResponse;
+using goaktd::v1::HandOverGrainsRequest;
+using goaktd::v1::HandOverGrainsResponse;
+using goaktd::v1::MoveActorsRequest;
+using goaktd::v1::MoveActorsResponse;
+using goaktd::v1::SingletonReport;
+using goaktd::v1::SingletonReportResponse;
+using goaktd::v1::SparedActorsRequest;
+using goaktd::v1::SparedActorsResponse;
+using goaktd::v1::StatusExchange;
+
+namespace {
+
+RequestResult<SparedActorsResponse> select_spared(const LocalNode& node,
+                                                  const SparedActorsRequest& query) {
+  if (auto enabled = node.check_enabled(); !enabled) return tl::unexpected(enabled.error());
+  if (std::cmp_greater(query.names_size(), FindSpared::kMaxNames))
+    return reject(RemoteCode::invalid_argument, Error(ErrorCode::invalid_argument));
+  const std::chrono::milliseconds min_age(query.min_age_ms());
+  SparedActorsResponse response;
+  for (const std::string& name : query.names()) {
+    const Pid actor = node.runtime.find({}, name);
+    if (actor && (actor.uptime() < min_age || actor.mailbox_depth() > query.max_mailbox_depth()))
+      response.add_names(name);
+  }
+  return response;
+}
+
+RequestResult<GrainLoadsResponse> report_grain_loads(const LocalNode& node) {
+  if (auto enabled = node.check_enabled(); !enabled) return tl::unexpected(enabled.error());
+  const GrainAccess grains(node.system);
+  GrainLoadsResponse response;
+  for (const GrainKindMetric& kind : grains.metrics()) {
+    const Rebalancing rebalancing = grains.options_of(kind.kind)->rebalancing;
+    GrainLoadsResponse::Load& load = *response.add_loads();
+    load.set_kind(kind.kind);
+    load.set_active(static_cast<std::uint32_t>(kind.active));
+    load.set_is_durable(grains.is_durable(kind.kind));
+    load.set_is_movable(rebalancing != Rebalancing::never);
+    load.set_needs_consent(rebalancing == Rebalancing::if_durable && !load.is_durable());
+  }
+  return response;
+}
+
+void serve_hand_over(const LocalNode& node, const Request& request, Responder responder) {
+  HandOverGrainsRequest query;
+  if (!query.ParseFromArray(request.body.data(), static_cast<int>(request.body.size())))
+    return responder.abort();
+  if (auto enabled = node.check_enabled(); !enabled) return responder.fail(enabled.error());
+  node.options.placement->hand_over_grains(
+      {query.kind(), query.target(), query.count(), query.keep()},
+      [shared = std::make_shared<Responder>(std::move(responder))](std::uint64_t moved) {
+        HandOverGrainsResponse response;
+        response.set_moved(moved);
+        shared->send(response);
+      });
+}
+
+MoveActorsResponse write_outcomes(const std::vector<Status>& results) {
+  MoveActorsResponse response;
+  for (const Status& result : results) {
+    MoveActorsResponse::Outcome& outcome = *response.add_outcomes();
+    if (result) continue;
+    outcome.set_error(std::string(error_name(result.error().code())));
+    outcome.set_message(result.error().message());
+  }
+  return response;
+}
+
+Status read_outcome(const MoveActorsResponse::Outcome& outcome) {
+  if (outcome.error().empty()) return {};
+  for (std::size_t i = 0; i < kErrorCodes; ++i)
+    if (const auto code = static_cast<ErrorCode>(i); error_name(code) == outcome.error())
+      return fail(code, outcome.message());
+  return fail(ErrorCode::internal, outcome.message());
+}
+
+ScheduleSnapshot read_schedule(const AdoptScheduleRequest& query) {
+  using Kind = ScheduleInfo::Kind;
+  ScheduleSnapshot schedule{
+      .info = {.reference = query.reference(),
+               .target = query.target(),
+               .kind = !query.cron().empty()      ? Kind::cron
+                       : query.interval_ns() != 0 ? Kind::interval
+                                                  : Kind::once,
+               .paused = query.paused(),
+               .due_in = std::chrono::nanoseconds(query.due_in_ns()),
+               .interval = std::chrono::nanoseconds(query.interval_ns()),
+               .cron = query.cron()},
+      .due = std::chrono::sys_seconds(std::chrono::seconds(query.cron_due_unix_seconds())),
+      .zone = query.is_local_time() ? Zone::local : Zone::utc,
+      .is_shared = query.is_shared(),
+      .type = query.message_type(),
+      .bytes = query.message()};
+  for (const auto& entry : query.metadata()) schedule.metadata.emplace(entry.first, entry.second);
+  return schedule;
+}
+
+RequestResult<AdoptScheduleResponse> adopt_schedule(const LocalNode& node,
+                                                    const ScheduleSnapshot& schedule) {
+  const Status adopted = is_cordoned(node)
+                             ? Status(fail(ErrorCode::no_eligible_node, "the node is cordoned"))
+                             : ScheduleAccess(node.system).adopt(schedule);
+  if (!adopted) return tl::unexpected(wire::to_remote_whole(adopted.error()));
+  return AdoptScheduleResponse();
+}
+
+}  // namespace
+
+wire::Encoded<void> AdoptSchedule::encode(const HostPort&) const {
+  AdoptScheduleRequest query;
+  query.set_reference(schedule.info.reference);
+  query.set_target(schedule.info.target);
+  query.set_paused(schedule.info.paused);
+  query.set_due_in_ns(schedule.info.due_in.count());
+  query.set_interval_ns(schedule.info.interval.count());
+  query.set_cron(schedule.info.cron);
+  query.set_cron_due_unix_seconds(schedule.due.time_since_epoch().count());
+  query.set_is_local_time(schedule.zone == Zone::local);
+  query.set_is_shared(schedule.is_shared);
+  query.set_message_type(schedule.type);
+  query.set_message(schedule.bytes);
+  for (const auto& [key, value] : schedule.metadata) (*query.mutable_metadata())[key] = value;
+  return wire::expect<AdoptScheduleResponse>(std::move(query));
+}
+
+wire::Encoded<std::vector<Status>> MoveRequest::encode(const HostPort&) const {
+  MoveActorsRequest query;
+  for (const std::string& name : names) query.add_names(name);
+  query.set_target(target);
+  query.set_grace_ms(static_cast<std::uint32_t>(grace / std::chrono::milliseconds(1)));
+  return wire::expect<Response, MoveActorsResponse>(
+      std::move(query), [this](const MoveActorsResponse& answer) -> Result<Response> {
+        Response results;
+        for (const auto& outcome : answer.outcomes()) results.push_back(read_outcome(outcome));
+        if (results.size() != names.size()) return fail(ErrorCode::invalid_response);
+        return results;
+      });
+}
+
+wire::Encoded<std::vector<std::string>> FindSpared::encode(const HostPort&) const {
+  SparedActorsRequest query;
+  query.set_min_age_ms(limits.min_age_ms);
+  query.set_max_mailbox_depth(limits.max_mailbox_depth);
+  for (const std::string& name : names) query.add_names(name);
+  return wire::expect<Response, SparedActorsResponse>(std::move(query), [](const auto& answer) {
+    return Response(answer.names().begin(), answer.names().end());
+  });
+}
+
+bool is_cordoned(const LocalNode& node) {
+  return node.options.placement && !node.options.placement->accepts_actors();
+}
+
+void add_placement_requests(Handlers& handlers, LocalNode& node) {
+  if (node.options.exchange_status)
+    handle<StatusExchange>(handlers, [&node](const StatusExchange& theirs, const Request&) {
+      StatusExchange ours;
+      ours.set_status(node.options.exchange_status(theirs.status()));
+      return RequestResult<StatusExchange>(std::move(ours));
+    });
+  if (!node.options.placement) return;
+  handle<SingletonReport>(handlers, [&node](const SingletonReport& report, const Request&) {
+    node.options.placement->take_singletons(report.SerializeAsString());
+    return RequestResult<SingletonReportResponse>();
+  });
+  handle<SparedActorsRequest>(handlers, [&node](const SparedActorsRequest& query, const Request&) {
+    return select_spared(node, query);
+  });
+  handle<GrainLoadsRequest>(handlers, [&node](const GrainLoadsRequest&, const Request&) {
+    return report_grain_loads(node);
+  });
+  handlers.set(HandOverGrainsRequest::descriptor()->full_name(),
+               [&node](const Request& request, Responder responder) {
+                 serve_hand_over(node, request, std::move(responder));
+               });
+
+  using Adoption = BlockingWork<AdoptScheduleResponse>;
+  handle_change<AdoptScheduleRequest, AdoptScheduleResponse>(
+      handlers, node, "schedule",
+      [&node](const AdoptScheduleRequest& query, const Request&) -> RequestResult<Adoption> {
+        if (auto enabled = node.check_enabled(); !enabled) return tl::unexpected(enabled.error());
+        return Adoption(
+            [&node, schedule = read_schedule(query)] { return adopt_schedule(node, schedule); });
+      });
+
+  using Work = BlockingWork<MoveActorsResponse>;
+  handle_change<MoveActorsRequest, MoveActorsResponse, ThreadPool::placement>(
+      handlers, node, "move",
+      [&node](const MoveActorsRequest& query, const Request&) -> RequestResult<Work> {
+        if (auto enabled = node.check_enabled(); !enabled) return tl::unexpected(enabled.error());
+        const MoveRequest request{{query.names().begin(), query.names().end()},
+                                  query.target(),
+                                  std::chrono::milliseconds(query.grace_ms())};
+        if (request.names.size() > MoveRequest::kMaxNames || request.grace > MoveRequest::kMaxGrace)
+          return reject(RemoteCode::invalid_argument, Error(ErrorCode::invalid_argument));
+        return Work([&node, request] {
+          return write_outcomes(node.options.placement->move_away(request));
+        });
+      });
+}
+
+}  // namespace goakt::remoting

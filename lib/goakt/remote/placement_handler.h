@@ -1,0 +1,117 @@
+#pragma once
+
+#include "goakt/actor/timers/schedule_access.h"
+#include "goakt/base/address.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/host_port.h"
+#include "goakt/base/result.h"
+#include "goakt/remote/wire/call.h"
+#include "goakt/remote/wire/member_requests.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+// Requests between goaktd nodes about the places of actors.
+
+namespace goakt::remoting {
+
+// Calls PlacementHandler::move_away of another goaktd. After an error of the call, it is unknown
+// whether the actors have moved.
+struct GOAKT_API MoveRequest {
+  using Response = std::vector<Status>;
+
+  static constexpr std::size_t kMaxNames = 500;
+  static constexpr std::chrono::milliseconds kMaxGrace = std::chrono::minutes(10);
+
+  std::vector<std::string> names;
+  std::string target;  // the id of a member
+  // How long an actor may take to finish its message.
+  Duration grace{};
+  wire::Encoded<Response> encode(const HostPort& node) const;
+};
+
+// Calls ScheduleAccess::adopt of another goaktd. Errors: those of that function; no_eligible_node
+// if the member is not active.
+struct GOAKT_API AdoptSchedule {
+  using Response = void;
+  ScheduleSnapshot schedule;
+  wire::Encoded<Response> encode(const HostPort& node) const;
+};
+
+// A rebalance spares actors that are younger, or have more waiting messages.
+struct SpareLimits {
+  std::uint32_t min_age_ms = 0;
+  std::uint64_t max_mailbox_depth = 0;
+};
+
+// Gets those of the top-level actors of a goaktd that are outside the limits.
+struct GOAKT_API FindSpared {
+  using Response = std::vector<std::string>;
+
+  // Limits the time for which a request occupies the event loop of the receiver.
+  static constexpr std::size_t kMaxNames = 2'000;
+
+  SpareLimits limits;
+  std::vector<std::string> names = {};
+  wire::Encoded<Response> encode(const HostPort& node) const;
+};
+
+// An actor that a GoAkt (Go) node wants to spawn here, but that this node cannot run.
+struct RedirectedActor {
+  std::string name;
+  std::string kind;
+  std::string role;
+  bool is_singleton = false;
+  bool needs_go = false;  // because of its options
+};
+
+// A member that runs an actor instead of this node.
+struct Substitute {
+  HostPort remoting;
+  bool is_goaktd = true;
+};
+
+// The decisions that Service needs from a member of a cluster. Implemented by cluster/.
+// Thread-safe.
+class PlacementHandler {
+ public:
+  PlacementHandler() = default;
+  PlacementHandler(const PlacementHandler&) = delete;
+  PlacementHandler& operator=(const PlacementHandler&) = delete;
+  virtual ~PlacementHandler() = default;
+
+  // Returns false while other nodes must not start actors here. Does not block.
+  virtual bool accepts_actors() const = 0;
+
+  // A request that starts actors holds the result from before accepts_actors() until its end.
+  virtual std::shared_ptr<void> track_start() { return nullptr; }
+
+  // Chooses the member that runs the actor; for a singleton, the oldest one that can. Blocks.
+  virtual std::optional<Substitute> find_substitute(const RedirectedActor& actor) = 0;
+
+  // Returns the address of the actor that has this name, kind and role, on any member. Blocks.
+  virtual std::optional<Address> find_same(const RedirectedActor&) { return std::nullopt; }
+
+  // Adds an encoded internalpb.SingletonSpec to the record of an actor on a Go node. Blocks.
+  virtual void mark_singleton(const Address&, const std::string& /*spec*/) {}
+
+  // Takes the encoded report of another member's singletons. Does not block.
+  virtual void take_singletons(const std::string& /*report*/) {}
+
+  // Moves actors of this node, and returns a result for each. Blocks.
+  virtual std::vector<Status> move_away(const MoveRequest& request) = 0;
+
+  // Calls `done` once, on any thread, with the number of grains that have moved. Does not block.
+  virtual void hand_over_grains(const wire::HandOverGrains&,
+                                std::function<void(std::uint64_t)> done) {
+    done(0);
+  }
+};
+
+}  // namespace goakt::remoting

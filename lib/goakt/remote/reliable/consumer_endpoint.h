@@ -1,0 +1,54 @@
+#pragma once
+
+#include "goakt/remote/reliable/core/consumer.h"
+#include "goakt/remote/reliable/endpoint.h"
+
+#include <optional>
+#include <string>
+
+namespace goakt::delivery {
+
+// The endpoint of an actor that gets the messages of a flow. Its controller asks the actor with one
+// message at a time, and without a timeout, because a local ask cannot be lost.
+class ConsumerEndpoint final : public Endpoint, private Consumer::Output {
+ public:
+  explicit ConsumerEndpoint(Place place);
+
+  bool is_settled() const override;
+
+ private:
+  // The message that is next to be confirmed.
+  struct Current {
+    Consumer::Received received;
+    int failures = 0;    // for the delay
+    int attempts = 0;    // those of them that have reached the handler
+    TimePoint due = {};  // of the next attempt, after a failure
+  };
+
+  void on_phase() override;
+  void on_published(ReceiveContext& ctx) override;
+  void on_command(ReceiveContext& ctx, const Peer* sender, wire::DeliveryCommand command) override;
+  void on_tick(ReceiveContext& ctx) override;
+  void on_terminated(ReceiveContext& ctx, const Peer& peer) override;
+  bool needs(const Search& search) const override;
+  void on_searched(ReceiveContext& ctx, const Search& search, const Peer* found) override;
+  void proceed(ReceiveContext& ctx) override;
+  std::size_t unconfirmed() const override;
+
+  void send(const Address& to, wire::DeliveryCommand command) override;
+
+  void begin_session();
+  void search_soon(ReceiveContext& ctx);
+  Result<Message> decode_current() const;
+  void ask(ReceiveContext& ctx, Message message);
+  void on_result(ReceiveContext& ctx, Result<Message> result);
+  void give_up(const Error& reason);
+  void confirm();
+
+  std::optional<Consumer> core_;
+  std::optional<Current> current_;
+  bool is_asking_ = false;
+  unsigned searches_in_vain_ = 0;  // since the last command of the producer
+};
+
+}  // namespace goakt::delivery

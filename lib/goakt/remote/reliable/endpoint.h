@@ -1,0 +1,128 @@
+#pragma once
+
+#include "goakt/actor/ports/endpoint.h"
+#include "goakt/actor/receive_context.h"
+#include "goakt/actor/ports/remote.h"
+#include "goakt/base/mutex.h"
+#include "goakt/remote/reliable/finder.h"
+#include "goakt/remote/reliable/flows.h"
+#include "goakt/remote/reliable/network.h"
+#include "goakt/remote/reliable/records.h"
+#include "goakt/remote/wire/delivery_commands.h"
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <unordered_set>
+
+namespace goakt::delivery {
+
+// Makes a controller look for a peer. A producer gets the registration that it is to verify.
+struct Search {
+  Pid candidate = {};
+  std::string nonce = {};
+};
+
+// Makes a controller call Endpoint::proceed().
+struct Proceed {};
+
+// What producers and consumers have in common (docs/design/058-reliable-delivery.md).
+//
+// An endpoint runs a core of delivery/core under its mutex. Two actors use it: that of the
+// application, and a hidden controller, which has the flow's address, timers and watches. So a
+// message passes no queue between them on its way out. Thread-safe.
+class Endpoint : public internal::FlowEndpoint, public std::enable_shared_from_this<Endpoint> {
+ public:
+  struct Place {
+    ActorSystem& system;
+    std::shared_ptr<const Network> network;  // null without remoting
+    std::string name;
+    Delivery delivery;
+  };
+
+  // -- Constant
+
+  const Delivery& delivery() const final { return place_.delivery; }
+
+  const std::string& name() const { return place_.name; }
+
+  const Network* network() const { return place_.network.get(); }
+
+  const RemoteAccess& runtime() const { return runtime_; }
+
+  // -- Constant once the endpoint is among the Flows
+
+  const Pid& actor() const { return actor_; }
+
+  const std::string& incarnation() const { return incarnation_; }
+
+  const Pid& controller() const { return controller_; }
+
+  void tell_controller(Message message) const;
+
+  void enter(Phase phase, const Pid& actor) final;
+  FlowStatus status() const;
+
+ protected:
+  explicit Endpoint(Place place);
+
+  // -- The following is used with the mutex held. Contexts are those of the controller.
+
+  // The phase has changed.
+  virtual void on_phase() = 0;
+
+  // The controller can be found.
+  virtual void on_published(ReceiveContext& /*ctx*/) {}
+
+  // `sender` is null unless it is a peer.
+  virtual void on_command(ReceiveContext& ctx, const Peer* sender,
+                          wire::DeliveryCommand command) = 0;
+  virtual void on_tick(ReceiveContext& ctx) = 0;
+  // The peer has stopped or moved, and is forgotten after the call.
+  virtual void on_terminated(ReceiveContext& ctx, const Peer& peer) = 0;
+  virtual bool needs(const Search& search) const = 0;
+  // `found` is null if the search has failed.
+  virtual void on_searched(ReceiveContext& ctx, const Search& search, const Peer* found) = 0;
+  // Follows each of the controller's messages.
+  virtual void proceed(ReceiveContext& ctx) = 0;
+  virtual std::size_t unconfirmed() const = 0;
+
+  const wire::Serializers& serializers() const;
+
+  TimePoint now() const { return runtime_.clock().now(); }
+
+  // Returns false if a search for that candidate is open, or too many others are.
+  bool may_search(const Pid& candidate) const;
+  void send_to_peer(const Address& controller, wire::DeliveryCommand command) const;
+  void forget_peer(ReceiveContext& ctx, std::string_view name);
+  // Tells the actor, the log and the subscribers of events. Only the first call has an effect,
+  // until `status_.failure` is cleared.
+  void report_failure(const Error& error);
+
+  mutable Mutex mutex_;
+  Phase phase_ = Phase::created;
+  FlowStatus status_;  // without what status() derives
+
+ private:
+  class Controller;
+
+  void start_controller(const Pid& actor);
+  const Peer& add_peer(ReceiveContext& ctx, Peer peer);
+
+  const Place place_;
+  const RemoteAccess runtime_;
+  Pid actor_;
+  std::string incarnation_;
+  Pid controller_;
+
+  std::unordered_map<Pid, Peer> peers_;                  // by controller
+  std::map<std::string, Pid, std::less<>> controllers_;  // of the peers, by address
+  std::unordered_set<Pid> searches_;                     // the candidates of the open ones
+  TimePoint heard_at_;                                   // from any peer
+};
+
+}  // namespace goakt::delivery

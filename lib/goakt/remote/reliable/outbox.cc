@@ -1,0 +1,223 @@
+#include "goakt/remote/reliable/outbox.h"
+
+#include "goakt/actor/ports/move.h"
+#include "goakt/durable/transactions/pending_request.h"
+#include "goakt/durable/transactions/state_access.h"
+#include "goakt/durable/durable.h"
+#include "goakt/actor/ports/endpoint.h"
+#include "goakt/base/assert.h"
+#include "goakt/base/limits.h"
+#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/failed_attempt.h"
+#include "goakt/durable/storage/message_body.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <deque>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <utility>
+#include <vector>
+
+namespace goakt {
+
+// Passes the messages of one receiver in the database to the flow. It loads the receiver's row as a
+// durable grain does, so the token fences any earlier outbox of that name.
+//
+//   stored ---> queued ---> produced ---> settled ---> removed
+//                 `------------ taken -------'
+//
+// A fetch returns the oldest messages, including the taken ones, which it therefore skips.
+class Outbox::Relay {
+ public:
+  Relay(state::Client& database, std::string_view name)
+      : database_(database), id_(std::string(internal::kOutboxKind).append("/").append(name)) {}
+
+  void wake() { may_have_messages_ = true; }
+
+  void confirm(const std::string& id);
+  // Works until nothing is left that no other handler is doing. One handler at a time uses the
+  // database and one produces, so confirmed messages are removed while the flow has no demand.
+  Task<> proceed(ReceiveContext& ctx);
+
+ private:
+  static constexpr std::size_t kFetched = 256;
+  static constexpr std::size_t kMaxTaken = 1'024;
+  // It also lets two outboxes that fence each other work, until the registry stops one.
+  static constexpr auto kRetryDelay = std::chrono::seconds(1);
+
+  // A move waits for the handlers, so an outbox that moves only removes what is confirmed.
+  bool needs_fetch(const ReceiveContext& ctx) const {
+    return may_have_messages_ && queued_.empty() && !is_moving(ctx.self());
+  }
+
+  Task<Status> synchronize(ReceiveContext& ctx);
+  Task<Status> load(ReceiveContext& ctx);
+  Task<Status> save(ReceiveContext& ctx);
+  Task<Status> fetch(ReceiveContext& ctx);
+  Task<Status> produce_next(ReceiveContext& ctx);
+  void forget_queued();
+
+  state::Client& database_;
+  const std::string id_;
+  std::optional<state::Loaded> row_;  // with the version of the last save; none after an error
+  std::unordered_map<std::string, std::int64_t> taken_;  // the numbers, by id
+  std::deque<state::DueMessage> queued_;
+  std::vector<state::Effect> settled_;
+  bool may_have_messages_ = true;
+  bool was_fetch_full_ = false;
+  bool is_synchronizing_ = false;
+  bool is_producing_ = false;
+};
+
+// The flow may still have had messages of an earlier outbox, which this one produces again.
+void Outbox::Relay::confirm(const std::string& id) {
+  if (const auto taken = taken_.find(id); taken != taken_.end())
+    settled_.push_back({state::Effect::Op::done, {}, taken->second});
+}
+
+Task<> Outbox::Relay::proceed(ReceiveContext& ctx) {
+  const Status is_reentrant = ctx.enable_reentrancy({.mode = ReentrancyMode::allow_all});
+  GOAKT_ASSERT(is_reentrant.has_value());
+  for (;;) {
+    Status done;
+    if (!is_synchronizing_ && (!settled_.empty() || needs_fetch(ctx))) {
+      is_synchronizing_ = true;
+      done = co_await synchronize(ctx);
+      is_synchronizing_ = false;
+    } else if (!is_producing_ && !queued_.empty() && !is_moving(ctx.self())) {
+      is_producing_ = true;
+      done = co_await produce_next(ctx);
+      is_producing_ = false;
+    } else {
+      break;
+    }
+    // Each poll wakes an outbox that has messages.
+    if (!done) break;
+  }
+}
+
+// Returns an error only if the actor stops or moves.
+Task<Status> Outbox::Relay::synchronize(ReceiveContext& ctx) {
+  Status done;
+  if (!row_) done = co_await load(ctx);
+  if (done && !settled_.empty()) done = co_await save(ctx);
+  if (done && needs_fetch(ctx)) done = co_await fetch(ctx);
+  if (done) co_return done;
+  if (done.error().is(ErrorCode::state_conflict))
+    ctx.log().log(LogLevel::warn, "an outbox was fenced, and reads its messages again",
+                  done.error());
+  row_.reset();
+  forget_queued();  // An operator may have dropped one.
+  may_have_messages_ = true;
+  if (is_moving(ctx.self())) co_return done;
+  co_return co_await ctx.sleep(kRetryDelay);
+}
+
+Task<Status> Outbox::Relay::load(ReceiveContext& ctx) {
+  GOAKT_CO_CHECK(database_.health());
+  internal::PendingRequest pending(ctx, database_, state::Load{id_});
+  GOAKT_CO_TRY(state::Response response, co_await pending);
+  row_ = std::move(response.row);
+  co_return Status();
+}
+
+// After an error, the next save repeats the effects, which does no harm.
+Task<Status> Outbox::Relay::save(ReceiveContext& ctx) {
+  const std::size_t count = settled_.size();
+  internal::PendingRequest pending(
+      ctx, database_,
+      state::Save{id_, row_->token, ++row_->version, std::nullopt, settled_, row_->created});
+  GOAKT_CO_CHECK(co_await pending);
+  for (std::size_t i = 0; i < count; ++i) taken_.erase(std::to_string(settled_[i].number));
+  settled_.erase(settled_.begin(), settled_.begin() + static_cast<std::ptrdiff_t>(count));
+  may_have_messages_ |= was_fetch_full_;
+  co_return Status();
+}
+
+Task<Status> Outbox::Relay::fetch(ReceiveContext& ctx) {
+  const std::size_t limit = std::min(taken_.size() + kFetched, kMaxTaken);
+  may_have_messages_ = false;
+  internal::PendingRequest pending(
+      ctx, database_, state::Verify{id_, row_->token, row_->version, limit, row_->created});
+  GOAKT_CO_TRY(state::Response response, co_await pending);
+  std::size_t bytes = 0;
+  for (state::DueMessage& message : response.messages) {
+    bytes += message.body.size();
+    if (taken_.emplace(std::to_string(message.number), message.number).second)
+      queued_.push_back(std::move(message));
+  }
+  was_fetch_full_ = response.messages.size() >= limit || bytes >= state::kMaxFetchedBytes;
+  // If the taken messages fill a fetch, only a save makes room.
+  if (was_fetch_full_ && !at_limit(Limit::outbox_messages, queued_.empty()))
+    may_have_messages_ = true;
+  co_return Status();
+}
+
+Task<Status> Outbox::Relay::produce_next(ReceiveContext& ctx) {
+  const state::DueMessage due = std::move(queued_.front());
+  queued_.pop_front();
+  const std::string id = std::to_string(due.number);
+  Result<state::MessageBody> body = state::decode_message_body(due.body);
+  Status produced;
+  if (body) {
+    Message message = Message::make<UnknownMessage>(std::move(body->message.type),
+                                                    std::move(body->message.bytes));
+    const Task<Status> producing = ctx.produce(std::move(message), id);
+    produced = co_await producing;
+  } else {
+    produced = unexpected(std::move(body).error());
+  }
+  if (produced) co_return produced;
+  const Error& error = produced.error();
+  if (error.is(ErrorCode::state_unreadable) || error.is(ErrorCode::invalid_message)) {
+    settled_.push_back(
+        {state::Effect::Op::give_up, state::short_utf8(error.message()), due.number});
+    co_return Status();
+  }
+  taken_.erase(id);
+  forget_queued();  // They must not overtake it.
+  co_return produced;
+}
+
+void Outbox::Relay::forget_queued() {
+  for (const state::DueMessage& message : std::exchange(queued_, {}))
+    taken_.erase(std::to_string(message.number));
+}
+
+Outbox::Outbox() = default;
+
+Outbox::~Outbox() = default;
+
+Status Outbox::pre_start(Context& context) {
+  state::Client* const database = state_client(context.system());
+  if (database == nullptr)
+    return fail(ErrorCode::invalid_argument, "an outbox needs an engine in SystemOptions::state");
+  const internal::FlowEndpoint* const flow = internal::flow_endpoint_of(context.self());
+  if (flow == nullptr || flow->delivery().role == Delivery::Role::consumer)
+    return fail(ErrorCode::invalid_argument,
+                "an outbox needs the option Delivery::to or Delivery::to_workers");
+  database->waker().add_kind(std::string(internal::kOutboxKind));
+  relay_ = std::make_unique<Relay>(*database, context.actor_name());
+  return {};
+}
+
+Task<> Outbox::begin(const PostStart&, ReceiveContext& ctx) {
+  return relay_->proceed(ctx);
+}
+
+Task<> Outbox::wake(const internal::WakeUp&, ReceiveContext& ctx) {
+  ctx.response(Ack{});
+  relay_->wake();
+  return relay_->proceed(ctx);
+}
+
+Task<> Outbox::confirm(const Confirmed& confirmed, ReceiveContext& ctx) {
+  for (const std::string& id : confirmed.ids) relay_->confirm(id);
+  return relay_->proceed(ctx);
+}
+
+}  // namespace goakt

@@ -1,0 +1,97 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
+#include "goakt/net/bytes.h"
+#include "goakt/net/endpoint.h"
+#include "goakt/remote/wire/metadata.h"
+#include "goakt/remote/wire/remote_error.h"
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace google::protobuf {
+class MessageLite;
+}
+
+namespace goakt::remoting {
+
+struct TellSource;
+
+// A request of a peer. Its views are valid until the handler returns.
+struct Request {
+  std::string_view body;
+  wire::Metadata metadata;
+  std::optional<TimePoint> deadline;  // on this node's clock
+  net::Endpoint peer = {};            // the other end of the connection
+  // The peer has identified itself as a goaktd, so the response need not be GoAkt's.
+  bool is_from_goaktd = false;
+  // Null unless the request has arrived on a goaktd's connection of tells.
+  const TellSource* source = nullptr;
+};
+
+// Writes the response of one request to its connection. Call write() or abort(), once.
+// Thread-safe.
+class ResponseWriter {
+ public:
+  ResponseWriter() = default;
+  ResponseWriter(const ResponseWriter&) = delete;
+  ResponseWriter& operator=(const ResponseWriter&) = delete;
+  virtual ~ResponseWriter() = default;
+
+  virtual void write(net::Bytes frame) = 0;
+  // Closes the connection after the responses to earlier requests have been written.
+  virtual void abort() = 0;
+
+  // Returns true if the peer has given up the request, and counts it as failed.
+  virtual bool is_abandoned() const { return false; }
+};
+
+// Responds to one request, at once or later, from any thread. Only the first call has an effect. If
+// it is destroyed without a response, the connection is closed, as GoAkt does when a handler
+// panics.
+class GOAKT_API Responder {
+ public:
+  explicit Responder(std::shared_ptr<ResponseWriter> writer) : writer_(std::move(writer)) {}
+
+  Responder(Responder&&) noexcept = default;
+  Responder& operator=(Responder&&) = delete;
+  ~Responder();
+
+  void send(const google::protobuf::MessageLite& message);
+  void send(net::Bytes frame);
+  // Responds with an error; the connection stays open.
+  void fail(const wire::RemoteError& error);
+  // Closes the connection without a response, because the request is malformed.
+  void abort();
+
+  // See ResponseWriter::is_abandoned.
+  bool is_abandoned() const { return writer_ && writer_->is_abandoned(); }
+
+ private:
+  std::shared_ptr<ResponseWriter> writer_;
+};
+
+using Handler = std::function<void(const Request& request, Responder responder)>;
+
+// The handlers of requests, by the full protobuf name of the request's type. A request without a
+// handler closes its connection. Set all handlers before the first connection; after that, the
+// object is only read, by all connections.
+class GOAKT_API Handlers {
+ public:
+  // Replaces an earlier handler of the type. A feature replaces the handler that reports it as
+  // unsupported in this way.
+  void set(std::string type_name, Handler handler);
+  // Returns null if there is no handler for the type.
+  const Handler* find(std::string_view type_name) const;
+
+ private:
+  std::map<std::string, Handler, std::less<>> by_type_;
+};
+
+}  // namespace goakt::remoting

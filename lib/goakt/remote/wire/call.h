@@ -1,0 +1,163 @@
+#pragma once
+
+#include "goakt/base/address.h"
+#include "goakt/base/async/executor.h"
+#include "goakt/base/async/pending_call.h"
+#include "goakt/base/async/sending_scope.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
+#include "goakt/base/host_port.h"
+#include "goakt/base/result.h"
+#include "goakt/remote/wire/exchange.h"
+#include "goakt/remote/wire/frame.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <future>
+#include <memory>
+#include <string>
+#include <utility>
+
+// Calls to other nodes (docs/design/031-calls-to-peers.md). A request is a value that names the
+// type of its response, and knows its messages:
+//
+//   struct GetKinds {
+//     using Response = std::vector<std::string>;
+//     Encoded<Response> encode(const HostPort& node) const;
+//   };
+namespace goakt::wire {
+
+template <class Request>
+struct OpenCall;
+
+// A call in progress, for a Caller that need not know the type of its request.
+class AnyCall {
+ public:
+  virtual ~AnyCall() = default;
+
+  virtual Result<Messages> encode(const HostPort& node) = 0;
+  // Ends the call. Success means that the response of encode() has been filled in.
+  virtual void finish(Status received) = 0;
+
+  // For a Caller that responds without messages. Returns null if the request has another type.
+  template <class Request>
+  OpenCall<Request>* as() {
+    return dynamic_cast<OpenCall<Request>*>(this);
+  }
+};
+
+template <class Request>
+struct OpenCall final : AnyCall {
+  using Response = typename Request::Response;
+
+  OpenCall(Request sent, Callback<Response> callback)
+      : request(std::move(sent)), done(std::move(callback)) {}
+
+  Result<Messages> encode(const HostPort& node) override {
+    GOAKT_TRY(exchange_, request.encode(node));
+    return std::move(exchange_.messages);
+  }
+
+  void finish(Status received) override {
+    if (received) return done(exchange_.read());
+    if (exchange_.if_missing && received.error().is(ErrorCode::address_not_found))
+      return done(exchange_.if_missing());
+    done(unexpected(std::move(received).error()));
+  }
+
+  const Request request;
+  const Callback<Response> done;
+
+ private:
+  Exchange<Response> exchange_;
+};
+
+template <class Request>
+class Call;
+
+// Sends requests to nodes: remoting::Client over the network, and the simulators in memory.
+// Thread-safe.
+//
+// Errors of all calls: those of the node, converted by from_remote(), among them address_not_found
+// for an actor that does not exist; unreachable, connection_lost, request_timeout and
+// invalid_response. A request that has timed out may still be executed.
+class GOAKT_API Caller {
+ public:
+  virtual ~Caller() = default;
+
+  // `node` must be the address in the node's configuration: it rejects requests that name another
+  // one, even if they reach it.
+  template <class Request>
+  Call<Request> call(HostPort node, Request request, Duration timeout) {
+    return {*this, std::move(node), std::move(request), timeout};
+  }
+
+  // Returns at once, and ends the call exactly once, on any thread, at the latest after `timeout`.
+  virtual void begin(const HostPort& node, std::shared_ptr<AnyCall> call, Duration timeout) = 0;
+
+  // Returns how many bytes the items of one request may have together. The rest of a frame is left
+  // for their encoding and the other fields.
+  virtual std::size_t max_batch_bytes() const { return kLargestMaxFrameSize / 2; }
+
+  // Called before a thread blocks for a response. A Caller without threads of its own works here
+  // until the response is ready, and returns false if that does not happen in time.
+  virtual bool prepare_wait(const std::function<bool()>& /*is_ready*/, Duration /*timeout*/) {
+    return true;
+  }
+};
+
+// A call that has not begun. Each function sends the request, and differs in how the response is
+// delivered.
+template <class Request>
+class [[nodiscard]] Call {
+ public:
+  using Response = typename Request::Response;
+
+  Call(Caller& caller, HostPort node, Request request, Duration timeout)
+      : caller_(caller), node_(std::move(node)), request_(std::move(request)), timeout_(timeout) {}
+
+  // Calls `done` once, on any thread, possibly before it returns.
+  void then(Callback<Response> done) && {
+    caller_.begin(node_, std::make_shared<OpenCall<Request>>(std::move(request_), std::move(done)),
+                  timeout_);
+  }
+
+  // For a coroutine of that strand, which may begin other calls before it awaits the result.
+  template <class Strand>
+  auto on(Strand& strand) && {
+    return strand.template call<Response>(
+        [call = std::make_shared<Call>(std::move(*this))](Callback<Response> done) {
+          std::move(*call).then(std::move(done));
+        });
+  }
+
+  [[nodiscard]] std::future<Result<Response>> start() && {
+    return begin_call<Response>([this](auto done) { std::move(*this).then(std::move(done)); });
+  }
+
+  // Blocks, so do not call it in an actor.
+  [[nodiscard]] Result<Response> get() && {
+    std::future<Result<Response>> result;
+    {
+      const SendingScope sending;
+      result = std::move(*this).start();
+    }
+    const auto is_ready = [&] { return result.wait_for(Duration()) == std::future_status::ready; };
+    if (!caller_.prepare_wait(is_ready, timeout_)) return fail(ErrorCode::request_timeout);
+    return result.get();
+  }
+
+ private:
+  Caller& caller_;
+  HostPort node_;
+  Request request_;
+  Duration timeout_;
+};
+
+// Returns the node that takes requests about the actor.
+inline HostPort node_of(const Address& actor) {
+  return {std::string(actor.host()), static_cast<std::uint16_t>(actor.port())};
+}
+
+}  // namespace goakt::wire

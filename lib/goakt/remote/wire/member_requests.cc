@@ -1,0 +1,210 @@
+#include "goakt/remote/wire/member_requests.h"
+
+#include "goakt/base/host_port.h"
+
+#include <internal/cluster.pb.h>
+#include <internal/goaktd.pb.h>
+#include <internal/peers.pb.h>
+#include <internal/placement.pb.h>
+#include <internal/remoting.pb.h>
+#include <unordered_map>
+#include <utility>
+
+namespace goakt::wire {
+
+namespace {
+
+std::vector<Address> read_children(const internalpb::RemoteChildrenResponse& answer) {
+  std::vector<Address> children;
+  for (const std::string& text : answer.addresses())
+    if (auto child = Address::parse(text)) children.push_back(*std::move(child));
+  return children;
+}
+
+std::vector<Status> read_moves(const std::vector<TakeOver::Actor>& actors,
+                               const internalpb::RelocateBatchResponse& answer) {
+  // Null for an actor that has started.
+  std::unordered_map<std::string_view, const internalpb::RelocationFailure*> failures;
+  for (const std::string& name : answer.moved()) failures.emplace(name, nullptr);
+  for (const auto& failure : answer.failures()) failures.emplace(failure.id(), &failure);
+  std::vector<Status> outcomes;
+  for (const TakeOver::Actor& actor : actors) {
+    Status& outcome = outcomes.emplace_back();
+    const auto failure = failures.find(actor.name);
+    if (failure == failures.end())
+      outcome =
+          fail(ErrorCode::invalid_response, "the version of that node cannot take over actors");
+    else if (failure->second != nullptr)
+      outcome = fail(ErrorCode::init_failure, failure->second->message());
+  }
+  return outcomes;
+}
+
+}  // namespace
+
+Encoded<Address> FindActor::encode(const HostPort& node) const {
+  auto exchange = expect<Response, internalpb::RemoteLookupResponse>(
+      about<internalpb::RemoteLookupRequest>(node, name),
+      [](const auto& answer) { return address_in(answer.address()); });
+  if (!datacenter.empty()) exchange.messages.headers.push_back({kDatacenterHeader, datacenter});
+  return exchange;
+}
+
+Encoded<bool> HasActor::encode(const HostPort& node) const {
+  auto query = about<internalpb::RemoteStateRequest>(node, name);
+  query.set_state(internalpb::STATE_RUNNING);
+  auto exchange = expect<Response, internalpb::RemoteStateResponse>(
+      std::move(query), [](const auto& answer) -> Result<bool> {
+        if (!answer.state()) return fail(ErrorCode::relocation_in_progress);
+        return true;
+      });
+  exchange.if_missing = [] { return Result<bool>(false); };
+  exchange.messages.headers.push_back({kHasActorHeader, "1"});
+  exchange.messages.follows_tells = true;
+  return exchange;
+}
+
+Encoded<std::vector<Address>> GetChildren::encode(const HostPort& node) const {
+  return expect<Response, internalpb::RemoteChildrenResponse>(
+      about<internalpb::RemoteChildrenRequest>(node, name), &read_children);
+}
+
+Encoded<std::uint64_t> GetLoad::encode(const HostPort& node) const {
+  internalpb::GetNodeMetricRequest query;
+  query.set_node_address(join_host_port(node.host, node.port));
+  return expect<Response, internalpb::GetNodeMetricResponse>(
+      std::move(query), [](const auto& answer) -> Result<Response> {
+        if (answer.load() >= kCordonedLoad)
+          return fail(ErrorCode::no_eligible_node, "the node is cordoned");
+        return answer.load();
+      });
+}
+
+Encoded<std::vector<std::string>> GetKinds::encode(const HostPort& node) const {
+  internalpb::GetKindsRequest query;
+  query.set_node_address(join_host_port(node.host, node.port));
+  return expect<Response, internalpb::GetKindsResponse>(std::move(query), [](const auto& answer) {
+    return Response(answer.kinds().begin(), answer.kinds().end());
+  });
+}
+
+Encoded<std::vector<GrainLoad>> GetGrainLoads::encode(const HostPort&) const {
+  return expect<Response, goaktd::v1::GrainLoadsResponse>(
+      goaktd::v1::GrainLoadsRequest(), [](const auto& answer) {
+        Response loads;
+        for (const auto& one : answer.loads())
+          loads.push_back(
+              {one.kind(), one.active(), one.is_durable(), one.is_movable(), one.needs_consent()});
+        return loads;
+      });
+}
+
+Encoded<std::uint64_t> HandOverGrains::encode(const HostPort&) const {
+  goaktd::v1::HandOverGrainsRequest query;
+  query.set_kind(kind);
+  query.set_target(target);
+  query.set_count(count);
+  query.set_keep(keep);
+  return expect<Response, goaktd::v1::HandOverGrainsResponse>(
+      std::move(query), [](const auto& answer) -> Response { return answer.moved(); });
+}
+
+Encoded<std::vector<NotRelocated>> Relocate::encode(const HostPort&) const {
+  internalpb::RelocateBatchRequest query;
+  query.set_departed_node(departed);
+  for (const std::string& record : actors) query.add_actors()->ParseFromString(record);
+  for (const std::string& record : grains) query.add_grains()->ParseFromString(record);
+  return expect<Response, internalpb::RelocateBatchResponse>(
+      std::move(query), [](const auto& answer) {
+        Response failures;
+        for (const auto& one : answer.failures()) failures.push_back({one.id(), one.message()});
+        return failures;
+      });
+}
+
+Encoded<std::vector<Status>> TakeOver::encode(const HostPort&) const {
+  internalpb::RelocateBatchRequest query;
+  query.set_departed_node(source);
+  for (const Actor& actor : actors) {
+    internalpb::MovingActor& moving = *query.add_moving();
+    moving.mutable_record()->ParseFromString(actor.record);
+    moving.set_store(actor.store);
+    moving.set_version(actor.version);
+    if (actor.snapshot) moving.set_snapshot(*actor.snapshot);
+  }
+  return expect<Response, internalpb::RelocateBatchResponse>(
+      std::move(query), [this](const auto& answer) { return read_moves(actors, answer); });
+}
+
+Encoded<void> SpawnFromRecord::encode(const HostPort& node) const {
+  internalpb::Actor actor;
+  actor.ParseFromString(record);
+  internalpb::RemoteSpawnRequest query;
+  query.set_host(node.host);
+  query.set_port(node.port);
+  query.set_actor_name(std::string(Address::parse(actor.address()).value_or(Address()).name()));
+  query.set_actor_type(actor.type());
+  query.set_relocatable(actor.relocatable());
+  query.set_enable_stash(actor.enable_stash());
+  *query.mutable_dependencies() = actor.dependencies();
+  if (actor.has_passivation_strategy())
+    *query.mutable_passivation_strategy() = actor.passivation_strategy();
+  if (actor.has_role()) query.set_role(actor.role());
+  if (actor.has_supervisor()) *query.mutable_supervisor() = actor.supervisor();
+  if (actor.has_reentrancy()) *query.mutable_reentrancy() = actor.reentrancy();
+  if (actor.has_init_timeout()) *query.mutable_init_timeout() = actor.init_timeout();
+  if (actor.has_reliable_delivery()) *query.mutable_reliable_delivery() = actor.reliable_delivery();
+  if (as_singleton) *query.mutable_singleton() = actor.singleton();
+  // With the extension, a goaktd does not pass the request on to another member.
+  query.mutable_extension()->set_unique(true);
+  return expect<internalpb::RemoteSpawnResponse>(std::move(query));
+}
+
+Encoded<void> AnnounceLeave::encode(const HostPort&) const {
+  internalpb::PersistPeerStateRequest query;
+  internalpb::PeerState& state = *query.mutable_peer_state();
+  state.set_host(host);
+  state.set_remoting_port(remoting_port);
+  state.set_peers_port(peers_port);
+  for (const std::string& record : records) {
+    internalpb::Actor actor;
+    if (!actor.ParseFromString(record)) continue;
+    std::string address = actor.address();
+    (*state.mutable_actors())[std::move(address)] = std::move(actor);
+  }
+  return expect<internalpb::PersistPeerStateResponse>(std::move(query));
+}
+
+Encoded<void> ForgetNames::encode(const HostPort&) const {
+  goaktd::v1::ForgetNamesRequest query;
+  for (const std::string& name : names) query.add_names(name);
+  return expect<goaktd::v1::ForgetNamesResponse>(std::move(query));
+}
+
+Encoded<void> ShareCrashes::encode(const HostPort&) const {
+  goaktd::v1::ShareCrashesRequest query;
+  query.set_log(log);
+  return expect<goaktd::v1::ShareCrashesResponse>(std::move(query));
+}
+
+Encoded<bool> AnnounceEvents::encode(const HostPort&) const {
+  goaktd::v1::AnnounceEventsRequest query;
+  for (const std::string& id : ids) query.add_ids(id);
+  return expect<Response, goaktd::v1::AnnounceEventsResponse>(
+      std::move(query), [](const auto& answer) { return answer.has_readers(); });
+}
+
+Encoded<void> ReportSingletons::encode(const HostPort&) const {
+  goaktd::v1::SingletonReport query;
+  query.ParseFromString(report);
+  return expect<goaktd::v1::SingletonReportResponse>(std::move(query));
+}
+
+Encoded<std::string> ExchangeStatus::encode(const HostPort&) const {
+  goaktd::v1::StatusExchange ours;
+  ours.set_status(status);
+  return expect<Response, goaktd::v1::StatusExchange>(
+      std::move(ours), [](const auto& theirs) { return theirs.status(); });
+}
+
+}  // namespace goakt::wire

@@ -1,0 +1,182 @@
+#pragma once
+
+#include "goakt/base/address.h"
+#include "goakt/base/export.h"
+#include "goakt/remote/wire/call.h"
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+// The requests that the protocols of a cluster send. Records are encoded messages internalpb.Actor
+// or internalpb.Grain, and nodes in fields are HOST:PORT.
+namespace goakt::wire {
+
+// The header of a lookup that names the datacenter for which it is meant.
+inline constexpr std::string_view kDatacenterHeader = "goaktd-datacenter";
+// The header of a request for the state that asks for RemoteAccess::has_actor instead.
+inline constexpr std::string_view kHasActorHeader = "goaktd-has-actor";
+// The load that a node reports while it accepts no actors. An error instead would fail the whole
+// placement of a GoAkt (Go) node.
+inline constexpr std::uint64_t kCordonedLoad = std::uint64_t{1} << 62;
+
+// Looks up an actor, which may run on another member of the node's cluster. With the id of a
+// datacenter, a goaktd outside of it responds with datacenter_record_not_found.
+struct GOAKT_API FindActor {
+  using Response = Address;
+  std::string name;
+  std::string datacenter = {};
+  Encoded<Response> encode(const HostPort& node) const;
+};
+
+// Gets RemoteAccess::has_actor of the node, on the connection of tells. For GoAkt (Go), an actor
+// that is suspended counts as paused.
+struct GOAKT_API HasActor {
+  using Response = bool;
+  std::string name;
+  Encoded<Response> encode(const HostPort& node) const;
+};
+
+// Gets the children of an actor or a guardian, in any order, except those with invalid addresses.
+struct GOAKT_API GetChildren {
+  using Response = std::vector<Address>;
+  std::string name;
+  Encoded<Response> encode(const HostPort& node) const;
+};
+
+// Gets the number of actors on a member. Error: no_eligible_node if it accepts no more.
+struct GOAKT_API GetLoad {
+  using Response = std::uint64_t;
+  Encoded<Response> encode(const HostPort& node) const;
+};
+
+// Gets the kinds of actors that a member can run, in lower case.
+struct GOAKT_API GetKinds {
+  using Response = std::vector<std::string>;
+  Encoded<Response> encode(const HostPort& node) const;
+};
+
+// The active grains of one kind on one member.
+struct GrainLoad {
+  std::string kind;  // in lower case
+  std::uint64_t active = 0;
+  bool is_durable = false;
+  // The options of the kind let a rebalance move them.
+  bool is_movable = true;
+  // They would lose their state, so an operator must name the kind.
+  bool needs_consent = false;
+};
+
+// Gets the load of each kind of grain that a goaktd has.
+struct GOAKT_API GetGrainLoads {
+  using Response = std::vector<GrainLoad>;
+  Encoded<Response> encode(const HostPort& node) const;
+};
+
+// Lets a goaktd hand idle grains over to another member. Gets the number of those that have moved.
+struct GOAKT_API HandOverGrains {
+  using Response = std::uint64_t;
+
+  // One request moves no more than these.
+  static constexpr std::uint64_t kMaxCount = 256;
+
+  std::string kind;
+  std::string target;  // the id of a member
+  std::uint64_t count = 0;
+  // At least so many grains of the kind stay.
+  std::uint64_t keep = 0;
+  Encoded<Response> encode(const HostPort& node) const;
+};
+
+// An actor or a grain that a member could not start.
+struct NotRelocated {
+  std::string name;  // the id of a grain
+  std::string reason;
+};
+
+// Lets a member start actors of the node `departed` again, or a GoAkt (Go) member activate its
+// grains. Those that already run, on any node, count as started.
+struct GOAKT_API Relocate {
+  using Response = std::vector<NotRelocated>;
+  std::string departed;
+  std::vector<std::string> actors = {};
+  std::vector<std::string> grains = {};
+  Encoded<Response> encode(const HostPort& node) const;
+};
+
+// Lets a goaktd continue actors that the node `source` has stopped. Gets for each of them whether
+// it has started.
+struct GOAKT_API TakeOver {
+  struct Actor {
+    std::string name;
+    // The record as it is stored, the identity of the store, and the version there.
+    std::string record;
+    std::string store;
+    std::uint64_t version = 0;
+    std::optional<std::string> snapshot = {};
+  };
+
+  using Response = std::vector<Status>;
+  std::string source;
+  std::vector<Actor> actors = {};
+  Encoded<Response> encode(const HostPort& node) const;
+};
+
+// Lets a GoAkt (Go) member start an actor with the options in its record. The store must not have a
+// record of the name.
+struct GOAKT_API SpawnFromRecord {
+  using Response = void;
+  std::string record;
+  // GoAkt then chooses the member itself.
+  bool as_singleton = false;
+  Encoded<Response> encode(const HostPort& node) const;
+};
+
+// Tells a GoAkt (Go) member which actors the members must start again when this node has left.
+struct GOAKT_API AnnounceLeave {
+  using Response = void;
+  std::string host;
+  std::uint16_t remoting_port = 0;
+  std::uint16_t peers_port = 0;
+  std::vector<std::string> records;
+  Encoded<Response> encode(const HostPort& node) const;
+};
+
+// Lets a goaktd look up these names again.
+struct GOAKT_API ForgetNames {
+  using Response = void;
+  std::vector<std::string> names;
+  Encoded<Response> encode(const HostPort& node) const;
+};
+
+// Passes an encoded CrashLog to a goaktd.
+struct GOAKT_API ShareCrashes {
+  using Response = void;
+  std::string log;
+  Encoded<Response> encode(const HostPort& node) const;
+};
+
+// Passes the ids of grains to state::EventWatchers::notify of a goaktd, and gets its result.
+struct GOAKT_API AnnounceEvents {
+  using Response = bool;
+  std::vector<std::string> ids;
+  Encoded<Response> encode(const HostPort& node) const;
+};
+
+// Passes an encoded report to KnownSingletons::receive of a goaktd.
+struct GOAKT_API ReportSingletons {
+  using Response = void;
+  std::string report;
+  Encoded<Response> encode(const HostPort& node) const;
+};
+
+// Passes the encoded MemberStatus of this node to a goaktd, and gets that node's.
+struct GOAKT_API ExchangeStatus {
+  using Response = std::string;
+  std::string status;
+  Encoded<Response> encode(const HostPort& node) const;
+};
+
+}  // namespace goakt::wire

@@ -1,0 +1,302 @@
+#include "goakt/server/admin/client/client.h"
+
+#include "goakt/net/http/client/failover.h"
+#include "goakt/base/checked_time.h"
+#include "goakt/base/formats/json.h"
+#include "goakt/base/uuid.h"
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <optional>
+#include <thread>
+
+namespace goakt::admin {
+
+namespace {
+
+using std::chrono::milliseconds;
+
+bool is_read(const http::Request& request) {
+  return request.method == "GET" || request.method == "HEAD";
+}
+
+// A ping is a POST, but changes nothing.
+bool is_ping(const http::Request& request) {
+  const auto path = std::string_view(request.target).substr(0, request.target.find('?'));
+  return path.starts_with("/v1/nodes/") && path.ends_with("/ping");
+}
+
+bool has_key(const http::Request& request) {
+  return std::ranges::any_of(request.headers,
+                             [](const http::Header& header) { return header.name == kKeyHeader; });
+}
+
+// Returns true if the request sends messages to actors or grains.
+bool is_call(const http::Request& request) {
+  const auto path = std::string_view(request.target).substr(0, request.target.find('?'));
+  return path == "/v1/messages" ||
+         ((path.starts_with("/v1/actors/") || path.starts_with("/v1/grains/")) &&
+          (path.ends_with("/ask") || path.ends_with("/messages")));
+}
+
+// Returns true if a node or a proxy has lost the connection over which it may have forwarded the
+// request. Some proxies report that with 503; a node's own 503 has a problem code.
+bool may_have_passed_on(const http::Response& response) {
+  if (response.status != 502 && response.status != 503) return false;
+  const Json problem = Json::parse(response.body).value_or(Json());
+  if (response.status == 503) return problem.find("code") == nullptr;
+  return problem.find("executed") == nullptr || problem.is_true("executed");
+}
+
+// Returns true if the server did not process the request, so that any other may. A 503 because no
+// node is eligible for an actor is a final response, not a state of the server.
+bool was_turned_away(const http::Request& request, const http::Response& response) {
+  if (response.status == 429) return true;
+  return response.status == 503 && response.body.find("no-eligible-node") == std::string::npos &&
+         (is_read(request) || !may_have_passed_on(response));
+}
+
+bool worth_another_endpoint(const http::Request& request, const http::Response& response) {
+  return was_turned_away(request, response) ||
+         (is_read(request) && (response.status == 502 || response.status == 504));
+}
+
+bool worth_another_round(const http::Request& request, const http::Response& response) {
+  return was_turned_away(request, response) || (is_read(request) && response.status == 502);
+}
+
+bool refuses_repetition(const http::Response& response) {
+  return response.status == 422 && response.body.find("idempotency-mismatch") != std::string::npos;
+}
+
+// Returns true if the response to a retry is also the result of an earlier attempt that may have
+// arrived. That requires a key, and a node that has looked it up. It does so only after it has
+// authorized the request and found the node that executes it.
+bool settles_lost_attempt(const http::Request& request, const http::Response& response) {
+  constexpr std::array kBeforeLookup = {401, 403, 404, 429, 502, 503};
+  return has_key(request) && !refuses_repetition(response) &&
+         std::ranges::count(kBeforeLookup, response.status) == 0;
+}
+
+// Returns true if the request has reached no server, so that any other may receive it.
+bool was_not_sent(const Error& error) {
+  return error.is(ErrorCode::unreachable) || error.is(ErrorCode::permission_denied);
+}
+
+// Returns true if the request may be repeated after this error.
+bool worth_another_round(const http::Request& request, const Error& error) {
+  if (error.is(ErrorCode::unreachable)) return true;
+  // Reads, DELETE and PUT are idempotent.
+  return error.is(ErrorCode::connection_lost) &&
+         (request.method == "POST" ? has_key(request) : request.method != "PATCH");
+}
+
+// Returns true if a server may have executed a write although there is no response.
+bool may_have_arrived(const http::Request& request, const Error& error) {
+  return !is_read(request) && !was_not_sent(error);
+}
+
+milliseconds connect_timeout(const Client::Options& options) {
+  return std::min<milliseconds>(options.timeout, std::chrono::seconds(5));
+}
+
+bool is_unreachable(const Result<http::Response>& response) {
+  return !response && response.error().is(ErrorCode::unreachable);
+}
+
+// Exponential back-off: 100 ms * 2^n with full jitter, at most 2 s.
+milliseconds pause(int round) {
+  const auto limit = std::min(2'000U, 100U << std::min(round, 5));
+  return milliseconds(Rng::local().below(limit + 1));
+}
+
+// The value of Retry-After, at most 5 s.
+milliseconds retry_after(const http::Response& response) {
+  const std::string_view text = response.header("Retry-After");
+  unsigned seconds = 0;
+  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), seconds);
+  return error == std::errc() ? std::chrono::seconds(std::min(seconds, 5U)) : milliseconds(0);
+}
+
+}  // namespace
+
+Client::Client(Endpoints endpoints, Options options)
+    : endpoints_(std::move(endpoints)), options_(std::move(options)) {}
+
+void Client::set_timeout(milliseconds timeout) {
+  options_.timeout = timeout;
+  connections_.clear();
+}
+
+CallResult Client::get(std::string_view target) {
+  return call({"GET", std::string(target), {}, {}, {}});
+}
+
+CallResult Client::post(std::string_view target, std::string body, std::string_view content_type) {
+  return call({"POST", std::string(target), std::move(body), std::string(content_type), {}});
+}
+
+void Client::trace(int level, std::string_view line) const {
+  if (options_.trace && options_.trace_level >= level) options_.trace(line);
+}
+
+void Client::trace_answer(const http::Response& response) const {
+  trace(1, "status " + std::to_string(response.status));
+  for (const http::Header& header : response.headers)
+    trace(2, "< " + header.name + ": " + header.value);
+  if (!response.body.empty()) trace(3, "< " + response.body);
+}
+
+http::Request Client::prepare(Call call, std::string& id) {
+  id = options_.request_id.empty() ? make_ulid() : options_.request_id;
+  http::Request request;
+  request.method = std::move(call.method);
+  request.target = std::move(call.target);
+  if (options_.dry_run && !is_read(request))
+    request.target +=
+        request.target.find('?') == std::string::npos ? "?dryRun=true" : "&dryRun=true";
+  request.body = std::move(call.body);
+  request.content_type = std::move(call.content_type);
+  request.headers = std::move(call.headers);
+  if (call.receive_stream)
+    request.stream = {std::string(kLinesAnswer), std::move(call.receive_stream), kStreamIdle};
+  request.headers.push_back({"X-Request-Id", id});
+  request.headers.push_back({"Accept", "*/*"});
+  request.headers.push_back({"Request-Timeout", std::to_string(options_.timeout.count())});
+  // Only the user knows whether the receiver of a call keeps keys.
+  if (request.method == "POST" && !is_call(request) && !has_key(request))
+    request.headers.push_back({std::string(kKeyHeader), make_ulid()});
+  trace(1, request.method + " " + request.target);
+  for (const http::Header& header : request.headers)
+    trace(2, "> " + header.name + ": " + header.value);
+  if (!options_.token.empty()) {
+    trace(2, "> Authorization: Bearer <masked>");
+    request.headers.push_back({"Authorization", "Bearer " + options_.token});
+  }
+  if (!request.body.empty()) trace(3, "> " + request.body);
+  return request;
+}
+
+http::Client& Client::connection() {
+  if (connections_.empty()) {
+    connections_.emplace_back(endpoint(),
+                              http::Client::Timeouts{connect_timeout(options_), options_.timeout},
+                              options_.tls);
+  }
+  return connections_.front();
+}
+
+void Client::skip_endpoint() {
+  connections_.clear();
+  auto& list = endpoints_.addresses;
+  std::rotate(list.begin(), list.begin() + 1, list.end());
+}
+
+Result<http::Response> Client::try_endpoints(const http::Request& request, bool only_first) {
+  std::optional<Result<http::Response>> outcome;
+  http::Failover failover(only_first ? 1 : endpoints_.addresses.size(), connect_timeout(options_));
+  for (bool has_next = true; has_next;) {
+    connection().set_connect_timeout(failover.connect_timeout());
+    auto response = connection().send(request);
+    if (response && (only_first || !worth_another_endpoint(request, *response))) return response;
+    trace(1, response ? endpoint().to_string() + ": status " + std::to_string(response->status)
+                      : response.error().message());
+    // A server that may have received a write is the only one that may receive it again.
+    if (!response && (only_first || may_have_arrived(request, response.error()))) {
+      connections_.clear();
+      return response;
+    }
+    skip_endpoint();
+    has_next = failover.next(is_unreachable(response));
+    // The first endpoint is the preferred one. But what a node has responded says more than why
+    // another one cannot be reached.
+    if (!outcome || (response && !*outcome)) outcome = std::move(response);
+  }
+  return *std::move(outcome);
+}
+
+bool Client::is_change(const http::Request& request) const {
+  return !is_read(request) && !options_.dry_run && !is_ping(request);
+}
+
+// `response` is that of the last attempt, and `lost` the error of an attempt that may have arrived.
+CallFailure Client::failure_of(const http::Request& request, const Result<http::Response>& response,
+                               const std::optional<Error>& lost, std::string_view id) const {
+  if (is_change(request) && lost && !(response && settles_lost_attempt(request, *response)))
+    return CallFailure::from_error(*lost, id).in_doubt();
+  if (!response) {
+    CallFailure failure = CallFailure::from_error(response.error(), id);
+    if (failure.exit == kExitNotApplied && failure.hint.empty())
+      failure.hint = "is goaktd running? start one with: goaktd";
+    return failure;
+  }
+  CallFailure failure = CallFailure::from_answer(response->status, response->body);
+  if (is_change(request) && may_have_passed_on(*response)) return std::move(failure).in_doubt();
+  return failure;
+}
+
+CallResult Client::call(Call call) {
+  std::string id;
+  http::Request request = prepare(std::move(call), id);
+  const auto begin = std::chrono::steady_clock::now();
+  const auto deadline = time_after(begin, options_.timeout * (options_.retries + 1));
+  std::optional<Error> lost;  // Why the response to a write that may have arrived is missing.
+  for (int round = 0;; ++round) {
+    if (lost) {
+      const auto age = std::chrono::ceil<milliseconds>(std::chrono::steady_clock::now() - begin);
+      request.headers.back() = {"Idempotency-Age", std::to_string(age.count())};
+    }
+    auto response = try_endpoints(request, lost.has_value());
+    if (!lost && !response && may_have_arrived(request, response.error())) {
+      lost = response.error().clone();
+      request.headers.emplace_back();  // for the age
+    }
+    const bool again = response ? worth_another_round(request, *response)
+                                : worth_another_round(request, response.error());
+    const auto wait = std::max(pause(round), response ? retry_after(*response) : milliseconds(0));
+    if (again && round < options_.retries && std::chrono::steady_clock::now() + wait < deadline) {
+      trace(1, "pause " + std::to_string(wait.count()) + " ms");
+      std::this_thread::sleep_for(wait);
+      continue;
+    }
+    if (response) trace_answer(*response);
+    if (!response || response->status >= 400) {
+      CallFailure failure = failure_of(request, response, lost, id);
+      if (is_change(request) && failure.exit == kExitOutcomeUnknown) may_have_written_ = true;
+      return tl::unexpected<CallFailure>(std::move(failure));
+    }
+    if (is_change(request)) may_have_written_ = true;
+    return Answer{response->status, std::move(response->body),
+                  std::string(response->header("content-type")), std::move(response->headers)};
+  }
+}
+
+CallResult Client::stream(Call call, const http::Client::Receiver& receive, milliseconds idle) {
+  std::string id;
+  const http::Request request = prepare(std::move(call), id);
+  std::optional<CallFailure> failure;
+  http::Failover failover(endpoints_.addresses.size(), connect_timeout(options_));
+  for (;;) {
+    http::Client connection(endpoint(), {connect_timeout(options_), idle}, options_.tls);
+    connection.set_connect_timeout(failover.connect_timeout());
+    auto response = connection.stream(request, receive);
+    if (response && response->status < 400)
+      return Answer{response->status,
+                    {},
+                    std::string(response->header("content-type")),
+                    std::move(response->headers)};
+    CallFailure now = response ? CallFailure::from_answer(response->status, response->body)
+                               : CallFailure::from_error(response.error(), id);
+    const bool next =
+        response ? was_turned_away(request, *response) : was_not_sent(response.error());
+    trace(1, now.detail);
+    if (!failure) failure = std::move(now);
+    if (!next) break;
+    skip_endpoint();
+    if (!failover.next(is_unreachable(response))) break;
+  }
+  return tl::unexpected<CallFailure>(std::move(*failure));
+}
+
+}  // namespace goakt::admin

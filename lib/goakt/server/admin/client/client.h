@@ -1,0 +1,119 @@
+#pragma once
+
+#include "goakt/server/admin/client/endpoints.h"
+#include "goakt/server/admin/client/problem.h"
+#include "goakt/net/http/client/client.h"
+
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace goakt::admin {
+
+// A successful response.
+struct Answer {
+  int status = 0;
+  std::string body;
+  std::string content_type;
+  std::vector<http::Header> headers;
+};
+
+// The media type of a plan, the response to a call with Options::dry_run.
+inline constexpr std::string_view kPlanAnswer = "application/vnd.goakt.plan+json";
+
+// The media type of a stream.
+inline constexpr std::string_view kLinesAnswer = "application/x-ndjson";
+
+// A POST without this header gets a new key, unless it sends messages to actors or grains.
+inline constexpr std::string_view kKeyHeader = "Idempotency-Key";
+
+using CallResult = tl::expected<Answer, CallFailure>;
+
+// A request. The target consists of the path and the query, encoded.
+struct Call {
+  std::string method = "GET";
+  std::string target;
+  std::string body;
+  std::string content_type;
+  std::vector<http::Header> headers;
+  // For Client::call(): gets the body if the response turns out to be a stream of lines. The call
+  // then succeeds without a body, however the stream ends.
+  http::Receiver receive_stream = {};
+};
+
+// Calls the admin API at the first endpoint that responds, and keeps using it. One thread at a
+// time.
+//
+// An endpoint that fails moves to the end of the list. A request that no server has processed (no
+// connection, status 429 or 503) is sent to the next endpoint, and in further rounds after a pause
+// that respects Retry-After. Reads are also repeated after other connection errors and status 502
+// and 504. A POST with an Idempotency-Key is repeated after a lost connection as well, but
+// only at the same endpoint, which knows the key. Idempotency-Age tells it when the first attempt
+// was made: a node that has restarted since does not know the key any more, and refuses. If all
+// endpoints fail, the result is the response of the first node that has responded.
+//
+// A write fails with kExitNotApplied only if no attempt can have been executed. If one may have
+// been, and no later one has learned its result, it fails with kExitOutcomeUnknown.
+//
+// Request-Timeout has the timeout in milliseconds, so that a node which waits for another one can
+// say so in time.
+class Client {
+ public:
+  struct Options {
+    std::chrono::milliseconds timeout{10'000};
+    int retries = 2;
+    std::string request_id;  // empty: a new one for each call
+    // Requests the plan of a change instead of the change; see kPlanAnswer.
+    bool dry_run = false;
+    std::string token;
+    http::Tls tls;
+    // Reports requests and responses: 1 calls and failures, 2 also headers, 3 also bodies. The
+    // token is masked.
+    int trace_level = 0;
+    std::function<void(std::string_view)> trace;
+  };
+
+  // How long a stream may be silent. Servers send a heartbeat every 15 seconds.
+  static constexpr std::chrono::seconds kStreamIdle{40};
+
+  Client(Endpoints endpoints, Options options);
+
+  [[nodiscard]] CallResult call(Call call);
+  [[nodiscard]] CallResult get(std::string_view target);
+  [[nodiscard]] CallResult post(std::string_view target, std::string body,
+                                std::string_view content_type = "application/json");
+  // Receives a stream until its end and passes each part to `receive`. It is not repeated after an
+  // error, because only the caller knows where to continue. `idle` is the maximum time without
+  // data.
+  [[nodiscard]] CallResult stream(Call call, const http::Client::Receiver& receive,
+                                  std::chrono::milliseconds idle = kStreamIdle);
+
+  // Sets the timeout of the following calls, for requests that take long.
+  void set_timeout(std::chrono::milliseconds timeout);
+
+  // The endpoint in use, or the one that will be tried next.
+  const http::Address& endpoint() const { return endpoints_.addresses.front(); }
+
+  // Returns true if a write of call() has succeeded or has an unknown outcome.
+  bool may_have_written() const { return may_have_written_; }
+
+ private:
+  CallFailure failure_of(const http::Request& request, const Result<http::Response>& response,
+                         const std::optional<Error>& lost, std::string_view id) const;
+  bool is_change(const http::Request& request) const;
+  [[nodiscard]] Result<http::Response> try_endpoints(const http::Request& request, bool only_first);
+  http::Request prepare(Call call, std::string& id);
+  http::Client& connection();
+  void skip_endpoint();
+  void trace(int level, std::string_view line) const;
+  void trace_answer(const http::Response& response) const;
+
+  Endpoints endpoints_;
+  Options options_;
+  std::vector<http::Client> connections_;  // at most one, to endpoint()
+  bool may_have_written_ = false;
+};
+
+}  // namespace goakt::admin

@@ -1,0 +1,50 @@
+#include "goakt/server/admin/console/console.h"
+
+#include "goakt/server/admin/console/files.h"
+
+#include <algorithm>
+#include <string>
+
+namespace goakt::admin {
+
+namespace {
+
+// The page loads only these files, connects only to this node, and cannot turn a text into markup.
+constexpr std::string_view kContentSecurityPolicy =
+    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
+    "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
+    "require-trusted-types-for 'script'; trusted-types 'none'";
+
+HandlerResult serve_console_file(const Request& request, std::string_view name) {
+  const auto files = console_files();
+  const auto file = std::ranges::find(files, name, &ConsoleFile::name);
+  if (file == files.end()) return problem(Problem::not_found, "no resource " + request.path);
+
+  Response response;
+  response.content_type = file->content_type;
+  response.body = file->content;
+  response.set_header("Content-Security-Policy", std::string(kContentSecurityPolicy));
+  response.set_header("X-Content-Type-Options", "nosniff");
+  response.set_header("Cross-Origin-Opener-Policy", "same-origin");
+  response.set_header("Cross-Origin-Resource-Policy", "same-origin");
+  response.set_header("Referrer-Policy", "same-origin");
+  // The names of the files stay the same when the node is upgraded.
+  response.set_header("Cache-Control", "no-cache");
+  return response;
+}
+
+}  // namespace
+
+bool is_console_path(std::string_view path) {
+  return path == "/ui" || path.starts_with("/ui/");
+}
+
+void add_console_routes(Router& router) {
+  router.add("GET", "/ui", Role::none,
+             [](const Request& request) { return serve_console_file(request, "index.html"); });
+  router.add("GET", "/ui/{file}", Role::none, [](const Request& request) {
+    return serve_console_file(request, request.param("file"));
+  });
+}
+
+}  // namespace goakt::admin

@@ -1,0 +1,25 @@
+#include "goakt/server/admin/findings/checks.h"
+
+#include "goakt/server/admin/findings/inspection.h"
+
+#include <utility>
+
+namespace goakt::admin {
+
+Findings run_checks(const manage::LocalNode& node, const manage::Health& health,
+                    node::Remoting& remoting) {
+  MemberInspection inspection(node, health, remoting);
+  inspect_readiness(inspection);
+  inspect_cluster(inspection);
+  inspect_workload(inspection);
+  return std::move(inspection).finish();
+}
+
+Findings run_standalone_checks(const manage::LocalNode& node, const manage::Health& health) {
+  Inspection inspection(node, health);
+  inspect_readiness(inspection);
+  inspect_workload(inspection);
+  return std::move(inspection).finish();
+}
+
+}  // namespace goakt::admin

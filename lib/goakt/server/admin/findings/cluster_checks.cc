@@ -1,0 +1,309 @@
+#include "goakt/server/admin/findings/inspection.h"
+#include "goakt/server/admin/forwarding/member_request.h"
+#include "goakt/server/admin/resources/actor_json.h"
+#include "goakt/server/admin/resources/members.h"
+#include "goakt/server/admin/resources/needs.h"
+#include "goakt/server/admin/rest.h"
+#include "goakt/cluster/members/io/roster.h"
+#include "goakt/cluster/members/split_brain_resolver.h"
+#include "goakt/cluster/placement/io/relocation_service.h"
+#include "goakt/cluster/store/keys.h"
+#include "goakt/cluster/timing.h"
+#include "goakt/cluster/datacenter/datacenters.h"
+#include "goakt/cluster/datacenter/endpoint_search.h"
+#include "goakt/cluster/datacenter/selection.h"
+#include "goakt/cluster/discovery/peer_finder.h"
+#include "goakt/node/operations/maintenance.h"
+#include "goakt/node/operations/health.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/metered_store.h"
+#include "goakt/node/remoting.h"
+#include "goakt/remote/admin_request.h"
+#include "goakt/remote/client.h"
+#include "goakt/remote/wire/member_requests.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cmath>
+#include <future>
+#include <optional>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace goakt::admin {
+
+namespace {
+
+using cluster::kProbeTimeout;
+
+std::string describe_redundancy(const MemberInspection& in) {
+  const std::size_t failures = in.node.cluster()->roster.tolerated_failures();
+  if (failures == 0) return "the cluster survives no further failure";
+  return "the cluster survives " + std::to_string(failures) +
+         (failures == 1 ? " further failure" : " further failures");
+}
+
+void inspect_members(MemberInspection& in) {
+  if (in.cluster.leader().empty()) in.add(FindingKind::leader, {}, "there is no leader");
+  const auto isolated = in.cluster.isolated_nodes();
+  for (const auto& [id, links] : isolated)
+    in.add(member_finding(FindingKind::port, in.node.name_of(id), "has isolated itself: " + links));
+  for (const cluster::MemberInfo& member : in.members) {
+    if (member.state == gossip::State::suspect)
+      in.add(member_finding(FindingKind::responds, member.name(), "does not respond"));
+    if (member.has_failed() && !isolated.contains(member.id))
+      in.add(
+          member_finding(FindingKind::failed, member.name(),
+                         "failed at " + time_text(member.since) + "; " + describe_redundancy(in)));
+  }
+  if (std::ranges::none_of(in.members, [&](const cluster::MemberInfo& member) {
+        const std::string_view state = member_state(member, in.node);
+        return member.is_present() && state != "cordoned" && state != "draining" &&
+               state != "drained";
+      }))
+    in.add(FindingKind::cordoned, {},
+           "all members are cordoned, so actors can neither be placed nor relocated");
+}
+
+void inspect_node_names(MemberInspection& in) {
+  std::set<std::string> names;
+  for (const cluster::MemberInfo& member : in.members)
+    if (member.node) names.insert(member.node->name);
+  for (const std::string& name : names)
+    if (const auto shared = check_unambiguous(name, in.node))
+      in.add(FindingKind::node_name, name, shared->detail());
+}
+
+// Gossip also works through third members, and without the other two ports.
+void inspect_ports(MemberInspection& in) {
+  for (const cluster::MemberInfo& member : in.members) {
+    if (member.self || !member.is_present() || !member.node) continue;
+    const cluster::NodeMeta& meta = *member.node;
+    const auto probe_port = [&](const char* use, std::uint16_t port, const auto& start) {
+      Finding finding = member_finding(
+          FindingKind::port, member.name(),
+          std::string("does not respond to ") + use + " on port " + std::to_string(port));
+      finding.subject += std::string("/") + use;
+      in.probe(std::move(finding), start);
+    };
+    const auto connect_to = [&](const char* use, std::uint16_t port) {
+      probe_port(use, port,
+                 [&](auto done) { in.remoting.try_connect(meta.host, port, kProbeTimeout, done); });
+    };
+    connect_to("gossip", meta.discovery_port);
+    if (need_map(in.node)) connect_to("map", meta.peers_port);
+    if (meta.remoting_port == 0) continue;
+    const auto client = in.remoting.probe_client(meta.goaktd.has_value());
+    probe_port("remoting", meta.remoting_port, [&](auto done) {
+      client->call(meta.remoting_address(), wire::GetKinds(), kProbeTimeout).then(done);
+    });
+  }
+}
+
+void inspect_resolver(MemberInspection& in) {
+  if (in.cluster.resolver() == nullptr) return;
+  const cluster::SplitBrainStatus split = in.cluster.resolver()->status();
+  for (const std::string& id : split.unreachable)
+    in.add(member_finding(FindingKind::split_brain, in.node.name_of(id),
+                          "answers no heartbeats, and may still run actors"));
+  for (const std::string& id : split.misconfigured)
+    in.add(member_finding(FindingKind::settings, in.node.name_of(id),
+                          "has another cluster.split-brain.strategy, quorum or timeout, so both "
+                          "sides of a split may continue"));
+}
+
+// The map is stored on the members, whereas etcd fails independently of them.
+Finding store_finding(const MemberInspection& in, std::string subject, std::string detail) {
+  Finding finding{FindingKind::store, std::move(subject), std::move(detail)};
+  if (need_map(in.node)) finding.caused_by_member();
+  return finding;
+}
+
+void inspect_store(MemberInspection& in) {
+  for (const cluster::MemberInfo& member : in.members) {
+    if (member.self) continue;
+    if (member.health == cluster::MemberHealth::other_store)
+      in.add(member_finding(
+          FindingKind::settings, member.name(),
+          "uses another actor registry (etcd.endpoints), so an actor can run twice"));
+    if (member.health == cluster::MemberHealth::no_session)
+      in.add(member_finding(
+                 FindingKind::paused, member.name(),
+                 "cannot register actors: it is starting, or cannot reach the actor registry"))
+          .caused_by(FindingKind::store);
+  }
+  cluster::SplitBrainResolver* const resolver = in.cluster.resolver();
+  // On the losing side of a split, this node itself refuses to use the store.
+  if (in.node.registry() == nullptr || (resolver != nullptr && !resolver->check())) return;
+  // An entry with a ttl, because a full etcd still reads, and renews the sessions that it has.
+  in.probe(store_finding(in, {}, "the actor registry accepts no writes"), [&](auto done) {
+    in.node.registry()->store.create(std::string(cluster::kProbeKey), in.node.id(),
+                                     cluster::kProbeKeyTtl, done);
+  });
+}
+
+// Returns for example "a, b: REASON; c: REASON".
+std::string names_by_reason(const std::vector<wire::NotRelocated>& actors) {
+  std::string text;
+  for (std::size_t i = 0; i < actors.size(); ++i) {
+    const bool is_last = i + 1 == actors.size();
+    text += actors[i].name;
+    if (!is_last && actors[i + 1].reason == actors[i].reason)
+      text += ", ";
+    else
+      text += ": " + actors[i].reason + (is_last ? "" : "; ");
+  }
+  return text;
+}
+
+void inspect_relocation(MemberInspection& in, const manage::Registry& registry) {
+  const cluster::RelocatorStatus status = registry.relocator.status(kNamedActors);
+  if (!status.error.empty())
+    in.add(
+          store_finding(in, "relocation",
+                        "no actor is relocated, because the actor registry fails: " + status.error))
+        .caused_by(FindingKind::store);
+  for (const std::string& name : status.absent)
+    in.add(member_finding(FindingKind::responds, name,
+                          "is not a member, but still holds the names of its actors"));
+  if (const WallTime lost_at = registry.relocator.last_loss();
+      SystemClock::instance().wall() < lost_at + cluster::kLossReportTime)
+    in.add(FindingKind::partitions, {},
+           "partitions of the map have lost all copies at " + time_text(lost_at) +
+               ", so actors of failed nodes may be missing")
+        .caused_by_member();
+  if (status.waiting == 0) return;
+  in.add(FindingKind::waiting, {},
+         std::to_string(status.waiting) + (status.waiting == 1 ? " actor has" : " actors have") +
+             " no node")
+      .with_error(names_by_reason(status.examples) +
+                  (status.waiting > status.examples.size() ? "; and others" : ""))
+      .caused_by_member()
+      .caused_by(FindingKind::quorum)
+      .caused_by(FindingKind::store)
+      .caused_by(FindingKind::cordoned);
+}
+
+void inspect_placement_rules(MemberInspection& in, const manage::Registry& registry) {
+  auto conflicts = registry.maintenance.rules().cached()->conflicts();
+  conflicts.resize(std::min(conflicts.size(), kNamedActors));
+  for (const auto& conflict : conflicts)
+    in.add(FindingKind::rule_conflict, conflict.rule,
+           "merged clusters had different placement rules for " + conflict.rule +
+               "; kept: " + conflict.kept + "; discarded: " + conflict.discarded);
+}
+
+void inspect_discovery(MemberInspection& in) {
+  for (const discovery::ProviderStatus& one : in.node.cluster()->peer_finder.status()) {
+    if (!one.failing_since) continue;
+    Finding& finding = in.add(FindingKind::discovery, one.provider,
+                              one.provider + " has failed since " + time_text(*one.failing_since) +
+                                  ": " + one.last_error);
+    if (one.provider == "etcd" && !need_map(in.node)) finding.caused_by(FindingKind::store);
+  }
+}
+
+void inspect_datacenters(MemberInspection& in) {
+  if (in.node.datacenters() == nullptr) return;
+  const datacenter::Snapshot known = in.node.datacenters()->snapshot();
+  const std::string id = in.node.datacenters()->self().id();
+  if (known.is_stale) {
+    in.add(FindingKind::datacenter, {}, datacenter::staleness_error(known).message());
+    return;
+  }
+  if (!known.error.empty())
+    in.add(FindingKind::datacenter, {}, "the control plane fails: " + known.error);
+  if (!known.conflict.empty())
+    in.add(FindingKind::datacenter, id,
+           "another cluster, led by " + known.conflict + ", has the id " + id);
+  if (std::ranges::count(known.records, id, &controlplane::Record::id) == 0)
+    in.add(FindingKind::datacenter, id, "the leader has not registered " + id);
+  for (const controlplane::Record& other : known.records) {
+    if (other.id == id) continue;
+    const bool is_goaktd = other.datacenter.labels.contains(controlplane::kImplLabel);
+    // No actor has an empty name, so the member responds without a lookup.
+    in.probe({FindingKind::datacenter_link, other.id, "messages cannot reach " + other.id},
+             [&](auto done) {
+               datacenter::search_endpoints(in.remoting.probe_client(is_goaktd), other, {},
+                                            kProbeTimeout, done);
+             });
+  }
+}
+
+double unix_time() {
+  return std::chrono::duration<double>(SystemClock::instance().wall().time_since_epoch()).count();
+}
+
+// Returns by how many seconds the clock of this node is at least ahead of the member's, or behind
+// it if negative. The member reads its clock between the request and the response, so a delay can
+// only shrink the result. Blocks. Returns 0 without a response.
+double least_clock_offset(const cluster::MemberInfo& member, remoting::Client& client) {
+  const remoting::AdminRequest request{.method = "GET",
+                                       .path = "/v1/version",
+                                       .caller = "clock check",
+                                       .role = std::string(role_name(Role::viewer)),
+                                       .max_response = remoting::AdminRequest::kMaxBody};
+  const double sent = unix_time();
+  auto pending =
+      client.call(member.node->remoting_address(), request, cluster::kClockProbeTimeout).start();
+  if (pending.wait_for(cluster::kClockProbeTimeout) != std::future_status::ready) return 0;
+  std::optional<double> theirs;
+  try {
+    if (const auto response = pending.get())
+      theirs = Json::parse(response->body).value_or(Json()).number("unixTime");
+  } catch (const std::future_error&) {
+    // The node is stopping, and has dropped the callback.
+  }
+  if (!theirs) return 0;
+  return *theirs < sent ? sent - *theirs : std::min(unix_time() - *theirs, 0.0);
+}
+
+// All members compare their clocks with that of the oldest goaktd, which takes one request each.
+void inspect_clock(MemberInspection& in) {
+  const auto oldest = std::ranges::find_if(in.members, is_goaktd);
+  if (oldest == in.members.end() || oldest->self) return;
+  const double offset = least_clock_offset(*oldest, *in.remoting.probe_client(/*is_goaktd=*/true));
+  if (std::chrono::duration<double>(std::abs(offset)) <= cluster::kToleratedClockSkew) return;
+  in.add(FindingKind::clock, {},
+         "the clock of " + in.node.name() + " is " +
+             std::to_string(std::llround(std::abs(offset))) +
+             (offset > 0 ? " seconds ahead of that of " : " seconds behind that of ") +
+             oldest->name())
+      .links_to("member", in.node.name());
+}
+
+}  // namespace
+
+void inspect_readiness(Inspection& in) {
+  const std::string name = in.node.name();
+  for (const manage::Check& check : in.health.readiness()) {
+    if (!check.ok && check.problem == Problem::application_not_ready)
+      in.add(FindingKind::application, check.name, check.detail).with_error(check.cause);
+    // A node that is drained or is stopping is not ready either, but on purpose.
+    if (check.ok || check.problem != Problem::no_quorum) continue;
+    if (check.name == "quorum") {
+      in.add(FindingKind::quorum, {}, "only " + check.detail + " are present").caused_by_member();
+      continue;
+    }
+    Finding& paused =
+        in.add(FindingKind::paused, name, name + ": " + check.detail).links_to("member", name);
+    if (check.name == "names")
+      paused.caused_by(FindingKind::store);
+    else
+      paused.caused_by_member();
+  }
+}
+
+void inspect_cluster(MemberInspection& in) {
+  for (const auto check : {inspect_members, inspect_node_names, inspect_ports, inspect_resolver,
+                           inspect_store, inspect_discovery, inspect_datacenters})
+    check(in);
+  if (const manage::Registry* const registry = in.node.registry())
+    for (const auto check : {inspect_relocation, inspect_placement_rules}) check(in, *registry);
+  // It blocks, so the probes must have begun.
+  inspect_clock(in);
+}
+
+}  // namespace goakt::admin

@@ -1,0 +1,189 @@
+#pragma once
+
+#include "goakt/base/formats/json.h"
+#include "goakt/server/common/auth/role.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <string>
+#include <string_view>
+#include <vector>
+
+// Whatever keeps an actor from running or a message from arriving is a finding. A new kind needs a
+// row here, a few lines in one of the files of checks, a section in
+// docs/operations/troubleshooting.md, and an alert rule with the same severity.
+namespace goakt::admin {
+
+enum class Severity : std::uint8_t {
+  // Someone should look, but a deployment may continue, and is often the remedy.
+  warning,
+  // The cluster cannot do its work or has lost redundancy, so that no further node should be
+  // stopped. The conditions that a request adds to the check are also critical.
+  critical
+};
+
+constexpr std::string_view severity_word(Severity severity) {
+  return severity == Severity::critical ? "critical" : "warning";
+}
+
+// X(enumerator, name, severity, remedy). Causes must precede their effects: see make_report().
+#define GOAKT_FINDING_KINDS(X)                                                                     \
+  X(settings, "settings", critical, "give all members the same cluster.* settings")                \
+  X(failed, "failed", critical,                                                                    \
+    "start or replace that node; if it is gone for good: goaktctl node forget NODE")               \
+  X(responds, "responds", critical, "check the process, the load and the network of that member")  \
+  X(port, "port", critical,                                                                        \
+    "open the port between all members; for remoting, also compare remoting.compression and "      \
+    "tls.*")                                                                                       \
+  X(split_brain, "split-brain", critical,                                                          \
+    "restore the network; if those members do not run: goaktctl cluster down-unreachable")         \
+  X(quorum, "quorum", critical, "start the missing members, or restore the network to them")       \
+  X(leader, "leader", critical, "look for invalid metadata in goaktctl members -o json")           \
+  X(store, "store", critical,                                                                      \
+    "with etcd, check etcdctl endpoint health and etcdctl alarm list; with the map, check "        \
+    "cluster.peers-port of all members")                                                           \
+  X(paused, "paused", critical,                                                                    \
+    "restore the connections of that member to the actor registry and the other members")          \
+  X(state_store, "state-store", critical,                                                          \
+    "check the database, and the settings state.* of that member")                                 \
+  X(state_blocked, "state-blocked", critical,                                                      \
+    "remove the cause in the database, such as a lock or a full disk")                             \
+  X(state_poll, "state-poll", critical,                                                            \
+    "remove the cause in the database; calls to durable grains are not affected")                  \
+  X(data_loss, "data-loss", critical,                                                              \
+    "repair the grains that the logs name, then run goaktctl state acknowledge-loss")              \
+  X(state_unreadable, "state-unreadable", critical,                                                \
+    "run a version of the application that reads or upgrades that type, or repair the state")      \
+  X(activities_failing, "activities-failing", warning,                                             \
+    "check the service that the activity calls; goaktctl state messages --activities --failed "    \
+    "shows why")                                                                                   \
+  X(index_incomplete, "index-incomplete", warning,                                                 \
+    "repair the named grain, or remove the cause; the backfill then continues")                    \
+  X(application, "application", critical, "fix the cause that the readiness check reports")        \
+  X(jwks, "jwks", critical,                                                                        \
+    "check the identity provider's server; tokens signed with cached keys are still accepted")     \
+  X(stalled, "stalled", critical,                                                                  \
+    "unblock the handlers (goaktctl debug stacks shows where they wait), or restart that member")  \
+  X(slow_handler, "slow-handler", warning,                                                         \
+    "add timeouts to the calls of that handler, and move blocking calls to ctx.offload")           \
+  X(pool, "pool", warning,                                                                         \
+    "add timeouts to blocking calls; raise system.blocking-threads or system.dispatchers")         \
+  X(memory, "memory", critical,                                                                    \
+    "give that member more memory or add members; goaktctl top shows long mailboxes")              \
+  X(quarantine, "quarantine", critical,                                                            \
+    "read the crash in the log of that node; after a repair: goaktctl quarantine release NAME")    \
+  X(kind_missing, "kind-missing", warning, "start a node with that kind, or drop the messages")    \
+  X(flow_failed, "flow-failed", warning, "remove the cause, then run goaktctl restart NAME")       \
+  X(flow_waiting, "flow-waiting", warning,                                                         \
+    "start the other endpoint, and check that the two name each other")                            \
+  X(messages_failed, "messages-failed", warning,                                                   \
+    "goaktctl state messages --failed shows the errors")                                           \
+  X(messages_dead, "messages-dead", warning,                                                       \
+    "goaktctl state messages --dead lists them; goaktctl state retry or drop each one")            \
+  X(messages_delayed, "messages-delayed", warning, "goaktctl state messages shows the receivers")  \
+  X(projection_stopped, "projection-stopped", warning,                                             \
+    "fix the cause, and the projection resumes; or skip the event: goaktctl projection skip NAME " \
+    "POSITION")                                                                                    \
+  X(replication, "replication", warning,                                                           \
+    "give the key one type on all nodes, or use fewer keys and smaller values; for a snapshot, "   \
+    "check data.dir")                                                                              \
+  X(congested, "congested", warning, "speed up that actor, or limit the rate of its senders")      \
+  X(limit, "limit", warning, "look up that limit in docs/reference/limits.md")                     \
+  X(cordoned, "cordoned", critical, "goaktctl uncordon NODE, or add a node")                       \
+  X(rule_conflict, "rule-conflict", warning,                                                       \
+    "set or remove the rule again with goaktctl placement")                                        \
+  X(waiting, "waiting", critical,                                                                  \
+    "remove the reason, for example by adding a node with the kind and role; the leader retries")  \
+  X(partitions, "partitions", critical,                                                            \
+    "spawn the missing actors again; raise cluster.replica-count")                                 \
+  X(singleton, "singleton", critical, "remove the cause, then run goaktctl restart NAME")          \
+  X(node_name, "node-name", warning, "give each node its own node.name")                           \
+  X(clock, "clock", warning, "synchronize the clocks of the machines, for example with NTP")       \
+  X(discovery, "discovery", warning, "check the provider's server and credentials")                \
+  X(datacenter, "datacenter", critical, "check the control plane and the settings datacenter.*")   \
+  X(datacenter_link, "datacenter-link", critical,                                                  \
+    "check the network to the remoting ports of that datacenter, and its members")                 \
+  X(duplicate, "duplicate", critical,                                                              \
+    "if it remains for 30 s, stop one instance: goaktctl stop NAME --node NODE")                   \
+  X(unregistered, "unregistered", critical,                                                        \
+    "if it remains for a minute, shut that Go node down gracefully, and start it again")           \
+  X(members, "members", critical, "start more nodes")                                              \
+  X(drains, "drains", critical, "wait for the drain, or run goaktctl drain NODE --cancel")         \
+  X(settled, "settled", critical, "wait, and check again")                                         \
+  X(dead_letters, "dead-letters", critical,                                                        \
+    "goaktctl deadletter list shows the receivers and reasons")
+
+enum class FindingKind : std::uint8_t {
+#define GOAKT_FINDING_ENUMERATOR(kind, name, severity, remedy) kind,
+  GOAKT_FINDING_KINDS(GOAKT_FINDING_ENUMERATOR)
+#undef GOAKT_FINDING_ENUMERATOR
+};
+
+// What all findings of one kind have in common.
+struct FindingInfo {
+  std::string_view name;
+  Severity severity;
+  std::string_view remedy;
+};
+
+// Indexed by FindingKind.
+inline constexpr FindingInfo kFindingInfos[] = {
+#define GOAKT_FINDING_INFO(kind, name, severity, remedy) {name, Severity::severity, remedy},
+    GOAKT_FINDING_KINDS(GOAKT_FINDING_INFO)
+#undef GOAKT_FINDING_INFO
+};
+
+constexpr const FindingInfo& info_of(FindingKind kind) {
+  return kFindingInfos[static_cast<std::size_t>(kind)];
+}
+
+// The kinds from `duplicate` on are found by GET /v1/cluster/check only, and not by run_checks().
+inline constexpr auto kPeriodicKinds = static_cast<std::size_t>(FindingKind::duplicate);
+
+// A finding about many actors names at most so many of them.
+inline constexpr std::size_t kNamedActors = 10;
+
+// Plain value.
+struct Finding {
+  // Matches the findings of a kind that have this subject, or all of them if it is empty.
+  struct Cause {
+    FindingKind kind;
+    std::string subject = {};
+  };
+
+  FindingKind kind = FindingKind::quorum;
+  // The member, port, actor, provider or datacenter that is affected. It is empty for the cluster
+  // and for what all members share, such as the database. Together with the kind, it identifies a
+  // finding from one check to the next, and from one member to another.
+  std::string subject;
+  // A sentence that names the subject. It omits the observer, so that equal reports are merged.
+  std::string detail;
+  // The findings that would explain this one, if any member reports them.
+  std::vector<Cause> causes = {};
+  // What a client can link to; see the schema Finding. Nothing if the type is empty.
+  std::string_view resource_type = {};
+  std::string resource_name = {};
+  // Follows the detail. Unlike that, it may quote a payload, so viewers do not see it.
+  std::string error = {};
+
+  const FindingInfo& info() const { return info_of(kind); }
+
+  // Sets `error`.
+  Finding& with_error(std::string_view text);
+  Finding& caused_by(FindingKind cause, std::string its_subject = {});
+  // Adds the findings which say that the member with that name, or any member, cannot be reached.
+  Finding& caused_by_member(const std::string& name = {});
+  // `type` is a literal.
+  Finding& links_to(std::string_view type, std::string name = {});
+
+  // Returns the document Finding, as that role may see it.
+  Json to_json(rest::Role role) const;
+};
+
+using Findings = std::vector<Finding>;
+
+// Returns a finding that links to the member with that name, and that its failure would explain.
+// The detail is the name, followed by `predicate`.
+Finding member_finding(FindingKind kind, const std::string& name, const std::string& predicate);
+
+}  // namespace goakt::admin

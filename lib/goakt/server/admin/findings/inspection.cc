@@ -1,0 +1,45 @@
+#include "goakt/server/admin/findings/inspection.h"
+
+#include "goakt/base/errors.h"
+#include "goakt/cluster/members/io/roster.h"
+#include "goakt/cluster/timing.h"
+#include "goakt/node/operations/local_node.h"
+
+#include <chrono>
+
+namespace goakt::admin {
+
+MemberInspection::MemberInspection(const manage::LocalNode& inspected,
+                                   const manage::Health& its_health, node::Remoting& its_remoting)
+    : Inspection(inspected, its_health),
+      remoting(its_remoting),
+      cluster(node.cluster()->members),
+      members(node.cluster()->roster.members()) {}
+
+Finding& Inspection::add(Finding finding) {
+  finding.detail = errors::in_one_line(finding.detail);
+  return findings_.emplace_back(std::move(finding));
+}
+
+Finding& Inspection::add(FindingKind kind, std::string subject, std::string detail) {
+  return add({kind, std::move(subject), std::move(detail)});
+}
+
+Findings Inspection::finish() && {
+  // The additional time lets a probe report its own timeout, which says more.
+  const auto deadline = std::chrono::steady_clock::now() + cluster::kProbeTimeout * 7 / 6;
+  for (auto& [finding, outcome] : probes_) {
+    const bool is_ready = outcome.wait_until(deadline) == std::future_status::ready;
+    try {
+      const Status status = is_ready ? outcome.get() : fail(ErrorCode::request_timeout);
+      if (status) continue;
+      finding.detail += ": " + status.error().message();
+      add(std::move(finding));
+    } catch (const std::future_error&) {
+      // The node is stopping, and has dropped the callback.
+    }
+  }
+  return std::move(findings_);
+}
+
+}  // namespace goakt::admin

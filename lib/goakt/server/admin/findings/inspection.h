@@ -1,0 +1,76 @@
+#pragma once
+
+#include "goakt/server/admin/findings/finding.h"
+#include "goakt/base/async/pending_call.h"
+#include "goakt/base/result.h"
+#include "goakt/cluster/members/io/membership.h"
+
+#include <future>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace goakt::manage {
+class Health;
+class LocalNode;
+}  // namespace goakt::manage
+
+namespace goakt::node {
+class Remoting;
+}
+
+namespace goakt::admin {
+
+// One run of the checks of a node.
+class Inspection {
+ public:
+  Inspection(const manage::LocalNode& inspected, const manage::Health& its_health)
+      : node(inspected), health(its_health) {}
+
+  const manage::LocalNode& node;
+  const manage::Health& health;
+
+  // These return the new finding, which is valid until the next one is added.
+  Finding& add(Finding finding);
+  Finding& add(FindingKind kind, std::string subject, std::string detail);
+
+  // Calls start(done), and adds the finding, followed by the error, unless `done` gets a successful
+  // Result in time. All probes run at the same time.
+  template <class Start>
+  void probe(Finding finding, const Start& start) {
+    auto outcome = begin_call<void>([&](auto done) {
+      start([done](const auto& result) {
+        done(result ? Status() : Status(unexpected(result.error().clone())));
+      });
+    });
+    probes_.emplace_back(std::move(finding), std::move(outcome));
+  }
+
+  // Waits for the probes.
+  Findings finish() &&;
+
+ private:
+  Findings findings_;
+  std::vector<std::pair<Finding, std::future<Status>>> probes_;
+};
+
+// The same for a node that has joined a cluster.
+class MemberInspection : public Inspection {
+ public:
+  MemberInspection(const manage::LocalNode& inspected, const manage::Health& its_health,
+                   goakt::node::Remoting& its_remoting);
+
+  goakt::node::Remoting& remoting;
+  const goakt::cluster::Membership& cluster;
+  // Includes the members that have failed.
+  const std::vector<goakt::cluster::MemberInfo> members;
+};
+
+// Checks what keeps the node from being ready.
+void inspect_readiness(Inspection& in);
+// Checks the members, the store of names, the placement of actors and the other datacenters.
+void inspect_cluster(MemberInspection& in);
+// Checks the actors and the application of this node, and their durable state.
+void inspect_workload(Inspection& in);
+
+}  // namespace goakt::admin

@@ -1,0 +1,118 @@
+#include "goakt/server/admin/findings/monitor.h"
+
+#include "goakt/server/admin/findings/checks.h"
+#include "goakt/server/admin/resources/visibility.h"
+#include "goakt/base/limits.h"
+#include "goakt/base/thread_role.h"
+#include "goakt/cluster/timing.h"
+#include "goakt/node/operations/health.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/telemetry/event_log.h"
+#include "goakt/base/metrics/exposition.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <set>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+
+namespace goakt::admin {
+
+namespace {
+
+// Returns the findings that `others` does not have, one for each kind and subject.
+Findings findings_without(const Findings& findings, const Findings& others) {
+  std::set<std::pair<FindingKind, std::string_view>> seen;
+  for (const Finding& other : others) seen.emplace(other.kind, other.subject);
+  Findings rest;
+  for (const Finding& finding : findings)
+    if (seen.emplace(finding.kind, finding.subject).second) rest.push_back(finding);
+  return rest;
+}
+
+}  // namespace
+
+FindingMonitor::FindingMonitor(const manage::LocalNode& node, const manage::Health& health,
+                               node::Remoting* remoting, observe::EventLog& events, Logger log)
+    : node_(node), health_(health), remoting_(remoting), events_(events), log_(std::move(log)) {
+  if (remoting_ != nullptr) thread_ = std::thread([this] { run(); });
+}
+
+FindingMonitor::~FindingMonitor() {
+  {
+    MutexLock lock(mutex_);
+    is_stopping_ = true;
+  }
+  stopping_.notify_all();
+  if (thread_.joinable()) thread_.join();
+}
+
+void FindingMonitor::run() {
+  name_thread("goakt-checks", ThreadRole::application);
+  MutexLock lock(mutex_);
+  while (!stopping_.wait_for(lock, cluster::kCheckInterval,
+                             [this]() GOAKT_REQUIRES(mutex_) { return is_stopping_; })) {
+    lock.unlock();
+    check();
+    lock.lock();
+  }
+}
+
+void FindingMonitor::announce(const Finding& finding, bool is_raised) {
+  const std::string_view check = finding.info().name;
+  log_.log(is_raised ? LogLevel::warn : LogLevel::info,
+           is_raised ? "finding raised" : "finding cleared",
+           {{"check", check},
+            {"severity", severity_word(finding.info().severity)},
+            {"detail", with_visible_error(finding.detail, finding.error, rest::Role::operate)}});
+  events_.add({0, SystemClock::instance().wall(), is_raised ? "finding.raised" : "finding.cleared",
+               finding.subject, std::string(check) + ": " + finding.detail, finding.error,
+               finding.to_json(rest::Role::viewer).dump()});
+}
+
+Findings FindingMonitor::check() {
+  if (!health_.has_started() || !node_.system().is_running()) return {};
+  if (is_standalone()) return run_standalone_checks(node_, health_);
+  if (node_.cluster() == nullptr) return {};
+  const TimePoint begin = SystemClock::instance().now();
+  Findings found = run_checks(node_, health_, *remoting_);
+  // The node may have closed its own connections meanwhile.
+  if (!node_.system().is_running()) return {};
+  MutexLock lock(mutex_);
+  add_refusals(found);
+  // A check whose probes have timed out can end after a later one.
+  if (begin < checked_at_) return found;
+  for (const Finding& one : findings_without(findings_, found)) announce(one, false);
+  for (const Finding& one : findings_without(found, findings_)) announce(one, true);
+  checked_at_ = begin;
+  findings_ = found;
+  return found;
+}
+
+void FindingMonitor::add_refusals(Findings& found) {
+  const TimePoint now = SystemClock::instance().now();
+  for (const LimitInfo& info : all_limits()) {
+    const std::uint64_t count = times_reached(info.limit);
+    if (info.effect != "refused" || count == 0) continue;
+    Refusals& seen = refusals_[info.name];
+    if (count != seen.count) seen = {count, now};
+    if (now - seen.noticed_at >= cluster::kCheckInterval) continue;
+    const std::string name(info.name);
+    found.push_back({FindingKind::limit, name, "work was refused at the limit " + name});
+  }
+}
+
+void FindingMonitor::add_metrics(observe::Exposition& out) const {
+  out.family("goakt_findings", observe::Exposition::Type::gauge,
+             "Findings of this node at its last check; goaktctl cluster check describes them.");
+  MutexLock lock(mutex_);
+  for (const FindingInfo& kind : std::span(kFindingInfos).first(kPeriodicKinds)) {
+    const auto is_of_kind = [&](const Finding& one) { return one.info().name == kind.name; };
+    out.sample({{"check", kind.name}, {"severity", severity_word(kind.severity)}},
+               static_cast<double>(std::ranges::count_if(findings_, is_of_kind)));
+  }
+}
+
+}  // namespace goakt::admin

@@ -1,0 +1,69 @@
+#pragma once
+
+#include "goakt/server/admin/findings/checks.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/log.h"
+#include "goakt/base/mutex.h"
+
+#include <cstdint>
+#include <map>
+#include <string_view>
+#include <thread>
+
+namespace goakt::observe {
+class EventLog;
+class Exposition;
+}  // namespace goakt::observe
+
+namespace goakt::admin {
+
+// Runs the checks of a member periodically and on request. Each finding that appears or disappears
+// becomes an event and a log line. Thread-safe.
+class FindingMonitor {
+ public:
+  // The arguments must outlive it. `remoting` is null unless the node is to join a cluster.
+  FindingMonitor(const manage::LocalNode& node, const manage::Health& health,
+                 node::Remoting* remoting, observe::EventLog& events, Logger log);
+  // Waits for a periodic check that is running.
+  ~FindingMonitor();
+  FindingMonitor(const FindingMonitor&) = delete;
+  FindingMonitor& operator=(const FindingMonitor&) = delete;
+
+  // Returns true if the node is not to join a cluster. It is then checked only on request, so its
+  // findings become neither events nor metrics, which nothing would clear.
+  bool is_standalone() const { return remoting_ == nullptr; }
+
+  // Runs the checks now: see run_checks(). Finds nothing unless the node is running.
+  Findings check();
+  // Adds the number of findings of each kind at the last check.
+  void add_metrics(observe::Exposition& out) const;
+
+ private:
+  // The counter of a limit, and when a check has last seen it rise.
+  struct Refusals {
+    std::uint64_t count = 0;
+    TimePoint noticed_at{};
+  };
+
+  void run();
+  void announce(const Finding& finding, bool is_raised);
+  // Adds a finding for each limit at which this process has refused work recently.
+  void add_refusals(Findings& found) GOAKT_REQUIRES(mutex_);
+
+  const manage::LocalNode& node_;
+  const manage::Health& health_;
+  node::Remoting* const remoting_;
+  observe::EventLog& events_;
+  const Logger log_;
+  mutable Mutex mutex_;
+  CondVar stopping_;
+  bool is_stopping_ GOAKT_GUARDED_BY(mutex_) = false;
+  Findings findings_ GOAKT_GUARDED_BY(mutex_);
+  // When the check of `findings_` began.
+  TimePoint checked_at_ GOAKT_GUARDED_BY(mutex_){};
+  // By the name of the limit.
+  std::map<std::string_view, Refusals> refusals_ GOAKT_GUARDED_BY(mutex_);
+  std::thread thread_;
+};
+
+}  // namespace goakt::admin

@@ -1,0 +1,115 @@
+#include "goakt/server/admin/forwarding/forwarded_requests.h"
+
+#include "goakt/server/admin/pipeline/request_pipeline.h"
+#include "goakt/node/node.h"
+#include "goakt/node/remoting.h"
+#include "goakt/remote/admin_request.h"
+#include "goakt/remote/service.h"
+#include "goakt/server/common/gateway/converter.h"
+
+#include <string>
+#include <utility>
+
+namespace goakt::admin {
+
+namespace {
+
+// The other node chooses the size of every field.
+std::size_t bytes_of_forwarded(const remoting::AdminRequest& request) {
+  std::size_t bytes = request.method.size() + request.path.size() + request.body.size() +
+                      request.caller.size() + request.role.size() + request.request_id.size();
+  for (const auto* fields : {&request.query, &request.headers})
+    for (const auto& field : *fields)
+      bytes += sizeof field + field.first.size() + field.second.size();
+  return bytes;
+}
+
+remoting::AdminResponse to_forwarded(Response response, bool is_declined = false) {
+  return {response.status,
+          std::move(response.content_type),
+          std::move(response.body),
+          {response.headers.begin(), response.headers.end()},
+          is_declined};
+}
+
+remoting::AdminResponse refusal_of_forwarded(const remoting::AdminRequest& forwarded) {
+  Request request;
+  request.path = forwarded.path;
+  request.request_id = forwarded.request_id;
+  return to_forwarded(
+      ProblemDetails(Problem::rate_limited, "too many requests of other nodes wait for this node")
+          .to_response(request));
+}
+
+}  // namespace
+
+ForwardedRequests::ForwardedRequests(node::Node& node, RequestPipeline& pipeline)
+    : remoting_(*node.remoting()), node_(node.local()), pipeline_(pipeline) {
+  remoting_.set_admin_handler([this, &node](remoting::AdminRequest forwarded, auto respond) {
+    const bool converts = Converter::is_conversion(forwarded);
+    Quota::Share share =
+        (converts ? in_conversion_ : in_pool_).take_request(bytes_of_forwarded(forwarded));
+    if (!share) return respond(refusal_of_forwarded(forwarded));
+    WorkerPool& workers = converts ? converters_ : forwarded.method == "GET" ? readers_ : changers_;
+    workers.submit([this, &node, converts, forwarded = std::move(forwarded),
+                    respond = std::move(respond), share = std::move(share)] {
+      respond(converts ? Converter(node.local(), node.types().get()).serve(forwarded)
+                       : handle(forwarded));
+    });
+  });
+  remoting_.set_token_handler([&pipeline](std::string_view header) -> remoting::TokenHolder {
+    const auto token = pipeline.access().token_of(header);
+    if (!token) return {};
+    return {"token:" + token->name, token->grant.role >= Role::operate};
+  });
+}
+
+ForwardedRequests::~ForwardedRequests() {
+  remoting_.set_admin_handler({});
+  remoting_.set_token_handler({});
+}
+
+remoting::AdminResponse ForwardedRequests::handle(remoting::AdminRequest forwarded) {
+  Request request;
+  request.method = std::move(forwarded.method);
+  request.path = std::move(forwarded.path);
+  request.query = std::move(forwarded.query);
+  request.headers = std::move(forwarded.headers);
+  request.body = std::move(forwarded.body);
+  request.peer = std::move(forwarded.peer);
+  request.caller = std::move(forwarded.caller);
+  request.request_id = std::move(forwarded.request_id);
+  request.is_forwarded = true;
+  parse_role(forwarded.role, request.role);
+  const bool is_lowered = request.role > Role::viewer && !remoting_.trusts_nodes();
+  if (is_lowered) request.role = Role::viewer;
+
+  Response response = pipeline_.handle_forwarded(request);
+  const bool lacks_trust = response.status == 403 && is_lowered;
+  if (lacks_trust) {
+    response =
+        ProblemDetails(Problem::forbidden,
+                       "without TLS and client certificates between the nodes, " + node_.name() +
+                           " gives other nodes the role viewer only")
+            .with_hint(
+                "set tls.cert, tls.key and tls.ca on all nodes, or use the admin API of that "
+                "node: goaktctl --endpoint. If only trusted machines can connect, set "
+                "remoting.insecure = true")
+            .to_response(request);
+  } else if (response.is_stream()) {
+    response =
+        ProblemDetails(Problem::peer_unsupported, "streams of another node are not supported")
+            .with_hint("use the admin API of that node: goaktctl --endpoint")
+            .to_response(request);
+  } else if (response.body.size() > forwarded.max_response) {
+    response = ProblemDetails(Problem::invalid_argument,
+                              "the response of " + node_.name() + " has " +
+                                  std::to_string(response.body.size()) + " bytes; the limit is " +
+                                  std::to_string(forwarded.max_response))
+                   .with_hint("request fewer items")
+                   .to_response(request);
+  }
+  return to_forwarded(std::move(response), lacks_trust || !pipeline_.is_open());
+}
+
+}  // namespace goakt::admin

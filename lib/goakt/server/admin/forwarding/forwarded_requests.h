@@ -1,0 +1,58 @@
+#pragma once
+
+#include "goakt/server/admin/rest.h"
+#include "goakt/base/async/quota.h"
+#include "goakt/server/common/worker_pool.h"
+
+#include <cstddef>
+#include <string>
+
+namespace goakt::manage {
+class LocalNode;
+}
+
+namespace goakt::node {
+class Node;
+class Remoting;
+}  // namespace goakt::node
+
+namespace goakt::remoting {
+struct AdminRequest;
+struct AdminResponse;
+}  // namespace goakt::remoting
+
+namespace goakt::admin {
+
+class RequestPipeline;
+
+// Handles the requests that other members forward to this node: see forwarder.h, and
+// server/common/gateway/converter.h for the messages that an older member cannot convert. Also lets
+// remoting identify the tokens of clients.
+//
+// If this node trusts its peers, a request keeps the role that the forwarding node has assigned.
+// Otherwise, any local user could claim any role, so it has at most that of a viewer.
+class ForwardedRequests {
+ public:
+  // The node must have remoting. It and `pipeline` must outlive this object.
+  ForwardedRequests(node::Node& node, RequestPipeline& pipeline);
+  // Waits for the requests that are being handled.
+  ~ForwardedRequests();
+  ForwardedRequests(const ForwardedRequests&) = delete;
+  ForwardedRequests& operator=(const ForwardedRequests&) = delete;
+
+ private:
+  remoting::AdminResponse handle(remoting::AdminRequest forwarded);
+
+  node::Remoting& remoting_;
+  const manage::LocalNode& node_;
+  RequestPipeline& pipeline_;
+  Quota in_pool_{Limit::admin_requests, Quota::kRequestBytes};
+  // A change may wait for an actor for a minute, which must not make this node look silent.
+  WorkerPool readers_{8};
+  WorkerPool changers_{64};
+  // Applications cause these, and must not keep operators out.
+  Quota in_conversion_{Limit::conversions, Quota::kRequestBytes};
+  WorkerPool converters_{4};
+};
+
+}  // namespace goakt::admin

@@ -1,0 +1,59 @@
+#pragma once
+
+#include "goakt/server/admin/rest.h"
+
+#include <optional>
+#include <string>
+
+namespace goakt::manage {
+class LocalNode;
+}
+
+namespace goakt::admin {
+
+class AdminMetrics;
+
+// The remoting address of another node, for its address or the id of a member. Returns nothing if
+// `name` is empty, means this node or is unknown.
+std::optional<std::string> find_peer(const std::string& name, const manage::LocalNode& node);
+
+// Runs the route of a request on the node that the request is about, which follows from the query
+// parameters `node` and `nodes`, or else from the route's Target. It knows no route by name.
+//
+// Another goaktd of the cluster gets the whole request, and runs the same route. Other nodes cannot
+// do that, and a member without trust in its peers makes no change for them. For those, the route
+// may have an adapter (remoting_adapter.h), which does only what any peer may do through remoting.
+//
+// All requests must have been matched to their routes. Thread-safe.
+class Forwarder {
+ public:
+  // The references must outlive it. For `trusts_nodes`, see node::Remoting.
+  Forwarder(const manage::LocalNode& node, bool trusts_nodes, const Router& router,
+            AdminMetrics& admin_metrics)
+      : node_(node), trusts_nodes_(trusts_nodes), router_(router), admin_metrics_(admin_metrics) {}
+
+  // Sets the `target_node` and `actor` of a request of a client. Errors: node_not_found,
+  // feature_disabled if remoting is disabled, and those of check_scope().
+  OrProblem<void> locate(Request& request) const;
+  // Updates the `target_node` of a request that is repeated, because the node of its actor may have
+  // ended. Keeps it if the name cannot be resolved now.
+  void locate_again(Request& request) const;
+  // Handles a request after locate(). If its actor has moved since, `target_node` changes.
+  Response dispatch(Request& request) const;
+
+  // Handles a request that another node has forwarded. It goes no further, so there are no loops.
+  Response dispatch_forwarded(Request& request) const;
+
+ private:
+  Response dispatch_once(const Request& request) const;
+  HandlerResult ask_nodes(const Request& request) const;
+  HandlerResult ask_target_node(const Request& request) const;
+  bool is_forwarded_whole(const Request& request) const;
+
+  const manage::LocalNode& node_;
+  const bool trusts_nodes_;
+  const Router& router_;
+  AdminMetrics& admin_metrics_;
+};
+
+}  // namespace goakt::admin

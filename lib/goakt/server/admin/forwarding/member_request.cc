@@ -1,0 +1,251 @@
+#include "goakt/server/admin/forwarding/member_request.h"
+
+#include "goakt/server/admin/resources/members.h"
+#include "goakt/server/admin/resources/query_values.h"
+#include "goakt/base/errors.h"
+#include "goakt/cluster/members/io/roster.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/net/endpoint.h"
+#include "goakt/remote/client.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+namespace goakt::admin {
+
+namespace {
+
+constexpr std::chrono::seconds kSuspectTimeout{1};
+constexpr std::chrono::seconds kChangeTimeout{60};
+
+Duration timeout_of(const Request& request, const cluster::MemberInfo& member,
+                    Duration read_timeout) {
+  if (request.method != "GET") return time_for_peer(request, kChangeTimeout);
+  if (member.state == gossip::State::suspect)
+    read_timeout = std::min<Duration>(read_timeout, kSuspectTimeout);
+  // Some requests measure for this time before they respond.
+  const auto window = query_number(request, "windowMs", 1'000, 0, 10'000);
+  return time_for_peer(request, read_timeout + std::chrono::milliseconds(window.value_or(0)));
+}
+
+remoting::AdminRequest forwarded(const Request& request, std::size_t max_response) {
+  remoting::AdminRequest copy{.method = request.method,
+                              .path = request.path,
+                              .query = request.query,
+                              .body = request.body,
+                              .caller = request.caller,
+                              .role = std::string(role_name(request.role)),
+                              .request_id = request.request_id,
+                              .max_response = max_response};
+  // It may have been a member of the body, from which it has been removed.
+  if (request.dry_run) copy.query["dryRun"] = "true";
+  for (const char* const name : {"accept", "idempotency-age", "idempotency-key", "if-match"})
+    if (const auto value = request.header(name); !value.empty()) copy.headers[name] = value;
+  // The other node then reports what it waits for, before this one gives up.
+  if (!request.header("request-timeout").empty())
+    copy.headers["request-timeout"] =
+        std::to_string(time_for_peer(request, kChangeTimeout) / std::chrono::milliseconds(1));
+  return copy;
+}
+
+using Pending = std::future<Result<remoting::AdminResponse>>;
+
+// The result is not valid if the member does not support forwarded requests.
+Pending send_to(const cluster::MemberInfo& member, const remoting::AdminRequest& request,
+                Duration timeout, const manage::LocalNode& node) {
+  if (!is_goaktd(member)) return {};
+  return node.client()->call(member.node->remoting_address(), request, timeout).start();
+}
+
+MemberResponse wait_for(Pending pending, const cluster::MemberInfo& member,
+                        const Request& request) {
+  if (member.has_failed()) return {member_is_absent(member).to_response(request)};
+  if (!pending.valid()) {
+    return {ProblemDetails(Problem::peer_unsupported,
+                           member.name() + " runs GoAkt (Go), which does not support this request")
+                .to_response(request)};
+  }
+  auto received = pending.get();
+  if (!received) return {no_response(member.name(), received.error()).to_response(request)};
+  if (received->status == 0) {
+    return {
+        ProblemDetails(Problem::node_unreachable, member.name() + " does not serve the admin API")
+            .not_executed()
+            .to_response(request),
+        received->is_declined};
+  }
+  MemberResponse response;
+  response.status = received->status;
+  response.content_type = std::move(received->content_type);
+  response.body = std::move(received->body);
+  response.is_declined = received->is_declined;
+  // Another node must not set cookies or policies for the origin of this one.
+  for (const char* const name : {"ETag", "Location", "Retry-After"})
+    if (const auto value = Request::value_of(received->headers, name); !value.empty())
+      response.set_header(name, std::string(value));
+  return response;
+}
+
+// The request as its node should get it. That may know itself by other names than this node uses.
+Request without_target(Request request) {
+  if (request.method == "HEAD") request.method = "GET";
+  if (request.query.erase("nodes") != 0 || request.query_value("node").empty())
+    request.query.erase("node");
+  else
+    request.query["node"] = "self";
+  return request;
+}
+
+using Members = std::vector<cluster::MemberInfo>;
+
+// The members in a list such as "all" or "self,n2", each once.
+tl::expected<Members, ProblemDetails> listed_members(std::string_view list,
+                                                     const manage::LocalNode& node) {
+  Members all = node.cluster() == nullptr ? present_members(node) : known_members(node);
+  std::erase_if(all, [](const auto& one) { return one.state == gossip::State::left; });
+  if (list == "all") return all;
+  Members chosen;
+  while (!list.empty()) {
+    const std::string_view id = list.substr(0, list.find(','));
+    list.remove_prefix(std::min(id.size() + 1, list.size()));
+    if (auto ambiguous = check_unambiguous(id, node)) return problem(*std::move(ambiguous));
+    const bool is_self = check_is_this_node(id, node).has_value();
+    const auto member = is_self ? std::nullopt : find_member(node, id);
+    const auto found = std::find_if(all.begin(), all.end(), [&](const auto& one) {
+      return is_self ? one.self : member && one.id == member->id;
+    });
+    if (found == all.end()) {
+      return problem(ProblemDetails(Problem::node_not_found,
+                                    "nodes: \"" + std::string(id) + "\" is not a member")
+                         .with_hint("goaktctl members"));
+    }
+    if (std::none_of(chosen.begin(), chosen.end(),
+                     [&](const auto& one) { return one.id == found->id; }))
+      chosen.push_back(*found);
+  }
+  return chosen;
+}
+
+// {"node": "n2", "document": {...}}, or "problem" instead of "document".
+Json member_response_json(const std::string& name, const Response& response) {
+  Json json;
+  json.set("node", name);
+  if (response.is_stream()) {
+    json.set("problem",
+             ProblemDetails(Problem::peer_unsupported, "streams have one node only").to_json());
+  } else if (response.content_type == kJsonType) {  // also the report of a failing health check
+    json.set_raw("document", response.body);
+  } else if (response.status >= 300) {
+    json.set_raw("problem", response.body);
+  } else {
+    json.set("document", response.body);
+  }
+  return json;
+}
+
+}  // namespace
+
+ProblemDetails no_response(const std::string& node, const Error& error) {
+  if (error.is(ErrorCode::request_timeout))
+    return {Problem::node_timeout, "no response from " + node + " in time"};
+  ProblemDetails details(Problem::node_unreachable,
+                         node + ": " + errors::in_one_line(error.message()));
+  // The node has responded, and the hint says why it refuses.
+  if (error.is(ErrorCode::remote_send_failure))
+    return std::move(details).with_hint(std::string(error.hint()));
+  if (error.is(ErrorCode::unreachable))
+    return std::move(details).not_executed().with_hint(
+        "check that the node runs, and that remoting is enabled on it (remoting.enabled)");
+  return std::move(details).with_hint(
+      "check that both nodes have the same version and the same remoting.protocol, "
+      "remoting.compression and tls settings");
+}
+
+bool is_goaktd(const cluster::MemberInfo& member) {
+  return member.is_present() && member.node && member.node->goaktd &&
+         member.node->remoting_port != 0;
+}
+
+std::vector<cluster::MemberInfo> known_members(const manage::LocalNode& node) {
+  if (node.cluster() == nullptr) return {};
+  auto members = node.cluster()->roster.members();
+  const auto address = [](const cluster::MemberInfo& member) {
+    return net::Endpoint::parse(member.id).value_or(member.gossip);
+  };
+  std::sort(members.begin(), members.end(),
+            [&](const auto& a, const auto& b) { return address(a) < address(b); });
+  return members;
+}
+
+std::vector<cluster::MemberInfo> present_members(const manage::LocalNode& node) {
+  if (node.cluster() == nullptr) {
+    cluster::MemberInfo self;
+    self.id = node.id();
+    self.known_name = node.name();
+    self.self = true;
+    return {std::move(self)};
+  }
+  auto members = known_members(node);
+  std::erase_if(members, [](const cluster::MemberInfo& member) { return !member.is_present(); });
+  return members;
+}
+
+std::optional<cluster::MemberInfo> find_goaktd(const manage::LocalNode& node,
+                                               std::string_view remoting_address) {
+  for (auto& member : present_members(node))
+    if (is_goaktd(member) && member.node->remoting_address().text() == remoting_address)
+      return std::move(member);
+  return std::nullopt;
+}
+
+MemberResponse ask_member(const Request& request, const cluster::MemberInfo& member,
+                          const manage::LocalNode& node) {
+  const Request copy = without_target(request);
+  return wait_for(send_to(member, forwarded(copy, remoting::AdminRequest::kMaxBody),
+                          timeout_of(copy, member, kReadTimeout), node),
+                  member, copy);
+}
+
+MemberResponses::MemberResponses(Request request, std::vector<cluster::MemberInfo> members,
+                                 const Router& here, const manage::LocalNode& node,
+                                 Duration read_timeout)
+    : request_(without_target(std::move(request))), members_(std::move(members)) {
+  const auto copy =
+      forwarded(request_, std::min(remoting::AdminRequest::kMaxBody,
+                                   kMaxTotal / std::max<std::size_t>(members_.size(), 1)));
+  for (const cluster::MemberInfo& member : members_)
+    pending_.push_back(
+        member.self ? Pending()
+                    : send_to(member, copy, timeout_of(request_, member, read_timeout), node));
+  // This node handles its own part while the requests to the other members are in flight. Waiting
+  // for an unresponsive member first could use up the timeout.
+  if (std::ranges::any_of(members_, &cluster::MemberInfo::self)) own_ = here.dispatch(request_);
+}
+
+Response MemberResponses::next() {
+  const cluster::MemberInfo& member = members_.at(next_);
+  auto& pending = pending_[next_++];
+  if (member.self) return std::move(own_);
+  return wait_for(std::move(pending), member, request_);
+}
+
+HandlerResult ask_listed_members(const Request& request, const Router& here,
+                                 const manage::LocalNode& node) {
+  const auto members = listed_members(request.query_value("nodes"), node);
+  if (!members) return problem(members.error());
+  MemberResponses responses(request, *members, here, node);
+  Json items = Json::array();
+  for (const cluster::MemberInfo& member : *members) {
+    Response response = responses.next();
+    if (request.route->from_records && member.is_present() && member.node && !member.node->goaktd) {
+      Request about_member = request;
+      about_member.target_node = member.node->remoting_address().text();
+      response = run_route(about_member, request.route->from_records);
+    }
+    items.push_back(member_response_json(member.name(), response));
+  }
+  return json_response(list_json(std::move(items)));
+}
+
+}  // namespace goakt::admin

@@ -1,0 +1,113 @@
+#include "goakt/server/admin/pipeline/idempotency.h"
+
+#include "goakt/server/admin/rest.h"
+#include "goakt/base/limits.h"
+#include "goakt/server/common/auth/tokens.h"
+
+#include <algorithm>
+#include <charconv>
+#include <optional>
+
+namespace goakt::admin {
+
+namespace {
+
+bool is_valid_key(std::string_view key) {
+  return key.size() <= IdempotencyStore::kMaxKeyLength &&
+         std::all_of(key.begin(), key.end(), [](char c) { return c > 0x20 && c < 0x7f; });
+}
+
+// The time since the first attempt of a repeated request; zero for a first one.
+std::optional<Duration> parse_age(std::string_view text) {
+  if (text.empty()) return Duration(0);
+  std::uint32_t milliseconds = 0;
+  const char* const end = text.data() + text.size();
+  const auto parsed = std::from_chars(text.data(), end, milliseconds);
+  if (parsed.ec != std::errc() || parsed.ptr != end) return std::nullopt;
+  return std::chrono::milliseconds(milliseconds);
+}
+
+// Temporary failures are not stored, because a retry may succeed.
+bool is_final(const Response& response) {
+  return response.status < 500 && response.status != 429 && !response.stream;
+}
+
+}  // namespace
+
+void IdempotencyStore::erase(List::iterator entry) {
+  bytes_ -= entry->response.body.size();
+  by_key_.erase(entry->key);
+  entries_.erase(entry);
+}
+
+void IdempotencyStore::shrink(TimePoint now) {
+  for (auto it = entries_.begin(); it != entries_.end();) {
+    const auto entry = it++;
+    const bool full =
+        at_limit(Limit::idempotent_responses, entries_.size() > kEntries || bytes_ > kBytes);
+    if (entry->at + kKept > now && !full) return;
+    if (!entry->running) erase(entry);
+  }
+}
+
+Response IdempotencyStore::respond(const Request& request, const std::function<Response()>& run) {
+  const std::string_view key = request.header("idempotency-key");
+  if (key.empty()) return run();
+  if (!is_valid_key(key)) {
+    return ProblemDetails(Problem::invalid_argument,
+                          "an Idempotency-Key must have at most 128 printable characters")
+        .to_response(request);
+  }
+  const auto age = parse_age(request.header("idempotency-age"));
+  if (!age)
+    return ProblemDetails(Problem::invalid_argument,
+                          "Idempotency-Age must be a number of milliseconds")
+        .to_response(request);
+  std::string full_key = request.caller + '\n' + request.path + '\n';
+  full_key += key;
+  std::string hash = sha256(request.body);
+  List::iterator mine;
+  {
+    MutexLock lock(mutex_);
+    const TimePoint now = clock_.now();
+    shrink(now);
+    if (const auto it = by_key_.find(full_key); it != by_key_.end()) {
+      const Entry& entry = *it->second;
+      if (entry.body_hash != hash) {
+        return ProblemDetails(Problem::idempotency_mismatch,
+                              "this Idempotency-Key was used with another body")
+            .to_response(request);
+      }
+      Response again = entry.running
+                           ? ProblemDetails(Problem::wrong_state,
+                                            "the first request with this key is still running")
+                                 .with_retry_after("1")
+                                 .to_response(request)
+                           : entry.response;
+      if (!entry.running) again.set_header("Idempotency-Replayed", "true");
+      return again;
+    }
+    if (*age > now - begin_) {
+      return ProblemDetails(
+                 Problem::node_timeout,
+                 "the node has restarted since this request was sent first; it may or may "
+                 "not have been executed before")
+          .to_response(request);
+    }
+    mine = entries_.insert(entries_.end(), {full_key, std::move(hash), now, true, {}});
+    by_key_.emplace(std::move(full_key), mine);
+  }
+  Response response = run();
+  MutexLock lock(mutex_);
+  mine->running = false;
+  if (is_final(response)) {
+    mine->response = response;
+    bytes_ += response.body.size();
+    shrink(clock_.now());
+  } else {
+    erase(mine);
+  }
+  return response;
+}
+
+}  // namespace goakt::admin

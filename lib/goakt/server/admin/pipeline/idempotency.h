@@ -1,0 +1,56 @@
+#pragma once
+
+#include "goakt/server/admin/rest.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/mutex.h"
+
+#include <functional>
+#include <list>
+#include <map>
+#include <string>
+
+namespace goakt::admin {
+
+// Stores the responses to an operator's changes with an Idempotency-Key for ten minutes, so that a
+// client can safely repeat a request if it did not receive the response. Calls do not use it
+// (CallKey). A key belongs to one caller and path. The number of responses and their size are
+// limited; the oldest are removed first. Thread-safe.
+class IdempotencyStore {
+ public:
+  static constexpr Duration kKept = std::chrono::minutes(10);
+  static constexpr std::size_t kEntries = 10'000;
+  static constexpr std::size_t kBytes = 64 << 20;
+  static constexpr std::size_t kMaxKeyLength = 128;
+
+  explicit IdempotencyStore(const Clock& clock) : clock_(clock), begin_(clock.now()) {}
+
+  // Returns the stored response, or calls `run` and stores its response. Problems: invalid_argument
+  // for an invalid key or age, idempotency_mismatch if the key was used with another body,
+  // wrong_state while the first request is running, node_timeout if the first attempt was made
+  // before this node started: it may have been executed, and its key is lost.
+  Response respond(const Request& request, const std::function<Response()>& run);
+
+ private:
+  struct Entry {
+    std::string key;
+    std::string body_hash;
+    TimePoint at{};
+    bool running = true;
+    Response response;
+  };
+
+  using List = std::list<Entry>;
+
+  void erase(List::iterator entry) GOAKT_REQUIRES(mutex_);
+  // Removes expired entries and those beyond the limits.
+  void shrink(TimePoint now) GOAKT_REQUIRES(mutex_);
+
+  const Clock& clock_;
+  const TimePoint begin_;
+  Mutex mutex_;
+  List entries_ GOAKT_GUARDED_BY(mutex_);  // oldest first
+  std::map<std::string, List::iterator, std::less<>> by_key_ GOAKT_GUARDED_BY(mutex_);
+  std::size_t bytes_ GOAKT_GUARDED_BY(mutex_) = 0;
+};
+
+}  // namespace goakt::admin

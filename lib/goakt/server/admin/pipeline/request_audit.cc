@@ -1,0 +1,61 @@
+#include "goakt/server/admin/pipeline/request_audit.h"
+
+#include "goakt/server/admin/rest.h"
+#include "goakt/base/text.h"
+#include "goakt/node/telemetry/audit_log.h"
+#include "goakt/server/common/auth/tokens.h"
+
+#include <chrono>
+#include <string_view>
+
+namespace goakt::admin {
+
+RequestAudit::RequestAudit(const observe::AuditLog& log, std::atomic<std::uint64_t>& suppressed,
+                           const Clock& clock)
+    : log_(log), suppressed_(suppressed), refusals_(kRefusalRate, kRefusalRate, clock) {}
+
+RequestAudit::~RequestAudit() {
+  report_suppressed();
+}
+
+void RequestAudit::record(const Entry& entry) const {
+  write(entry, std::string_view::npos);
+}
+
+void RequestAudit::record_refusal(const Entry& entry) {
+  const Request& request = entry.request;
+  // The caller of a forwarded request is whatever the other node says.
+  const bool is_known = request.role != Role::none && !request.is_forwarded;
+  if (refusals_.take(is_known ? std::string_view(request.caller) : "", false).count() > 0) {
+    ++suppressed_;
+    ++unreported_;
+    return;
+  }
+  report_suppressed();
+  write(entry, kMaxRefusalText);
+}
+
+void RequestAudit::write(const Entry& entry, std::size_t max_text) const {
+  const Request& request = entry.request;
+  const auto cut = [max_text](std::string_view text) { return text.substr(0, max_text); };
+  log_.log().info(
+      "request",
+      {{"requestId", cut(request.request_id)},
+       {"caller", cut(request.caller)},
+       {"peer", cut(request.peer)},
+       {"role", role_name(request.role)},
+       {"method", cut(request.method)},
+       {"path", cut(request.path)},
+       {"node", entry.node},
+       {"status", entry.status},
+       {"micros", std::chrono::duration_cast<std::chrono::microseconds>(entry.took).count()},
+       {"dryRun", request.dry_run},
+       {"bodySha256", request.body.empty() ? std::string() : hex_encode(sha256(request.body))}});
+}
+
+void RequestAudit::report_suppressed() {
+  if (const std::uint64_t count = unreported_.exchange(0); count != 0)
+    log_.log().info("refused requests were not audited", {{"count", count}});
+}
+
+}  // namespace goakt::admin

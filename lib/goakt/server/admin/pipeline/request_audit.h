@@ -1,0 +1,57 @@
+#pragma once
+
+#include "goakt/server/admin/rest.h"
+#include "goakt/base/async/rate_limit.h"
+#include "goakt/base/clock.h"
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <string>
+
+namespace goakt::observe {
+class AuditLog;
+}
+
+namespace goakt::admin {
+
+// Writes requests to the audit log. Anybody can cause refusals, so their entries are limited in
+// rate and size. Thread-safe.
+class RequestAudit {
+ public:
+  // Per second, with bursts of twice as many. Callers without a role share one such limit, and each
+  // other caller has its own, so that strangers cannot hide the refusals of known callers.
+  static constexpr double kRefusalRate = 5;
+  // The bytes of each text in the entry of a refusal.
+  static constexpr std::size_t kMaxRefusalText = 256;
+
+  // A request that has been answered.
+  struct Entry {
+    const Request& request;
+    int status;
+    Duration took;
+    std::string node;  // the name of this node
+  };
+
+  // `suppressed` counts the refusals that get no entry. All arguments must outlive this object.
+  RequestAudit(const observe::AuditLog& log, std::atomic<std::uint64_t>& suppressed,
+               const Clock& clock);
+  ~RequestAudit();
+
+  // Always writes the whole entry.
+  void record(const Entry& entry) const;
+  // Writes the entry if the rate permits. The number of those that were suppressed is written
+  // before the next refusal, or by the destructor.
+  void record_refusal(const Entry& entry);
+
+ private:
+  void write(const Entry& entry, std::size_t max_text) const;
+  void report_suppressed();
+
+  const observe::AuditLog& log_;
+  std::atomic<std::uint64_t>& suppressed_;
+  std::atomic<std::uint64_t> unreported_ = 0;
+  RateLimit refusals_;
+};
+
+}  // namespace goakt::admin

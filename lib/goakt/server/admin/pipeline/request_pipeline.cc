@@ -1,0 +1,212 @@
+#include "goakt/server/admin/pipeline/request_pipeline.h"
+
+#include "goakt/server/admin/console/console.h"
+#include "goakt/server/admin/pipeline/watch.h"
+#include "goakt/server/admin/resources/query_check.h"
+#include "goakt/server/admin/resources/query_values.h"
+#include "goakt/server/admin/routes/routes.h"
+#include "goakt/config/settings.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/server/common/auth/tokens.h"
+
+#include <algorithm>
+#include <chrono>
+
+namespace goakt::admin {
+
+namespace {
+
+// Each of them is looked up in every item of a list.
+constexpr std::ptrdiff_t kMaxSelectedFields = 64;
+
+bool is_denial(const Response& response) {
+  return response.status == 401 || response.status == 403;
+}
+
+std::optional<Response> refusal_of(const Router& router, Request& request) {
+  const auto details = router.match(request);
+  return details ? std::optional(details->to_response(request)) : std::nullopt;
+}
+
+// Reads and checks the parameters that all routes have in common.
+std::optional<ProblemDetails> read_common_parameters(Request& request) {
+  if (auto details = read_dry_run(request)) return details;
+  return check_query_words(request);
+}
+
+std::string seconds_text(Duration wait) {
+  return std::to_string(std::chrono::ceil<std::chrono::seconds>(wait).count());
+}
+
+}  // namespace
+
+Result<std::unique_ptr<RequestPipeline>> RequestPipeline::open(const config::Settings& settings,
+                                                               const Parts& parts) {
+  GOAKT_TRY(auto access, Access::open(settings));
+  return std::unique_ptr<RequestPipeline>(new RequestPipeline(settings, parts, std::move(access)));
+}
+
+RequestPipeline::RequestPipeline(const config::Settings& settings, const Parts& parts,
+                                 std::unique_ptr<Access> access)
+    : node_(parts.node),
+      health_(parts.health),
+      router_(parts.router),
+      admin_metrics_(parts.admin_metrics),
+      forwarder_(node_, parts.trusts_nodes, router_, admin_metrics_),
+      startup_routes_(parts.startup_routes),
+      access_(std::move(access)),
+      provider_(parts.provider),
+      // Writes are limited to two fifths: 20 of the default 50 requests per second.
+      rate_limit_(static_cast<double>(settings.number("admin.rate")),
+                  static_cast<double>(settings.number("admin.rate")) * 0.4,
+                  SystemClock::instance()),
+      idempotency_(SystemClock::instance()),
+      audit_(parts.audit_log, admin_metrics_.unaudited_refusals, SystemClock::instance()) {
+  add_console_routes(console_routes_);
+}
+
+Result<std::function<void()>> RequestPipeline::prepare_reload(const config::Settings& settings) {
+  return access_->prepare_reload(settings);
+}
+
+std::optional<Response> RequestPipeline::admit(Request& request) {
+  auto refusal = find_refusal(request);
+  if (refusal) record_refusal(request, *refusal);
+  return refusal;
+}
+
+std::optional<ProblemDetails> RequestPipeline::identify(Request& request) const {
+  access_->identify(request);
+  const std::string_view token = bearer_token(request.header("authorization"));
+  if (provider_ == nullptr || !has_form_of_jwt(token) || access_->credential_of(request))
+    return std::nullopt;
+  const auto credential = provider_->authenticate(token);
+  if (!credential) return credential.error();
+  // The token alone decides, because the listener and the certificate may be those of a proxy.
+  request.caller = credential->identity.subject();
+  request.role = credential->grant.role;
+  request.validity = credential->validity;
+  if (request.role != Role::none) return std::nullopt;
+  return ProblemDetails(Problem::forbidden, "the token of " + request.caller + " grants no role")
+      .with_hint("admin.jwt.roles maps the claims of tokens to roles");
+}
+
+std::optional<Response> RequestPipeline::find_refusal(Request& request) {
+  // Requests with invalid credentials continue without a role, so that health checks still work.
+  const auto token_problem = identify(request);
+  // Not limited, because a page without its script could not report the limit.
+  if (is_console_path(request.path)) return refusal_of(console_routes_, request);
+  if (request.listener != ListenerKind::socket) {
+    const Duration wait = rate_limit_.take(request.caller, !request.is_safe());
+    if (wait.count() > 0) {
+      return ProblemDetails(Problem::rate_limited, "too many requests from " + request.caller)
+          .with_hint("the unix socket has no rate limit for direct requests")
+          .with_retry_after(seconds_text(wait))
+          .to_response(request);
+    }
+  }
+  auto refusal = authorize(request);
+  if (refusal && token_problem && is_denial(*refusal)) return token_problem->to_response(request);
+  return refusal;
+}
+
+// A request about another node may need a higher role, which the forwarder checks.
+std::optional<Response> RequestPipeline::authorize(Request& request) const {
+  auto refusal = refusal_of(router_, request);
+  if (refusal && !is_open_ && !is_served_while_starting(request)) return starting_response(request);
+  return refusal;
+}
+
+Response RequestPipeline::handle(Request& request) {
+  const auto begin = std::chrono::steady_clock::now();
+  Response response = process(request);
+  record(request, response, std::chrono::steady_clock::now() - begin);
+  return response;
+}
+
+Response RequestPipeline::handle_forwarded(Request& request) {
+  if (auto refusal = authorize(request)) {
+    record_refusal(request, *refusal);
+    return *std::move(refusal);
+  }
+  const auto begin = std::chrono::steady_clock::now();
+  const auto details = read_common_parameters(request);
+  Response response = !is_open_ ? respond_while_starting(request)
+                      : details ? details->to_response(request)
+                                : forwarder_.dispatch_forwarded(request);
+  record(request, response, std::chrono::steady_clock::now() - begin);
+  return response;
+}
+
+bool RequestPipeline::is_served_while_starting(const Request& request) const {
+  const auto& routes = startup_routes_.routes();
+  const bool is_served = std::any_of(
+      routes.begin(), routes.end(), [&](const Route& route) { return route.path == request.path; });
+  const std::string_view wanted = request.query_value("node");
+  const bool is_about_this_node =
+      !request.has_query("nodes") && (wanted.empty() || wanted == "self");
+  return is_served && is_about_this_node;
+}
+
+Response RequestPipeline::starting_response(const Request& request) const {
+  return ProblemDetails(Problem::starting, startup_text(request, health_))
+      .with_hint("see goaktctl logs, or wait with: goaktctl wait endpoint")
+      .to_response(request);
+}
+
+Response RequestPipeline::respond_while_starting(Request& request) const {
+  if (!is_served_while_starting(request)) return starting_response(request);
+  if (const auto details = check_query_words(request)) return details->to_response(request);
+  return startup_routes_.dispatch(request);
+}
+
+Response RequestPipeline::process(Request& request) {
+  if (is_console_path(request.path)) return run_route(request);
+  if (!is_open_) return respond_while_starting(request);
+  if (const auto details = read_common_parameters(request)) return details->to_response(request);
+  if (const auto located = forwarder_.locate(request); !located)
+    return located.error().to_response(request);
+  const std::string_view fields = request.query_value("fields");
+  if (std::ranges::count(fields, ',') >= kMaxSelectedFields)
+    return ProblemDetails(
+               Problem::invalid_argument,
+               "fields must have at most " + std::to_string(kMaxSelectedFields) + " paths")
+        .to_response(request);
+  if (request.method == "GET" && query_flag(request, "watch")) {
+    HandlerResult reply = watch(request, forwarder_, admin_metrics_);
+    return reply ? *std::move(reply) : reply.error().to_response(request);
+  }
+  const auto run = [&] { return forwarder_.dispatch(request); };
+  // Stored responses belong to a caller, so the caller must be authenticated. Dry runs are not
+  // stored: the same key must work for the change itself. The key of a call is its receiver's.
+  const bool is_stored = request.method == "POST" && request.role >= Role::viewer &&
+                         !request.dry_run && !request.route->is_call;
+  Response response = is_stored ? idempotency_.respond(request, run) : run();
+  if (request.method == "GET" && !fields.empty() && response.status == 200 &&
+      response.content_type == kJsonType && !response.is_stream()) {
+    if (auto json = Json::parse(response.body)) {
+      select_fields(*json, fields);
+      response.body = json->dump() + "\n";
+    }
+  }
+  return response;
+}
+
+void RequestPipeline::record(const Request& request, const Response& response, Duration took) {
+  if (is_denial(response)) return record_refusal(request, response, took);
+  count(request, response, took);
+  if (!request.is_safe()) audit_.record({request, response.status, took, node_.name()});
+}
+
+void RequestPipeline::record_refusal(const Request& request, const Response& response,
+                                     Duration took) {
+  count(request, response, took);
+  if (!request.is_safe() || is_denial(response))
+    audit_.record_refusal({request, response.status, took, node_.name()});
+}
+
+void RequestPipeline::count(const Request& request, const Response& response, Duration took) {
+  admin_metrics_.requests.count(request.route_path(), response.status, took);
+}
+
+}  // namespace goakt::admin

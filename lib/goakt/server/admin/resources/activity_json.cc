@@ -1,0 +1,29 @@
+#include "goakt/server/admin/resources/activity_json.h"
+
+#include "goakt/durable/activities/activity.h"
+#include "goakt/durable/activities/activity_row.h"
+#include "goakt/server/admin/resources/visibility.h"
+#include "goakt/durable/storage/message_body.h"
+
+namespace goakt::admin {
+
+void describe_activity(const state::Value& content, rest::Role role, Json& message) {
+  if (content.type != goakt::internal::kStoredActivityType) return;
+  StoredActivity stored;
+  if (!stored.ParseFromString(content.bytes)) return;
+  Json& activity = message["activity"];
+  activity.set("kind", stored.kind()).set("id", stored.id()).set("running", stored.running());
+  // An error of the row itself is the later one: it keeps the activity from running.
+  if (stored.failures() > 0 && message.find("error") == nullptr)
+    message.set("attempts", stored.failures()).set("error", visible_error(stored.error(), role));
+}
+
+bool has_failed(const state::MessageRow& row) {
+  if (row.message.attempts > 0) return true;
+  const auto body = state::decode_message_body(row.message.body);
+  StoredActivity stored;
+  return body && body->message.type == goakt::internal::kStoredActivityType &&
+         stored.ParseFromString(body->message.bytes) && stored.failures() > 0;
+}
+
+}  // namespace goakt::admin

@@ -1,0 +1,60 @@
+#pragma once
+
+#include "goakt/actor/lookup.h"
+#include "goakt/server/admin/rest.h"
+
+#include <set>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::manage {
+class LocalNode;
+}
+
+namespace goakt::admin {
+
+// Selects the records of one actor, such as its events or dead letters. The actor may have stopped,
+// and another one may have the same short name, so a name is resolved among the running actors and
+// those of the records. Immutable and thread-safe.
+class ActorSelector {
+ public:
+  // Selects all records.
+  ActorSelector() = default;
+
+  // `name` may be empty, which selects all records; `address` is the member of a record that has
+  // the actor's address. Error: ambiguous_name.
+  template <class Record>
+  [[nodiscard]] static tl::expected<ActorSelector, ProblemDetails> of(
+      std::string_view name, const manage::LocalNode& node, const std::vector<Record>& records,
+      std::string Record::*address) {
+    if (!is_short(name)) return ActorSelector(name);
+    std::set<std::string, std::less<>> known;
+    for (const Record& record : records) {
+      const std::string_view other = exact_name(record.*address);
+      if (other == name) return ActorSelector(name);
+      if (other.ends_with(name) && other[other.size() - name.size() - 1] == '/')
+        known.emplace(other);
+    }
+    return resolve(name, node, std::move(known));
+  }
+
+  bool matches(std::string_view address) const {
+    return name_.empty() || address == name_ || exact_name(address) == name_;
+  }
+
+ private:
+  explicit ActorSelector(std::string_view name) : name_(name) {}
+
+  static bool is_short(std::string_view name) {
+    return !name.empty() && name.find('/') == std::string_view::npos;
+  }
+
+  static tl::expected<ActorSelector, ProblemDetails> resolve(
+      std::string_view name, const manage::LocalNode& node,
+      std::set<std::string, std::less<>> known);
+
+  std::string name_;  // exact name or address; empty for all
+};
+
+}  // namespace goakt::admin

@@ -1,0 +1,36 @@
+#pragma once
+
+#include "goakt/server/admin/rest.h"
+#include "goakt/base/clock.h"
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+namespace goakt::manage {
+class LocalNode;
+}
+
+namespace goakt::admin {
+
+// The position of the next page of a list. A response contains it as `next`, and the client sends
+// it back as `page`. It is opaque to clients, and valid for ten minutes, for the same list of the
+// same node.
+struct Cursor {
+  static constexpr std::chrono::minutes kLifetime{10};
+
+  std::uint64_t position = 0;
+
+  // `scope` identifies the list and the run of the node: "actors|3f2a91".
+  std::string to_text(std::string_view scope, WallTime now) const;
+  // An empty text is the beginning of the list. Errors: invalid_argument if the text is not a
+  // cursor, page_expired if it is too old or has another scope.
+  [[nodiscard]] static tl::expected<Cursor, ProblemDetails> parse(std::string_view text,
+                                                                  std::string_view scope,
+                                                                  WallTime now);
+};
+
+// The scope of a list whose positions are valid only in this run of the node.
+std::string list_scope(std::string_view list, const manage::LocalNode& node);
+
+}  // namespace goakt::admin

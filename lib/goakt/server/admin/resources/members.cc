@@ -1,0 +1,250 @@
+#include "goakt/server/admin/resources/members.h"
+
+#include "goakt/actor/grains/grain_access.h"
+#include "goakt/server/admin/resources/actor_json.h"
+#include "goakt/server/admin/resources/query_values.h"
+#include "goakt/server/admin/rest.h"
+#include "goakt/base/async/block_on.h"
+#include "goakt/base/host_port.h"
+#include "goakt/cluster/members/io/roster.h"
+#include "goakt/cluster/store/keys.h"
+#include "goakt/node/operations/maintenance.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/lookup.h"
+#include "goakt/node/operations/metered_store.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace goakt::admin {
+
+namespace {
+
+using gossip::State;
+
+// A whole address is no abbreviation: port 332 is not port 3320.
+bool abbreviates(std::string_view text, std::string_view id) {
+  return !text.empty() && id.starts_with(text) && !parse_host_port(text);
+}
+
+void add_status(Json& json, const cluster::MemberStatus& status) {
+  if (!status.app_version.empty()) json.set("appVersion", status.app_version);
+  if (status.state == cluster::NodeState::active) return;
+  Json cordon;
+  cordon.set("reason", status.reason).set("by", status.by);
+  cordon.set("since", time_text(WallTime(Duration(status.since))));
+  json.set("cordon", std::move(cordon));
+}
+
+}  // namespace
+
+std::string_view state_word(State state) {
+  switch (state) {
+    case State::alive:
+      return "active";
+    case State::suspect:
+      return "suspect";
+    case State::dead:
+      return "failed";
+    case State::left:
+      return "left";
+  }
+  return "unknown";
+}
+
+std::string_view own_state(const manage::LocalNode& node) {
+  if (!node.system().is_running()) return "stopping";
+  if (node.registry() == nullptr) return "active";
+  return to_string(node.registry()->maintenance.placement().states()->own().state);
+}
+
+std::string_view member_state(const cluster::MemberInfo& view, const manage::LocalNode& node) {
+  if (view.self) return own_state(node);
+  if (view.state != State::alive || node.registry() == nullptr) return state_word(view.state);
+  return to_string(node.registry()->maintenance.placement().states()->of(view).state);
+}
+
+void add_membership(Json& json, const cluster::MemberInfo& view) {
+  json.set("gossip", view.gossip.to_string()).set("incarnation", view.incarnation);
+  json.set("since", time_text(view.since));
+}
+
+Json member_json(const cluster::MemberInfo& view, const manage::LocalNode& node) {
+  Json json;
+  json.set("kind", "Node")
+      .set("id", view.id)
+      .set("name", view.name())
+      .set("state", member_state(view, node));
+  json.set("leader", view.leader);
+  Json roles = Json::array();
+  if (view.node) {
+    const cluster::NodeMeta& meta = *view.node;
+    for (const std::string& role : meta.roles) roles.push_back(role);
+    json.set("host", meta.host).set("discoveryPort", meta.discovery_port);
+    json.set("peersPort", meta.peers_port).set("remotingPort", meta.remoting_port);
+    json.set("system", meta.system).set("impl", meta.goaktd ? "cpp" : "go");
+    if (meta.goaktd && meta.goaktd->admin_port != 0) json.set("adminPort", meta.goaktd->admin_port);
+    json.set("birthdate", time_text(view.birthdate));
+  } else {
+    json.set("host", view.gossip.ip()).set("discoveryPort", view.gossip.port());
+    json.set("remotingPort", 0).set("impl", "unknown");
+    json.set("problem", "the metadata of " + view.id + " is invalid");
+  }
+  json.set("roles", std::move(roles));
+  add_membership(json, view);
+  if (view.has_failed()) json.set("problem", view.name() + " failed at " + time_text(view.since));
+  if (node.registry() != nullptr)
+    add_status(json, node.registry()->maintenance.placement().states()->of(view));
+  return json;
+}
+
+std::optional<cluster::MemberInfo> find_member(const manage::LocalNode& node,
+                                               std::string_view text) {
+  if (node.cluster() == nullptr || text.empty() || check_unambiguous(text, node))
+    return std::nullopt;
+  std::vector<cluster::MemberInfo> members = node.cluster()->roster.members();
+  // The youngest first, because several departed members can have the same name.
+  const auto exact = std::find_if(members.rbegin(), members.rend(), [&](const auto& view) {
+    return view.name() == text || view.id == text || (text == "leader" && view.leader) ||
+           (view.is_present() && view.node && view.node->remoting_address().text() == text);
+  });
+  if (exact != members.rend()) return std::move(*exact);
+  std::erase_if(members, [&](const cluster::MemberInfo& view) {
+    return !view.is_present() || !abbreviates(text, view.id);
+  });
+  if (members.size() != 1) return std::nullopt;
+  return std::move(members.front());
+}
+
+ProblemDetails member_is_absent(const cluster::MemberInfo& member) {
+  if (!member.has_failed())
+    return ProblemDetails(Problem::node_unreachable, member.name() + " has left the cluster")
+        .not_executed();
+  return ProblemDetails(Problem::node_failed,
+                        member.name() + " is unreachable: it failed at " + time_text(member.since))
+      .with_hint("start it again or replace it; if it is gone for good: goaktctl node forget " +
+                 member.name())
+      .not_executed();
+}
+
+std::optional<ProblemDetails> check_unambiguous(std::string_view text,
+                                                const manage::LocalNode& node) {
+  if (node.cluster() == nullptr || text.empty()) return std::nullopt;
+  const auto present = node.cluster()->members.present();
+  std::string ids;
+  std::size_t count = 0;
+  for (const cluster::MemberInfo& member : *present)
+    if (member.node && member.node->name == text) ids += (count++ == 0 ? "" : ", ") + member.id;
+  if (count < 2) return std::nullopt;
+  return ProblemDetails(Problem::ambiguous_name,
+                        "several members have the name \"" + std::string(text) + "\": " + ids)
+      .with_hint("use one of these ids, and give each node its own node.name");
+}
+
+tl::expected<void, ProblemDetails> check_is_this_node(std::string_view text,
+                                                      const manage::LocalNode& node) {
+  if (text == "self" || text == node.name() || text == node.id()) return {};
+  if (node.cluster() == nullptr) {
+    if (text == "leader" || abbreviates(text, node.id())) return {};
+    return problem(
+        ProblemDetails(Problem::node_not_found,
+                       "no node \"" + std::string(text) + "\" is known here")
+            .with_hint("this node is not a member of a cluster; its id is " + node.id()));
+  }
+  if (text == node.remoting_address()) return {};
+  if (auto ambiguous = check_unambiguous(text, node)) return problem(*std::move(ambiguous));
+  const auto found = find_member(node, text);
+  if (!found) {
+    return problem(ProblemDetails(Problem::node_not_found,
+                                  "\"" + std::string(text) +
+                                      "\" is not a member, or the beginning of several ids")
+                       .with_hint("goaktctl members"));
+  }
+  if (found->self) return {};
+  if (!found->is_present()) return problem(member_is_absent(*found));
+  return problem(ProblemDetails(Problem::peer_unsupported,
+                                "this node cannot handle this request for " + found->name())
+                     .with_hint("use an endpoint of that node: goaktctl --endpoint"));
+}
+
+Result<Pid> find_named_actor(const Request& request, const manage::LocalNode& node) {
+  auto here = find_here(node, request.param("name"));
+  if (here || request.actor.empty()) return here;
+  GOAKT_TRY(const auto other, find_other_node(node, request.actor));
+  if (other) return fail(ErrorCode::relocation_in_progress);
+  return find_here(node, request.param("name"));
+}
+
+tl::expected<Pid, ProblemDetails> find_local_actor(std::string_view name,
+                                                   const manage::LocalNode& node,
+                                                   std::string remedy) {
+  auto here = find_here(node, name);
+  if (here) return *here;
+  const auto elsewhere = [&](std::string what, const std::string& owner) {
+    what += owner;
+    if (const auto member = find_member(node, owner);
+        member && member->node && member->node->goaktd && member->node->goaktd->admin_port != 0)
+      what += ", whose admin port is " + std::to_string(member->node->goaktd->admin_port) + " on " +
+              member->node->host;
+    return problem(ProblemDetails(Problem::feature_disabled, what).with_hint(remedy + owner));
+  };
+  if (const auto grain = GrainId::from_path(name)) {
+    const auto record = find_grain_elsewhere(*grain, node);
+    if (!record) return problem(record.error());
+    if (!*record) return problem(grain_not_active(*grain));
+    return elsewhere("the grain " + grain->to_string() + " is active on ",
+                     node.name_of((*record)->owner.node.text()));
+  }
+  if (here.error().is(ErrorCode::actor_not_found)) {
+    const auto other = find_other_node(node, name.substr(0, name.find('/')));
+    if (!other) return problem(other.error());
+    if (*other)
+      return elsewhere("the actor " + std::string(name) + " runs on ", node.name_of(**other));
+  }
+  return problem(here.error());
+}
+
+std::optional<ProblemDetails> check_scope(const Request& request, const manage::LocalNode& node) {
+  const std::string_view wanted = request.query_value("node");
+  if (!wanted.empty())
+    if (auto self = check_is_this_node(wanted, node); !self) return std::move(self).error();
+  const std::string_view consistency = request.query_value("consistency");
+  if (consistency.empty() || consistency == "live") return std::nullopt;
+  if (consistency == "registry" && node.cluster() == nullptr)
+    return ProblemDetails(Problem::not_clustered, "the registry needs a cluster");
+  if (consistency == "registry")
+    return ProblemDetails(Problem::feature_disabled,
+                          "this version cannot list the actors of the registry")
+        .with_hint("nodes=all lists the actors of all members");
+  return ProblemDetails(Problem::invalid_argument, "consistency must be live or registry");
+}
+
+tl::expected<std::optional<cluster::ActorRecord>, ProblemDetails> find_grain_elsewhere(
+    const GrainId& id, const manage::LocalNode& node) {
+  if (node.registry() == nullptr || !id.validate() || GrainAccess(node.system()).find(id))
+    return std::nullopt;
+  const auto entry =
+      coro::block_on([&] { return node.registry()->store.get(cluster::actor_key(id.path())); });
+  if (!entry) return records_unavailable(entry.error());
+  auto record = *entry ? cluster::ActorRecord::decode((*entry)->value) : std::nullopt;
+  const auto is_owner = [&](const cluster::MemberInfo& member) {
+    return !member.self && member.is_present() && member.node &&
+           member.node->remoting_address() == record->owner.node;
+  };
+  if (!record || std::ranges::none_of(node.cluster()->members.members(), is_owner))
+    return std::nullopt;
+  return record;
+}
+
+ProblemDetails grain_not_active(const GrainId& id) {
+  return ProblemDetails(Problem::not_found, "the grain " + id.to_string() + " is not active")
+      .with_hint("its next message activates it; goaktctl ls --grains shows the active ones");
+}
+
+tl::unexpected<ProblemDetails> records_unavailable(const Error& error) {
+  return problem(Problem::cluster_unavailable, "reading the records of grains: " + error.message());
+}
+
+}  // namespace goakt::admin

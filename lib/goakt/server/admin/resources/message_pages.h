@@ -1,0 +1,59 @@
+#pragma once
+
+#include "goakt/base/result.h"
+#include "goakt/durable/storage/engine.h"
+
+#include <compare>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+// The list of the durable messages, reminders and activities that wait in the database.
+namespace goakt::admin {
+
+// The id of a message is ACTOR/NUMBER, and ACTOR is KIND/NAME.
+struct MessageId {
+  std::string actor;
+  std::int64_t number = 0;
+
+  static std::optional<MessageId> parse(std::string_view text);
+};
+
+// The place of a row in the list. The sent messages of an actor precede its reminders. A reminder
+// has its place by its name, because its number changes with each occurrence, and that of an
+// activity with each attempt. So no row appears on two pages.
+struct MessagePlace {
+  std::string actor = {};     // empty before the first row
+  std::string reminder = {};  // empty for a sent message
+  std::int64_t number = 0;    // 0 for a reminder
+
+  // The inverse of text(). An empty text is the place before the first row.
+  static std::optional<MessagePlace> parse(std::string_view text);
+  std::string text() const;
+
+  friend auto operator<=>(const MessagePlace&, const MessagePlace&) = default;
+};
+
+// The parameters of GET /v1/state/messages.
+struct MessageFilter {
+  std::string to = {};  // empty: all receivers
+  bool only_failed = false;
+  bool only_dead_letters = false;
+  bool only_reminders = false;  // without activities
+  bool only_activities = false;
+};
+
+struct MessagePage {
+  std::vector<state::MessageRow> rows = {};
+  std::optional<MessagePlace> last = {};  // Further rows may follow this place.
+};
+
+// Reads a bounded number of rows, so a page can be short and still have a successor. Blocks.
+// Errors: those of the connection.
+Result<MessagePage> read_message_page(state::Connection& database, const MessageFilter& filter,
+                                      const MessagePlace& after, std::size_t limit);
+
+}  // namespace goakt::admin

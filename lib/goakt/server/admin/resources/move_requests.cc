@@ -1,0 +1,101 @@
+#include "goakt/server/admin/resources/move_requests.h"
+
+#include "goakt/server/admin/resources/members.h"
+#include "goakt/server/admin/resources/needs.h"
+#include "goakt/server/admin/resources/operation_json.h"
+#include "goakt/base/grain_id.h"
+#include "goakt/node/operations/local_node.h"
+
+#include <cstdint>
+#include <string>
+#include <utility>
+
+namespace goakt::admin {
+
+namespace {
+
+// The plan must fit into a response that another member forwards.
+constexpr std::size_t kMaxPlannedActors = 10'000;
+
+std::string grains_text(std::uint64_t count) {
+  return std::to_string(count) + (count == 1 ? " grain" : " grains");
+}
+
+}  // namespace
+
+tl::unexpected<ProblemDetails> problem(const maintenance::Refusal& refusal) {
+  return problem(ProblemDetails(refusal.problem, refusal.detail).with_hint(refusal.hint));
+}
+
+Preparer with_maintenance(
+    const manage::LocalNode& node,
+    std::function<Prepared(const Request&, Fields&, maintenance::Maintenance&)> prepare) {
+  return with_part(node, need_registry,
+                   [prepare = std::move(prepare)](const Request& request,
+                                                  const manage::Registry& registry) -> Prepared {
+                     const auto body = Json::parse(request.body.empty() ? "{}" : request.body);
+                     if (!body) return problem(body.error());
+                     Fields fields(*body);
+                     return prepare(request, fields, registry.maintenance);
+                   });
+}
+
+tl::expected<std::string, ProblemDetails> present_member_id(std::string_view text,
+                                                            const manage::LocalNode& node) {
+  if (text.starts_with("node/")) text.remove_prefix(text.find('/') + 1);  // from goaktctl -o name
+  if (check_is_this_node(text, node)) return node.id();
+  const auto member = find_member(node, text);
+  if (member && member->is_present()) return member->id;
+  if (member && member->has_failed()) return problem(member_is_absent(*member));
+  if (auto ambiguous = check_unambiguous(text, node)) return problem(*std::move(ambiguous));
+  return problem(ProblemDetails(Problem::node_not_found,
+                                "\"" + std::string(text) + "\" is not a present member")
+                     .with_hint("goaktctl members"));
+}
+
+void describe_plan(const cluster::MovePlan& plan, const manage::LocalNode& node,
+                   PlannedChange& change, const cluster::GrainPlan& grains) {
+  change.summary = "would move " + std::to_string(plan.moves.size()) +
+                   (plan.moves.size() == 1 ? " actor" : " actors");
+  if (!grains.moves.empty()) change.summary += " and " + grains_text(grains.total());
+  if (!plan.blocked.empty())
+    change.summary += "; " + std::to_string(plan.blocked.size()) + " cannot move";
+  if (!plan.staying.empty())
+    change.summary += "; " + std::to_string(plan.staying.size()) + " would stay";
+  std::uint64_t staying = 0;
+  for (const cluster::GrainTransfer& transfer : grains.staying) staying += transfer.request.count;
+  if (staying != 0) change.summary += "; " + grains_text(staying) + " would stay";
+
+  Json actors = Json::array();
+  std::size_t total = 0;
+  for (const auto* list : {&plan.blocked, &plan.staying, &plan.moves}) {
+    for (const cluster::PlannedMove& move : *list) {
+      if (++total > kMaxPlannedActors) continue;
+      Json actor;
+      actor.set("name", move.name).set("from", node.name_of(move.from));
+      if (!move.to.empty()) actor.set("to", node.name_of(move.to));
+      actors.push_back(std::move(actor.set("reason", move.reason)));
+    }
+  }
+  for (const auto* list : {&grains.staying, &grains.moves}) {
+    for (const auto& [from, request, reason] : *list) {
+      if (++total > kMaxPlannedActors) continue;
+      Json some;
+      some.set("name", std::string(GrainId::kTextPrefix) + request.kind + "/*");
+      some.set("from", node.name_of(from.id));
+      if (list == &grains.moves) some.set("to", node.name_of(request.target));
+      some.set("reason", grains_text(request.count) + ": " + reason);
+      actors.push_back(std::move(some.set("count", request.count)));
+    }
+  }
+  const std::size_t truncated = total - actors.items().size();
+  change.detail.emplace().set("moves", std::move(actors)).set("movesTruncated", truncated);
+  if (!grains.moves.empty()) change.detail->set("grains", grains.total());
+}
+
+HandlerResult operation_response(const maintenance::OrRefusal<maintenance::OperationPtr>& started) {
+  if (!started) return problem(started.error());
+  return accepted_response(**started);
+}
+
+}  // namespace goakt::admin

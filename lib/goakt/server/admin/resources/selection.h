@@ -1,0 +1,58 @@
+#pragma once
+
+#include "goakt/server/admin/resources/query_values.h"
+#include "goakt/server/admin/rest.h"
+#include "goakt/node/telemetry/event_log.h"
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::admin {
+
+// Returns true if the list "a,b" contains the word. An empty list contains every word.
+inline bool list_contains(std::string_view word, std::string_view list) {
+  if (list.empty()) return true;
+  while (!list.empty()) {
+    const auto comma = list.find(',');
+    if (list.substr(0, comma) == word) return true;
+    list.remove_prefix(comma == std::string_view::npos ? list.size() : comma + 1);
+  }
+  return false;
+}
+
+// The event or log line after which the client continues. The parameter `after` is a list of ids,
+// so that a client can send the same request to several nodes: each uses the id that it has
+// assigned. Returns 0 if there is none.
+inline std::uint64_t last_received(const Request& request, const observe::EventLog& events) {
+  std::uint64_t last = 0;
+  std::string_view ids = request.query_value("after");
+  while (!ids.empty()) {
+    const std::string_view id = ids.substr(0, ids.find(','));
+    ids.remove_prefix(std::min(id.size() + 1, ids.size()));
+    if (const auto own = events.parse_id(id)) last = std::max(last, *own);
+  }
+  return last;
+}
+
+// Responds with the last `limit` elements for which `matches` is true, oldest first. `list` has
+// further members of the response.
+template <class T, class Matches, class ToJson>
+HandlerResult newest_items(const Request& request, const std::vector<T>& all, Matches matches,
+                           ToJson to_json, Json list = {}) {
+  const auto limit = query_number(request, "limit", 100, 1, 10'000);
+  if (!limit) return problem(limit.error());
+  std::vector<const T*> chosen;
+  for (auto it = all.rbegin(); it != all.rend(); ++it) {
+    if (static_cast<std::int64_t>(chosen.size()) == *limit) break;
+    if (matches(*it)) chosen.push_back(&*it);
+  }
+  Json items = Json::array();
+  for (auto it = chosen.rbegin(); it != chosen.rend(); ++it) items.push_back(to_json(**it));
+  return json_response(list.set("items", std::move(items)));
+}
+
+}  // namespace goakt::admin

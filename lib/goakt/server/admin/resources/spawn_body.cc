@@ -1,0 +1,251 @@
+#include "goakt/server/admin/resources/spawn_body.h"
+
+#include "goakt/server/admin/forwarding/forwarder.h"
+#include "goakt/server/admin/forwarding/member_request.h"
+#include "goakt/server/admin/resources/members.h"
+#include "goakt/server/admin/resources/needs.h"
+#include "goakt/base/text.h"
+#include "goakt/cluster/datacenter/selection.h"
+#include "goakt/node/operations/maintenance.h"
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <utility>
+
+namespace goakt::admin {
+
+namespace {
+
+constexpr std::int64_t kMaxPassivationMs = 1000LL * 3600 * 24 * 365;  // a year
+
+// {"strategy", "maxRetries", "windowMs", "directives": [{"error", "directive"}]}
+std::shared_ptr<const Supervisor> read_supervisor(const std::string& text, Fields& enclosing) {
+  auto supervisor = std::make_shared<Supervisor>();
+  const auto json = Json::parse(text);
+  if (!json || !json->is_object()) {
+    enclosing.add_error("supervisor", "must be an object");
+    return nullptr;
+  }
+  Fields fields(*json);
+  const auto strategy = fields.word("strategy", {"one-for-one", "one-for-all"});
+  if (strategy)
+    supervisor->strategy(*strategy == "one-for-all" ? SupervisionStrategy::one_for_all
+                                                    : SupervisionStrategy::one_for_one);
+  const auto retries = fields.integer("maxRetries", 0, 1'000'000);
+  const auto window = fields.integer("windowMs", 1, kMaxPassivationMs);
+  if (retries)
+    supervisor->retry(static_cast<std::uint32_t>(*retries),
+                      std::chrono::milliseconds(window.value_or(60'000)));
+  for (const std::string& entry : fields.raws("directives").value_or(std::vector<std::string>())) {
+    const auto rule = Json::parse(entry);
+    if (!rule || !rule->is_object()) {
+      fields.add_error("directives", "must hold objects");
+      continue;
+    }
+    Fields parts(*rule);
+    const std::string error = parts.text("error").value_or("*");
+    const auto word = parts.word("directive", {"stop", "resume", "restart", "escalate"});
+    for (const FieldError& wrong : parts.finish())
+      fields.add_error("directives" + wrong.pointer, wrong.detail);
+    if (!word) continue;
+    const Directive directive = *word == "stop"      ? Directive::stop
+                                : *word == "resume"  ? Directive::resume
+                                : *word == "restart" ? Directive::restart
+                                                     : Directive::escalate;
+    if (error == "*")
+      supervisor->any_error(directive);
+    else
+      supervisor->directive(error, directive);
+  }
+  for (const FieldError& wrong : fields.finish())
+    enclosing.add_error("supervisor" + wrong.pointer, wrong.detail);
+  return supervisor;
+}
+
+// {"type", "raw" | "text"}: the marshalled form in base64 or, if it is text, as it is.
+std::shared_ptr<Dependency> read_dependency(const std::string& text, const Kinds& kinds,
+                                            Fields& enclosing) {
+  const auto json = Json::parse(text);
+  if (!json || !json->is_object()) {
+    enclosing.add_error("dependencies", "must hold objects");
+    return nullptr;
+  }
+  Fields fields(*json);
+  const std::string type = fields.required_text("type");
+  const auto raw = fields.text("raw");
+  std::optional<std::string> bytes = fields.text("text");
+  if (raw && bytes) fields.add_error("raw", "cannot be combined with text");
+  if (raw) {
+    bytes = base64_decode(*raw);
+    if (!bytes) fields.add_error("raw", "is not valid base64");
+  }
+  auto errors = fields.finish();
+  for (const FieldError& wrong : errors)
+    enclosing.add_error("dependencies" + wrong.pointer, wrong.detail);
+  if (!errors.empty()) return nullptr;
+  auto dependency = kinds.make_dependency(type, bytes.value_or(std::string()));
+  if (dependency) return *std::move(dependency);
+  std::string known;
+  for (const DependencyType* each : kinds.dependencies())
+    known += (known.empty() ? "" : ", ") + each->name;
+  enclosing.add_error("dependencies",
+                      type + ": " + dependency.error().message() +
+                          "; registered types: " + (known.empty() ? "none" : known));
+  return nullptr;
+}
+
+void read_singleton(Fields& fields, manage::SpawnRequest& spawn) {
+  Singleton singleton;
+  if (const auto time = fields.integer("spawnTimeoutMs", 1, kMaxPassivationMs))
+    singleton.spawn_timeout = std::chrono::milliseconds(*time);
+  if (const auto time = fields.integer("waitIntervalMs", 1, kMaxPassivationMs))
+    singleton.wait_interval = std::chrono::milliseconds(*time);
+  if (const auto retries = fields.integer("maxRetries", 1, 1'000))
+    singleton.max_retries = static_cast<int>(*retries);
+  if (!fields.flag("singleton").value_or(false)) return;
+  spawn.singleton = singleton;
+  if (!spawn.parent.empty()) fields.add_error("singleton", "is only for actors without a parent");
+  if (!spawn.options.relocatable) fields.add_error("relocatable", "must be true for a singleton");
+}
+
+constexpr std::pair<std::string_view, Placement> kPlacements[] = {
+    {"rr", Placement::round_robin}, {"random", Placement::random},
+    {"local", Placement::local},    {"least-load", Placement::least_load},
+    {"hash", Placement::hash},
+};
+
+// Returns true if the request is for one particular node, and has come through another one.
+bool is_sent_to_node(const Request& request) {
+  return !request.target_node.empty() || request.is_forwarded;
+}
+
+// Reads the member "node". Returns false if this node cannot spawn the actor there.
+bool read_node(const std::string& text, const Request& request, manage::SpawnRequest& spawn,
+               const manage::LocalNode& node) {
+  const auto other = find_peer(text, node);
+  if (!request.target_node.empty()) return other == request.target_node;
+  if (!other) return check_is_this_node(text, node).has_value();
+  if (request.is_forwarded) return false;
+  spawn.node = *other;
+  return find_goaktd(node, *other).has_value();
+}
+
+// A spawn is local by default. Rules and cordons need the placer instead, which applies the rules
+// if the request names no place, and otherwise rejects a cordoned node.
+void respect_rules(bool names_place, manage::SpawnRequest& spawn, const manage::LocalNode& node) {
+  const manage::Registry* const registry = node.registry();
+  if (registry == nullptr || !spawn.parent.empty() || !spawn.node.empty() || spawn.singleton)
+    return;
+  const bool is_cordoned = !registry->maintenance.placement().accepts_actors();
+  const auto rules = registry->maintenance.rules().cached();
+  if (names_place && is_cordoned) spawn.node = node.id();
+  if (!names_place &&
+      (is_cordoned || rules->policy_of(spawn.kind) || rules->pins.contains(spawn.name)))
+    spawn.placement = Placement::round_robin;
+}
+
+void read_place(Fields& fields, const Request& request, manage::SpawnRequest& spawn,
+                const manage::LocalNode& node) {
+  const auto text = fields.text("node");
+  if (text && !read_node(*text, request, spawn, node))
+    fields.add_error("node", "is not a known node");
+  const auto word = fields.word("placement", {"rr", "random", "local", "least-load", "hash"});
+  for (const auto& [each, placement] : kPlacements)
+    if (word == each) spawn.placement = placement;
+  if (!spawn.parent.empty() && !spawn.node.empty())
+    fields.add_error("node", "must be a query parameter if the actor has a parent");
+  if (spawn.singleton && (word || !spawn.node.empty() || is_sent_to_node(request)))
+    fields.add_error("singleton", "cannot be combined with a node or a placement");
+  if (spawn.placement == Placement::local) {
+    if (request.target_node.empty())
+      respect_rules(text || word || request.has_query("node"), spawn, node);
+    return;
+  }
+  if (!spawn.parent.empty())
+    fields.add_error("placement", "is only for actors without a parent");
+  else if (!spawn.node.empty() || is_sent_to_node(request))
+    fields.add_error("placement", "cannot be combined with a node");
+}
+
+void read_datacenter(Fields& fields, const Request& request, manage::SpawnRequest& spawn,
+                     const manage::LocalNode& node) {
+  DatacenterSelector& selector = spawn.datacenter;
+  selector.name = fields.text("dc").value_or("");
+  selector.region = fields.text("region").value_or("");
+  selector.zone = fields.text("zone").value_or("");
+  if (const auto labels = fields.text_map("dcLabels"))
+    selector.labels.insert(labels->begin(), labels->end());
+  const auto [actor, place] = datacenter::split_name(spawn.name);
+  if (!place.empty() && node.datacenters() != nullptr) {
+    if (!selector.name.empty()) fields.add_error("dc", "cannot be combined with NAME@DATACENTER");
+    selector.name = place;
+    spawn.name.resize(actor.size());
+  }
+  if (!selector.empty() &&
+      (!spawn.parent.empty() || !spawn.node.empty() || is_sent_to_node(request) ||
+       !spawn.options.role.empty() || spawn.singleton))
+    fields.add_error("dc", "cannot be combined with a parent, a node, a role or a singleton");
+}
+
+ProblemDetails unsupported(const char* feature, const manage::LocalNode& node) {
+  if (node.cluster() == nullptr)
+    return {Problem::not_clustered, std::string(feature) + " need a cluster"};
+  return {Problem::feature_disabled, "this version does not support " + std::string(feature)};
+}
+
+}  // namespace
+
+std::string_view placement_word(Placement placement) {
+  for (const auto& [word, each] : kPlacements)
+    if (each == placement) return word;
+  return {};
+}
+
+manage::SpawnRequest read_actor(Fields& fields, const Kinds& kinds) {
+  manage::SpawnRequest spawn;
+  spawn.name = fields.required_text("name");
+  spawn.kind = fields.required_text("kind");
+  spawn.parent = fields.text("parent").value_or("");
+  SpawnOptions& options = spawn.options;
+  options.role = fields.text("role").value_or("");
+  options.relocatable = fields.flag("relocatable").value_or(true);
+  options.stashing = fields.flag("stash").value_or(false);
+  if (const auto time = fields.integer("initTimeoutMs", 1, kMaxPassivationMs))
+    options.init_timeout = std::chrono::milliseconds(*time);
+  if (const auto time = fields.integer("passivateAfterMs", 1, kMaxPassivationMs))
+    options.passivation = Passivation::time_based(std::chrono::milliseconds(*time));
+  if (const auto count = fields.integer("passivateMessages", 1, INT64_MAX))
+    options.passivation = Passivation::messages_count_based(static_cast<std::uint64_t>(*count));
+  if (fields.flag("longLived").value_or(false)) options.passivation = Passivation::long_lived();
+  if (const auto text = fields.raw("supervisor"))
+    options.supervisor = read_supervisor(*text, fields);
+  for (const std::string& text : fields.raws("dependencies").value_or(std::vector<std::string>()))
+    if (auto dependency = read_dependency(text, kinds, fields))
+      options.dependencies.push_back(std::move(dependency));
+  read_singleton(fields, spawn);
+  return spawn;
+}
+
+tl::expected<manage::SpawnRequest, ProblemDetails> read_spawn(const Request& request,
+                                                              const manage::LocalNode& node) {
+  const auto body = Json::parse(request.body);
+  if (!body) return problem(body.error());
+  Fields fields(*body);
+  manage::SpawnRequest spawn = read_actor(fields, node.kinds());
+  spawn.if_absent = fields.flag("ifAbsent").value_or(false);
+  read_place(fields, request, spawn, node);
+  read_datacenter(fields, request, spawn, node);
+  if (!spawn.datacenter.empty())
+    if (const auto others = need_datacenters(node); !others) return problem(others.error());
+  if (spawn.singleton && node.cluster() == nullptr) return problem(unsupported("singletons", node));
+  if (spawn.singleton && node.registry() == nullptr)
+    return problem(
+        Problem::feature_disabled,
+        "singletons need an actor registry, which this cluster does not have: cluster.store");
+  if (auto errors = fields.finish(); !errors.empty())
+    return problem(ProblemDetails::invalid(std::move(errors)));
+  return spawn;
+}
+
+}  // namespace goakt::admin

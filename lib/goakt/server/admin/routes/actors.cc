@@ -1,0 +1,330 @@
+#include "goakt/actor/inspection/inspect.h"
+#include "goakt/actor/messages.h"
+#include "goakt/actor/quarantine/quarantine.h"
+#include "goakt/server/admin/forwarding/remoting_adapter.h"
+#include "goakt/server/admin/resources/actor_filter.h"
+#include "goakt/server/admin/resources/actor_json.h"
+#include "goakt/server/admin/resources/cursor.h"
+#include "goakt/server/admin/resources/members.h"
+#include "goakt/server/admin/resources/rates.h"
+#include "goakt/server/admin/resources/spawn_body.h"
+#include "goakt/server/admin/resources/spawn_plan.h"
+#include "goakt/server/admin/routes/routes.h"
+#include "goakt/cluster/placement/io/relocation_service.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/lookup.h"
+#include "goakt/node/operations/spawner.h"
+#include "goakt/server/common/query.h"
+
+#include <algorithm>
+#include <optional>
+#include <thread>
+
+namespace goakt::admin {
+
+namespace {
+
+constexpr std::int64_t kDefaultPage = 100;
+constexpr std::int64_t kLargestPage = 1'000;
+// The number of actors that one request examines, because a filter may match very few of them.
+constexpr std::size_t kMaxExaminedPerRequest = 20'000;
+constexpr std::size_t kScanStep = 4'096;
+
+// The order of a list.
+struct Order {
+  std::string field;
+  bool down = false;
+
+  bool by_text() const { return field == "name" || field == "kind" || field == "node"; }
+
+  bool before(const Pid& a, const Pid& b) const {
+    if (down) return forward(b, a);
+    return forward(a, b);
+  }
+
+ private:
+  bool forward(const Pid& a, const Pid& b) const {
+    if (field == "kind") {
+      const std::string left = a.kind();
+      const std::string right = b.kind();
+      if (left != right) return left < right;
+    } else if (!by_text()) {
+      double left = 0;
+      double right = 0;
+      metric_of(a, field, left);
+      metric_of(b, field, right);
+      if (left != right) return left < right;
+    }
+    return goakt::internal::name_view(a) < goakt::internal::name_view(b);
+  }
+};
+
+tl::expected<Order, ProblemDetails> order_of(std::string_view text) {
+  Order order;
+  order.down = text.starts_with('-');
+  if (order.down) text.remove_prefix(1);
+  if (text.starts_with("metrics.")) text.remove_prefix(8);
+  order.field = text == "actorKind" ? "kind" : text;
+  double ignored = 0;
+  if (order.by_text() || metric_of(Pid(), order.field, ignored)) return order;
+  return problem(Problem::invalid_argument,
+                 "sort must be name, kind, node or a metric such as metrics.mailbox; a leading "
+                 "minus reverses the order");
+}
+
+// Responds with the first `limit` matching actors in order. Error: sort_needs_scope if more than
+// one page of actors match.
+HandlerResult sorted(const Request& request, const manage::LocalNode& node,
+                     const ActorFilter& filter, bool system, std::size_t limit) {
+  const auto order = order_of(request.query_value("sort"));
+  if (!order) return problem(order.error());
+  std::vector<Pid> taken;
+  std::uint64_t cursor = 0;
+  do {
+    const auto page = node.system().scan_actors(cursor, kScanStep, system);
+    for (const Pid& pid : page.actors) {
+      if (!filter.matches(pid)) continue;
+      taken.push_back(pid);
+      if (taken.size() <= static_cast<std::size_t>(kLargestPage)) continue;
+      return problem(ProblemDetails(Problem::sort_needs_scope,
+                                    "more than 1000 actors match, which is the limit for sorting")
+                         .with_hint("use prefix, kind or filter, or goaktctl top"));
+    }
+    cursor = page.next;
+  } while (cursor != 0);
+  const auto middle = taken.begin() + static_cast<std::ptrdiff_t>(std::min(limit, taken.size()));
+  std::partial_sort(taken.begin(), middle, taken.end(),
+                    [&](const Pid& a, const Pid& b) { return order->before(a, b); });
+  Json items = Json::array();
+  for (auto it = taken.begin(); it != middle; ++it) items.push_back(actor_summary(*it, node));
+  return json_response(list_json(std::move(items)));
+}
+
+HandlerResult list_actors(const Request& request, const manage::LocalNode& node) {
+  const auto limit = query_number(request, "limit", kDefaultPage, 1, kLargestPage);
+  if (!limit) return problem(limit.error());
+  const auto filter = ActorFilter::of(request, node);
+  if (!filter) return problem(filter.error());
+  const bool system = query_flag(request, "system");
+  const auto most = static_cast<std::size_t>(*limit);
+  if (request.has_query("sort")) return sorted(request, node, *filter, system, most);
+
+  const WallTime now = SystemClock::instance().wall();
+  auto cursor = Cursor::parse(request.query_value("page"), list_scope("actors", node), now);
+  if (!cursor) return problem(cursor.error());
+  Json items = Json::array();
+  std::size_t examined = 0;
+  do {
+    const auto page =
+        node.system().scan_actors(cursor->position, most - items.items().size(), system);
+    for (const Pid& pid : page.actors)
+      if (filter->matches(pid)) items.push_back(actor_summary(pid, node));
+    examined += page.actors.size();
+    cursor->position = page.next;
+  } while (cursor->position != 0 && items.items().size() < most &&
+           examined < kMaxExaminedPerRequest);
+  Json json = list_json(std::move(items), cursor->position == 0
+                                              ? std::string()
+                                              : cursor->to_text(list_scope("actors", node), now));
+  json.set("approxTotal", node.system().num_actors());
+  return json_response(json);
+}
+
+HandlerResult get_actor(const Request& request, const manage::LocalNode& node, Rates& rates) {
+  const auto pid = find_here(node, request.param("name"), NameMatch::unambiguous);
+  if (!pid) return problem(pid.error());
+  return json_response(actor_document(*pid, node, request.role, &rates));
+}
+
+Prepared spawn_actor(const Request& request, const manage::LocalNode& node,
+                     const manage::Spawner& spawner) {
+  auto spawn = read_spawn(request, node);
+  if (!spawn) return problem(std::move(spawn).error());
+  return plan_spawn(request, *std::move(spawn), node, spawner);
+}
+
+// Finds an actor that operators may change: system actors are rejected.
+tl::expected<Pid, ProblemDetails> find_user_actor(const Request& request,
+                                                  const manage::LocalNode& node) {
+  const auto pid = find_named_actor(request, node);
+  if (!pid) return problem(pid.error());
+  if (pid->is_system())
+    return problem(Problem::system_actor, pid->name() + " belongs to the runtime");
+  return *pid;
+}
+
+std::string and_children(const Pid& pid) {
+  const std::size_t count = pid.children_count();
+  return count == 0   ? std::string()
+         : count == 1 ? " and its child"
+                      : " and its " + std::to_string(count) + " children";
+}
+
+// Finds the actor of the request if it is registered but runs on no node.
+Result<std::optional<cluster::WaitingActor>> find_waiting_actor(const Request& request,
+                                                                const manage::LocalNode& node) {
+  std::string_view name = request.param("name");
+  if (name.starts_with('/')) name.remove_prefix(1);
+  if (node.registry() == nullptr || name != request.actor || find_here(node, name))
+    return std::nullopt;
+  return node.registry()->relocator.waiting_actors().find(request.actor);
+}
+
+PlannedChange remove_waiting_actor(const cluster::WaitingActor& actor,
+                                   const manage::LocalNode& node) {
+  const std::string name(actor.record.address.name());
+  return {"actor.stop", name, "would remove " + name + ", which runs on no node",
+          [actor, name, &node]() -> HandlerResult {
+            const Status removed = node.registry()->relocator.waiting_actors().remove(actor);
+            if (!removed) return problem(removed.error());
+            node.registry()->relocator.wake();
+            if (!quarantine_of(node.system()).admit(name)) release_from_quarantine(node, name);
+            return no_content();
+          }};
+}
+
+Prepared stop_actor(const Request& request, const manage::LocalNode& node) {
+  const auto waiting = find_waiting_actor(request, node);
+  if (!waiting) return problem(waiting.error());
+  if (*waiting) return remove_waiting_actor(**waiting, node);
+  const auto pid = find_user_actor(request, node);
+  if (!pid) {
+    // Children of other actors may have the name, but an actor of exactly that name does not exist.
+    const Problem code = pid.error().code();
+    const bool is_absent = code == Problem::actor_not_found || code == Problem::ambiguous_name;
+    if (!is_absent || !query_flag(request, "ifExists")) return problem(pid.error());
+    const std::string name(request.param("name"));
+    return PlannedChange{"actor.stop", name, "would do nothing: " + name + " does not exist",
+                         no_content};
+  }
+  const std::string name(exact_name(pid->path()));
+  return PlannedChange{"actor.stop", name, "would stop " + name + and_children(*pid),
+                       [pid = *pid]() -> HandlerResult {
+                         if (const Status stopped = pid.stop_blocking(); !stopped)
+                           return problem(stopped.error());
+                         return no_content();
+                       }};
+}
+
+// Responds with the document of the actor as it was before, because it has stopped.
+Prepared passivate(const Request& request, const manage::LocalNode& node) {
+  const auto pid = find_user_actor(request, node);
+  if (!pid) return problem(pid.error());
+  const std::string name(exact_name(pid->path()));
+  return PlannedChange{"actor.passivate", name, "would passivate " + name + and_children(*pid),
+                       [pid = *pid, &node]() -> HandlerResult {
+                         Json before = actor_document(pid, node, Role::operate);
+                         if (const Status done = passivate_blocking(pid); !done)
+                           return problem(done.error());
+                         before.set("state", "passivated");
+                         return json_response(before);
+                       }};
+}
+
+// Waits up to a second until `is_done` returns true. The runtime applies such changes in a later
+// turn of the actor, and the response shall show the result.
+template <class IsDone>
+void await_turn(IsDone is_done) {
+  const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(1);
+  while (!is_done() && std::chrono::steady_clock::now() < until)
+    std::this_thread::sleep_for(std::chrono::milliseconds(1));
+}
+
+Prepared passivation(const Request& request, const manage::LocalNode& node) {
+  const auto pid = find_user_actor(request, node);
+  if (!pid) return problem(pid.error());
+  const auto body = Json::parse(request.body);
+  if (!body) return problem(body.error());
+  Fields fields(*body);
+  const auto paused = fields.flag("paused");
+  if (!paused) fields.add_error("paused", "is required: true or false");
+  if (auto errors = fields.finish(); !errors.empty())
+    return problem(ProblemDetails::invalid(std::move(errors)));
+  const std::string name(exact_name(pid->path()));
+  return PlannedChange{
+      "actor.passivation", name,
+      std::string(*paused ? "would pause" : "would resume") + " the passivation of " + name,
+      [pid = *pid, pause = *paused, &node]() -> HandlerResult {
+        const Status sent = pause ? pid.tell(PausePassivation{}) : pid.tell(ResumePassivation{});
+        if (!sent) return problem(sent.error());
+        await_turn([&] {
+          const auto facts = inspect(pid);
+          return !facts || facts->passivation_paused == pause;
+        });
+        return json_response(actor_document(pid, node, Role::operate));
+      }};
+}
+
+Status reinstate(const Pid& pid) {
+  GOAKT_CHECK(pid.reinstate());
+  await_turn([&] { return !pid.is_suspended(); });
+  return {};
+}
+
+// Creates the handler of a request that changes one existing user actor.
+template <class Act>
+Preparer on_actor(const manage::LocalNode& node, const char* verb, Act act) {
+  return [&node, verb, act](const Request& request) -> Prepared {
+    const auto pid = find_user_actor(request, node);
+    if (!pid) return problem(pid.error());
+    const std::string name(exact_name(pid->path()));
+    return PlannedChange{std::string("actor.") + verb, name,
+                         std::string("would ") + verb + " " + name,
+                         [pid = *pid, act, &node]() -> HandlerResult {
+                           if (const Status done = act(pid); !done) return problem(done.error());
+                           return json_response(actor_document(pid, node, Role::operate));
+                         }};
+  };
+}
+
+}  // namespace
+
+void add_actor_routes(Router& router, const manage::LocalNode& node, const manage::Spawner& spawner,
+                      std::shared_ptr<Rates> rates) {
+  const auto with =
+      [&node](HandlerResult (*handler)(const Request&, const manage::LocalNode&)) -> Handler {
+    return [&node, handler](const Request& request) { return handler(request, node); };
+  };
+  const auto prepared =
+      [&node](Prepared (*prepare)(const Request&, const manage::LocalNode&)) -> Preparer {
+    return [&node, prepare](const Request& request) { return prepare(request, node); };
+  };
+  const auto spawning = [&node, &spawner](auto prepare) -> Preparer {
+    return [&node, &spawner, prepare](const Request& request) {
+      return prepare(request, node, spawner);
+    };
+  };
+  const auto adapted = [prepared](Prepared (*prepare)(const Request&, const manage::LocalNode&)) {
+    return handler_of(prepared(prepare));
+  };
+  router.add("GET", "/v1/actors", Role::viewer, with(list_actors))
+      .about(Target::actor_in_query("parent"))
+      .or_by_remoting(with(remoting_adapter::list_actors));
+  router.change("POST", "/v1/actors", Role::operate, spawning(spawn_actor))
+      .about(Target::actor_in_body("parent"))
+      .or_by_remoting(handler_of(spawning(remoting_adapter::spawn_actor)));
+  router
+      .add("GET", "/v1/actors/{name}", Role::viewer,
+           [&node, rates](const Request& request) { return get_actor(request, node, *rates); })
+      .about(Target::actor("name"))
+      .or_by_remoting(with(remoting_adapter::get_actor));
+  router.change("DELETE", "/v1/actors/{name}", Role::operate, prepared(stop_actor))
+      .about(Target::actor("name"))
+      .or_by_remoting(adapted(remoting_adapter::stop_actor));
+  router
+      .change("POST", "/v1/actors/{name}/restart", Role::operate,
+              on_actor(node, "restart", [](const Pid& pid) { return pid.restart_blocking(); }))
+      .about(Target::actor("name"))
+      .or_by_remoting(adapted(remoting_adapter::restart_actor));
+  router
+      .change("POST", "/v1/actors/{name}/reinstate", Role::operate,
+              on_actor(node, "reinstate", reinstate))
+      .about(Target::actor("name"))
+      .or_by_remoting(adapted(remoting_adapter::reinstate_actor));
+  router.change("POST", "/v1/actors/{name}/passivate", Role::operate, prepared(passivate))
+      .about(Target::actor("name"));
+  router.change("POST", "/v1/actors/{name}/passivation", Role::operate, prepared(passivation))
+      .about(Target::actor("name"));
+}
+
+}  // namespace goakt::admin

@@ -1,0 +1,156 @@
+#include "goakt/server/admin/routes/datacenters.h"
+
+#include "goakt/server/admin/resources/actor_json.h"
+#include "goakt/server/admin/resources/needs.h"
+#include "goakt/server/admin/routes/routes.h"
+#include "goakt/cluster/datacenter/datacenters.h"
+#include "goakt/cluster/datacenter/selection.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/base/metrics/exposition.h"
+
+#include <algorithm>
+#include <functional>
+#include <optional>
+#include <utility>
+
+namespace goakt::admin {
+
+namespace {
+
+constexpr std::size_t kMaxDatacenterReason = 256;
+
+std::string version_tag(const controlplane::Record& record) {
+  return "\"" + std::to_string(record.version) + "\"";
+}
+
+Json datacenter_json(const controlplane::Record& record, const datacenter::Snapshot& known,
+                     datacenter::Datacenters& datacenters) {
+  const controlplane::Datacenter& place = record.datacenter;
+  const bool is_goaktd = place.labels.contains(controlplane::kImplLabel);
+  Json labels = Json::object();
+  for (const auto& [key, value] : place.labels)
+    if (!key.starts_with(controlplane::kReservedLabelPrefix)) labels.set(key, value);
+  Json endpoints = Json::array();
+  for (const std::string& endpoint : record.endpoints) endpoints.push_back(endpoint);
+  Json json;
+  json.set("kind", "Datacenter").set("id", record.id).set("name", place.name);
+  json.set("region", place.region).set("zone", place.zone).set("labels", std::move(labels));
+  json.set("state", to_string(record.state)).set("impl", is_goaktd ? "cpp" : "go");
+  json.set("nodes", record.endpoints.size()).set("endpoints", std::move(endpoints));
+  json.set("leaseExpiry", time_text(record.lease_expiry)).set("version", record.version);
+  json.set("local", place.is_same(datacenters.self()) && known.conflict.empty());
+  json.set("stale", known.is_stale);
+  if (const auto reason = record.drain_reason()) {
+    json.set("reason", *reason);
+    if (!is_goaktd) json.set("warning", "peer-may-reset");
+  }
+  return json;
+}
+
+Response datacenter_response(const controlplane::Record& record,
+                             datacenter::Datacenters& datacenters) {
+  Response response = json_response(datacenter_json(record, datacenters.snapshot(), datacenters));
+  response.set_header("ETag", version_tag(record));
+  return response;
+}
+
+// Stale records are returned, too: operators need them most while the control plane is down.
+tl::expected<datacenter::Snapshot, ProblemDetails> known_datacenters(
+    datacenter::Datacenters& datacenters) {
+  datacenter::Snapshot known = datacenters.snapshot();
+  if (!known.is_ready) return problem(datacenter::staleness_error(known));
+  return known;
+}
+
+tl::expected<controlplane::Record, ProblemDetails> named_datacenter(
+    const Request& request, datacenter::Datacenters& datacenters) {
+  const auto known = known_datacenters(datacenters);
+  if (!known) return problem(known.error());
+  auto record = datacenter::find_record(known->records, request.param("id"));
+  if (!record) return problem(record.error());
+  return *std::move(record);
+}
+
+HandlerResult list_datacenters(const Request&, datacenter::Datacenters& datacenters) {
+  const auto known = known_datacenters(datacenters);
+  if (!known) return problem(known.error());
+  Json items = Json::array();
+  for (const auto& record : known->records)
+    items.push_back(datacenter_json(record, *known, datacenters));
+  return json_response(list_json(std::move(items)));
+}
+
+HandlerResult get_datacenter(const Request& request, datacenter::Datacenters& datacenters) {
+  const auto record = named_datacenter(request, datacenters);
+  if (!record) return problem(record.error());
+  return datacenter_response(*record, datacenters);
+}
+
+Prepared plan_datacenter_state(bool drains, const Request& request,
+                               datacenter::Datacenters& datacenters) {
+  const auto record = named_datacenter(request, datacenters);
+  if (!record) return problem(record.error());
+  const auto body = Json::parse(request.body.empty() ? "{}" : request.body);
+  if (!body) return problem(body.error());
+  Fields fields(*body);
+  std::optional<std::string> reason;
+  if (drains) reason = fields.text("reason").value_or("");
+  if (reason && reason->size() > kMaxDatacenterReason)
+    fields.add_error("reason", "exceeds " + std::to_string(kMaxDatacenterReason) + " bytes");
+  if (auto errors = fields.finish(); !errors.empty())
+    return problem(ProblemDetails::invalid(std::move(errors)));
+  std::optional<controlplane::Version> version;
+  if (const auto expected = request.header("if-match"); !expected.empty() && expected != "*") {
+    if (expected != version_tag(*record))
+      return problem(Problem::version_mismatch,
+                     "the record has changed; its version is " + version_tag(*record));
+    version = record->version;
+  }
+  const std::string verb = drains ? "drain" : "activate";
+  return PlannedChange{"dc." + verb, record->id, "would " + verb + " the datacenter " + record->id,
+                       [&datacenters, id = record->id, reason, version]() -> HandlerResult {
+                         const auto written = datacenters.set_drained(id, reason, version);
+                         if (!written) return problem(written.error());
+                         return datacenter_response(*written, datacenters);
+                       }};
+}
+
+}  // namespace
+
+void add_datacenter(Json& json, const manage::LocalNode& node) {
+  if (node.datacenters() != nullptr) json.set("dc", node.datacenters()->self().id());
+}
+
+void add_datacenter_metrics(observe::Exposition& out, const manage::LocalNode& node) {
+  if (node.datacenters() == nullptr) return;
+  constexpr auto kGauge = observe::Exposition::Type::gauge;
+  const controlplane::Datacenter& self = node.datacenters()->self();
+  const datacenter::Snapshot known = node.datacenters()->snapshot();
+  out.family("goakt_dc_info", kGauge, "The datacenter of this node.");
+  out.sample({{"dc", self.id()}, {"name", self.name}, {"region", self.region}, {"zone", self.zone}},
+             1);
+  out.family("goakt_dc_nodes", kGauge, "Members of each active or drained datacenter.");
+  for (const auto& record : known.records)
+    out.sample({{"dc", record.id}, {"state", to_string(record.state)}},
+               static_cast<double>(record.endpoints.size()));
+  out.gauge("goakt_dc_control_plane_up", "1 if the last requests to the control plane succeeded.",
+            known.is_ready && known.error.empty());
+  out.gauge("goakt_dc_stale", "1 if the records are older than datacenter.max-staleness.",
+            known.is_stale);
+  out.gauge("goakt_dc_conflict", "1 on a leader whose datacenter's id another cluster uses.",
+            !known.conflict.empty());
+  out.counter("goakt_dc_changes_total", "Changes of the states and the members of datacenters.",
+              static_cast<double>(node.datacenters()->changes()));
+}
+
+void add_datacenter_routes(Router& router, const manage::LocalNode& node) {
+  const auto with = [&node](auto function) { return with_part(node, need_datacenters, function); };
+  router.add("GET", "/v1/dcs", Role::viewer, with(list_datacenters));
+  router.add("GET", "/v1/dcs/{id}", Role::viewer, with(get_datacenter));
+  router.change("POST", "/v1/dcs/{id}/drain", Role::admin,
+                with(std::bind_front(plan_datacenter_state, true)));
+  router.change("POST", "/v1/dcs/{id}/activate", Role::admin,
+                with(std::bind_front(plan_datacenter_state, false)));
+}
+
+}  // namespace goakt::admin

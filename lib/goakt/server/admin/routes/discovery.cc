@@ -1,0 +1,47 @@
+#include "goakt/server/admin/resources/actor_json.h"
+#include "goakt/server/admin/resources/needs.h"
+#include "goakt/server/admin/routes/routes.h"
+#include "goakt/cluster/discovery/peer_finder.h"
+#include "goakt/node/operations/local_node.h"
+
+#include <optional>
+#include <string>
+#include <utility>
+
+// How this node finds the other members of its cluster.
+namespace goakt::admin {
+
+namespace {
+
+Json provider_json(const discovery::ProviderStatus& status) {
+  Json addresses = Json::array();
+  for (const std::string& address : status.addresses) addresses.push_back(address);
+  const bool is_failing = status.failing_since.has_value();
+  Json json;
+  json.set("kind", "DiscoveryProvider").set("name", status.provider);
+  json.set("state", is_failing ? "failing" : status.last_success ? "active" : "starting");
+  json.set("addresses", std::move(addresses));
+  const auto set_time = [&json](const char* key, const std::optional<WallTime>& time) {
+    if (time) json.set(key, time_text(*time));
+  };
+  set_time("publishedSince", status.published_since);
+  set_time("lastSuccess", status.last_success);
+  set_time("failingSince", status.failing_since);
+  if (!status.last_error.empty()) json.set("lastError", status.last_error);
+  return json;
+}
+
+HandlerResult list_providers(const Request&, const manage::Cluster& parts) {
+  Json items = Json::array();
+  for (const discovery::ProviderStatus& status : parts.peer_finder.status())
+    items.push_back(provider_json(status));
+  return json_response(list_json(std::move(items)));
+}
+
+}  // namespace
+
+void add_discovery_routes(Router& router, const manage::LocalNode& node) {
+  router.add("GET", "/v1/discovery", Role::viewer, with_part(node, need_cluster, list_providers));
+}
+
+}  // namespace goakt::admin

@@ -1,0 +1,149 @@
+#include "goakt/actor/grains/grain_access.h"
+#include "goakt/server/admin/resources/members.h"
+#include "goakt/server/admin/resources/move_requests.h"
+#include "goakt/server/admin/resources/needs.h"
+#include "goakt/server/admin/routes/routes.h"
+#include "goakt/node/operations/maintenance.h"
+#include "goakt/node/operations/local_node.h"
+
+#include <algorithm>
+#include <functional>
+#include <utility>
+
+// Routes that take nodes out of service.
+
+namespace goakt::admin {
+
+namespace {
+
+constexpr std::size_t kMaxReasonBytes = 500;
+constexpr std::chrono::milliseconds kMaxDrainTime = std::chrono::hours(24);
+
+maintenance::Cause read_cause(const Request& request, Fields& fields) {
+  const std::string reason = fields.text("reason").value_or("");
+  if (reason.size() > kMaxReasonBytes)
+    fields.add_error("reason", "must have at most " + std::to_string(kMaxReasonBytes) + " bytes");
+  return {request.caller, reason, request.request_id};
+}
+
+template <bool kCordons>
+Prepared change_cordon(const OwnNode& own, const Request& request, Fields& fields,
+                       maintenance::Maintenance& maintenance) {
+  const maintenance::Cause cause = read_cause(request, fields);
+  if (auto errors = fields.finish(); !errors.empty())
+    return problem(ProblemDetails::invalid(std::move(errors)));
+  maintenance::Drainer& drainer = maintenance.drainer();
+  if (const auto idle = drainer.check_idle(); !idle) return problem(idle.error());
+  const std::string verb = kCordons ? "cordon" : "uncordon";
+  return PlannedChange{"node." + verb, own.node.name(), "would " + verb + " " + own.node.name(),
+                       [own, &drainer, cause]() -> HandlerResult {
+                         const auto done =
+                             kCordons ? drainer.cordon(cause) : drainer.uncordon(cause);
+                         if (!done) return problem(done.error());
+                         return own_node_response(own);
+                       }};
+}
+
+void describe_schedules(std::vector<maintenance::ScheduleMove> moves, PlannedChange& change) {
+  const auto add = [&](const char* before, std::size_t count, const char* after) {
+    if (count != 0)
+      change.summary +=
+          before + std::to_string(count) + (count == 1 ? " schedule" : " schedules") + after;
+  };
+  const auto moving = static_cast<std::size_t>(
+      std::ranges::count(moves, std::string(), &maintenance::ScheduleMove::reason));
+  add("; would hand over ", moving, "");
+  add("; ", moves.size() - moving, " would end with the node");
+  maintenance::describe_schedule_moves(std::move(moves), *change.detail);
+}
+
+Prepared prepare_drain(const char* action, maintenance::DrainRequest drain, Fields& fields,
+                       const manage::LocalNode& node, maintenance::Drainer& drainer) {
+  if (auto errors = fields.finish(); !errors.empty())
+    return problem(ProblemDetails::invalid(std::move(errors)));
+  for (std::string& target : drain.to) {
+    const auto id = present_member_id(target, node);
+    if (!id) return problem(id.error());
+    if (*id == node.id())
+      return problem(Problem::invalid_argument, "a node cannot be the target of its own drain");
+    target = *id;
+  }
+  const auto plan = drainer.plan(drain);
+  if (!plan) return problem(plan.error());
+  PlannedChange change{action, node.name(), {}, [&drainer, drain] {
+                         return operation_response(drainer.start(drain));
+                       }};
+  describe_plan(*plan, node, change);
+  if (const std::size_t grains = GrainAccess(node.system()).count();
+      grains != 0 && drain.moves_actors) {
+    change.summary +=
+        "; would deactivate " + std::to_string(grains) + (grains == 1 ? " grain" : " grains");
+    change.detail->set("grains", grains);
+  }
+  describe_schedules(drainer.plan_schedules(drain), change);
+  if (drain.leaves && (drain.is_forced || plan->blocked.empty()))
+    change.summary += "; then " + node.name() + " would stop";
+  return change;
+}
+
+Prepared drain_node(const OwnNode& own, const Request& request, Fields& fields,
+                    maintenance::Maintenance& maintenance) {
+  maintenance::DrainRequest drain{.cause = read_cause(request, fields)};
+  if (const auto time = fields.integer("deadlineMs", 1, kMaxDrainTime.count()))
+    drain.limits.deadline = std::chrono::milliseconds(*time);
+  if (const auto time = fields.integer("actorGraceMs", 1, remoting::MoveRequest::kMaxGrace.count()))
+    drain.limits.grace = std::chrono::milliseconds(*time);
+  if (const auto count = fields.integer("concurrency", 1, remoting::MoveRequest::kMaxNames))
+    drain.limits.concurrency = static_cast<std::size_t>(*count);
+  drain.to = fields.texts("to").value_or(drain.to);
+  drain.leaves = fields.flag("leave").value_or(false);
+  if (drain.leaves && request.role < Role::admin)
+    return problem(Problem::forbidden, "a drain with leave needs the role admin");
+  drain.is_forced = fields.flag("force").value_or(false);
+  drain.keeps_cordoned = fields.flag("keepCordoned").value_or(true);
+  return prepare_drain("node.drain", std::move(drain), fields, own.node, maintenance.drainer());
+}
+
+Prepared leave_cluster(const OwnNode& own, const Request& request, Fields& fields,
+                       maintenance::Maintenance& maintenance) {
+  return prepare_drain("node.leave",
+                       {.cause = read_cause(request, fields),
+                        .moves_actors = fields.flag("drain").value_or(true),
+                        .leaves = true},
+                       fields, own.node, maintenance.drainer());
+}
+
+// The youngest member is first and the leader last, so that leadership and singletons move once.
+HandlerResult upgrade_order(const manage::LocalNode& node, const Request& request,
+                            const manage::Cluster& parts) {
+  const std::string_view wanted = request.query_value("appVersion");
+  const std::vector<cluster::MemberInfo> members = parts.members.members();
+  Json items = Json::array();
+  for (auto member = members.rbegin(); member != members.rend(); ++member) {
+    Json item = member_json(*member, node);
+    if (member->is_present() && (wanted.empty() || item.text("appVersion") != wanted))
+      items.push_back(std::move(item));
+  }
+  return json_response(list_json(std::move(items)));
+}
+
+}  // namespace
+
+void add_drain_routes(Router& router, const OwnNode& own) {
+  const auto with = [&own](auto prepare) {
+    return with_maintenance(own.node, std::bind_front(prepare, own));
+  };
+  router.change("POST", "/v1/nodes/{node}/cordon", Role::operate, with(change_cordon<true>))
+      .about(Target::node());
+  router.change("POST", "/v1/nodes/{node}/uncordon", Role::operate, with(change_cordon<false>))
+      .about(Target::node());
+  router.change("POST", "/v1/nodes/{node}/drain", Role::operate, with(drain_node))
+      .about(Target::node());
+  router.change("POST", "/v1/nodes/{node}/leave", Role::admin, with(leave_cluster))
+      .about(Target::node());
+  router.add(
+      "GET", "/v1/cluster/upgrade-order", Role::viewer,
+      with_part(own.node, need_cluster, std::bind_front(upgrade_order, std::cref(own.node))));
+}
+
+}  // namespace goakt::admin

@@ -1,0 +1,154 @@
+#include "goakt/durable/query/query_access.h"
+#include "goakt/server/admin/forwarding/member_request.h"
+#include "goakt/server/admin/routes/routes.h"
+#include "goakt/base/type_names.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/server/common/query.h"
+#include "goakt/plugin/schema/message_types.h"
+
+#include <google/protobuf/descriptor.h>
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace goakt::admin {
+
+namespace {
+
+std::string_view type_of_kind(const Kind& kind) {
+  return kind.grain ? "grain" : "actor";
+}
+
+Json names_of_types(const std::vector<const MessageType*>& types) {
+  Json list = Json::array();
+  for (const MessageType* type : types) list.push_back(type->name);
+  return list;
+}
+
+Json index_json(const IndexedField& index) {
+  const google::protobuf::FieldDescriptor& field = *index.field;
+  const auto* const message = field.message_type();
+  Json json;
+  json.set("field", index.path);
+  json.set("type", message != nullptr ? std::string(message->full_name()) : field.type_name());
+  if (const auto* const type = field.enum_type()) {
+    std::vector<std::string> values;
+    for (int i = 0; i < type->value_count(); ++i) values.emplace_back(type->value(i)->name());
+    json.set("values", values);
+  }
+  return json;
+}
+
+Json durable_kind_json(const Kind& kind, const manage::LocalNode& node) {
+  Json indexes = Json::array();
+  for (const IndexedField& index : indexed_fields(node.system(), kind.name))
+    indexes.push_back(index_json(index));
+  Json json;
+  json.set("stateType", kind.durable->state->name).set("indexes", std::move(indexes));
+  return json;
+}
+
+Json kind_json(const Kind& kind, const manage::LocalNode& node) {
+  Json nodes = Json::array();
+  nodes.push_back(node.name());
+  Json json;
+  json.set("kind", "Kind")
+      .set("name", kind.name)
+      .set("type", type_of_kind(kind))
+      .set("from", kind.from);
+  json.set("accepts", names_of_types(kind.accepts));
+  if (kind.exposure != nullptr && kind.exposure->messages)
+    json.set("exposes", names_of_types(*kind.exposure->messages));
+  json.set("audience", goakt::internal::audience_of(kind.exposure));
+  if (kind.durable) json.set("durable", durable_kind_json(kind, node));
+  json.set("nodes", std::move(nodes));
+  return json;
+}
+
+// For the question which other members have a kind: shorter than for other requests, because the
+// kind can be described without it.
+constexpr std::chrono::seconds kKindsTimeout{2};
+
+// Describes a kind and lists the members that have it. The kind may be registered only on others.
+HandlerResult get_kind(const Request& request, const Router& here, const manage::LocalNode& node) {
+  const std::string_view wanted = request.param("kind");
+  const auto members = present_members(node);
+  Request list = request;
+  list.path = "/v1/kinds";  // which has the kinds of one node
+  list.query.clear();
+  MemberResponses responses(std::move(list), members, here, node, kKindsTimeout);
+  std::optional<Json> found;
+  Json nodes = Json::array();
+  for (const cluster::MemberInfo& member : members) {
+    const auto document = Json::parse(responses.next().body);
+    if (!document || !document->is_object()) continue;
+    for (const std::string& item :
+         Fields(*document).raws("items").value_or(std::vector<std::string>())) {
+      auto kind = Json::parse(item);
+      if (!kind || !names::is_same_type(kind->text("name"), wanted)) continue;
+      nodes.push_back(member.name());
+      if (!found || member.self) found = *std::move(kind);
+    }
+  }
+  if (!found)
+    return problem(Problem::kind_not_found,
+                   "no kind \"" + std::string(wanted) + "\" is registered");
+  found->set("nodes", std::move(nodes));
+  return json_response(*found);
+}
+
+}  // namespace
+
+void add_kind_routes(Router& router, const manage::LocalNode& node,
+                     const schema::CurrentTypes& types) {
+  router.add("GET", "/v1/kinds", Role::viewer, [&node](const Request& request) -> HandlerResult {
+    const std::string_view type = request.query_value("type");
+    Json items = Json::array();
+    for (const Kind* kind : node.kinds().all())
+      if (type.empty() || type == type_of_kind(*kind)) items.push_back(kind_json(*kind, node));
+    return json_response(list_json(std::move(items)));
+  });
+  router.add("GET", "/v1/kinds/{kind}", Role::viewer,
+             [&router, &node](const Request& request) { return get_kind(request, router, node); });
+  router.add("GET", "/v1/types", Role::viewer, [&types](const Request& request) -> HandlerResult {
+    const auto limit = query_number(request, "limit", 1'000, 1, 10'000);
+    if (!limit) return problem(limit.error());
+    const auto names = types.get()->names(request.query_value("prefix"));
+    Json items = Json::array();
+    for (const schema::MessageTypeName& type : names) {
+      if (items.items().size() == static_cast<std::size_t>(*limit)) break;
+      Json item;
+      item.set("name", type.name);
+      if (!type.from.empty()) item.set("from", type.from);
+      items.push_back(std::move(item));
+    }
+    return json_response(list_json(std::move(items)));
+  });
+  router.add(
+      "GET", "/v1/types/{name}", Role::viewer, [&types](const Request& request) -> HandlerResult {
+        const auto type = types.get()->describe(request.param("name"));
+        if (!type) {
+          return problem(
+              ProblemDetails(Problem::type_not_found,
+                             "unknown message type \"" + std::string(request.param("name")) + "\"")
+                  .with_hint("goaktctl types"));
+        }
+        Json fields = Json::array();
+        for (const auto& field : type->fields) {
+          Json entry;
+          entry.set("name", field.name).set("type", field.type).set("repeated", field.repeated);
+          fields.push_back(std::move(entry));
+        }
+        Json json;
+        json.set("kind", "Type").set("name", type->name);
+        if (!type->from.empty()) json.set("from", type->from);
+        json.set("fields", std::move(fields));
+        json.set_raw("skeleton", type->skeleton);
+        return json_response(json);
+      });
+}
+
+}  // namespace goakt::admin

@@ -1,0 +1,468 @@
+#include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/ports/remote.h"
+#include "goakt/server/admin/admin_metrics.h"
+#include "goakt/server/admin/forwarding/remoting_adapter.h"
+#include "goakt/server/admin/resources/members.h"
+#include "goakt/server/admin/resources/query_values.h"
+#include "goakt/server/admin/rest.h"
+#include "goakt/server/admin/routes/grains.h"
+#include "goakt/server/admin/routes/routes.h"
+#include "goakt/base/address.h"
+#include "goakt/base/checked_time.h"
+#include "goakt/base/text.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/lookup.h"
+#include "goakt/server/common/gateway/ask_problem.h"
+#include "goakt/server/common/gateway/call.h"
+#include "goakt/server/common/gateway/converter.h"
+#include "goakt/server/common/gateway/receiver_kinds.h"
+#include "goakt/server/common/gateway/streamed_reply.h"
+#include "goakt/server/common/object_writer.h"
+
+#include <algorithm>
+#include <chrono>
+#include <deque>
+#include <functional>
+#include <future>
+#include <memory>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <utility>
+
+// The calls of operators. They take the path of rest::MessageCall, as those of applications do, but
+// on a worker that may wait.
+namespace goakt::admin {
+
+namespace {
+
+constexpr std::int64_t kMaxAskMs = 300'000;
+constexpr std::size_t kMaxLines = 10'000;
+constexpr std::size_t kMaxAsksInFlight = 256;
+
+tl::unexpected<ProblemDetails> too_many_asks() {
+  return problem(
+      ProblemDetails(Problem::rate_limited, "too many requests are waiting for replies of actors")
+          .with_hint("POST /v1/messages sends many asks in one request"));
+}
+
+// How long a tell to a durable grain waits for its commit.
+Duration commit_timeout(const Request& request, const manage::LocalNode& node) {
+  constexpr std::chrono::minutes kLongest{1};
+  if (request.header("request-timeout").empty()) return node.ask_timeout();
+  return time_for_peer(request, kLongest);
+}
+
+// Returns true if the receiver waits until its node can reach the store of names.
+bool is_paused(const Ref& to, const manage::LocalNode& node) {
+  if (to.handle() == nullptr || to.handle()->is_local()) return node.is_paused();
+  const auto address = Address::parse(to.handle()->path());
+  return address && node.is_paused(address->host_port());
+}
+
+// A call to a handle or grain, whose result this thread waits for.
+class OperatorCall {
+ public:
+  // Problems: those of MessageCall::prepare() and Converter::await_parse().
+  static OrProblem<OperatorCall> prepare(const Ref& to, const Kind* kind, MessageBody body,
+                                         CallKey key, const manage::LocalNode& node) {
+    OperatorCall self(to, node);
+    self.call_->to = to;
+    self.call_->body = std::move(body);
+    self.call_->key = std::move(key);
+    MessageCall& call = *self.call_;
+    auto prepared = call.prepare(kind, node.system());
+    const Converter converter(node, call.body.types);
+    if (!prepared && converter.may_parse_elsewhere(call.body, prepared.error()))
+      prepared = converter.await_parse(call.body, call.kind_name(kind)).and_then([&] {
+        return call.prepare(kind, node.system());
+      });
+    if (!prepared) return problem(std::move(prepared).error());
+    self.type_ = self.call_->body.type;
+    self.types_ = self.call_->body.types;
+    return self;
+  }
+
+  const std::string& type() const { return type_; }
+
+  // Without a timeout, the message is sent as a tell, and the result does not wait for the handler.
+  void send(std::optional<Duration> timeout) {
+    call_->until = timeout ? MessageCall::Until::handled : MessageCall::Until::accepted;
+    timeout_ = timeout.value_or(Duration());
+    call_->deadline = time_after(RemoteAccess(node_->system()).clock().now(), timeout_);
+    MessageCall::send(std::move(call_), node_->system());
+  }
+
+  OrProblem<Message> await_reply() {
+    auto reply = await();
+    if (!reply && is_paused(to_, *node_))
+      return problem(std::move(reply).error().with_hint(
+          std::string(to_.grain() != nullptr ? "the grain" : "the actor") +
+          " is paused until the actor registry responds to its node"));
+    return reply;
+  }
+
+  // Returns the members of an ask's response, which has no room for a stream.
+  OrProblem<Json> members_of(const Message& reply, bool wants_bytes) const {
+    if (rest::has_stream(reply)) {
+      rest::discard_stream(reply, node_->system());
+      return problem(ProblemDetails(Problem::actor_error,
+                                    "the message was handled, but its reply is a stream, which "
+                                    "this request cannot return")
+                         .with_hint("ask for it alone, and without --node: goaktctl ask"));
+    }
+    Json members;
+    members.set("type", reply.type_name());
+    if (wants_bytes)
+      if (const auto bytes = reply.serialize()) return members.set("raw", base64_encode(*bytes));
+    return std::move(members.set_raw("message", Converter(*node_, types_).await_print(reply, {})));
+  }
+
+  HandlerResult stream_of(const Message& reply, bool wants_bytes, const Request& request,
+                          Quota& streams) const {
+    using Shape = rest::ElementFormat::Shape;
+    return rest::respond_with_stream(reply, request, streams,
+                                     {.shape = wants_bytes ? Shape::raw : Shape::wrapped},
+                                     Converter(*node_, types_), node_->system());
+  }
+
+  // Drops the reply.
+  OrProblem<void> await_tell() {
+    auto reply = await();
+    if (reply) {
+      rest::discard_stream(*reply, node_->system());
+      return {};
+    }
+    if (http_status(reply.error().code()) != 504) return problem(std::move(reply).error());
+    return problem(std::move(reply).error().with_hint(
+        "the message may or may not be committed; only a retry with the same idempotency key is "
+        "safe"));
+  }
+
+ private:
+  struct Promised final : MessageCall {
+    void finish(OrProblem<Message> result) override { promise.set_value(std::move(result)); }
+
+    std::promise<OrProblem<Message>> promise;
+  };
+
+  OperatorCall(Ref to, const manage::LocalNode& node) : node_(&node), to_(std::move(to)) {}
+
+  OrProblem<Message> await() {
+    // The timers of a system that stops no longer end the call.
+    constexpr std::chrono::seconds kGrace{1};
+    if (result_.wait_for(timeout_ + kGrace) == std::future_status::ready) {
+      auto result = result_.get();
+      if (result || result.error().code() != Problem::ask_timeout) return result;
+    }
+    return problem(RemoteAccess(node_->system()).report_timeout(to_, type_, timeout_));
+  }
+
+  const manage::LocalNode* node_;
+  Ref to_;
+  std::string type_;
+  MessageBody::Types types_;
+  Duration timeout_ = {};
+  std::unique_ptr<Promised> call_ = std::make_unique<Promised>();  // until it is sent
+  std::future<OrProblem<Message>> result_ = call_->promise.get_future();
+};
+
+// The actor may have moved away since the request was routed to this node.
+Result<Pid> find_receiver(const Request& request, const manage::LocalNode& node) {
+  const std::string_view name = request.param("name");
+  auto here = find_here(node, name);
+  if (here) return here;
+  const Pid moved = RemoteAccess(node.system()).find_moved(name);
+  if (!moved || !find_on_any_node(node, name)) return find_named_actor(request, node);
+  return moved;
+}
+
+// Each request to another node takes at most `timeout`.
+OrProblem<Ref> receiver_of(const Request& request, Duration timeout,
+                           const manage::LocalNode& node) {
+  if (request.params.contains("kind")) {
+    GrainId grain(request.param("kind"), request.param("name"));
+    if (const Status possible = check_can_activate(grain, node); !possible)
+      return problem(problem_of_ask(possible.error()));
+    return Ref(std::move(grain));
+  }
+  if (!request.target_node.empty())
+    return remoting_adapter::find_peer_pid(request, node, timeout).map([](const Pid& pid) {
+      return Ref(pid);
+    });
+  const auto pid = find_receiver(request, node);
+  if (!pid) return problem(pid.error());
+  return Ref(*pid);
+}
+
+// A tell to a grain that may be durable succeeds only when its changes are committed.
+HandlerResult run_tell(OperatorCall& call, const Ref& to, const Request& request,
+                       const manage::LocalNode& node, AdminMetrics& admin_metrics) {
+  const GrainId* const grain = to.grain();
+  if (grain != nullptr && !GrainAccess(node.system()).is_durable(grain->kind()))
+    if (auto active = activate_for_tell(*grain, request, node, admin_metrics); !active)
+      return problem(std::move(active).error());
+  const bool commits = grain != nullptr && may_be_durable(*grain, node);
+  const auto slot = commits ? admin_metrics.begin_wait() : nullptr;
+  if (commits && !slot) return too_many_asks();
+  call.send(commits ? std::optional(commit_timeout(request, node)) : std::nullopt);
+  if (auto sent = call.await_tell(); !sent) return problem(std::move(sent).error());
+  Json json;
+  json.set("accepted", 1);
+  if (commits) json.set("committed", true);
+  return json_response(json, 202);
+}
+
+HandlerResult run_ask(OperatorCall& call, Duration timeout, bool wants_bytes,
+                      const Request& request, AdminMetrics& admin_metrics) {
+  const auto slot = admin_metrics.begin_wait();
+  if (!slot) return too_many_asks();
+  const auto begin = std::chrono::steady_clock::now();
+  call.send(timeout);
+  auto reply = call.await_reply();
+  if (!reply) return problem(std::move(reply).error());
+  if (rest::has_stream(*reply) && !request.is_forwarded)
+    return call.stream_of(*reply, wants_bytes, request, admin_metrics.streams);
+  auto members = call.members_of(*reply, wants_bytes);
+  if (!members) return problem(std::move(members).error());
+  const std::chrono::nanoseconds took = std::chrono::steady_clock::now() - begin;
+  return json_response(members->set("nanos", took.count()));
+}
+
+Prepared plan_call(bool asks, const Request& request, const manage::LocalNode& node,
+                   const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
+  std::optional<Duration> timeout;
+  bool wants_bytes = false;
+  auto body = MessageBody::of_operator(request.body, types.get(), [&](Fields& fields) {
+    if (!asks) return;
+    if (const auto given = fields.integer("timeoutMs", 1, kMaxAskMs))
+      timeout = std::chrono::milliseconds(*given);
+    wants_bytes = fields.word("decode", {"json", "raw"}) == "raw";
+  });
+  if (!body) return problem(std::move(body).error());
+  auto key = CallKey::of(request);
+  if (!key) return problem(std::move(key).error());
+  if (const auto age = rest::max_age_of(request); !age) return problem(age.error());
+  constexpr Duration kUsual = remoting_adapter::kCallTimeout;
+  const Duration for_peer = time_for_peer(request, std::min(timeout.value_or(kUsual), kUsual));
+  const auto to = receiver_of(request, for_peer, node);
+  if (!to) return problem(to.error());
+  auto prepared = OperatorCall::prepare(*to, await_kind_of(*to, node, for_peer), *std::move(body),
+                                        *std::move(key), node);
+  if (!prepared) return problem(std::move(prepared).error());
+
+  // The request outlives the change.
+  const auto call = std::make_shared<OperatorCall>(*std::move(prepared));
+  const std::string noun = to->grain() != nullptr ? "grain" : "actor";
+  const std::string name =
+      to->grain() != nullptr ? to->grain()->to_string() : std::string(request.param("name"));
+  if (!asks)
+    return PlannedChange{noun + ".send", name, "would send a " + call->type() + " to " + name,
+                         [call, to = *to, &request, &node, &admin_metrics] {
+                           return run_tell(*call, to, request, node, admin_metrics);
+                         }};
+  return PlannedChange{
+      noun + ".ask", name, "would ask " + name + " with a " + call->type(),
+      [call, timeout = timeout.value_or(node.ask_timeout()), wants_bytes, &request,
+       &admin_metrics] { return run_ask(*call, timeout, wants_bytes, request, admin_metrics); }};
+}
+
+// The response line of a message: its number, and the members of its result.
+std::string line_of(std::int64_t number, const OrProblem<Json>& result) {
+  const std::string members =
+      result ? result->dump() : Json().set("problem", result.error().to_json()).dump();
+  return "{\"line\":" + std::to_string(number) + "," + members.substr(1) + "\n";
+}
+
+// Sends a batch of messages, one per NDJSON line, in the order of the lines. Up to kMaxAsksInFlight
+// messages wait for their reply or commit at the same time. The response has a line for each
+// message, in the same order.
+class Batch {
+ public:
+  Batch(const manage::LocalNode& node, const schema::CurrentTypes& types, std::int64_t first_line,
+        CallKey key, Duration commit_timeout)
+      : node_(node),
+        types_(types),
+        key_(std::move(key)),
+        commit_timeout_(commit_timeout),
+        line_(first_line) {}
+
+  // Returns true if the line has a valid message; if it is invalid, the response has its problem.
+  // Empty lines have a number, but no response.
+  bool take(std::string_view text, bool sends) {
+    const std::int64_t number = line_++;
+    if (text.find_first_not_of(" \t\r") == std::string_view::npos) return false;
+    auto line = read(text, number);
+    if (line && !sends) return true;
+    if (line) line->call.send(line->timeout);
+    const bool is_valid = line.has_value();
+    if (is_valid && line->timeout) ++asks_in_flight_;
+    pending_.emplace_back(number, std::move(line));
+    // Lines that wait for nothing are written at once, unless an earlier one still waits.
+    while (!pending_.empty() &&
+           (!waits(pending_.front().second) || asks_in_flight_ > kMaxAsksInFlight))
+      write_first();
+    return is_valid;
+  }
+
+  std::string finish() {
+    while (!pending_.empty()) write_first();
+    return std::move(out_);
+  }
+
+ private:
+  struct Receiver {
+    Ref to;
+    const Kind* kind;
+  };
+
+  struct Line {
+    OperatorCall call;
+    bool is_tell;
+    std::optional<Duration> timeout = {};  // of the reply or the commit, if the line waits for one
+  };
+
+  static bool waits(const OrProblem<Line>& line) { return line && line->timeout; }
+
+  static OrProblem<Json> result_of(Line& line) {
+    if (!line.is_tell)
+      return line.call.await_reply().and_then(
+          [&](const Message& reply) { return line.call.members_of(reply, false); });
+    return line.call.await_tell().map([&] {
+      return Json{{"status", line.timeout ? "committed" : "accepted"}};
+    });
+  }
+
+  void write_first() {
+    auto& [number, line] = pending_.front();
+    if (waits(line)) --asks_in_flight_;
+    out_ += line_of(number, line ? result_of(*line) : problem(line.error()));
+    pending_.pop_front();
+  }
+
+  OrProblem<Line> read(std::string_view text, std::int64_t number) {
+    std::string name;
+    std::optional<Duration> timeout;
+    auto body = MessageBody::of_operator(text, types_.get(), [&](Fields& fields) {
+      name = fields.required_text("to");
+      if (const auto given =
+              fields.integer("ask", 1, kMaxAskMs, ": the timeout of the ask in milliseconds"))
+        timeout = std::chrono::milliseconds(*given);
+    });
+    if (!body) return problem(std::move(body).error());
+    const auto receiver = find(name);
+    if (!receiver) return problem(receiver.error());
+    const GrainId* const grain = receiver->to.grain();
+    CallKey key = key_of(*body, number);
+    if (const Status allowed = check_idempotency_key(key.text); !allowed)
+      return problem(allowed.error());
+    auto call = OperatorCall::prepare(receiver->to, receiver->kind, *std::move(body),
+                                      std::move(key), node_);
+    if (!call) return problem(std::move(call).error());
+    Line line{*std::move(call), !timeout, timeout};
+    if (!timeout && grain != nullptr && may_be_durable(*grain, node_))
+      line.timeout = commit_timeout_;
+    return line;
+  }
+
+  // A line has the key of its metadata. Otherwise it has the request's, with its number.
+  CallKey key_of(const MessageBody& body, std::int64_t number) const {
+    if (const std::string* own = body.context ? body.context->find(kIdempotencyKeyHeader) : nullptr)
+      return {*own, key_.age, key_.owner};
+    if (key_.text.empty()) return {{}, key_.age, key_.owner};
+    return {key_.text + "/" + std::to_string(number), key_.age, key_.owner};
+  }
+
+  // Finding an actor on another node and its kind takes round trips, so it is done once per batch.
+  Result<Receiver> find(const std::string& name) {
+    if (const auto known = remote_.find(name); known != remote_.end()) return known->second;
+    if (const Ref to = Ref::parse(name); to.grain() != nullptr) {
+      GOAKT_CHECK(to.grain()->validate());
+      return Receiver{to, await_kind_of(to, node_)};
+    }
+    GOAKT_TRY(const Pid pid, find_on_any_node(node_, name));
+    const Receiver receiver{pid, await_kind_of(pid, node_)};
+    if (!pid.is_local()) remote_.emplace(name, receiver);
+    return receiver;
+  }
+
+  const manage::LocalNode& node_;
+  const schema::CurrentTypes& types_;
+  const CallKey key_;
+  const Duration commit_timeout_;
+  std::int64_t line_;
+  std::unordered_map<std::string, Receiver> remote_;
+  std::string out_;
+  std::deque<std::pair<std::int64_t, OrProblem<Line>>> pending_;  // with their numbers
+  std::size_t asks_in_flight_ = 0;
+};
+
+template <class Take>
+void for_each_line(std::string_view text, Take take) {
+  while (!text.empty()) {
+    const auto feed = text.find('\n');
+    take(text.substr(0, feed));
+    text.remove_prefix(feed == std::string_view::npos ? text.size() : feed + 1);
+  }
+}
+
+Prepared send_lines(const Request& request, const manage::LocalNode& node,
+                    const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
+  const auto first = query_number(request, "firstLine", 1, 1, INT64_MAX / 2);
+  if (!first) return problem(first.error());
+  const std::string_view text = request.body;
+  if (static_cast<std::size_t>(std::count(text.begin(), text.end(), '\n')) > kMaxLines) {
+    return problem(Problem::body_too_large,
+                   "the limit is " + std::to_string(kMaxLines) + " lines per request");
+  }
+  const auto key = CallKey::of(request);
+  if (!key) return problem(key.error());
+  const Duration timeout = commit_timeout(request, node);
+  PlannedChange change{"messages.send", node.name(), {}, {}};
+  if (request.dry_run) {
+    Batch batch(node, types, *first, *key, timeout);
+    std::size_t good = 0;
+    for_each_line(text, [&](std::string_view line) { good += batch.take(line, false) ? 1 : 0; });
+    change.summary = "would send " + std::to_string(good) + " messages";
+    Json refused = Json::array();
+    for_each_line(batch.finish(), [&](std::string_view line) {
+      refused.push_back(Json::parse(line).value_or(line));
+    });
+    change.detail.emplace().set("messages", good).set("refused", std::move(refused));
+    return change;
+  }
+  // `text` refers to the request, which outlives this function.
+  change.run = [&node, &types, &admin_metrics, text, first = *first, key = *key,
+                timeout]() -> HandlerResult {
+    const auto slot = admin_metrics.begin_wait();
+    if (!slot) return too_many_asks();
+    Batch batch(node, types, first, key, timeout);
+    for_each_line(text, [&](std::string_view line) { batch.take(line, true); });
+    Response response;
+    response.content_type = kLinesType;
+    response.body = batch.finish();
+    return response;
+  };
+  return change;
+}
+
+}  // namespace
+
+void add_message_routes(Router& router, const manage::LocalNode& node,
+                        const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
+  const auto add_call = [&](std::string_view path, auto plan) -> Route& {
+    const auto prepare = [plan, &node, &types, &admin_metrics](const Request& request) {
+      return plan(request, node, types, admin_metrics);
+    };
+    return router.change("POST", path, Role::operate, prepare, Router::kMessageBody).as_call();
+  };
+  for (const bool asks : {false, true}) {
+    const std::string verb = asks ? "/ask" : "/messages";
+    const auto plan = std::bind_front(plan_call, asks);
+    add_call("/v1/actors/{name}" + verb, plan).about(Target::actor("name")).never_forwarded();
+    add_call("/v1/grains/{kind}/{name}" + verb, plan);
+  }
+  add_call("/v1/messages", send_lines);
+}
+
+}  // namespace goakt::admin

@@ -1,0 +1,233 @@
+#include "goakt/server/admin/resources/actor_json.h"
+#include "goakt/server/admin/resources/cursor.h"
+#include "goakt/server/admin/resources/object_stream.h"
+#include "goakt/server/admin/resources/operation_json.h"
+#include "goakt/server/admin/resources/visibility.h"
+#include "goakt/server/admin/routes/routes.h"
+#include "goakt/node/operations/maintenance.h"
+#include "goakt/node/operations/move_operation.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/server/common/query.h"
+
+#include <thread>
+
+namespace goakt::admin {
+
+using maintenance::OperationPtr;
+using maintenance::OperationStatus;
+
+namespace {
+
+Json progress_json(const OperationStatus& status) {
+  Json json;
+  json.set("total", status.total).set("done", status.done);
+  json.set("failed", status.failed).set("skipped", status.skipped);
+  if (!status.started) return json;
+  const WallTime end = status.finished.value_or(SystemClock::instance().wall());
+  const double seconds = std::chrono::duration<double>(end - *status.started).count();
+  if (seconds <= 0 || status.done == 0) return json;
+  const double rate = static_cast<double>(status.done) / seconds;
+  json.set("ratePerSecond", rate);
+  const std::uint64_t finished = status.done + status.failed + status.skipped;
+  if (!status.finished && status.total > finished)
+    json.set("etaSeconds", static_cast<double>(status.total - finished) / rate);
+  return json;
+}
+
+// The reason why an actor has not moved can be an error of that actor.
+void restrict_reasons(Json& json, Role role) {
+  for (Json& item : json.items()) restrict_reasons(item, role);
+  for (auto& [key, value] : json.members()) {
+    if (key == "reason") value = visible_error(value.text(), role);
+    restrict_reasons(value, role);
+  }
+}
+
+Json problem_json(const Error& error, Role role) {
+  if (may_read_payloads(role)) return ProblemDetails::from_error(error).to_json();
+  return ProblemDetails(problem_of(error.code()), visible_error(error.message(), role)).to_json();
+}
+
+Json failure_json(const maintenance::OperationFailure& failure, Role role) {
+  Json json;
+  json.set("id", failure.id).set("kind", failure.kind);
+  json.set("code", problem_code(failure.code)).set("detail", visible_error(failure.detail, role));
+  return json;
+}
+
+Json operation_json(const OperationStatus& status, Role role) {
+  Json json;
+  json.set("kind", "Operation").set("id", status.id).set("type", status.type);
+  json.set("target", status.target).set("state", to_string(status.state));
+  if (!status.phase.empty()) json.set("phase", status.phase);
+  json.set("by", status.by).set("requestId", status.request_id);
+  json.set("createdAt", time_text(status.created));
+  if (status.started) json.set("startedAt", time_text(*status.started));
+  if (status.finished) json.set("finishedAt", time_text(*status.finished));
+  if (status.deadline) json.set("deadline", time_text(*status.deadline));
+  json.set("cancellable", !is_finished(status.state)).set("progress", progress_json(status));
+  Json failures = Json::array();
+  for (const auto& failure : status.failures) failures.push_back(failure_json(failure, role));
+  json.set("failures", std::move(failures));
+  json.set("failuresTruncated", status.failure_count - status.failures.size());
+  if (status.problem) json.set("problem", problem_json(*status.problem, role));
+  if (!status.result.empty()) json.set_raw("result", status.result);
+  restrict_reasons(json, role);
+  return json;
+}
+
+}  // namespace
+
+Response accepted_response(const maintenance::Operation& operation) {
+  Response response = json_response(operation_json(operation.status(), Role::operate), 202);
+  response.set_header("Location", "/v1/operations/" + operation.id());
+  response.set_header("Retry-After", "1");
+  return response;
+}
+
+namespace {
+
+// Sends the operation after each change, at most five times a second, and always the final state.
+class OperationStream final : public ObjectStream {
+ public:
+  OperationStream(OperationPtr operation, Role role)
+      : operation_(std::move(operation)), role_(role) {}
+
+ protected:
+  bool poll() override {
+    if (sent_) std::this_thread::sleep_for(std::chrono::milliseconds(200));
+    const auto status = operation_->changed_since(version_, std::chrono::milliseconds(800));
+    if (sent_ && status.version == version_) return true;
+    version_ = status.version;
+    sent_ = true;
+    put(operation_json(status, role_), {}, "operation");
+    return !is_finished(status.state);
+  }
+
+ private:
+  const OperationPtr operation_;
+  const Role role_;
+  std::uint64_t version_ = UINT64_MAX;
+  bool sent_ = false;
+};
+
+HandlerResult list_operations(const Request& request, maintenance::Operations& operations) {
+  const auto limit = query_number(request, "limit", 100, 1, 1'000);
+  if (!limit) return problem(limit.error());
+  const bool running = query_flag(request, "running");
+  const std::string_view state = request.query_value("state");
+  const std::string_view type = request.query_value("type");
+  Json items = Json::array();
+  for (const OperationPtr& operation : operations.all()) {
+    if (items.items().size() == static_cast<std::size_t>(*limit)) break;
+    const OperationStatus status = operation->status();
+    if ((running && is_finished(status.state)) ||
+        (!state.empty() && to_string(status.state) != state) ||
+        (!type.empty() && status.type != type))
+      continue;
+    items.push_back(operation_json(status, request.role));
+  }
+  return json_response(list_json(std::move(items)));
+}
+
+HandlerResult failures(const Request& request, const OperationPtr& operation) {
+  const auto limit = query_number(request, "limit", 100, 1, 1'000);
+  if (!limit) return problem(limit.error());
+  const WallTime now = SystemClock::instance().wall();
+  auto cursor = Cursor::parse(request.query_value("page"), operation->id(), now);
+  if (!cursor) return problem(cursor.error());
+  const auto page = operation->failures(cursor->position, static_cast<std::size_t>(*limit) + 1);
+  Json items = Json::array();
+  for (std::size_t i = 0; i < page.size() && i < static_cast<std::size_t>(*limit); ++i)
+    items.push_back(failure_json(page[i], request.role));
+  cursor->position += items.items().size();
+  const bool more = page.size() > static_cast<std::size_t>(*limit);
+  return json_response(
+      list_json(std::move(items), more ? cursor->to_text(operation->id(), now) : std::string()));
+}
+
+Prepared cancel(maintenance::Operations& operations, const OperationPtr& operation) {
+  const auto already_finished = [] {
+    return problem(Problem::wrong_state, "the operation has finished");
+  };
+  if (is_finished(operation->status().state)) return already_finished();
+  return PlannedChange{"operation.cancel", operation->id(), "would cancel " + operation->id(),
+                       [operation, already_finished, &operations]() -> HandlerResult {
+                         if (!operations.cancel(*operation)) return already_finished();
+                         return accepted_response(*operation);
+                       }};
+}
+
+// Responds with the file that the operation has attached.
+HandlerResult result(const OperationPtr& operation) {
+  const auto attachment = operation->attachment();
+  if (!attachment) {
+    return is_finished(operation->status().state)
+               ? problem(Problem::not_found, "this operation has no file")
+               : problem(Problem::wrong_state, "the operation is still running");
+  }
+  Response response;
+  response.content_type = attachment->content_type;
+  response.body = attachment->bytes;
+  return response;
+}
+
+// Returns an operation of this node, or takes over that of a process that has failed.
+tl::expected<OperationPtr, ProblemDetails> find_operation(const Request& request,
+                                                          const manage::LocalNode& node,
+                                                          maintenance::Operations& operations) {
+  const std::string id(request.param("id"));
+  if (OperationPtr own = operations.find(id)) return own;
+  ProblemDetails unknown(Problem::operation_not_found, "no operation \"" + id + "\" is known");
+  if (node.registry() == nullptr || !id.starts_with("op-")) return problem(std::move(unknown));
+  const auto recovered =
+      maintenance::recover_moves(id, operations, node.registry()->maintenance.placement());
+  if (!recovered) return problem(Problem::cluster_unavailable, recovered.error().message());
+  if (*recovered) return *recovered;
+  return problem(
+      std::move(unknown).with_hint("finished operations are kept only while their node runs"));
+}
+
+}  // namespace
+
+void add_operation_routes(Router& router, const manage::LocalNode& node,
+                          maintenance::Operations& operations, AdminMetrics& admin_metrics) {
+  const auto on = [&node, &operations](auto act) -> Handler {
+    return [&node, &operations, act](const Request& request) -> HandlerResult {
+      const auto operation = find_operation(request, node, operations);
+      if (!operation) return problem(operation.error());
+      return act(request, *operation);
+    };
+  };
+  router.add("GET", "/v1/operations", Role::viewer, [&operations](const Request& request) {
+    return list_operations(request, operations);
+  });
+  router
+      .add("GET", "/v1/operations/{id}", Role::viewer,
+           on([](const Request& request, const OperationPtr& operation) -> HandlerResult {
+             return json_response(operation_json(operation->status(), request.role));
+           }))
+      .about(Target::operation());
+  router
+      .change("POST", "/v1/operations/{id}/cancel", Role::operate,
+              [&node, &operations](const Request& request) -> Prepared {
+                const auto operation = find_operation(request, node, operations);
+                if (!operation) return problem(operation.error());
+                return cancel(operations, *operation);
+              })
+      .about(Target::operation());
+  router
+      .add("GET", "/v1/operations/{id}/stream", Role::viewer,
+           on([&admin_metrics](const Request& request, const OperationPtr& operation) {
+             return open_stream<OperationStream>(request, admin_metrics, operation, request.role);
+           }))
+      .about(Target::operation());
+  router.add("GET", "/v1/operations/{id}/failures", Role::viewer, on(failures))
+      .about(Target::operation());
+  router
+      .add("GET", "/v1/operations/{id}/result", Role::admin,
+           on([](const Request&, const OperationPtr& operation) { return result(operation); }))
+      .about(Target::operation());
+}
+
+}  // namespace goakt::admin

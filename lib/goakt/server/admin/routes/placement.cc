@@ -1,0 +1,187 @@
+#include "goakt/server/admin/resources/move_requests.h"
+#include "goakt/server/admin/resources/needs.h"
+#include "goakt/server/admin/routes/routes.h"
+#include "goakt/base/host_port.h"
+#include "goakt/base/names.h"
+#include "goakt/base/type_names.h"
+#include "goakt/node/operations/maintenance.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/telemetry/event_log.h"
+
+#include <functional>
+#include <utility>
+
+// Routes of the placement rules: policies and pins.
+
+namespace goakt::admin {
+
+using cluster::PlacementPolicy;
+using cluster::PlacementRules;
+
+namespace {
+
+Json policy_json(const std::string& kind, const PlacementPolicy& policy,
+                 const manage::LocalNode& node) {
+  Json exclude = Json::array();
+  for (const std::string& id : policy.exclude) exclude.push_back(node.name_of(id));
+  Json json;
+  json.set("kind", "Placement").set("scope", kind).set("strategy", to_string(policy.strategy));
+  if (!policy.role.empty()) json.set("role", policy.role);
+  json.set("exclude", std::move(exclude)).set("version", policy.version);
+  return json;
+}
+
+Json pin_json(const std::string& actor, const std::string& node_name) {
+  Json json;
+  json.set("kind", "Placement")
+      .set("scope", "actor/" + actor)
+      .set("strategy", "pin")
+      .set("node", node_name);
+  return json;
+}
+
+HandlerResult list_rules(const manage::LocalNode& node, const Request& request,
+                         const manage::Registry& registry) {
+  const auto rules = registry.maintenance.rules().read();
+  if (!rules) return problem(rules.error());
+  const std::string_view wanted = request.query_value("kind");
+  Json items = Json::array();
+  for (const auto& [kind, policy] : rules->policies)
+    if (wanted.empty() || rules->policy_of(wanted) == &policy)
+      items.push_back(policy_json(kind, policy, node));
+  if (wanted.empty())
+    for (const auto& [actor, id] : rules->pins) items.push_back(pin_json(actor, node.name_of(id)));
+  return json_response(list_json(std::move(items)));
+}
+
+// A change of the rules.
+struct RuleChange {
+  const char* action;
+  std::string target;
+  std::string text;  // follows "would"
+  // Changes the rules and returns the response. After a problem, they are not written.
+  std::function<HandlerResult(PlacementRules&)> apply;
+};
+
+Prepared prepare_rule_change(const RuleChange& change, Fields& fields, observe::EventLog& events,
+                             cluster::SharedRules& shared) {
+  if (auto errors = fields.finish(); !errors.empty())
+    return problem(ProblemDetails::invalid(std::move(errors)));
+  auto copy = shared.read();
+  if (!copy) return problem(copy.error());
+  if (auto tried = change.apply(*copy); !tried) return problem(std::move(tried).error());
+  const auto run = [change, &shared, &events]() -> HandlerResult {
+    HandlerResult response;
+    const auto written = shared.update([&](PlacementRules& rules) {
+      response = change.apply(rules);
+      return response.has_value();
+    });
+    if (!written) return problem(written.error());
+    if (*written) events.add("placement.changed", "", change.text);
+    return response;
+  };
+  return PlannedChange{change.action, change.target, "would " + change.text, run};
+}
+
+// The version of a policy that does not exist is 0.
+std::string policy_tag(const PlacementRules& rules, const std::string& kind) {
+  const auto found = rules.policies.find(kind);
+  return '"' + std::to_string(found == rules.policies.end() ? 0 : found->second.version) + '"';
+}
+
+// Sets the policy of the request's kind or, without one, removes it.
+Prepared change_policy(const manage::LocalNode& node, const std::optional<PlacementPolicy>& policy,
+                       const Request& request, Fields& fields, observe::EventLog& events,
+                       cluster::SharedRules& shared) {
+  const std::string kind = names::normalize_type(request.param("kind"));
+  const auto apply = [kind, policy, &request, &node](PlacementRules& rules) -> HandlerResult {
+    const std::string_view expected = request.header("if-match");
+    if (!expected.empty() && expected != "*" && expected != policy_tag(rules, kind))
+      return problem(Problem::version_mismatch,
+                     "the policy has changed; its version is " + policy_tag(rules, kind));
+    rules.policies.erase(kind);
+    if (!policy) return no_content();
+    PlacementPolicy stored = *policy;
+    stored.version = rules.revision;
+    rules.set_policy(kind, stored);
+    Response response = json_response(policy_json(kind, stored, node));
+    response.set_header("ETag", policy_tag(rules, kind));
+    return response;
+  };
+  return prepare_rule_change({policy ? "placement.set" : "placement.unset", kind,
+                              (policy ? "set the policy " : "remove the policy ") + kind, apply},
+                             fields, events, shared);
+}
+
+Prepared set_policy(const manage::LocalNode& node, observe::EventLog& events,
+                    const Request& request, Fields& fields, maintenance::Maintenance& maintenance) {
+  PlacementPolicy policy{.role = fields.text("role").value_or("")};
+  if (const auto strategy = cluster::parse_strategy(fields.text("strategy").value_or("rr")))
+    policy.strategy = *strategy;
+  else
+    fields.add_error("strategy", "must be one of rr, random, local, least-load, weighted, hash");
+  for (const std::string& text : fields.texts("exclude").value_or(std::vector<std::string>())) {
+    // A member that is absent can be excluded by its full id.
+    const auto id = present_member_id(text, node);
+    if (!id && !parse_host_port(text)) return problem(id.error());
+    policy.exclude.push_back(id.value_or(text));
+  }
+  return change_policy(node, policy, request, fields, events, maintenance.rules());
+}
+
+Prepared unset_policy(const manage::LocalNode& node, observe::EventLog& events,
+                      const Request& request, Fields& fields,
+                      maintenance::Maintenance& maintenance) {
+  return change_policy(node, std::nullopt, request, fields, events, maintenance.rules());
+}
+
+Prepared pin_actor(const manage::LocalNode& node, observe::EventLog& events, const Request& request,
+                   Fields& fields, maintenance::Maintenance& maintenance) {
+  const std::string actor(request.param("actor"));
+  if (const Status valid = names::check_user_actor(actor); !valid) return problem(valid.error());
+  const std::string text = fields.required_text("node");
+  if (text.empty()) return problem(ProblemDetails::invalid(fields.finish()));
+  const auto id = present_member_id(text, node);
+  if (!id) return problem(id.error());
+  const auto running = maintenance.placement().find_actors(actor);
+  if (!running) return problem(running.error());
+  if (!running->empty() && running->front().is_singleton)
+    return problem(ProblemDetails(Problem::singleton_not_movable,
+                                  actor + " is a singleton, which cannot be pinned")
+                       .with_hint("spawn it with a role to limit the members that run it"));
+  const std::string name = node.name_of(*id);
+  const auto apply = [actor, id = *id, name](PlacementRules& rules) {
+    rules.set_pin(actor, id);
+    return json_response(pin_json(actor, name));
+  };
+  return prepare_rule_change({"placement.pin", actor, "pin " + actor + " to " + name, apply},
+                             fields, events, maintenance.rules());
+}
+
+Prepared unpin_actor(const manage::LocalNode&, observe::EventLog& events, const Request& request,
+                     Fields& fields, maintenance::Maintenance& maintenance) {
+  const std::string actor(request.param("actor"));
+  const auto apply = [actor](PlacementRules& rules) {
+    rules.pins.erase(actor);
+    return no_content();
+  };
+  return prepare_rule_change({"placement.unpin", actor, "unpin " + actor, apply}, fields, events,
+                             maintenance.rules());
+}
+
+}  // namespace
+
+void add_placement_routes(Router& router, const manage::LocalNode& node,
+                          observe::EventLog& events) {
+  const auto with = [&](auto prepare) {
+    return with_maintenance(node, std::bind_front(prepare, std::cref(node), std::ref(events)));
+  };
+  router.add("GET", "/v1/placement", Role::viewer,
+             with_part(node, need_registry, std::bind_front(list_rules, std::cref(node))));
+  router.change("PUT", "/v1/placement/{kind}", Role::operate, with(set_policy));
+  router.change("DELETE", "/v1/placement/{kind}", Role::operate, with(unset_policy));
+  router.change("PUT", "/v1/placement/pins/{actor}", Role::operate, with(pin_actor));
+  router.change("DELETE", "/v1/placement/pins/{actor}", Role::operate, with(unpin_actor));
+}
+
+}  // namespace goakt::admin

@@ -1,0 +1,158 @@
+#include "goakt/durable/storage/projections.h"
+
+#include "goakt/durable/transactions/state_access.h"
+#include "goakt/durable/projections/projection.h"
+#include "goakt/server/admin/resources/visibility.h"
+#include "goakt/server/admin/rest.h"
+#include "goakt/server/admin/routes/routes.h"
+#include "goakt/base/clock.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/server/common/gateway/state_store.h"
+#include "goakt/server/common/query.h"
+#include "goakt/durable/storage/client.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <string>
+#include <utility>
+#include <vector>
+
+// The projections of the kinds that this node has, wherever they run.
+namespace goakt::admin {
+
+namespace {
+
+using state::ProjectionStatus;
+
+std::vector<std::string> projection_ids(const StateStore& store) {
+  return state_client(store.node.system())->projections().ids();
+}
+
+OrProblem<ProjectionStatus> read_projection(const StateStore& store, const std::string& id) {
+  auto status = state::read_projection(*store.database, id, SystemClock::instance().wall());
+  if (!status) return read_problem(status.error());
+  return *std::move(status);
+}
+
+OrProblem<ProjectionStatus> named_projection(const Request& request, const StateStore& store) {
+  const std::string name(request.param("name"));
+  const std::string id = stored_id(store.node, name + "/" + std::string(kProjectionName));
+  if (std::ranges::count(projection_ids(store), id) == 0)
+    return problem(ProblemDetails(Problem::not_found, "there is no projection \"" + name + "\"")
+                       .with_hint("goaktctl projection list"));
+  return read_projection(store, id);
+}
+
+Json projection_json(const ProjectionStatus& status, Role role) {
+  const auto* const failure = status.failure();
+  Json json;
+  json.set("kind", "Projection").set("name", status.kind());
+  json.set("status", failure ? "stopped" : status.position ? "running" : "starting");
+  json.set("position", status.next() - 1).set("lag", status.lag);
+  json.set("lagSeconds", std::chrono::duration<double>(status.lag_time).count());
+  if (failure == nullptr) return json;
+  Json& stop = json["failure"];
+  stop.set("position", status.next());
+  if (!failure->event_type.empty()) stop.set("eventType", failure->event_type);
+  stop.set("error", visible_error(failure->error, role)).set("attempts", failure->attempts);
+  return json;
+}
+
+HandlerResult show_projection(const OrProblem<ProjectionStatus>& status, Role role) {
+  if (!status) return problem(status.error());
+  return json_response(projection_json(*status, role));
+}
+
+HandlerResult list_projections(const Request& request, const StateStore& store) {
+  std::vector<Json> items;
+  for (const std::string& id : projection_ids(store)) {
+    const auto status = read_projection(store, id);
+    if (!status) return problem(status.error());
+    items.push_back(projection_json(*status, request.role));
+  }
+  return json_response(Json().set("items", std::move(items)));
+}
+
+HandlerResult get_projection(const Request& request, const StateStore& store) {
+  return show_projection(named_projection(request, store), request.role);
+}
+
+// {"force"}
+Prepared reset_projection(const Request& request, const StateStore& store) {
+  const auto body = Json::parse(request.body.empty() ? "{}" : request.body);
+  if (!body) return problem(body.error());
+  Fields fields(*body);
+  const bool is_forced = fields.flag("force").value_or(false);
+  if (auto errors = fields.finish(); !errors.empty())
+    return problem(ProblemDetails::invalid(std::move(errors)));
+  const auto status = named_projection(request, store);
+  if (!status) return problem(status.error());
+  const std::string name(status->kind());
+  if (status->expired > 0 && !is_forced)
+    return problem(ProblemDetails(Problem::wrong_state,
+                                  "the first " + std::to_string(status->expired) +
+                                      " events have expired, so " + name + " would lack them")
+                       .with_hint("to reset it nevertheless, add --force"));
+  const auto run = [store, id = status->id]() -> HandlerResult {
+    // A projection that has stored nothing is reset already.
+    const ProblemDetails is_empty(Problem::not_found, id + " has stored nothing");
+    const auto reset = run_repair(store, state::delete_state(id), is_empty);
+    if (!reset && reset.error().code() != is_empty.code()) return problem(reset.error());
+    return show_projection(read_projection(store, id), Role::operate);
+  };
+  return PlannedChange{"projection.reset", name,
+                       "would erase the state of " + name + ", and replay the feed from position " +
+                           std::to_string(status->expired + 1),
+                       run};
+}
+
+std::string describe_skip(const ProjectionStatus& status) {
+  const std::string next = std::to_string(status.next());
+  const std::string last = std::to_string(status.end_of_skip());
+  if (const std::string& type = status.failure()->event_type; !type.empty())
+    return "skip event " + next + " (" + type + ")";
+  if (status.end_of_skip() >= status.next()) return "skip the lost events " + next + " to " + last;
+  return "continue after position " + last;
+}
+
+// {"position"}. It makes the request safe to repeat.
+Prepared skip_in_projection(const Request& request, const StateStore& store) {
+  const auto body = Json::parse(request.body);
+  if (!body) return problem(body.error());
+  Fields fields(*body);
+  const auto position = fields.integer("position", 1, INT64_MAX);
+  if (!body->find("position")) fields.add_error("position", "is required");
+  if (auto errors = fields.finish(); !errors.empty())
+    return problem(ProblemDetails::invalid(std::move(errors)));
+  const auto status = named_projection(request, store);
+  if (!status) return problem(status.error());
+  const std::string name(status->kind());
+  const auto elsewhere =
+      ProblemDetails(Problem::wrong_state,
+                     name + " has not stopped at position " + std::to_string(*position))
+          .with_hint("goaktctl projection list");
+  // Without a cursor, the position is unreadable, and only a reset helps.
+  if (!status->failure() || !status->position->after || status->next() != *position)
+    return problem(elsewhere);
+  const auto run = [store, elsewhere, stopped = *status]() -> HandlerResult {
+    const auto skipped = run_repair(store, state::skip_failure(stopped), elsewhere);
+    if (!skipped) return problem(skipped.error());
+    return show_projection(read_projection(store, stopped.id), Role::operate);
+  };
+  return PlannedChange{"projection.skip", name + "/" + std::to_string(*position),
+                       "would make " + name + " " + describe_skip(*status), run};
+}
+
+}  // namespace
+
+void add_projection_routes(Router& router, const manage::LocalNode& node,
+                           const schema::CurrentTypes& types) {
+  const auto with = [&node, &types](auto function) { return with_store(node, types, function); };
+  router.add("GET", "/v1/projections", Role::viewer, with(list_projections));
+  router.add("GET", "/v1/projections/{name}", Role::viewer, with(get_projection));
+  router.change("POST", "/v1/projections/{name}/reset", Role::admin, with(reset_projection));
+  router.change("POST", "/v1/projections/{name}/skip", Role::admin, with(skip_in_projection));
+}
+
+}  // namespace goakt::admin

@@ -1,0 +1,76 @@
+#include "goakt/actor/quarantine/quarantine.h"
+
+#include "goakt/server/admin/resources/actor_json.h"
+#include "goakt/server/admin/routes/routes.h"
+#include "goakt/base/async/pending_call.h"
+#include "goakt/base/grain_id.h"
+#include "goakt/cluster/timing.h"
+#include "goakt/node/operations/local_node.h"
+
+#include <algorithm>
+#include <future>
+#include <string>
+#include <utility>
+#include <vector>
+
+// What no node runs, because it has crashed processes.
+namespace goakt::admin {
+
+namespace {
+
+Json verdict_json(const Verdict& verdict) {
+  const CrashNote& note = verdict.note;
+  const bool has_blame = verdict.scope != Verdict::Scope::takeovers;
+  Json json;
+  json.set("kind", "QuarantinedActor").set("name", verdict.name);
+  json.set("state", verdict.until ? "held-off" : "quarantined");
+  if (verdict.until) json.set("until", time_text(*verdict.until));
+  json.set("actorKind", has_blame ? note.blame->kind : "");
+  json.set("crashedAt", time_text(note.time)).set("crashedOn", note.process.node);
+  json.set("cause",
+           has_blame ? note.blame->cause : "the process ended just after taking over actors");
+  return json;
+}
+
+HandlerResult list_quarantined(const manage::LocalNode& node) {
+  Json items = Json::array();
+  std::string previous;
+  for (const Verdict& verdict : quarantine_of(node.system()).verdicts())
+    if (std::exchange(previous, verdict.name) != verdict.name)
+      items.push_back(verdict_json(verdict));
+  return json_response(list_json(std::move(items)));
+}
+
+Prepared release_quarantined(const Request& request, const manage::LocalNode& node) {
+  const auto grain = GrainId::from_text(request.param("name"));
+  const std::string name = grain ? grain->text() : std::string(request.param("name"));
+  const std::vector<Verdict> verdicts = quarantine_of(node.system()).verdicts();
+  const auto found = std::ranges::find(verdicts, name, &Verdict::name);
+  if (found == verdicts.end())
+    return problem(
+        ProblemDetails(Problem::actor_not_found, name + " is neither quarantined nor held off")
+            .with_hint("goaktctl quarantine list"));
+  return PlannedChange{"quarantine.release", name, "would release " + name,
+                       [&node, verdict = *found]() -> HandlerResult {
+                         release_from_quarantine(node, verdict.name);
+                         return json_response(verdict_json(verdict));
+                       }};
+}
+
+}  // namespace
+
+void release_from_quarantine(const manage::LocalNode& node, const std::string& name) {
+  const auto shared = begin_call<void>(
+      [&](auto done) { quarantine_of(node.system()).release(name, [done] { done(Status()); }); });
+  // Members that do not respond learn of it later.
+  static_cast<void>(shared.wait_for(cluster::kCrashCountTimeout));
+}
+
+void add_quarantine_routes(Router& router, const manage::LocalNode& node) {
+  router.add("GET", "/v1/quarantine", Role::viewer,
+             [&node](const Request&) { return list_quarantined(node); });
+  router.change("POST", "/v1/quarantine/{name}/release", Role::operate,
+                [&node](const Request& request) { return release_quarantined(request, node); });
+}
+
+}  // namespace goakt::admin

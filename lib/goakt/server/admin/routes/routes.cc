@@ -1,0 +1,72 @@
+#include "goakt/server/admin/routes/routes.h"
+
+#include "goakt/server/admin/findings/monitor.h"
+#include "goakt/server/admin/resources/rates.h"
+#include "goakt/server/admin/routes/grains.h"
+#include "goakt/node/node.h"
+
+#include <cstddef>
+#include <memory>
+
+namespace goakt::admin {
+
+void add_startup_routes(Router& router, node::Node& whole, AdminMetrics& admin_metrics) {
+  add_startup_health_routes(router, whole.health());
+  add_log_routes(router, *whole.options().logs, whole.events(), admin_metrics);
+}
+
+void add_routes(Router& router, node::Node& whole, AdminMetrics& admin_metrics) {
+  const config::Settings settings = whole.reloader().settings();
+  const manage::LocalNode& node = whole.local();
+  const manage::Health& health = whole.health();
+  const schema::CurrentTypes& types = whole.types();
+  maintenance::Operations& operations = whole.operations();
+  const OwnNode own{node, health, whole.attributes()};
+  const MetricSources sources{node,
+                              health,
+                              operations,
+                              whole.audit_log(),
+                              whole.options().log_output.get(),
+                              whole.remoting(),
+                              whole.trace_exporter()};
+  const auto rates = std::make_shared<Rates>();
+  const auto monitor = std::make_shared<FindingMonitor>(
+      node, health, settings.flag("cluster.enabled") ? whole.remoting() : nullptr, whole.events(),
+      whole.options().log.named("cluster"));
+  add_health_routes(router, node.system(), health);
+  add_metric_routes(router, sources, admin_metrics, monitor);
+  add_meta_routes(router, node);
+  add_node_routes(router, own, whole.reloader(), whole.events());
+  add_actor_routes(router, node, whole.spawner(), rates);
+  add_message_routes(router, node, types, admin_metrics);
+  add_grain_routes(router, node, admin_metrics, rates);
+  add_tree_routes(router, node, rates);
+  add_top_routes(router, node, admin_metrics);
+  add_kind_routes(router, node, types);
+  add_schedule_routes(router, node, types);
+  add_state_routes(router, node, types, operations, settings.text("state.engine") == "sqlite",
+                   admin_metrics);
+  add_projection_routes(router, node, types);
+  add_data_routes(router, node, types);
+  add_dead_letter_routes(router, node, types, operations, admin_metrics);
+  add_event_routes(router, node, whole.events(), admin_metrics);
+  add_log_routes(router, *whole.options().logs, whole.events(), admin_metrics);
+  add_operation_routes(router, node, operations, admin_metrics);
+  add_topic_routes(router, node, types, admin_metrics);
+  add_trace_routes(router, node, types, admin_metrics);
+  add_bench_routes(router, node, whole.spawner(), types, operations);
+  add_debug_routes(router, node, operations);
+  add_split_brain_routes(router, node);
+  add_cluster_routes(router, node, health);
+  add_check_routes(router, node, whole.remoting(), monitor);
+  add_drain_routes(router, own);
+  add_move_routes(router, node, operations);
+  add_placement_routes(router, node, whole.events());
+  add_quarantine_routes(router, node);
+  add_partition_routes(router, node,
+                       static_cast<std::size_t>(settings.number("cluster.replica-count")));
+  add_datacenter_routes(router, node);
+  add_discovery_routes(router, node);
+}
+
+}  // namespace goakt::admin

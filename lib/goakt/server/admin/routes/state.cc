@@ -1,0 +1,394 @@
+#include "goakt/durable/transactions/state_access.h"
+#include "goakt/server/admin/admin_metrics.h"
+#include "goakt/server/admin/resources/activity_json.h"
+#include "goakt/server/admin/resources/actor_json.h"
+#include "goakt/server/admin/resources/message_pages.h"
+#include "goakt/server/admin/resources/operation_json.h"
+#include "goakt/server/admin/resources/visibility.h"
+#include "goakt/server/admin/rest.h"
+#include "goakt/server/admin/routes/routes.h"
+#include "goakt/server/admin/routes/state_query.h"
+#include "goakt/node/operations/operations.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/server/common/gateway/converter.h"
+#include "goakt/server/common/gateway/feed.h"
+#include "goakt/server/common/gateway/state_store.h"
+#include "goakt/server/common/query.h"
+#include "goakt/plugin/schema/message_json.h"
+#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/message_body.h"
+#include "goakt/durable/storage/recurrence.h"
+#include "goakt/durable/storage/repair.h"
+
+#include <filesystem>
+#include <functional>
+#include <future>
+#include <memory>
+#include <optional>
+#include <utility>
+
+// The rows of durable actors: their state, and the messages and reminders that wait for them.
+namespace goakt::admin {
+
+namespace {
+
+// -- Repairs
+
+// Returns the plan if the condition of the repair is true.
+Prepared plan_if(const StateStore& store, const state::Repair& repair, const ProblemDetails& unmet,
+                 PlannedChange plan) {
+  const auto applies = repair.condition(*store.database);
+  if (!applies) return read_problem(applies.error());
+  if (!*applies) return problem(unmet);
+  return plan;
+}
+
+// Completes the plan of a repair that has no result.
+Prepared plan_removal(const StateStore& store, const state::Repair& repair,
+                      const ProblemDetails& unmet, PlannedChange plan) {
+  plan.run = [=] {
+    return run_repair(store, repair, unmet).map([](auto) { return no_content(); });
+  };
+  return plan_if(store, repair, unmet, std::move(plan));
+}
+
+// -- The store
+
+HandlerResult get_store(const Request&, const StateStore& store) {
+  const auto status = store.database->status();
+  if (!status) return read_problem(status.error());
+  const auto backlog = store.database->backlog();
+  if (!backlog) return read_problem(backlog.error());
+  Json json;
+  json.set("kind", "StateStore").set("id", status->store.to_string());
+  json.set("database", status->version).set("actors", status->actors);
+  json.set("emptyRows", status->empty_rows).set("messages", status->messages);
+  json.set("reminders", status->reminders).set("failedMessages", backlog->failed);
+  json.set("messageDelaySeconds", std::chrono::duration<double>(backlog->delay).count());
+  json.set("lastEvent", status->last_event).set("idempotencyKeys", status->keys);
+  json.set("lostActors", backlog->lost_actors).set("deadLetters", backlog->dead_letters);
+  return json_response(json);
+}
+
+Prepared prune_store(const Request&, const StateStore& store) {
+  return PlannedChange{"state.prune", "store", "would delete the rows that have no state",
+                       [store]() -> HandlerResult {
+                         const auto rows = store.database->prune();
+                         if (!rows) return problem(rows.error());
+                         return json_response(Json{{"deletedRows", *rows}});
+                       }};
+}
+
+Prepared reassign_store(const manage::LocalNode& node, const schema::CurrentTypes& types) {
+  const auto store = StateStore::of_any_system(node, types);
+  if (!store) return problem(store.error());
+  const auto owner = store->database->owner();
+  if (!owner) return read_problem(owner.error());
+  const std::string system(node.system().name());
+  const auto run = [database = store->database, system, previous = *owner]() -> HandlerResult {
+    if (const Status done = database->reassign(system); !done) return problem(done.error());
+    return json_response(Json{{"system", system}, {"previousSystem", previous}});
+  };
+  const std::string from =
+      owner->empty() || *owner == system ? "" : ", and refuse the nodes of \"" + *owner + "\"";
+  return PlannedChange{"state.reassign", "store",
+                       "would assign the store to the actor system \"" + system + "\"" + from, run};
+}
+
+Prepared acknowledge_losses(const Request&, const StateStore& store) {
+  return PlannedChange{"state.acknowledge-loss", "store", "would delete the records of lost data",
+                       [store]() -> HandlerResult {
+                         const auto actors = store.database->acknowledge_losses();
+                         if (!actors) return problem(actors.error());
+                         return json_response(Json{{"lostActors", *actors}});
+                       }};
+}
+
+// {"file"}
+Prepared back_up_store(maintenance::Operations& operations, bool is_sqlite, const Request& request,
+                       const StateStore& store) {
+  if (!is_sqlite)
+    return problem(ProblemDetails(Problem::feature_disabled, "only a SQLite store can be copied")
+                       .with_hint("for PostgreSQL, use pg_dump or pg_basebackup"));
+  const auto body = Json::parse(request.body);
+  if (!body) return problem(body.error());
+  Fields fields(*body);
+  const std::string file = fields.required_text("file");
+  if (!file.empty() && (!file.starts_with('/') || file.find('\0') != std::string::npos))
+    fields.add_error("file", "must be an absolute path on the machine of the node");
+  if (auto errors = fields.finish(); !errors.empty())
+    return problem(ProblemDetails::invalid(std::move(errors)));
+  const std::string place = file + " on " + store.node.name();
+  if (std::error_code ignored; exists(std::filesystem::symlink_status(file, ignored)))
+    return problem(Problem::already_exists, place + " exists");
+  const maintenance::OperationRequest spec{"state.backup", file, request.caller,
+                                           request.request_id};
+  const auto work = [database = store.database, file](maintenance::Operation& operation) -> Status {
+    return operation.commit() ? database->backup(file) : Status();
+  };
+  return PlannedChange{spec.type, file, "would copy the store to " + place,
+                       [&operations, spec, work]() -> HandlerResult {
+                         const auto operation = operations.start(spec, work);
+                         if (!operation) return problem(operation.error());
+                         return accepted_response(**operation);
+                       }};
+}
+
+// -- State
+
+Json stored_state_json(const state::ActorRow& row) {
+  Json json;
+  json.set("kind", "StoredState").set("id", row.id).set("version", row.version);
+  return json.set("type", row.state.type).set("size", row.size);
+}
+
+ProblemDetails no_state(const std::string& id) {
+  return ProblemDetails(Problem::not_found, "no state is stored for \"" + id + "\"")
+      .with_hint("ids have the form KIND/NAME; see goaktctl state list");
+}
+
+HandlerResult list_states(const Request& request, const StateStore& store) {
+  const auto page = IdPage::of(request);
+  if (!page) return problem(page.error());
+  const auto rows = store.database->list_actors(
+      stored_id(store.node, request.query_value("prefix")), page->after, page->limit);
+  if (!rows) return read_problem(rows.error());
+  std::vector<Json> items;
+  for (const state::ActorRow& row : *rows) items.push_back(stored_state_json(row));
+  return page->respond(std::move(items));
+}
+
+HandlerResult get_state(const Request& request, const StateStore& store) {
+  const std::string id = stored_id(store.node, request.param("id"));
+  const auto row = store.database->get_actor(id);
+  if (!row) return read_problem(row.error());
+  if (!*row) return problem(no_state(id));
+  return json_response(stored_state_json(**row).set_raw("state", store.json_of((*row)->state)));
+}
+
+OrProblem<state::Value> encode_state(const StateStore& store, std::string type,
+                                     std::string_view json) {
+  MessageBody body;
+  body.type = type;
+  body.content = json;
+  body.types = store.types.get();
+  auto bytes = schema::message_from_json(*body.types, type, json).and_then(&Message::serialize);
+  if (!bytes) {
+    const Converter converter(store.node, body.types);
+    ProblemDetails refusal = ProblemDetails::from_error(bytes.error());
+    if (type.empty() || !converter.may_parse_elsewhere(body, refusal))
+      return problem(std::move(refusal));
+    if (auto parsed = converter.await_parse(body, {}); !parsed)
+      return problem(std::move(parsed).error());
+    bytes = std::move(body.converted->message.bytes);
+  }
+  if (const auto limit = state_client(store.node.system())->options().max_size;
+      bytes->size() > limit)
+    return problem(Problem::invalid_message, "the state has " + std::to_string(bytes->size()) +
+                                                 " bytes, and the limit is " +
+                                                 std::to_string(limit));
+  return state::Value{std::move(type), *std::move(bytes)};
+}
+
+// {"ifVersion", "type", "state"}
+Prepared replace_state(const Request& request, const StateStore& store) {
+  const std::string id = stored_id(store.node, request.param("id"));
+  if (const Status valid = GrainId(id).validate(); !valid)
+    return problem(Problem::invalid_argument, valid.error().message());
+  const auto body = Json::parse(request.body);
+  if (!body) return problem(body.error());
+  Fields fields(*body);
+  const auto expected = fields.integer("ifVersion", 0, INT64_MAX);
+  const auto type = fields.text("type");
+  const auto json = fields.raw("state");
+  if (!body->find("ifVersion")) fields.add_error("ifVersion", "is required");
+  if (!json) fields.add_error("state", "is required");
+  if (auto errors = fields.finish(); !errors.empty())
+    return problem(ProblemDetails::invalid(std::move(errors)));
+
+  const auto stored = store.database->get_actor(id);
+  if (!stored) return read_problem(stored.error());
+  if (!*stored && *expected != 0) return problem(no_state(id));
+  if (!*stored && !type)
+    return problem(Problem::invalid_argument, "type is required, because " + id + " has no state");
+  const auto value = encode_state(store, type ? *type : (*stored)->state.type, *json);
+  if (!value) return problem(value.error());
+  const state::Repair repair = state::put_state(id, *expected, *value);
+  const auto unmet = ProblemDetails(Problem::version_mismatch,
+                                    id + " does not have version " + std::to_string(*expected))
+                         .with_hint("read it again: goaktctl state get " + id);
+  const auto run = [=]() -> HandlerResult {
+    const auto version = run_repair(store, repair, unmet);
+    if (!version) return problem(version.error());
+    const state::ActorRow row{id, *version, repair.state->bytes.size(), *repair.state};
+    return json_response(stored_state_json(row).set_raw("state", store.json_of(row.state)));
+  };
+  return plan_if(store, repair, unmet, {"state.put", id, "would replace the state of " + id, run});
+}
+
+Prepared remove_state(const Request& request, const StateStore& store) {
+  const std::string id = stored_id(store.node, request.param("id"));
+  const bool with_events = query_flag(request, "events");
+  const state::Repair repair = state::delete_state(id);
+  const auto run = [=]() -> HandlerResult {
+    const auto removed = run_repair(store, repair, no_state(id));
+    if (!removed && removed.error().code() != Problem::not_found) return problem(removed.error());
+    const auto events = with_events ? store.database->delete_events(id) : Result<std::int64_t>(0);
+    if (!events) return problem(events.error());
+    if (!removed && *events == 0) return problem(removed.error());
+    return json_response(Json{{"id", id}, {"deletedEvents", *events}});
+  };
+  const char* const what = with_events ? "state, reminders and events" : "state and reminders";
+  PlannedChange plan{"state.delete", id, std::string("would delete the ") + what + " of " + id,
+                     run};
+  // Events outlive the state of their actor.
+  return with_events ? plan : plan_if(store, repair, no_state(id), plan);
+}
+
+// -- Messages and reminders
+
+ProblemDetails no_message(const std::string& id) {
+  return ProblemDetails(Problem::not_found, "no message \"" + id + "\" is waiting")
+      .with_hint("ids have the form KIND/NAME/NUMBER; see goaktctl state messages");
+}
+
+// For example "every 90s" or "0 0 8 * * * UTC".
+std::string schedule_text(const state::Recurrence& rule) {
+  if (!rule.cron.empty()) return rule.cron + (rule.zone == Zone::utc ? " UTC" : " local");
+  const auto milliseconds = rule.interval.count();
+  return "every " + (milliseconds % 1000 == 0 ? std::to_string(milliseconds / 1000) + "s"
+                                              : std::to_string(milliseconds) + "ms");
+}
+
+// Returns all but the message itself, which becomes `content` unless the row is corrupt.
+Json stored_message_json(const state::MessageRow& row, Role role,
+                         std::optional<state::Value>& content) {
+  Json json;
+  json.set("kind", "StoredMessage").set("id", row.id + "/" + std::to_string(row.message.number));
+  json.set("to", row.id).set("attempts", row.message.attempts);
+  if (!row.is_dead_letter) json.set("due", time_text(row.due));
+  if (!row.message.reminder.empty()) json.set("reminder", row.message.reminder);
+  if (const auto rule = state::Recurrence::decode(row.message.schedule))
+    json.set("schedule", schedule_text(*rule));
+  if (!row.error.empty()) json.set("error", visible_error(row.error, role));
+  auto body = state::decode_message_body(row.message.body);
+  if (!body) return json;
+  json.set("from", body->sender).set("messageType", body->message.type);
+  if (body->max_attempts > 0) json.set("maxAttempts", body->max_attempts);
+  describe_activity(body->message, role, json);
+  content = std::move(body->message);
+  return json;
+}
+
+HandlerResult list_stored_messages(const Request& request, const StateStore& store) {
+  const auto page = IdPage::of(request);
+  if (!page) return problem(page.error());
+  const auto after = MessagePlace::parse(page->after);
+  if (!after) return IdPage::invalid();
+  const MessageFilter filter{.to = stored_id(store.node, request.query_value("to")),
+                             .only_failed = query_flag(request, "failed"),
+                             .only_dead_letters = query_flag(request, "dead"),
+                             .only_reminders = query_flag(request, "reminders"),
+                             .only_activities = query_flag(request, "activities")};
+  const auto found = read_message_page(*store.database, filter, *after, page->limit);
+  if (!found) return read_problem(found.error());
+  std::vector<Json> items;
+  std::vector<std::size_t> shown;  // the indexes of the items that get `contents`
+  std::vector<Message> contents;
+  for (const state::MessageRow& row : found->rows) {
+    std::optional<state::Value> content;
+    items.push_back(stored_message_json(row, request.role, content));
+    if (!content || !may_read_payloads(request.role)) continue;
+    shown.push_back(items.size() - 1);
+    contents.push_back(
+        Message::make<UnknownMessage>(std::move(content->type), std::move(content->bytes)));
+  }
+  // All at once, so that a newer member that does not respond delays the page only once.
+  const auto texts =
+      Converter(store.node, store.types.get()).await_all(contents, {.is_lossless = true});
+  for (std::size_t i = 0; i < shown.size(); ++i)
+    items[shown[i]].set_raw("message", texts ? (*texts)[i] : schema::raw_json(contents[i]));
+  return IdPage::respond(std::move(items), found->last ? found->last->text() : "");
+}
+
+Prepared retry_stored_message(const Request& request, const StateStore& store) {
+  const std::string id(request.param("id"));
+  const auto message = MessageId::parse(id);
+  if (!message) return problem(no_message(id));
+  const auto run = [=]() -> HandlerResult {
+    const auto is_due = store.database->retry_message(message->actor, message->number);
+    if (!is_due) return problem(is_due.error());
+    if (!*is_due) return problem(no_message(id));
+    wake_durable(store.node.system(), message->actor);
+    return no_content();
+  };
+  const auto rows = store.database->list_messages({.id = message->actor,
+                                                   .after_id = message->actor,
+                                                   .after_number = message->number - 1,
+                                                   .limit = 1});
+  if (!rows) return read_problem(rows.error());
+  if (rows->empty() || rows->front().message.number != message->number)
+    return problem(no_message(id));
+  return PlannedChange{"state.retry", id, "would deliver the message " + id + " now", run};
+}
+
+Prepared drop_stored_message(const Request& request, const StateStore& store) {
+  const std::string id(request.param("id"));
+  const auto message = MessageId::parse(id);
+  if (!message) return problem(no_message(id));
+  return plan_removal(store, state::drop_message(message->actor, message->number), no_message(id),
+                      {"state.drop", id, "would drop the message " + id, {}});
+}
+
+Prepared cancel_stored_reminder(const Request& request, const StateStore& store) {
+  const std::string id = stored_id(store.node, request.param("id"));
+  const std::string name(request.param("reminder"));
+  const std::string what = "reminder \"" + name + "\" of " + id;
+  return plan_removal(
+      store, state::cancel_reminder(id, name),
+      ProblemDetails(Problem::not_found, "there is no " + what).with_hint("goaktctl reminder list"),
+      {"reminder.cancel", id, "would cancel the " + what, {}});
+}
+
+}  // namespace
+
+void add_state_routes(Router& router, const manage::LocalNode& node,
+                      const schema::CurrentTypes& types, maintenance::Operations& operations,
+                      bool is_sqlite, AdminMetrics& admin_metrics) {
+  router.add("GET", "/v1/state/events", Role::operate,
+             [feed = std::make_shared<Feed>(node, types, admin_metrics.streams),
+              &admin_metrics](const Request& request) -> HandlerResult {
+               const auto slot = admin_metrics.begin_wait();
+               if (!slot) return problem(too_many_waits());
+               std::promise<HandlerResult> promise;
+               auto result = promise.get_future();
+               feed->serve(request, [promise = std::move(promise)](HandlerResult read) mutable {
+                 promise.set_value(std::move(read));
+               });
+               return result.get();
+             });
+  const auto with = [&node, &types](auto function) { return with_store(node, types, function); };
+  router.add("GET", "/v1/state", Role::viewer, with(get_store));
+  router.change("POST", "/v1/state/prune", Role::operate, with(prune_store));
+  router.change("POST", "/v1/state/reassign", Role::admin,
+                [&node, &types](const Request&) { return reassign_store(node, types); });
+  router.change("POST", "/v1/state/acknowledge-loss", Role::admin, with(acknowledge_losses));
+  router.change("POST", "/v1/state/backup", Role::admin,
+                with(std::bind_front(back_up_store, std::ref(operations), is_sqlite)));
+  router.add("GET", "/v1/state/actors", Role::viewer,
+             [&node, &types, &admin_metrics, list = with(list_states)](const Request& request) {
+               return is_state_query(request) ? query_states(request, node, types, admin_metrics)
+                                              : list(request);
+             });
+  router.add("GET", "/v1/state/actors/{id}", Role::operate, with(get_state));
+  router.change("PUT", "/v1/state/actors/{id}", Role::admin, with(replace_state),
+                Router::kMessageBody);
+  router.change("DELETE", "/v1/state/actors/{id}", Role::admin, with(remove_state));
+  router.change("DELETE", "/v1/state/actors/{id}/reminders/{reminder}", Role::admin,
+                with(cancel_stored_reminder));
+  router.add("GET", "/v1/state/messages", Role::viewer, with(list_stored_messages));
+  router.change("POST", "/v1/state/messages/{id}/retry", Role::operate, with(retry_stored_message));
+  router.change("DELETE", "/v1/state/messages/{id}", Role::admin, with(drop_stored_message));
+}
+
+}  // namespace goakt::admin

@@ -1,0 +1,21 @@
+#pragma once
+
+#include "goakt/server/admin/admin_metrics.h"
+#include "goakt/server/admin/rest.h"
+#include "goakt/plugin/schema/message_types.h"
+
+namespace goakt::manage {
+class LocalNode;
+}
+
+// GET /v1/state/actors as a query of the indexes of one kind.
+namespace goakt::admin {
+
+// Returns true if the request has a parameter that only a query has.
+bool is_state_query(const Request& request);
+
+// Responds with a page or a count. Blocks.
+HandlerResult query_states(const Request& request, const manage::LocalNode& node,
+                           const schema::CurrentTypes& types, AdminMetrics& admin_metrics);
+
+}  // namespace goakt::admin

@@ -1,0 +1,116 @@
+#include "goakt/actor/topics/topic_tail.h"
+#include "goakt/server/admin/resources/actor_json.h"
+#include "goakt/server/admin/resources/object_stream.h"
+#include "goakt/server/admin/rest.h"
+#include "goakt/server/admin/routes/routes.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/server/common/gateway/message_body.h"
+#include "goakt/plugin/schema/message_json.h"
+
+#include <memory>
+#include <string>
+#include <utility>
+
+namespace goakt::admin {
+
+namespace {
+
+HandlerResult list_topics(const manage::LocalNode& node) {
+  Json items = Json::array();
+  for (const TopicInfo& topic : node.system().topics()) {
+    Json json;
+    json.set("name", topic.name).set("subscribers", topic.subscribers).set("node", node.name());
+    items.push_back(std::move(json));
+  }
+  return json_response(list_json(std::move(items)));
+}
+
+HandlerResult get_topic(const Request& request, const manage::LocalNode& node) {
+  const std::string name(request.param("topic"));
+  const auto stats = node.system().topic_stats(name, node.ask_timeout());
+  if (!stats) return problem(stats.error());
+  if (stats->nodes == 0)
+    return problem(Problem::topic_not_found, "the topic \"" + name + "\" has no subscribers");
+  Json json;
+  json.set("name", name).set("subscribers", stats->subscribers).set("node", node.name());
+  json.set("nodes", stats->nodes);
+  return json_response(json);
+}
+
+Prepared publish_message(const Request& request, const manage::LocalNode& node,
+                         const schema::CurrentTypes& types) {
+  const std::string topic(request.param("topic"));
+  PublishOptions options;
+  auto body = MessageBody::of_operator(request.body, types.get(), [&](Fields& fields) {
+    options = {fields.text("id").value_or("")};
+  });
+  if (!body) return problem(body.error());
+  auto message = body->parse_for(nullptr);
+  if (!message) return problem(message.error());
+  const auto sent = std::make_shared<Message>(*std::move(message));
+  return PlannedChange{
+      "topic.publish", topic,
+      "would publish a " + std::string(sent->type_name()) + " to the topic " + topic,
+      [=, &node, options = std::move(options)]() -> HandlerResult {
+        const Status published = node.system().publish(topic, std::move(*sent), options);
+        if (!published) return problem(published.error());
+        Json json;
+        json.set("accepted", 1);
+        return json_response(json, 202);
+      }};
+}
+
+class TopicStream final : public ObjectStream {
+ public:
+  TopicStream(const schema::CurrentTypes& types, std::unique_ptr<TopicTail> tail)
+      : types_(types), tail_(std::move(tail)) {}
+
+ protected:
+  bool poll() override {
+    for (const Message& message : tail_->take(std::chrono::milliseconds(500))) {
+      Json json;
+      json.set("type", "message").set("time", time_text(SystemClock::instance().wall()));
+      json.set("messageType", message.type_name());
+      json.set_raw("message", schema::json_from_message(*types_.get(), message));
+      put(json, {}, "message");
+    }
+    if (const std::uint64_t dropped = tail_->dropped(); dropped != dropped_) {
+      Json gap;
+      gap.set("type", "gap").set("missed", dropped - std::exchange(dropped_, dropped));
+      put(gap, {}, "gap");
+    }
+    return tail_->is_open();
+  }
+
+ private:
+  const schema::CurrentTypes& types_;
+  const std::unique_ptr<TopicTail> tail_;
+  std::uint64_t dropped_ = 0;
+};
+
+HandlerResult tail_topic(const Request& request, const manage::LocalNode& node,
+                         const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
+  auto tail = TopicTail::open(node.system(), request.param("topic"));
+  if (!tail) return problem(tail.error());
+  return open_stream<TopicStream>(request, admin_metrics, types, *std::move(tail));
+}
+
+}  // namespace
+
+void add_topic_routes(Router& router, const manage::LocalNode& node,
+                      const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
+  router.add("GET", "/v1/topics", Role::viewer,
+             [&node](const Request&) { return list_topics(node); });
+  router.add("GET", "/v1/topics/{topic}", Role::viewer,
+             [&node](const Request& request) { return get_topic(request, node); });
+  router.change(
+      "POST", "/v1/topics/{topic}/messages", Role::operate,
+      [&node, &types](const Request& request) { return publish_message(request, node, types); },
+      Router::kMessageBody);
+  router.add("GET", "/v1/topics/{topic}/stream", Role::operate,
+             [&node, &types, &admin_metrics](const Request& request) {
+               return tail_topic(request, node, types, admin_metrics);
+             });
+}
+
+}  // namespace goakt::admin

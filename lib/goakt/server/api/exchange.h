@@ -1,0 +1,48 @@
+#pragma once
+
+#include "goakt/actor/span.h"
+#include "goakt/base/async/quota.h"
+#include "goakt/base/clock.h"
+#include "goakt/net/http/server/responder.h"
+#include "goakt/server/common/request_metrics.h"
+#include "goakt/server/common/router.h"
+
+#include <atomic>
+#include <cstddef>
+#include <memory>
+
+namespace goakt::api {
+
+// What the API counts. Calls share it, because a reply can arrive after the server has stopped.
+struct Counters {
+  explicit Counters(std::size_t max_streams) : streams(Limit::api_streams, max_streams) {}
+
+  Quota streams;  // of events and of replies
+  rest::RequestMetrics requests;
+  std::atomic<std::size_t> calls = 0;       // in flight
+  std::atomic<std::size_t> call_bytes = 0;  // of their bodies or messages
+};
+
+// A request that occupies no thread, and the duty to answer it once. Move-only, for any thread.
+class Exchange {
+ public:
+  Exchange(rest::Request&& received, httpd::Responder responder,
+           std::shared_ptr<Counters> counters);
+
+  void respond(rest::HandlerResult result);
+
+  Counters& counters() const { return *counters_; }
+
+  const httpd::Responder& responder() const { return responder_; }
+
+  rest::Request request;
+  Span span;                 // ends with the response
+  bool is_replayed = false;  // the response repeats that of an earlier call with the same key
+
+ private:
+  httpd::Responder responder_;
+  std::shared_ptr<Counters> counters_;
+  TimePoint begin_ = SystemClock::instance().now();
+};
+
+}  // namespace goakt::api

@@ -1,0 +1,39 @@
+#pragma once
+
+#include "goakt/server/common/gateway/feed.h"
+#include "goakt/server/common/message.h"
+#include "goakt/server/common/problem_details.h"
+
+#include <string_view>
+
+namespace goakt {
+struct Kind;
+}
+
+namespace goakt::manage {
+class LocalNode;
+}
+
+namespace goakt::api {
+
+// Tells from the head of a request whether its caller may use the route, and the grain that it
+// names. So a refusal parses nothing and activates nothing. Calls checks what needs more than the
+// head: the type of a message, and the kind of a named actor.
+//
+// Requires: the request has its route and is authenticated. Problems: forbidden, invalid_argument;
+// cluster_unavailable if only a newer member can decide.
+rest::OrProblem<void> check_access(const rest::Request& request, const manage::LocalNode& node);
+
+// A node serves only the events of kinds that it has, because it cannot know what `authorize` of
+// another kind would say. Problems: cluster_unavailable during an update, otherwise kind_not_found.
+rest::OrProblem<void> check_has_kind(const manage::LocalNode& node, std::string_view grain_id);
+
+// Returns true if the caller is no end user, and `authorize` admits it to the kind as a whole, for
+// which the empty name stands. A count or a cursor tells about grains that a page would omit.
+bool may_query(const Caller& caller, const Kind* kind);
+
+// Returns what removes the events that `authorize` keeps from the caller from a response. It is
+// empty if check_access() has decided already, and refers to the node.
+rest::EventFilter event_filter_of(const rest::Request& request, const manage::LocalNode& node);
+
+}  // namespace goakt::api

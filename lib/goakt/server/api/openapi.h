@@ -1,0 +1,18 @@
+#pragma once
+
+#include "goakt/base/formats/json.h"
+#include "goakt/server/common/message.h"
+#include "goakt/plugin/schema/message_types.h"
+
+namespace goakt::manage {
+class LocalNode;
+}
+
+namespace goakt::api {
+
+// Returns the OpenAPI document of the API, with an operation for each message of each kind of grain
+// that the caller of the request may send, and for each kind that it may query.
+Json openapi_document(const manage::LocalNode& node, const schema::MessageTypes& types,
+                      const rest::Request& request);
+
+}  // namespace goakt::api

@@ -1,0 +1,49 @@
+#pragma once
+
+#include "goakt/durable/query/query_access.h"
+#include "goakt/server/api/exchange.h"
+#include "goakt/base/async/quota.h"
+#include "goakt/server/common/worker_pool.h"
+#include "goakt/plugin/schema/message_types.h"
+
+#include <cstddef>
+#include <memory>
+
+namespace goakt::manage {
+class LocalNode;
+}
+
+namespace goakt::api {
+
+// Runs the queries of applications. No thread waits for the database. The results are printed on
+// threads of their own, so that a large page delays only other queries. Thread-safe.
+class Queries {
+ public:
+  static constexpr std::size_t kThreads = 8;
+  static constexpr std::size_t kMaxOpen = 512;  // queries that have not been answered
+
+  Queries(const manage::LocalNode& node, const schema::CurrentTypes& types)
+      : node_(node), types_(types) {}
+
+  ~Queries() { workers_->shutdown(); }
+
+  // The route's parameter is {kind}. Requires: check_access() has admitted the request. Never
+  // blocks.
+  void start(Exchange&& exchange);
+
+ private:
+  struct Open;
+
+  template <class T, class Print>
+  Callback<T> respond_later(std::shared_ptr<Open> query, Print print);
+  rest::OrProblem<void> check_kind(const rest::Request& request) const;
+  rest::HandlerResult print_page(const Open& query, Result<StoredPage> page) const;
+
+  const manage::LocalNode& node_;
+  const schema::CurrentTypes& types_;
+  Quota open_{Limit::api_queries, kMaxOpen};
+  // Shared, because a result can arrive after the server has stopped.
+  const std::shared_ptr<rest::WorkerPool> workers_ = std::make_shared<rest::WorkerPool>(kThreads);
+};
+
+}  // namespace goakt::api

@@ -1,0 +1,48 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/actor/message/caller.h"
+#include "goakt/server/common/auth/role.h"
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+
+namespace goakt::rest {
+
+// The token, rule or key for which a caller was admitted. It expires when that is removed.
+using Warrant = std::weak_ptr<const void>;
+
+// The warrants of one configuration or key set. They last as long as this object, unless its
+// successor takes them over. A revocation therefore needs no list of the requests that it concerns.
+class Warrants {
+ public:
+  // Returns the warrant that `text` describes, which is the one of `previous` if that has it.
+  Warrant issue(const std::string& text, const Warrants& previous);
+
+ private:
+  std::map<std::string, std::shared_ptr<const void>> by_text_;
+};
+
+// How long the credentials of a request are valid, and so its stream may last. A plain value, which
+// may outlive the port.
+struct Validity {
+  std::optional<Warrant> warrant = {};  // empty if nothing can revoke them
+  WallTime until = WallTime::max();
+
+  // Returns false once they have expired or were revoked. Takes no lock.
+  bool holds() const;
+};
+
+// Converts seconds since 1970, and limits them to the range of WallTime.
+WallTime expiry_at(double seconds);
+
+// What a token or a certificate proves about a caller.
+struct Credential {
+  Grant grant;
+  Caller identity;
+  Validity validity;
+};
+
+}  // namespace goakt::rest

@@ -1,0 +1,67 @@
+#pragma once
+
+#include "goakt/actor/ref.h"
+#include "goakt/actor/ports/remote.h"
+#include "goakt/base/clock.h"
+#include "goakt/actor/message/caller.h"
+#include "goakt/server/common/gateway/message_body.h"
+#include "goakt/server/common/message.h"
+#include "goakt/server/common/problem_details.h"
+
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <string>
+
+namespace goakt::rest {
+
+// The idempotency key of a call. It goes with the message, and only a durable grain accepts it.
+struct CallKey {
+  std::string text;                    // empty if there is none
+  std::chrono::milliseconds age = {};  // of a repetition: the time since the first attempt
+  Caller owner = {};                   // who has sent the call, even if it has no key
+
+  // Reads Idempotency-Key and Idempotency-Age. Problem: invalid_argument.
+  static OrProblem<CallKey> of(const Request& request);
+};
+
+// A message on its way from a request of either port to an actor or grain on any node. A port
+// fills in the members, chooses the thread for prepare() and send(), and responds in finish().
+class MessageCall : public RemoteAskHandler {
+ public:
+  // When the call has succeeded.
+  enum class Until : std::uint8_t {
+    accepted,  // It has been sent as a tell. Requires a handle or a grain.
+    handled,   // Its handler has ended, and the changes of a durable grain are committed.
+  };
+
+  // Checks the key and parses the message, after which the request's body is no longer used.
+  // `kind` is that of the receiver, or null if it is unknown. Problems: idempotency_mismatch,
+  // invalid_argument, invalid_message, unhandled_message. After the last two, a port lets a newer
+  // member parse the body (converter.h), and calls this again.
+  OrProblem<void> prepare(const Kind* kind, ActorSystem& system);
+  // Returns the name of the receiver's kind, which only a newer member may have, or an empty text.
+  std::string kind_name(const Kind* kind) const;
+  // Sends the message of a prepared call. Never blocks.
+  static void send(std::unique_ptr<MessageCall> call, ActorSystem& system);
+
+  // Called once, on any thread, and followed by the destruction of the call. The result is the
+  // reply, or an Ack if there is none. The status of a problem says what has become of the message
+  // (ask_problem.h).
+  virtual void finish(OrProblem<Message> result) = 0;
+
+  Ref to;
+  MessageBody body;
+  CallKey key;
+  Until until = Until::handled;
+  TimePoint deadline;                // of the handler's end
+  bool is_access_unchecked = false;  // see MessageAttributes
+  bool is_replayed = false;  // for finish(): the result is that of an earlier call with the key
+
+ private:
+  void on_reply(Result<Message> reply) final;
+
+  Message message_;
+};
+
+}  // namespace goakt::rest

@@ -1,0 +1,104 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+#include "goakt/actor/message/caller.h"
+#include "goakt/actor/message/envelope.h"
+#include "goakt/server/common/gateway/message_body.h"
+#include "goakt/server/common/problem_details.h"
+#include "goakt/plugin/schema/message_json.h"
+
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <span>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace goakt::manage {
+class LocalNode;
+}
+
+namespace goakt::remoting {
+struct AdminRequest;
+struct AdminResponse;
+}  // namespace goakt::remoting
+
+namespace goakt::rest {
+
+// How a message is printed.
+struct JsonStyle {
+  schema::Defaults defaults = schema::Defaults::omitted;
+  // If no member knows all its fields, the result is {"@type", "@raw"} instead of the known ones.
+  bool is_lossless = false;
+};
+
+// Who wants to send a message to whom through the API for applications.
+struct Applicant {
+  Caller caller;
+  std::string receiver;  // the name of the grain or actor
+};
+
+// Returns true if a member has a newer cluster.app-version than this node.
+bool has_newer_member(const manage::LocalNode& node);
+
+// Converts messages from and to JSON. During an update of the application, the bytes that this node
+// cannot convert completely are forwarded to a member with a newer cluster.app-version
+// (docs/design/039-updates-of-an-application.md). A conversion has no effect, so it
+// can be repeated, and its receiver need not trust this node.
+//
+// Only the functions that begin with "await" block. The others call `done` once, on any thread,
+// possibly before they return. Cheap to create, and thread-safe.
+class Converter {
+ public:
+  // How long a conversion on other members may take.
+  static constexpr std::chrono::seconds kTimeout{5};
+
+  template <class T>
+  using Done = std::function<void(OrProblem<T>)>;
+
+  Converter(const manage::LocalNode& node, MessageBody::Types types)
+      : node_(node), types_(std::move(types)) {}
+
+  // -- Parsing
+
+  // Returns true if there is a newer member, and it can be given this body.
+  bool can_parse_elsewhere(const MessageBody& body) const;
+  // Returns true if a newer member may accept a body that this node has refused for that reason.
+  bool may_parse_elsewhere(const MessageBody& body, const ProblemDetails& refusal) const;
+  // Returns a value for MessageBody::converted. `kind` is that of the receiver, or empty. For an
+  // applicant, the member first applies `exposes` and `authorize` of its version. Problems:
+  // invalid_message, unhandled_message and forbidden from the member; cluster_unavailable.
+  void parse_elsewhere(const MessageBody& body, std::string_view kind, Duration timeout,
+                       Done<MessageBody::Converted> done,
+                       const std::optional<Applicant>& applicant = {}) const;
+  // The same, but it stores the result in the body.
+  OrProblem<void> await_parse(MessageBody& body, std::string_view kind) const;
+
+  // -- Printing
+
+  // Returns nothing if a newer member should print the message.
+  std::optional<std::string> print_here(const Message& message, JsonStyle style) const;
+  // Problem: cluster_unavailable.
+  void print_elsewhere(const Message& message, JsonStyle style, Done<std::string> done) const;
+  // Prints each message where it should be printed. Problem: cluster_unavailable.
+  OrProblem<std::vector<std::string>> await_all(std::span<const Message> messages,
+                                                JsonStyle style) const;
+  // The same for one message, which becomes {"@type", "@raw"} if the newer members do not respond.
+  std::string await_print(const Message& message, JsonStyle style) const;
+
+  // -- The newer member
+
+  static bool is_conversion(const remoting::AdminRequest& request);
+  // Converts with the types of this node alone, so a request goes no further.
+  remoting::AdminResponse serve(const remoting::AdminRequest& request) const;
+
+ private:
+  Result<remoting::AdminResponse> serve_parse(const remoting::AdminRequest& request) const;
+
+  const manage::LocalNode& node_;
+  MessageBody::Types types_;
+};
+
+}  // namespace goakt::rest

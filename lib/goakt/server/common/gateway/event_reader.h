@@ -1,0 +1,69 @@
+#pragma once
+
+#include "goakt/net/function.h"
+#include "goakt/net/loop.h"
+#include "goakt/server/common/gateway/state_store.h"
+#include "goakt/server/common/message.h"
+#include "goakt/server/common/problem_details.h"
+#include "goakt/plugin/schema/message_types.h"
+#include "goakt/durable/storage/event_cursor.h"
+#include "goakt/durable/storage/feed.h"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace goakt::manage {
+class LocalNode;
+}
+
+// The events of durable actors as the routes of both ports select and print them.
+namespace goakt::rest {
+
+// Returns what a request asks for: the history of the route's {kind} and {name} or of the parameter
+// `actor`, or else the feed, of the kinds that the caller may see. Never blocks. Problems:
+// invalid_argument, forbidden.
+OrProblem<state::EventQuery> event_query_of(const manage::LocalNode& node, const Request& request);
+
+struct PrintedEvent {
+  state::EventCursor cursor;
+  std::string actor;  // the stored id, KIND/NAME
+  std::string json;   // a StoredEvent, on one line
+};
+
+// A state::EventPage in JSON.
+struct PrintedPage {
+  std::vector<PrintedEvent> events = {};
+  state::EventCursor next = {};
+  bool has_more = false;
+  // It has waited for a newer member, so events may have been committed since it was read.
+  bool is_late = false;
+
+  // Returns the body of a response that does not follow the events.
+  std::string json() const;
+};
+
+// Reads with a connection of its own, so that no actor waits for it. Call it on the loop.
+class EventReader {
+ public:
+  using Done = net::Function<void(const OrProblem<PrintedPage>&)>;
+
+  EventReader(const manage::LocalNode& node, const schema::CurrentTypes& types,
+              const net::Loop& loop)
+      : node_(node), types_(types), loop_(loop) {}
+
+  // Blocks for the database, but not for a newer member that has to print an event: `done` is
+  // then called later, on the loop. The page ends with the event whose JSON exceeds 1 MiB together
+  // with that of the earlier ones.
+  void read(const state::EventQuery& query, Done done);
+
+ private:
+  OrProblem<state::EventPage> read_rows(const state::EventQuery& query);
+
+  const manage::LocalNode& node_;
+  const schema::CurrentTypes& types_;
+  const net::Loop loop_;
+  std::optional<StateStore> store_;  // opened by the first read, and after an error
+};
+
+}  // namespace goakt::rest

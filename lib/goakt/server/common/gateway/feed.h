@@ -1,0 +1,63 @@
+#pragma once
+
+#include "goakt/base/async/quota.h"
+#include "goakt/net/function.h"
+#include "goakt/server/common/router.h"
+#include "goakt/plugin/schema/message_types.h"
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <string_view>
+
+namespace goakt::manage {
+class LocalNode;
+}
+
+namespace goakt::rest {
+
+// Returns true if a client may see the events of the grain KIND/NAME. An empty filter admits all.
+using EventFilter = std::function<bool(std::string_view id)>;
+// Tells whether a port may serve the events of that grain to any of its clients.
+using EventCheck = std::function<OrProblem<void>(std::string_view id)>;
+
+// Serves the feed and the events of single grains, as pages and as streams. One thread with one
+// connection to the database reads for all clients, and those who want the same events share a
+// query (docs/design/048-live-clients.md). Each port has its own object, so that applications
+// cannot keep operators out. Thread-safe.
+class Feed {
+ public:
+  static constexpr std::size_t kMaxWaiting = 512;  // requests for pages that wait for the thread
+
+  // Each follower has one of the `streams`. A page with an event that fails the `check` fails with
+  // that problem, because its readers would otherwise miss the event without knowing it.
+  Feed(const manage::LocalNode& node, const schema::CurrentTypes& types, Quota& streams,
+       EventCheck check = {});
+  ~Feed();
+
+  // Calls `done` once, on any thread, with the events that event_query_of() selects and the filter
+  // admits. Never blocks.
+  void serve(const Request& request, net::Function<void(HandlerResult)> done,
+             EventFilter filter = {});
+
+  // Returns the number of queries for pages and followers so far.
+  std::uint64_t reads() const { return reads_; }
+
+ private:
+  class Reader;
+
+  const manage::LocalNode& node_;
+  const schema::CurrentTypes& types_;
+  Quota& streams_;
+  const EventCheck check_;
+  Quota waiting_{Limit::feed_requests, kMaxWaiting};
+  std::atomic<std::uint64_t> reads_ = 0;
+  // The first request starts the thread.
+  std::once_flag has_reader_;
+  std::unique_ptr<Reader> reader_;
+};
+
+}  // namespace goakt::rest

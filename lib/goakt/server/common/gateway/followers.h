@@ -1,0 +1,116 @@
+#pragma once
+
+#include "goakt/base/async/quota.h"
+#include "goakt/base/clock.h"
+#include "goakt/net/loop.h"
+#include "goakt/server/common/gateway/event_reader.h"
+#include "goakt/server/common/gateway/read_queue.h"
+#include "goakt/server/common/gateway/shared_page.h"
+#include "goakt/server/common/live_body.h"
+#include "goakt/durable/storage/event_watchers.h"
+#include "goakt/durable/storage/feed.h"
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <list>
+#include <map>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <vector>
+
+namespace goakt::state {
+class Client;
+}
+
+namespace goakt::rest {
+
+// The clients that follow the feed or the events of a grain (docs/design/048-live-clients.md).
+//
+// Followers that have reached the same event form a group, for which the next page is read and
+// encoded once. Those that take the page move on to the next group. A slow one stays behind, and
+// no events are kept for it: it reads again when it has room. Notifications and the poll only say
+// which groups should read, so they can neither reorder nor repeat an event.
+//
+// Call it on the loop, which must stop before this object is destroyed.
+class Followers {
+ public:
+  // The next query of a follower. It has a cursor.
+  using Place = state::EventQuery;
+  // Reads the next page for followers, as EventReader::read does.
+  using Read = std::function<void(Place, EventReader::Done)>;
+
+  Followers(const net::Loop& loop, ReadQueue& queue, state::Client& client, Read read,
+            Quota& unsent);
+
+  void add(const Place& place, LiveBody body, EventFilter filter);
+
+ private:
+  // Of the events that one poll looks at.
+  static constexpr std::size_t kPolledEvents = 1'000;
+  // Followers outlast a failover of the database, but not a node that has lost it for good.
+  static constexpr std::chrono::seconds kMaxOutage{30};
+
+  struct Follower {
+    std::uint64_t number;
+    LiveBody body;
+    EventFilter filter;
+  };
+
+  // It has at least one follower.
+  struct Group {
+    enum class State : std::uint8_t {
+      current,  // Its last read has found no further events.
+      queued,   // A read is in the queue, or waits for a newer member.
+      stalled,  // It may be behind, but none of its followers has room.
+      failed,   // The database has failed its read. The next poll that succeeds queues another.
+    };
+
+    State state = State::stalled;
+    bool has_failed = false;  // The second failure in a row ends the followers.
+    std::list<Follower> followers = {};
+    state::EventWatchers::Watch watch = {};  // The groups of one grain share it.
+  };
+
+  using Groups = std::map<Place, Group>;
+
+  struct Position {
+    Groups::iterator group;
+    std::list<Follower>::iterator follower;
+  };
+
+  // Returns the group, which is new and stalled if there was none.
+  Groups::iterator group_at(const Place& place);
+  state::EventWatchers::Watch watch(const std::string& id);
+  void on_changed(std::uint64_t number, ReadQueue::Class of);
+  // The grain, or the feed, may have events. If their last `number` is known, it spares a read.
+  void on_recorded(const std::string& id, std::optional<std::int64_t> number = {});
+  void enqueue(Groups::iterator group, ReadQueue::Class of);
+  void advance(const Place& place);
+  void on_read(const Place& place, const OrProblem<PrintedPage>& page);
+  void deliver(Groups::iterator group, const PrintedPage& page);
+  void end(Groups::iterator group, const ProblemDetails& problem);
+
+  void poll();
+  void on_polled(const Result<state::EventPage>& page);
+
+  const net::Loop loop_;
+  ReadQueue& queue_;
+  state::Client& client_;
+  const Read read_;
+  Quota& unsent_;
+
+  Groups groups_;
+  std::unordered_map<std::uint64_t, Position> positions_;  // by Follower::number
+  std::uint64_t last_number_ = 0;
+  std::vector<Place> failed_;
+
+  bool is_polling_ = false;
+  std::optional<state::EventCursor> polled_;  // of the feed; empty if the poll has to begin anew
+  std::optional<TimePoint> failing_since_;    // of the poll
+  net::Timer next_poll_{loop_};
+};
+
+}  // namespace goakt::rest

@@ -1,0 +1,80 @@
+#pragma once
+
+#include "goakt/base/formats/json.h"
+#include "goakt/server/common/router.h"
+#include "goakt/plugin/schema/message_types.h"
+#include "goakt/durable/storage/engine.h"
+#include "goakt/durable/storage/repair.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::manage {
+class LocalNode;
+}
+
+// What the routes under /v1/state share.
+namespace goakt::rest {
+
+// The store of durable actors as one request uses it.
+struct StateStore {
+  const manage::LocalNode& node;
+  const schema::CurrentTypes& types;
+  // Belongs to the request, so that no actor waits for an operator's query.
+  std::shared_ptr<state::Connection> database;
+
+  // Errors: feature_disabled, and state_unavailable if the node refuses its database.
+  static tl::expected<StateStore, ProblemDetails> of(const manage::LocalNode& node,
+                                                     const schema::CurrentTypes& types);
+  // The same, but its requests also succeed if the store belongs to another actor system.
+  static tl::expected<StateStore, ProblemDetails> of_any_system(const manage::LocalNode& node,
+                                                                const schema::CurrentTypes& types);
+
+  // The JSON form of a value. It is {"@type", "@raw"} if the bytes are corrupt, or if neither this
+  // node nor a newer member knows the type and all its fields.
+  std::string json_of(const state::Value& value) const;
+};
+
+// Returns KIND/NAME as it is stored. Stored ids spell their kind as its class does, whereas the ids
+// of grains have it in lower case.
+std::string stored_id(const manage::LocalNode& node, std::string_view id);
+
+// Turns a function of a request and the store into a Handler or a Preparer.
+template <class F>
+auto with_store(const manage::LocalNode& node, const schema::CurrentTypes& types, F function) {
+  return [&node, &types, function](const Request& request) {
+    const auto store = StateStore::of(node, types);
+    return store ? function(request, *store) : problem(store.error());
+  };
+}
+
+// Makes the repair and returns the version that it has saved. `unmet` is the problem if its
+// condition is false.
+tl::expected<std::int64_t, ProblemDetails> run_repair(const StateStore& store,
+                                                      const state::Repair& repair,
+                                                      const ProblemDetails& unmet);
+
+// The problem of a request to the database that only reads, and therefore has no unknown outcome.
+tl::unexpected<ProblemDetails> read_problem(const Error& error);
+
+// The parameters `limit` and `page` of a list that is ordered by the ids of its items. A page
+// begins after an id, so its token does not expire and is valid on all nodes.
+struct IdPage {
+  std::size_t limit = 0;
+  std::string after;  // empty for the first page
+
+  // Error: invalid_argument.
+  static tl::expected<IdPage, ProblemDetails> of(const Request& request);
+  static tl::unexpected<ProblemDetails> invalid();
+
+  // Responds with the items, which have the member `id`.
+  Response respond(std::vector<Json> items) const;
+  // Responds with a page whose successor begins after `last`. It has none if that is empty.
+  static Response respond(std::vector<Json> items, std::string_view last);
+};
+
+}  // namespace goakt::rest

@@ -1,0 +1,147 @@
+#include "goakt/server/common/jwt/issuer.h"
+
+#include "goakt/base/clock.h"
+#include "goakt/config/settings.h"
+
+#include <algorithm>
+#include <chrono>
+#include <fstream>
+#include <utility>
+
+namespace goakt::rest {
+
+namespace {
+
+// A new token must work although the issuer's clock is ahead. An expired one gets no such grace.
+constexpr std::chrono::seconds kIssuerClockSkew{60};
+
+bool is_key_url(std::string_view source) {
+  return source.find("://") != std::string_view::npos;
+}
+
+Result<KeySet> read_key_file(const std::string& file, const KeySet& previous) {
+  std::ifstream in(file);
+  std::string json(KeySet::kMaxBytes, '\0');
+  in.read(json.data(), static_cast<std::streamsize>(json.size()));
+  if (!in.eof())
+    return fail(ErrorCode::invalid_argument, "cannot read " + file + ", or it exceeds 1 MiB");
+  json.resize(static_cast<std::size_t>(in.gcount()));
+  GOAKT_TRY(KeySet keys, KeySet::parse(json, KeySet::Secrets::accepted, previous));
+  GOAKT_CHECK(keys.check_has_keys());
+  return keys;
+}
+
+// Json::text() would also print a value of another type.
+std::string string_claim(const Json& claims, std::string_view name) {
+  const Json* const value = claims.find(name);
+  return value != nullptr && value->is_string() ? value->text() : std::string();
+}
+
+}  // namespace
+
+bool has_form_of_jwt(std::string_view token) {
+  return std::ranges::count(token, '.') == 2;
+}
+
+Status Issuer::check(const config::Settings& settings, const IssuerSettings& names) {
+  const std::string& source = settings.text(names.jwks);
+  if (is_key_url(source)) {
+    GOAKT_CHECK(KeyUrl::parse(source));
+  } else {
+    GOAKT_CHECK(read_key_file(source, KeySet()));
+  }
+  return {};
+}
+
+Issuer::Issuer(const config::Settings& settings, const IssuerSettings& names)
+    : name_(settings.text(names.issuer)),
+      audience_(settings.text(names.audience)),
+      source_(settings.text(names.jwks)) {}
+
+Result<std::unique_ptr<Issuer>> Issuer::open(const config::Settings& settings,
+                                             const IssuerSettings& names, Logger log,
+                                             Observer observe) {
+  std::unique_ptr<Issuer> issuer(new Issuer(settings, names));
+  if (!is_key_url(issuer->source_)) {
+    GOAKT_TRY(const auto apply, issuer->prepare_reload());
+    apply();
+    return issuer;
+  }
+  GOAKT_TRY(KeyUrl url, KeyUrl::parse(issuer->source_));
+  auto receive = [self = issuer.get(), what = "the keys of " + std::string(names.jwks),
+                  log = std::move(log), observe = std::move(observe),
+                  previous = std::string()](Result<std::string> fetched) mutable {
+    const Status replaced = self->replace_keys(std::move(fetched));
+    const std::string error = replaced ? std::string() : replaced.error().message();
+    if (std::exchange(previous, error) == error) return replaced.has_value();
+    observe(error);
+    if (replaced)
+      log.info(what + " have been fetched");
+    else
+      log.warn(what + " cannot be fetched", {{"error", error}});
+    return replaced.has_value();
+  };
+  issuer->fetcher_.emplace(std::move(url), http::Tls{.ca_file = settings.text(names.tls_ca)},
+                           settings.duration(names.refresh), std::move(receive));
+  return issuer;
+}
+
+Result<std::function<void()>> Issuer::prepare_reload() {
+  if (fetcher_) return [this] { fetcher_->hurry(); };
+  GOAKT_TRY(KeySet fresh, read_key_file(source_, *keys_.get()));
+  return [this, kept = std::make_shared<const KeySet>(std::move(fresh))] { keys_.set(kept); };
+}
+
+Status Issuer::replace_keys(Result<std::string> fetched) {
+  GOAKT_TRY(const std::string json, std::move(fetched));
+  GOAKT_TRY(KeySet fresh, KeySet::parse(json, KeySet::Secrets::ignored, *keys_.get()));
+  // A set without keys counts, too, or the issuer could not withdraw its last one.
+  keys_.set(std::make_shared<const KeySet>(std::move(fresh)));
+  return keys_.get()->check_has_keys();
+}
+
+OrProblem<Credential> Issuer::authenticate(std::string_view token) {
+  if (auto known = accepted_.find(token)) return *std::move(known);
+  ++checks_;
+  const auto keys = keys_.get();
+  auto verified = keys->verify(token);
+  if (!verified && verified.error().is_key_unknown && fetcher_) {
+    fetcher_->hurry();
+    if (keys->size() == 0)
+      return problem(
+          ProblemDetails(Problem::starting, "the node has no key of the issuer yet").disclosed());
+  }
+  if (!verified) return problem(Problem::unauthenticated, verified.error().reason);
+  const Json claims = Json::parse(verified->payload).value_or(Json());
+  auto user = user_of(claims);
+  if (!user) return problem(Problem::unauthenticated, user.error().message());
+  Credential credential{Grant{Role::caller}, *std::move(user),
+                        Validity{verified->warrant, expiry_at(claims.number("exp").value_or(0))}};
+  accepted_.add(token, credential);
+  return credential;
+}
+
+Result<Caller> Issuer::user_of(const Json& claims) const {
+  const auto refuse = [](const std::string& why) {
+    return fail(ErrorCode::permission_denied, "the token " + why);
+  };
+  if (!claims.is_object()) return refuse("has claims that are not a valid JSON object");
+  if (string_claim(claims, "iss") != name_) return refuse("is from another issuer");
+  const auto is_audience = [this](const Json& one) {
+    return one.is_string() && one.text() == audience_;
+  };
+  if (string_claim(claims, "aud") != audience_ &&
+      std::ranges::none_of(claims.items("aud"), is_audience))
+    return refuse("is for another audience");
+  const WallTime now = SystemClock::instance().wall();
+  const auto expires = claims.number("exp");
+  if (!expires) return refuse("needs a claim exp");
+  if (now >= expiry_at(*expires)) return refuse("has expired");
+  if (const Json* const begins = claims.find("nbf");
+      begins != nullptr &&
+      (!begins->is_number() || now + kIssuerClockSkew < expiry_at(*begins->number())))
+    return refuse("is not valid yet");
+  return Caller::of_claims(claims);
+}
+
+}  // namespace goakt::rest

@@ -1,0 +1,87 @@
+#pragma once
+
+#include "goakt/base/formats/json.h"
+#include "goakt/base/log.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+#include "goakt/server/common/auth/credential.h"
+#include "goakt/server/common/jwt/key_fetcher.h"
+#include "goakt/server/common/jwt/key_set.h"
+#include "goakt/server/common/jwt/token_cache.h"
+#include "goakt/server/common/problem_details.h"
+
+#include <atomic>
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace goakt::config {
+class Settings;
+}
+
+namespace goakt::rest {
+
+// Returns true if the token has three parts, as a signed JSON Web Token does.
+bool has_form_of_jwt(std::string_view token);
+
+// The names of the settings that describe an issuer.
+struct IssuerSettings {
+  std::string_view issuer, audience, jwks, refresh, tls_ca;
+};
+
+inline constexpr IssuerSettings kOperatorIssuer{"admin.jwt.issuer", "admin.jwt.audience",
+                                                "admin.jwt.jwks", "admin.jwt.refresh",
+                                                "admin.jwt.tls.ca"};
+inline constexpr IssuerSettings kEndUserIssuer{"api.jwt.issuer", "api.jwt.audience", "api.jwt.jwks",
+                                               "api.jwt.refresh", "api.jwt.tls.ca"};
+
+// An issuer of JSON Web Tokens (RFC 7519). Its keys come from a file or a URL. They are only ever
+// replaced by another set, so a failure of their source does not end them. Thread-safe.
+class Issuer {
+ public:
+  // Gets the error of the fetches from the URL whenever it changes, on another thread. It is empty
+  // when they succeed again.
+  using Observer = std::function<void(const std::string& error)>;
+
+  // Checks the URL or the file of the keys, without fetching anything. Error: invalid_argument.
+  [[nodiscard]] static Status check(const config::Settings& settings, const IssuerSettings& names);
+  // Reads the file, or begins to fetch the URL. Errors: those of check().
+  [[nodiscard]] static Result<std::unique_ptr<Issuer>> open(const config::Settings& settings,
+                                                            const IssuerSettings& names, Logger log,
+                                                            Observer observe);
+
+  // The returned function applies the keys that the file has now, or hurries the next fetch.
+  // Errors: those of check().
+  [[nodiscard]] Result<std::function<void()>> prepare_reload();
+
+  // Never blocks. Problems: unauthenticated, and starting while there is no key.
+  OrProblem<Credential> authenticate(std::string_view token);
+
+  // Returns true if authenticate() would have to check a signature.
+  bool is_new(std::string_view token) { return has_form_of_jwt(token) && !accepted_.find(token); }
+
+  // Returns how many tokens have been checked, whatever the outcome.
+  std::uint64_t checks() const { return checks_; }
+
+  std::size_t keys() const { return keys_.get()->size(); }
+
+ private:
+  Issuer(const config::Settings& settings, const IssuerSettings& names);
+
+  [[nodiscard]] Status replace_keys(Result<std::string> fetched);
+  [[nodiscard]] Result<Caller> user_of(const Json& claims) const;
+
+  const std::string name_;
+  const std::string audience_;
+  const std::string source_;
+  Guarded<std::shared_ptr<const KeySet>> keys_{std::make_shared<const KeySet>()};
+  TokenCache accepted_;
+  std::atomic<std::uint64_t> checks_ = 0;
+  std::optional<KeyFetcher> fetcher_;  // last, because its thread uses the other members
+};
+
+}  // namespace goakt::rest

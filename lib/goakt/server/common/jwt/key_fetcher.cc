@@ -1,0 +1,110 @@
+#include "goakt/server/common/jwt/key_fetcher.h"
+
+#include "goakt/base/backoff.h"
+#include "goakt/base/host_port.h"
+#include "goakt/base/thread_role.h"
+#include "goakt/server/common/jwt/key_set.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace goakt::rest {
+
+namespace {
+
+constexpr http::Client::Timeouts kKeyServerTimeouts{.connect = std::chrono::seconds(3),
+                                                    .request = std::chrono::seconds(5)};
+// For a server that sends its response very slowly.
+constexpr Duration kMaxKeyFetch = std::chrono::seconds(30);
+constexpr ExponentialBackoff kKeyFetchBackoff{std::chrono::seconds(1), std::chrono::seconds(30)};
+
+}  // namespace
+
+Result<KeyUrl> KeyUrl::parse(std::string_view url) {
+  const bool is_tls = url.starts_with("https://");
+  if (!is_tls && !url.starts_with("http://"))
+    return fail(ErrorCode::invalid_argument, "a URL must begin with https://");
+  const std::string_view origin = url.substr(0, url.find('/', url.find("://") + 3));
+  const bool has_port = origin.rfind(':') > origin.find(':') && !origin.ends_with(']');
+  const char* const default_port = has_port ? "" : is_tls ? ":443" : ":80";
+  auto server = http::Address::parse(std::string(origin) + default_port);
+  if (!server) return fail(ErrorCode::invalid_argument, "the URL has no valid host and port");
+  if (!is_tls && !is_loopback(server->host))
+    return fail(ErrorCode::invalid_argument,
+                "keys from " + server->host + " could be tampered with in transit; use https://");
+  const std::string_view target = url.substr(origin.size());
+  return KeyUrl{*std::move(server), std::string(target.empty() ? "/" : target)};
+}
+
+KeyFetcher::KeyFetcher(KeyUrl url, const http::Tls& tls, Duration interval, Receiver receive)
+    : target_(std::move(url.target)),
+      interval_(interval),
+      receive_(std::move(receive)),
+      client_(std::move(url.server), kKeyServerTimeouts, tls),
+      thread_([this] { run(); }) {}
+
+KeyFetcher::~KeyFetcher() {
+  {
+    MutexLock lock(mutex_);
+    is_stopping_ = true;
+  }
+  changed_.notify_one();
+  client_.cancel();
+  thread_.join();
+}
+
+void KeyFetcher::hurry() {
+  MutexLock lock(mutex_);
+  if (!std::exchange(is_hurried_, true)) changed_.notify_one();
+}
+
+void KeyFetcher::run() {
+  name_thread("goakt-jwks", ThreadRole::application);
+  for (unsigned failures = 0;;) {
+    Result<std::string> document = fetch();
+    // A fetch that the destructor has cancelled is no failure of the server.
+    if (is_stopping()) return;
+    failures = receive_(std::move(document)) ? 0 : failures + 1;
+    if (!pause(failures == 0 ? interval_ : std::min(interval_, kKeyFetchBackoff.after(failures))))
+      return;
+  }
+}
+
+bool KeyFetcher::is_stopping() {
+  MutexLock lock(mutex_);
+  return is_stopping_;
+}
+
+bool KeyFetcher::pause(Duration duration) {
+  const Duration fixed = std::min(duration, kMinPause);
+  MutexLock lock(mutex_);
+  changed_.wait_for(lock, fixed, [this]() GOAKT_REQUIRES(mutex_) { return is_stopping_; });
+  changed_.wait_for(lock, duration - fixed,
+                    [this]() GOAKT_REQUIRES(mutex_) { return is_stopping_ || is_hurried_; });
+  is_hurried_ = false;
+  return !is_stopping_;
+}
+
+Result<std::string> KeyFetcher::fetch() {
+  http::Request request;
+  request.target = target_;
+  // The server would close an idle connection long before the next fetch, which would then fail.
+  request.headers.push_back({"Connection", "close"});
+  const TimePoint deadline = SystemClock::instance().now() + kMaxKeyFetch;
+  std::string document;
+  bool is_whole = true;
+  const auto append = [&](std::string_view chunk) {
+    document += chunk;
+    is_whole = document.size() <= KeySet::kMaxBytes && SystemClock::instance().now() < deadline;
+    return is_whole;
+  };
+  GOAKT_TRY(const http::Response response, client_.stream(request, append));
+  if (response.status != 200)
+    return fail(ErrorCode::unreachable,
+                "the server has responded with status " + std::to_string(response.status));
+  if (!is_whole)
+    return fail(ErrorCode::unreachable, "the response takes more than 1 MiB or 30 seconds");
+  return document;
+}
+
+}  // namespace goakt::rest

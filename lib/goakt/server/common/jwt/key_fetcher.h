@@ -1,0 +1,60 @@
+#pragma once
+
+#include "goakt/net/http/client/client.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
+
+#include <chrono>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <thread>
+
+namespace goakt::rest {
+
+// Where an issuer publishes its keys.
+struct KeyUrl {
+  http::Address server;
+  std::string target;
+
+  // Error: invalid_argument, also for plain HTTP to another machine, whose response anybody on the
+  // way could replace.
+  [[nodiscard]] static Result<KeyUrl> parse(std::string_view url);
+};
+
+// Fetches a key set periodically, on a thread of its own, so that no request waits for the issuer.
+// Thread-safe.
+class KeyFetcher {
+ public:
+  // Anybody can send a token with an unknown key, so hurry() keeps this distance between fetches.
+  static constexpr Duration kMinPause = std::chrono::seconds(5);
+
+  // Gets each document or error, on that thread. Returns false if the fetch must be retried.
+  using Receiver = std::function<bool(Result<std::string>)>;
+
+  KeyFetcher(KeyUrl url, const http::Tls& tls, Duration interval, Receiver receive);
+  ~KeyFetcher();
+
+  // Makes the next fetch begin as soon as kMinPause permits.
+  void hurry();
+
+ private:
+  void run();
+  [[nodiscard]] Result<std::string> fetch();
+  bool is_stopping();
+  // Returns false if the object is being destroyed.
+  bool pause(Duration duration);
+
+  const std::string target_;
+  const Duration interval_;
+  const Receiver receive_;
+  http::Client client_;
+  Mutex mutex_;
+  CondVar changed_;
+  bool is_hurried_ GOAKT_GUARDED_BY(mutex_) = false;
+  bool is_stopping_ GOAKT_GUARDED_BY(mutex_) = false;
+  std::thread thread_;
+};
+
+}  // namespace goakt::rest

@@ -1,0 +1,58 @@
+#pragma once
+
+#include "goakt/base/result.h"
+#include "goakt/server/common/auth/credential.h"
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace goakt::rest {
+
+// The keys that sign the tokens of an issuer: a JSON Web Key Set (RFC 7517). Immutable.
+//
+// The key determines which algorithms a token may use. So the header of a token cannot turn a
+// public key into a secret, nor choose "none", and the keys and URLs that it names are ignored.
+class KeySet {
+ public:
+  static constexpr std::size_t kMaxBytes = 1 << 20;
+
+  // Whether the document may have keys for HMAC. One that a server publishes must not.
+  enum class Secrets : std::uint8_t { ignored, accepted };
+
+  struct Verified {
+    std::string payload;
+    Warrant warrant;  // of the key
+  };
+
+  struct Refusal {
+    const char* reason;  // quotes nothing of the token
+    bool is_key_unknown = false;
+  };
+
+  // Skips the keys that are not for signatures, of an unknown type, or too short. Takes over the
+  // warrants of those that `previous` has, too. Error: invalid_argument if it is no key set.
+  [[nodiscard]] static Result<KeySet> parse(std::string_view json, Secrets secrets,
+                                            const KeySet& previous);
+
+  // Checks the signature of a token in the compact form (RFC 7515).
+  [[nodiscard]] tl::expected<Verified, Refusal> verify(std::string_view token) const;
+
+  // Error: invalid_argument, which says what a usable key is.
+  [[nodiscard]] Status check_has_keys() const;
+
+  std::size_t size() const { return keys_.size(); }
+
+ private:
+  struct Key;
+
+  const Key* find(std::string_view id, std::string_view algorithm) const;
+
+  std::vector<std::shared_ptr<const Key>> keys_;
+  Warrants warrants_;
+};
+
+}  // namespace goakt::rest

@@ -1,0 +1,44 @@
+#pragma once
+
+#include "goakt/base/mutex.h"
+#include "goakt/server/common/auth/credential.h"
+
+#include <cstddef>
+#include <list>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace goakt::rest {
+
+// The credentials of the tokens that have been verified, so that the signature of each is checked
+// once. It keeps the hashes of the tokens, and not the tokens. Thread-safe.
+class TokenCache {
+ public:
+  // Beyond this size, the token that has been unused longest is forgotten.
+  static constexpr std::size_t kMaxBytes = 32 << 20;
+
+  // Returns nothing if the token is unknown, has expired, or has lost its key.
+  std::optional<Credential> find(std::string_view token);
+  void add(std::string_view token, const Credential& credential);
+
+ private:
+  struct Entry {
+    std::string hash;
+    Credential credential;
+
+    std::size_t bytes() const;
+  };
+
+  using Entries = std::list<Entry>;
+
+  void erase(Entries::iterator entry) GOAKT_REQUIRES(mutex_);
+
+  Mutex mutex_;
+  Entries entries_ GOAKT_GUARDED_BY(mutex_);  // in the order of their last uses
+  std::map<std::string_view, Entries::iterator> by_hash_ GOAKT_GUARDED_BY(mutex_);
+  std::size_t bytes_ GOAKT_GUARDED_BY(mutex_) = 0;
+};
+
+}  // namespace goakt::rest

@@ -1,0 +1,103 @@
+#pragma once
+
+#include "goakt/base/error.h"
+#include "goakt/base/result.h"
+#include "goakt/base/problem/problem.h"
+#include "goakt/server/common/fields.h"
+#include "goakt/server/common/message.h"
+
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace goakt::rest {
+
+// Why a request failed, as a problem document (RFC 9457). The code, one of base/problem/problem.h,
+// decides the HTTP status and the exit code of goaktctl; the detail describes the case.
+//
+// An Outsider gets a fixed text in place of the detail and the hint, unless the problem is
+// disclosed or an application's rejection.
+class ProblemDetails {
+ public:
+  // The problem is disclosed if its code blames the request, as invalid_argument and forbidden do.
+  ProblemDetails(Problem code, std::string detail);
+
+  // Converts an error, which may come from a handler, a peer or a database, and so is not
+  // disclosed.
+  static ProblemDetails from_error(const Error& error);
+  // Invalid members of a request's body.
+  static ProblemDetails invalid(std::vector<FieldError> errors);
+
+  // Replaces the code.
+  ProblemDetails with_code(Problem code) &&;
+  // States that the texts tell nothing about the cluster, the application's code or other users.
+  ProblemDetails disclosed() &&;
+  // Adds a remedy.
+  ProblemDetails with_hint(std::string hint) &&;
+  // Sets Retry-After, in seconds. Responses with status 429 have it anyway, with 1.
+  ProblemDetails with_retry_after(std::string seconds) &&;
+  // Sets Allow, to the methods that the resource supports.
+  ProblemDetails with_allow(std::string methods) &&;
+  // States that the request has not reached the node that would execute it. Without this, a client
+  // must assume after node-unreachable that a write may have been executed.
+  ProblemDetails not_executed() &&;
+  // Makes the problem retryable, despite its status, for a request that has an Idempotency-Key.
+  ProblemDetails retryable_with_key() &&;
+
+  Problem code() const { return code_; }
+
+  const std::string& detail() const { return detail_; }
+
+  const std::string& hint() const { return hint_; }
+
+  // Returns what the outsider may read, and logs a detail that it withholds. Without an outsider,
+  // returns the whole problem.
+  ProblemDetails shown_to(const std::optional<Outsider>& outsider) const;
+
+  Json to_json(std::string_view instance, std::string_view request_id) const;
+  // The short form, for a part of a response: code, status, detail and hint.
+  Json to_json() const;
+  Response to_response(const Request& request) const;
+
+ private:
+  Problem code_;
+  std::string detail_;
+  std::string hint_;
+  std::string error_type_;                // of an error that an actor has defined
+  std::optional<std::string> rejection_;  // the text of an error that is meant for the caller
+  std::string retry_after_;
+  std::string allow_;
+  std::vector<FieldError> errors_;
+  bool is_disclosed_;
+  bool is_not_executed_ = false;
+  bool is_retryable_with_key_ = false;
+};
+
+// A value, or the problem with which a request is answered.
+template <class T>
+using OrProblem = tl::expected<T, ProblemDetails>;
+
+// Errors for functions that return OrProblem.
+inline tl::unexpected<ProblemDetails> problem(ProblemDetails details) {
+  return tl::unexpected<ProblemDetails>(std::move(details));
+}
+
+inline tl::unexpected<ProblemDetails> problem(Problem code, std::string detail) {
+  return problem(ProblemDetails(code, std::move(detail)));
+}
+
+inline tl::unexpected<ProblemDetails> problem(const Error& error) {
+  return problem(ProblemDetails::from_error(error));
+}
+
+// Returns the problem of a request that has no role.
+ProblemDetails missing_credentials(const Request& request);
+
+// For the error of a check that the port itself has applied to the request.
+inline tl::unexpected<ProblemDetails> disclosed_problem(const Error& error) {
+  return problem(ProblemDetails::from_error(error).disclosed());
+}
+
+}  // namespace goakt::rest

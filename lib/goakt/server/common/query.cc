@@ -1,0 +1,47 @@
+#include "goakt/server/common/query.h"
+
+#include <charconv>
+#include <string>
+
+namespace goakt::rest {
+
+namespace {
+
+// `unit` is for the problem.
+OrProblem<std::int64_t> number_in_range(std::string_view name, std::string_view text,
+                                        std::int64_t min, std::int64_t max, std::string_view unit) {
+  if (const auto number = parse_integer(text); number && *number >= min && *number <= max)
+    return *number;
+  return problem(Problem::invalid_argument, std::string(name) + " must be a whole number from " +
+                                                std::to_string(min) + " to " + std::to_string(max) +
+                                                std::string(unit));
+}
+
+}  // namespace
+
+std::optional<std::int64_t> parse_integer(std::string_view text) {
+  std::int64_t number = 0;
+  const auto parsed = std::from_chars(text.data(), text.data() + text.size(), number);
+  if (parsed.ec != std::errc() || parsed.ptr != text.data() + text.size()) return std::nullopt;
+  return number;
+}
+
+OrProblem<std::int64_t> query_number(const Request& request, std::string_view key,
+                                     std::int64_t otherwise, std::int64_t min, std::int64_t max) {
+  const std::string_view text = request.query_value(key);
+  return text.empty() ? otherwise : number_in_range(key, text, min, max, "");
+}
+
+OrProblem<std::int64_t> header_milliseconds(const Request& request, std::string_view name,
+                                            std::int64_t otherwise, std::int64_t min,
+                                            std::int64_t max) {
+  const std::string_view text = request.header(name);
+  return text.empty() ? otherwise : number_in_range(name, text, min, max, " (milliseconds)");
+}
+
+bool query_flag(const Request& request, std::string_view key) {
+  const std::string_view text = request.query_value(key);
+  return text == "true" || text == "1" || (text.empty() && request.has_query(key));
+}
+
+}  // namespace goakt::rest

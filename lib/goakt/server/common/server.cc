@@ -1,0 +1,224 @@
+#include "goakt/server/common/server.h"
+
+#include "goakt/base/host_port.h"
+#include "goakt/base/uuid.h"
+#include "goakt/server/common/auth/cors.h"
+#include "goakt/server/common/problem_details.h"
+#include "goakt/server/common/router.h"
+
+#include <algorithm>
+#include <exception>
+#include <future>
+
+namespace goakt::rest {
+
+namespace {
+
+constexpr std::string_view kHeadersRead[] = {
+    "accept",       "authorization", "idempotency-age", "idempotency-key",
+    "if-match",     "if-none-match", "last-event-id",   "request-timeout",
+    "content-type", "traceparent",   "tracestate"};
+
+// The beginnings of the names of headers that proxies, tunnels and CDNs add.
+constexpr std::string_view kProxyHeaders[] = {
+    "forwarded",   "via",      "x-forwarded", "x-real-ip",        "x-client-ip",
+    "x-original-", "x-envoy-", "cdn-loop",    "cf-connecting-ip", "true-client-ip"};
+
+bool is_proxy_header(std::string_view name) {
+  return std::ranges::any_of(kProxyHeaders,
+                             [name](std::string_view known) { return name.starts_with(known); });
+}
+
+void read_headers(std::string_view fields, Request& request) {
+  while (!fields.empty()) {
+    const std::string_view line = fields.substr(0, fields.find('\n'));
+    fields.remove_prefix(std::min(line.size() + 1, fields.size()));
+    const std::string_view name = line.substr(0, line.find(':'));
+    if (std::ranges::find(kHeadersRead, name) != std::end(kHeadersRead))
+      request.headers.emplace(name, line.substr(name.size() + 1));
+    else if (is_proxy_header(name))
+      request.listener = ListenerKind::proxy;
+  }
+}
+
+// Parses "a=b&c". Text with an invalid escape stays as it is.
+void read_query(std::string_view text, Request& request) {
+  const auto decoded = [](std::string_view part) {
+    std::string spaced(part);
+    std::replace(spaced.begin(), spaced.end(), '+', ' ');
+    std::string out;
+    return percent_decode(spaced, out) ? out : spaced;
+  };
+  while (!text.empty()) {
+    const auto end = text.find('&');
+    const std::string_view pair = text.substr(0, end);
+    const auto equals = pair.find('=');
+    text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
+    if (pair.empty()) continue;
+    const auto [entry, is_new] = request.query.emplace(
+        decoded(pair.substr(0, equals)),
+        equals == std::string_view::npos ? "" : decoded(pair.substr(equals + 1)));
+    if (!is_new) request.repeated_parameter = entry->first;
+  }
+}
+
+httpd::Response to_httpd(Response& response, Request& request) {
+  httpd::Response out{.status = response.status};
+  // They are moved, because the client's next request may need them at once.
+  if (request.place) out.shares.push_back(std::move(request.place));
+  if (response.place) out.shares.push_back(std::move(response.place));
+  if (!response.content_type.empty()) out.add_header("Content-Type", response.content_type);
+  out.add_header("X-Request-Id", request.request_id);
+  // A proxy does not know that a query has a token (RFC 6750, section 2.3). Streams have no-store.
+  if (request.identity && request.is_safe() && !response.is_stream())
+    out.add_header("Cache-Control", "private");
+  if (!request.allowed_origin.empty()) add_cors_headers(request.allowed_origin, out);
+  // These come last, because a client can make some of them too long for the head.
+  for (const auto& [name, value] : response.headers) out.add_header(name, value);
+  if (!response.is_stream()) out.body = std::move(response.body);
+  return out;
+}
+
+ProblemDetails problem_of_invalid(const httpd::InvalidRequest& invalid,
+                                  const HttpServer::Options& options) {
+  if (invalid.status == 400)
+    return {Problem::invalid_argument, "invalid HTTP request: " + invalid.reason};
+  if (invalid.status != 413)
+    return {Problem::invalid_argument, "the head of the request is larger than " +
+                                           std::to_string(options.limits.head) + " bytes"};
+  return ProblemDetails(Problem::body_too_large,
+                        "the body is larger than " + std::to_string(invalid.max_body) + " bytes")
+      .with_hint(options.body_hint);
+}
+
+// Blocks until the client can take more, or has gone.
+void write_and_wait(httpd::Stream& stream, std::string text) {
+  std::promise<void> ready;
+  const std::future<void> done = ready.get_future();
+  stream.write(std::move(text), [ready = std::move(ready)]() mutable { ready.set_value(); });
+  done.wait();
+}
+
+}  // namespace
+
+void send_response(Response response, Request& request, httpd::Responder& responder) {
+  if (response.subscribe) return response.subscribe(responder.stream(to_httpd(response, request)));
+  responder.send(to_httpd(response, request));
+}
+
+HttpServer::HttpServer(ListenerKind kind, Options options, Handle handle)
+    : kind_(kind),
+      options_(std::move(options)),
+      handle_(std::move(handle)),
+      pool_(options_.threads) {}
+
+Result<std::unique_ptr<HttpServer>> HttpServer::start(net::ServerSocket socket, Options options,
+                                                      Handle handle) {
+  httpd::ServerOptions served{
+      .reactor = options.reactor, .limits = options.limits, .tls = options.tls};
+  const ListenerKind kind = socket.is_unix()                   ? ListenerKind::socket
+                            : is_loopback(socket.local().ip()) ? ListenerKind::loopback
+                                                               : ListenerKind::network;
+  std::unique_ptr<HttpServer> self(new HttpServer(kind, std::move(options), std::move(handle)));
+  served.reject = std::bind_front(&HttpServer::reject, self.get());
+  if (self->options_.is_costly)
+    served.is_costly = [self = self.get()](const httpd::Request& head) {
+      return self->options_.is_costly(self->request_of(head));
+    };
+  const auto admit = [self = self.get()](const httpd::Request& head) { return self->admit(head); };
+  GOAKT_TRY(self->server_, httpd::Server::start(std::move(socket), std::move(served), admit));
+  return self;
+}
+
+HttpServer::~HttpServer() {
+  stop();
+}
+
+void HttpServer::stop() {
+  is_stopping_ = true;  // streams notice it within a second, send their closing text and end
+  if (server_) server_->stop();
+  pool_.shutdown();
+}
+
+httpd::Server::Admission HttpServer::admit(const httpd::Request& head) {
+  Request request = request_of(head);
+  std::optional<Response> refusal = options_.admit ? options_.admit(head, request) : std::nullopt;
+  if (refusal) return tl::unexpected<httpd::Response>(to_httpd(*refusal, request));
+  const std::size_t max_body = request.max_body;
+  auto handler = [this, request = std::move(request)](httpd::Request&& received,
+                                                      httpd::Responder responder) mutable {
+    request.body = std::move(received.body);
+    if (const Route* const route = request.route; route != nullptr && route->start)
+      return route->start(std::move(request), std::move(responder));
+    Quota::Share share = in_pool_.take_request(request.body.size());
+    if (!share) {
+      const ProblemDetails busy(Problem::rate_limited, "too many requests wait for this node");
+      return send_response(busy.to_response(request), request, responder);
+    }
+    pool_.submit([this, admitted = std::move(request), responder = std::move(responder),
+                  share = std::move(share)]() mutable { serve(admitted, responder); });
+  };
+  return httpd::Server::Admitted{std::move(handler), max_body};
+}
+
+httpd::Response HttpServer::reject(const httpd::InvalidRequest& invalid) const {
+  Request request;
+  request.request_id = make_ulid();
+  if (options_.allowed_origin) request.allowed_origin = options_.allowed_origin(invalid);
+  Response response = problem_of_invalid(invalid, options_).to_response(request);
+  response.status = invalid.status;
+  return to_httpd(response, request);
+}
+
+void HttpServer::serve(Request& request, httpd::Responder& responder) const {
+  Response response = answer(request);
+  if (!response.stream) return send_response(std::move(response), request, responder);
+  httpd::Stream stream = responder.stream(to_httpd(response, request));
+  if (request.method != "HEAD") send_body(*response.stream, request.validity, stream);
+  // Released first, because the client's next request may need its place among the streams.
+  response.stream.reset();
+  stream.end();
+}
+
+Request HttpServer::request_of(const httpd::Request& received) const {
+  Request request;
+  request.method = received.method;
+  request.path = received.path();
+  read_query(received.query(), request);
+  request.peer = received.peer;
+  if (!received.certificate.empty()) {
+    request.certificate_expiry = received.certificate_expiry;
+    // A connection can outlast the certificate with which it was opened.
+    if (SystemClock::instance().wall() < request.certificate_expiry)
+      request.certificate = received.certificate;
+  }
+  request.role = options_.role;
+  request.request_id = received.header("x-request-id").substr(0, 128);
+  if (request.request_id.empty()) request.request_id = make_ulid();
+  // Unless it is told otherwise, nginx adds no header, but uses HTTP/1.0.
+  request.listener = received.is_http_1_0 ? ListenerKind::proxy : kind_;
+  read_headers(received.fields, request);
+  return request;
+}
+
+Response HttpServer::answer(Request& request) const {
+  try {
+    return handle_(request);
+  } catch (const std::exception& error) {
+    return ProblemDetails(Problem::internal, error.what()).to_response(request);
+  }
+}
+
+void HttpServer::send_body(BodyStream& body, const Validity& validity,
+                           httpd::Stream& stream) const {
+  while (!is_stopping_ && !stream.is_canceled()) {
+    BodyStream::Chunk chunk = body.next();
+    // A stream that another node produces does not end by itself when the credentials do.
+    if (!chunk.end && !validity.holds()) return;
+    if (!chunk.text.empty()) write_and_wait(stream, std::move(chunk.text));
+    if (chunk.end) return;
+  }
+  if (is_stopping_) stream.write(body.closing_text());
+}
+
+}  // namespace goakt::rest

@@ -1,0 +1,82 @@
+#pragma once
+
+#include "goakt/base/async/quota.h"
+#include "goakt/net/http/server/server.h"
+#include "goakt/server/common/message.h"
+#include "goakt/server/common/worker_pool.h"
+
+#include <atomic>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+
+namespace goakt::rest {
+
+// A listener of either port. Asynchronous routes start on the loops of their connections. All other
+// requests go to `handle`, which may block and is called by several workers at the same time. A
+// worker is occupied only while it handles a request or sends a BodyStream.
+class HttpServer {
+ public:
+  struct Options {
+    std::shared_ptr<net::Reactor> reactor = {};  // see httpd::ServerOptions
+    Role role = Role::none;                      // of every caller, before credentials are checked
+    std::size_t threads = 64;                    // workers
+    // The bytes of the requests that have a thread or wait for one. Further ones get status 429.
+    std::size_t max_request_bytes = Quota::kRequestBytes;
+    httpd::Limits limits = {};
+    std::string body_hint = {};                 // for a body that exceeds the limits
+    std::shared_ptr<net::TlsContext> tls = {};  // null for plain HTTP
+    // Gets each request before its body, and returns the response if it refuses the request. Its
+    // changes to the request reach the handler. It runs on an event loop and must not block.
+    std::function<std::optional<Response>(const httpd::Request& head, Request&)> admit = {};
+    std::function<bool(const Request&)> is_costly = {};  // see httpd::ServerOptions
+    // Returns the origin of the web pages that may read the response to a request that cannot be
+    // read, or an empty text.
+    std::function<std::string(const httpd::InvalidRequest&)> allowed_origin = {};
+  };
+
+  using Handle = std::function<Response(Request&)>;
+
+  // Errors: those of httpd::Server::start().
+  [[nodiscard]] static Result<std::unique_ptr<HttpServer>> start(net::ServerSocket socket,
+                                                                 Options options, Handle handle);
+  ~HttpServer();
+
+  // Refuses new connections, ends streams and idle connections, and waits for running requests.
+  void stop();
+
+  const net::ServerSocket& socket() const { return server_->socket(); }
+
+  std::string url() const { return server_->url(); }
+
+  std::size_t connections() const { return server_->connections(); }
+
+  // The current number of workers, for tests.
+  std::size_t threads() const { return pool_.threads(); }
+
+ private:
+  HttpServer(ListenerKind kind, Options options, Handle handle);
+
+  httpd::Server::Admission admit(const httpd::Request& head);
+  void serve(Request& request, httpd::Responder& responder) const;
+  httpd::Response reject(const httpd::InvalidRequest& invalid) const;
+  Request request_of(const httpd::Request& received) const;
+  Response answer(Request& request) const;
+  void send_body(BodyStream& body, const Validity& validity, httpd::Stream& stream) const;
+
+  const ListenerKind kind_;
+  const Options options_;
+  const Handle handle_;
+  std::atomic<bool> is_stopping_ = false;
+  // A request stays in the pool after its client has gone, so connections do not limit it.
+  Quota in_pool_{Limit::admin_requests, options_.max_request_bytes};
+  WorkerPool pool_;
+  std::unique_ptr<httpd::Server> server_;
+};
+
+// Sends the response of an asynchronous route, which has no BodyStream, and takes the request's
+// `place`. Never blocks.
+void send_response(Response response, Request& request, httpd::Responder& responder);
+
+}  // namespace goakt::rest

@@ -1,0 +1,395 @@
+#include "goakt/server/daemon/command_line.h"
+
+#include "goakt/base/text.h"
+#include "goakt/config/file.h"
+#include "goakt/config/keys.h"
+#include "goakt/server/daemon/exit_codes.h"
+#include "goakt/node/settings_check.h"
+#include "goakt/plugin/application.h"
+#include "goakt/server/common/listen_address.h"
+
+#include <CLI/CLI.hpp>
+
+#include <algorithm>
+#include <cstdio>
+#include <cstdlib>
+#include <filesystem>
+#include <unistd.h>
+
+namespace goakt::daemon {
+
+namespace {
+
+constexpr const char* kFolder = "/etc/goaktd";
+constexpr int kAdminPort = 4258;
+constexpr int kDevSeeds = 3;
+
+std::string value_placeholder(const config::Key& key) {
+  switch (key.type) {
+    case config::KeyType::number:
+    case config::KeyType::real:
+      return "N";
+    case config::KeyType::duration:
+      return "DUR";
+    case config::KeyType::size:
+      return "SIZE";
+    case config::KeyType::list:
+      return "A,B";
+    case config::KeyType::map:
+      return "A=1,B=2";
+    case config::KeyType::flag:
+      return "true|false";
+    case config::KeyType::tables:
+      return "JSON";
+    default:
+      return key.choices.empty() ? "TEXT" : std::string(key.choices);
+  }
+}
+
+// Returns the default port of a key, shifted for node N of --dev.
+int dev_port(std::string_view key, int number) {
+  return std::stoi(std::string(config::find_key(key)->default_value)) + 100 * number;
+}
+
+std::filesystem::path dev_directory(const std::string& name) {
+  return std::filesystem::temp_directory_path() /
+         ("goaktd-" + std::to_string(::geteuid()) + "-" + name);
+}
+
+// Adds the settings of a cluster member for --dev: trust in the other members on this machine, a
+// database for all of them, ports of its own and, unless the command line names others, the first
+// members as seeds.
+void add_dev_cluster(int number, CommandLine& line) {
+  line.presets.emplace_back("state.sqlite.path", dev_directory("dev") / "state.db");
+  line.presets.emplace_back("remoting.trust-loopback", "true");
+  for (const char* port : {"remoting.port", "cluster.discovery-port", "cluster.peers-port"})
+    line.presets.emplace_back(port, std::to_string(dev_port(port, number)));
+  const auto is_seeds = [](const auto& one) { return one.first == "discovery.static.hosts"; };
+  if (std::any_of(line.flags.begin(), line.flags.end(), is_seeds)) return;
+  for (int member = 1; member <= kDevSeeds; ++member)
+    line.presets.emplace_back(
+        "discovery.static.hosts",
+        "127.0.0.1:" + std::to_string(dev_port("cluster.discovery-port", member)));
+}
+
+// Adds the settings of --dev N: a name, addresses and directories that no other node on this
+// machine uses. Those that the user has configured take precedence.
+void add_dev_node(int number, CommandLine& line) {
+  const std::string name = "dev-" + std::to_string(number);
+  const auto folder = std::filesystem::path(rest::default_socket_path()).parent_path();
+  line.is_dev = true;
+  line.presets = {
+      {"node.name", "n" + std::to_string(number)},
+      {"admin.listen", "127.0.0.1:" + std::to_string(kAdminPort + 100 * number)},
+      {"admin.socket", folder / ("admin-" + name + ".sock")},
+      {"data.dir", dev_directory(name)},
+  };
+  const config::Settings::KeyValues::value_type clustered{"cluster.enabled", "true"};
+  if (std::find(line.flags.begin(), line.flags.end(), clustered) != line.flags.end())
+    add_dev_cluster(number, line);
+}
+
+// Returns an error for each unknown argument, with the most similar valid one.
+std::string describe_extra_arguments(const std::vector<std::string>& words,
+                                     const config::KeyTable& keys) {
+  std::string text;
+  std::vector<std::string> flags;
+  std::vector<std::string> commands;
+  for (const config::Key& key : keys) flags.push_back("--" + std::string(key.name));
+  for (const auto& [flag, doc] : grammar().flags) flags.push_back(flag);
+  for (const auto& [command, doc] : grammar().commands) {
+    commands.push_back(command);
+    commands.push_back(command.substr(command.rfind(' ') + 1));
+  }
+  // Values of settings are left out, because they may be secrets.
+  bool is_value = false;
+  for (const std::string& argument : words) {
+    const bool is_flag = argument.starts_with('-');
+    const std::string word = is_flag ? argument.substr(0, argument.find('=')) : argument;
+    const bool needs_value = is_flag && word == argument && word.find('.') != word.npos;
+    if (std::exchange(is_value, needs_value) && !is_flag) continue;
+    std::string near = nearest(word, is_flag ? flags : commands);
+    if (near.empty() && word.starts_with("--"))
+      if (const std::string key = keys.nearest(word.substr(2)); !key.empty()) near = "--" + key;
+    text += (is_flag ? "goaktd: unknown flag " : "goaktd: unknown command ") + word +
+            (near.empty() ? "" : "; did you mean " + near + "?") + "\n";
+  }
+  return text;
+}
+
+void add_key_flags(CLI::App& app, CommandLine& line, const config::KeyTable& keys) {
+  for (const config::Key& key : keys) {
+    std::string help(key.doc);
+    if (!key.default_value.empty()) help += " (default: " + std::string(key.default_value) + ")";
+    app.add_option_function<std::vector<std::string>>(
+           "--" + std::string(key.name),
+           [&line, name = std::string(key.name)](const std::vector<std::string>& values) {
+             for (const std::string& value : values) line.flags.emplace_back(name, value);
+           },
+           help)
+        ->option_text(value_placeholder(key))
+        ->allow_extra_args(false)
+        ->group(config::section_of(key.name));
+  }
+  app.add_flag_callback(
+         "--cluster", [&line] { line.flags.emplace_back("cluster.enabled", "true"); },
+         "short for --cluster.enabled true")
+      ->group("cluster");
+  app.add_option_function<std::vector<std::string>>(
+         "--peer",
+         [&line](const std::vector<std::string>& values) {
+           for (const std::string& value : values)
+             line.flags.emplace_back("discovery.static.hosts", value);
+         },
+         "short for --discovery.static.hosts")
+      ->type_name("IP:PORT")
+      ->allow_extra_args(false)
+      ->group("discovery");
+  app.add_option_function<std::vector<std::string>>(
+         "--plugin",
+         [&line](const std::vector<std::string>& values) {
+           for (const std::string& value : values) line.flags.emplace_back("plugins.load", value);
+         },
+         "short for --plugins.load")
+      ->type_name("A,B")
+      ->allow_extra_args(false)
+      ->group("plugins");
+}
+
+// Adds the commands of the grammar. "config check" becomes the subcommand `check` of `config`.
+void add_commands(CLI::App& app, CommandLine& line) {
+  for (const auto& [command, doc] : grammar().commands) {
+    CLI::App* at = &app;
+    for (std::size_t begin = 0; begin < command.size();) {
+      const auto end = std::min(command.find(' ', begin), command.size());
+      const std::string word = command.substr(begin, end - begin);
+      CLI::App* next = nullptr;
+      for (CLI::App* known :
+           at->get_subcommands([&](CLI::App* sub) { return sub->get_name() == word; }))
+        next = known;
+      if (next == nullptr) next = at->add_subcommand(word, end == command.size() ? doc : "");
+      at = next;
+      begin = end + 1;
+    }
+    at->callback([&line, command = command] { line.command = command; });
+    if (command == "config show") {
+      at->add_flag("--origin", line.origin, "with the location of each value");
+      at->add_flag("--changed", line.omit_defaults,
+                   "only settings that differ from their defaults");
+      at->add_flag("--json", line.json, "as JSON")->excludes("--origin", "--changed");
+    }
+    if (command == "config check")
+      at->add_flag("--connect", line.connect,
+                   "also try the servers and the database that the node needs");
+    if (command == "config check" || command == "config convert" || command == "docs")
+      at->add_option("WHAT", line.arguments, "file or document");
+    if (command == "token new") {
+      at->add_option("--role", line.role,
+                     "viewer, operator or admin; for applications, caller or caller=KIND+KIND")
+          ->type_name("ROLE");
+      at->add_option("--name", line.name, "name of the token")->type_name("NAME");
+    }
+    if (command == "token revoke") at->add_option("NAME", line.arguments, "name of the token");
+    if (command == "docs") at->group("");
+  }
+  app.get_subcommand("config")->description("check and print the configuration");
+  app.get_subcommand("token")->description("manage the tokens of operators and applications");
+}
+
+// Returns the arguments. Splits "--admin.listen=" into "--admin.listen" and "", because CLI11 would
+// otherwise use the next argument as the value.
+std::vector<std::string> arguments_of(int argc, char** argv) {
+  std::vector<std::string> words;
+  bool has_flags = true;  // until "--"
+  for (int i = 1; i < argc; ++i) {
+    const std::string word = argv[i];
+    has_flags = has_flags && word != "--";
+    const auto equals = word.find('=');
+    if (has_flags && word.starts_with("--") && equals == word.size() - 1) {
+      words.push_back(word.substr(0, equals));
+      words.emplace_back();
+    } else {
+      words.push_back(word);
+    }
+  }
+  return words;
+}
+
+// Returns true if the command reads a flag that is not one of its own.
+bool reads_flag(const CommandLine& line, std::string_view flag) {
+  const std::string& command = line.command;
+  if (flag == "--version") return command == "version";
+  if (flag == "--dry-run") return command == "config check";
+  if (command.empty() || command == "config show" || command == "kinds") return true;
+  if (command == "config check") return flag != "--config" || line.arguments.empty();
+  if (command.starts_with("token ")) return flag == "--config" || flag == "--admin.token-file";
+  if (!command.starts_with("config ")) return false;
+  // The other commands need only the plugins, which add settings.
+  return flag.starts_with("--plugin") ||
+         flag == (command == "config convert" ? "--config-permissive" : "--config");
+}
+
+// Returns an error for each flag or argument that would have no effect.
+std::string describe_unused(const CLI::App& app, const CommandLine& line) {
+  std::string text;
+  for (const CLI::Option* option : app.get_options())
+    if (option->count() != 0 && !reads_flag(line, option->get_name()))
+      text += "goaktd: " + option->get_name() + " cannot be used with " + line.command +
+              (line.arguments.empty() ? "" : " " + line.arguments.front()) + "\n";
+  if (line.arguments.size() > 1) text += "goaktd: " + line.command + " takes only one argument\n";
+  return text;
+}
+
+// Sets `output` to the help or to the errors.
+CommandLine parse_words(std::vector<std::string> words, const config::KeyTable& keys,
+                        std::string& output) {
+  CommandLine line;
+  CLI::App app{"Runs a node of the GoAkt actor system.", "goaktd"};
+  app.set_help_flag("-h,--help", "print this help");
+  app.allow_extras();
+  app.fallthrough();
+  app.require_subcommand(0, 1);  // inherited by the commands
+  bool version = false;
+  bool dry_run = false;
+  int dev = 0;
+  app.add_flag("--version", version, "print version and build id");
+  app.add_option("-c,--config", line.config_file,
+                 "configuration file (default: $GOAKTD_CONFIG or /etc/goaktd/goaktd.toml)")
+      ->type_name("FILE");
+  app.add_flag("--config-permissive", line.permissive,
+               "report unknown settings in files as warnings");
+  app.add_option("--dev", dev,
+                 "run as node N of several on this machine: adds 100 N to the default ports")
+      ->option_text("N")
+      ->check(CLI::Range(1, 99));
+  app.add_flag("--dry-run", dry_run,
+               "validate the configuration without starting, like `config check`");
+  add_key_flags(app, line, keys);
+  add_commands(app, line);
+  app.footer(
+      "Each setting can also be set by a variable or in the configuration file: --admin.listen is\n"
+      "GOAKTD_ADMIN_LISTEN, or the key `listen` in the table [admin].\n"
+      "Examples:\n  goaktd\n  goaktd --plugin ./bank.so --system.name bank\n"
+      "  goaktd --dev 1 --cluster\n"
+      "  goaktd config defaults > goaktd.toml\n  goaktd -c goaktd.toml config check");
+  try {
+    std::reverse(words.begin(), words.end());  // as CLI11 expects them
+    app.parse(std::move(words));
+  } catch (const CLI::CallForHelp&) {
+    output = app.help();
+    line.exit = kOk;
+    return line;
+  } catch (const CLI::ParseError& error) {
+    output = "goaktd: " + std::string(error.what()) + "\n";
+    line.exit = kUsage;
+    return line;
+  }
+  if (dry_run && line.command.empty()) line.command = "config check";
+  if ((line.command == "config check" || line.command == "config convert") &&
+      !line.arguments.empty())
+    line.config_file = line.arguments.front();
+  if (version && line.command.empty()) line.command = "version";
+  if (dev != 0) add_dev_node(dev, line);
+  const auto extras = app.remaining(true);
+  if (!extras.empty()) {
+    output = describe_extra_arguments(extras, keys);
+    line.exit = kUsage;
+  } else if (line.command.empty() && !app.get_subcommands().empty()) {
+    const std::string name = app.get_subcommands().front()->get_name();
+    output = "goaktd: " + name + " requires a subcommand; see goaktd " + name + " --help\n";
+    line.exit = kUsage;
+  } else if (output = describe_unused(app, line); !output.empty()) {
+    line.exit = kUsage;
+  }
+  return line;
+}
+
+std::vector<config::Diagnostic> combined(std::vector<config::Diagnostic> one,
+                                         const std::vector<config::Diagnostic>& other) {
+  one.insert(one.end(), other.begin(), other.end());
+  return one;
+}
+
+}  // namespace
+
+const Grammar& grammar() {
+  static const Grammar kGrammar = {
+      {
+          {"config check", "validate the configuration and print all errors"},
+          {"config show", "print the effective configuration"},
+          {"config defaults", "print a configuration file with all settings"},
+          {"config schema", "print the JSON Schema of configuration files"},
+          {"config convert", "convert a JSON or TOML file to TOML"},
+          {"token new", "create a token for an operator or application: --role ROLE --name NAME"},
+          {"token list", "list the tokens in admin.token-file, without their secrets"},
+          {"token revoke", "remove a token from admin.token-file"},
+          {"kinds", "list the kinds that the node would provide"},
+          {"version", "print version and build id"},
+          {"docs", "print the reference, man pages or shell completion"},
+      },
+      {
+          {"--config", "configuration file"},
+          {"--config-permissive", "report unknown settings in files as warnings"},
+          {"--cluster", "short for --cluster.enabled true"},
+          {"--dev", "run as node N of several on this machine"},
+          {"--dry-run", "validate the configuration without starting, like `config check`"},
+          {"--peer", "short for --discovery.static.hosts"},
+          {"--plugin", "short for --plugins.load"},
+          {"--version", "print version and build id"},
+          {"--help", "print this help"},
+      },
+  };
+  return kGrammar;
+}
+
+CommandLine parse_command_line(int argc, char** argv, const config::KeyTable& keys) {
+  std::string output;
+  CommandLine line = parse_words(arguments_of(argc, argv), keys, output);
+  std::fputs(output.c_str(), line.exit == kOk ? stdout : stderr);
+  return line;
+}
+
+CommandLine preview_command_line(int argc, char** argv) {
+  const config::KeyTable keys;
+  const std::vector<std::string> all = arguments_of(argc, argv);
+  std::vector<std::string> known;
+  for (std::size_t i = 0; i < all.size(); ++i) {
+    const std::string flag = all[i].substr(0, all[i].find('='));
+    if (!flag.starts_with("--") || flag.find('.') == flag.npos || keys.find(flag.substr(2)))
+      known.push_back(all[i]);
+    else if (flag == all[i])
+      ++i;  // its value
+  }
+  std::string output;
+  return parse_words(std::move(known), keys, output);
+}
+
+config::Sources sources_of(const CommandLine& line, const Kinds& kinds, admin::CheckPhase phase) {
+  config::Sources sources;
+  sources.keys = kinds.keys();
+  sources.presets = line.presets;
+  sources.flags = line.flags;
+  sources.environment = config::Settings::process_environment;
+  for (char** variable = environ; variable != nullptr && *variable != nullptr; ++variable) {
+    const std::string text = *variable;
+    sources.variables.push_back(text.substr(0, text.find('=')));
+  }
+  sources.files = config::find_files(line.config_file, sources.environment, kFolder);
+  sources.permissive = line.permissive;
+  sources.extra_checks = [phase, kinds](const config::Settings& settings) {
+    return combined(
+        combined(node::check_settings(settings), admin::check_settings(settings, phase)),
+        plugin::check_application_settings(kinds, settings));
+  };
+  sources.extra_warnings = [](const config::Settings& settings) {
+    return combined(node::find_warnings(settings), admin::find_warnings(settings));
+  };
+  return sources;
+}
+
+std::string variable(const char* name) {
+  const char* const text = std::getenv(name);
+  return text == nullptr ? std::string() : std::string(text);
+}
+
+}  // namespace goakt::daemon

@@ -1,0 +1,461 @@
+#include "goakt/server/daemon/daemon.h"
+
+#include "goakt/server/admin/service.h"
+#include "goakt/server/admin/settings_check.h"
+#include "goakt/server/api/service.h"
+#include "goakt/base/thread_role.h"
+#include "goakt/cluster/members/io/membership.h"
+#include "goakt/config/data_directory.h"
+#include "goakt/config/settings.h"
+#include "goakt/server/daemon/bundle_file.h"
+#include "goakt/server/daemon/command_line.h"
+#include "goakt/server/daemon/config_commands.h"
+#include "goakt/server/daemon/crash_handler.h"
+#include "goakt/server/daemon/data_directory.h"
+#include "goakt/server/daemon/error_report.h"
+#include "goakt/server/daemon/event_logger.h"
+#include "goakt/server/daemon/exit_codes.h"
+#include "goakt/server/daemon/initial_actors.h"
+#include "goakt/server/daemon/node_log.h"
+#include "goakt/server/daemon/quorum_loss.h"
+#include "goakt/server/daemon/registration.h"
+#include "goakt/server/daemon/service_manager.h"
+#include "goakt/server/daemon/signals.h"
+#include "goakt/server/daemon/token_commands.h"
+#include "goakt/node/operations/maintenance.h"
+#include "goakt/node/crash_keeper.h"
+#include "goakt/node/node.h"
+#include "goakt/node/telemetry/audit_log.h"
+#include "goakt/plugin/application.h"
+#include "goakt/plugin/schema/message_types.h"
+
+#include <google/protobuf/stubs/logging.h>
+
+#include <algorithm>
+#include <atomic>
+#include <chrono>
+#include <csignal>
+#include <cstdio>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <sys/resource.h>
+#include <thread>
+#include <unistd.h>
+#include <vector>
+
+namespace goakt::daemon {
+
+namespace {
+
+using Clock = std::chrono::steady_clock;
+
+// Interval of notifications to the service manager while the node stops.
+constexpr std::chrono::milliseconds kStopInterval{1000};
+
+std::string joined(const std::vector<std::string>& names) {
+  std::string all;
+  for (const std::string& name : names) all.append(all.empty() ? "" : ",").append(name);
+  return all;
+}
+
+// Sets the hooks of reloads, which SIGHUP and the admin API start.
+void set_reload_hooks(node::NodeOptions& options, const NodeLog& log,
+                      const ServiceManager& manager) {
+  options.before_reload = [&] {
+    manager.reloading();
+    log.output->reopen();
+  };
+  options.after_reload = [&](const config::Settings& before, const config::Settings& now,
+                             const Result<config::ReloadReport>& report) {
+    if (report) {
+      log.set_levels(before, now);
+      log.logger.info("configuration reloaded", {{"changed", joined(report->changed)},
+                                                 {"needsRestart", joined(report->needs_restart)}});
+    } else {
+      log.logger.log(LogLevel::error, "configuration not reloaded", report.error());
+    }
+    manager.ready("running");
+  };
+}
+
+// A running node and what the main thread needs to control it.
+struct Running {
+  const Signals& signals;
+  const NodeLog& log;
+  const ServiceManager& manager;
+  node::Node& node;
+  api::Service* api;  // null if api.listen is empty
+};
+
+// Returns null if the node cannot be drained.
+maintenance::Drainer* drainer_of(const node::Node& node) {
+  const manage::Registry* const registry = node.local().registry();
+  return registry != nullptr ? &registry->maintenance.drainer() : nullptr;
+}
+
+bool ends_node(int signal) {
+  return signal == SIGTERM || signal == SIGINT;
+}
+
+// Why a node that was ready stops. `leave`: on request of an operator. `failure`: of the actor
+// system.
+enum class StopCause { sigterm, sigint, leave, quorum_lost, failure };
+
+const char* signal_of(StopCause cause) {
+  return cause == StopCause::sigterm ? "SIGTERM" : cause == StopCause::sigint ? "SIGINT" : "none";
+}
+
+// Returns nothing if the node keeps running without a quorum.
+std::optional<QuorumLoss> watch_quorum(const config::Settings& settings) {
+  constexpr std::string_view kKey = "shutdown.exit-on-quorum-loss";
+  if (!settings.flag("cluster.enabled") || settings.text(kKey) == "never") return std::nullopt;
+  return QuorumLoss(settings.duration(kKey));
+}
+
+// Handles signals until the node should stop.
+StopCause serve(const Running& running, admin::Service& admin) {
+  std::optional<QuorumLoss> quorum_loss = watch_quorum(running.node.reloader().settings());
+  auto interval = running.manager.watchdog_interval();
+  if (quorum_loss)
+    interval = std::min(interval.value_or(QuorumLoss::kInterval), QuorumLoss::kInterval);
+  for (;;) {
+    if (running.node.health().has_failed()) return StopCause::failure;
+    maintenance::Drainer* const drainer = drainer_of(running.node);
+    if (drainer != nullptr && drainer->has_decided_to_leave()) return StopCause::leave;
+    if (quorum_loss && quorum_loss->update(running.node.local().cluster()->members.has_quorum(),
+                                           SystemClock::instance().now()))
+      return StopCause::quorum_lost;
+    switch (running.signals.wait(interval)) {
+      case SIGTERM:
+        return StopCause::sigterm;
+      case SIGINT:
+        return StopCause::sigint;
+      case SIGHUP:
+        running.node.audit_log().log().info("signal", {{"signal", "SIGHUP"}, {"action", "reload"}});
+        static_cast<void>(running.node.reloader().reload());  // The hooks log the result.
+        break;
+      case SIGUSR1:
+        running.log.output->reopen();
+        running.node.audit_log().reopen();
+        break;
+      case SIGUSR2:
+        if (const Status started = write_bundle(
+                running.node.local(), running.node.operations(), admin.router(),
+                data_directory(running.node.reloader().settings()), running.log.logger);
+            !started)
+          running.log.logger.log(LogLevel::error, "debug bundle not written", started.error());
+        break;
+      case SIGQUIT:
+        running.log.write_stacks();
+        break;
+      default:
+        break;
+    }
+    if (running.manager.watchdog_interval() && running.node.health().is_alive())
+      running.manager.alive();
+  }
+}
+
+// Stops the node. A second signal ends a drain. Returns nothing if another signal ended the wait
+// for the actors.
+std::optional<Status> stop_node(const Running& running, StopRequest& request) {
+  // Uses another thread, so that this one can handle signals and notify the service manager.
+  std::optional<Status> outcome;
+  std::atomic<bool> done = false;
+  std::thread stopper([&] {
+    name_thread("goakt-stop", ThreadRole::application);
+    // First, so that the calls in flight end while all actors can still be reached.
+    if (running.api != nullptr) running.api->stop();
+    outcome.emplace(running.node.stop());
+    done.store(true, std::memory_order_release);
+    running.signals.wake();
+  });
+  while (!done.load(std::memory_order_acquire)) {
+    const std::size_t left = running.node.system().num_actors();
+    running.manager.stopping("stopping, " + std::to_string(left) + " actors left",
+                             kStopInterval * 30);
+    running.manager.alive();
+    const int signal = running.signals.wait(kStopInterval);
+    if (signal == SIGQUIT) running.log.write_stacks();
+    if (ends_node(signal) && request.is_hurried(SystemClock::instance().now())) {
+      maintenance::Drainer* const drainer = drainer_of(running.node);
+      if (drainer != nullptr && drainer->hurry()) {
+        request = StopRequest(SystemClock::instance().now());
+        continue;
+      }
+      stopper.detach();  // The process ends shortly.
+      return std::nullopt;
+    }
+  }
+  stopper.join();
+  return outcome;
+}
+
+// Ends the process without destroying anything that other threads may still use.
+[[noreturn]] void exit_at_once(int exit, const NodeLog& log) {
+  log.logger.flush();
+  ::_exit(exit);
+}
+
+// Ends the process without waiting for threads that still run actors or hooks.
+[[noreturn]] void exit_uncleanly(int exit, const Running& running, const std::string& why) {
+  running.log.logger.error("goaktd stopped uncleanly",
+                           {{"error", why}, {"actorsLeft", running.node.system().num_actors()}});
+  exit_at_once(exit, running.log);
+}
+
+// Ends the process after the actor system has failed. Waits for the actors to stop, but without
+// resetting the watchdog of the service manager.
+[[noreturn]] void exit_after_failure(const Running& running) {
+  const Error why = Error(ErrorCode::internal, "the actor system failed")
+                        .with_hint("see the preceding log lines of the logger \"system\"");
+  running.log.logger.log(LogLevel::error, "goaktd failed", why,
+                         {{"actors", running.node.system().num_actors()}});
+  while (!running.node.health().has_ended()) {
+    running.manager.stopping("failed: " + why.message(), kStopInterval * 30);
+    const int signal = running.signals.wait(kStopInterval);
+    if (signal == SIGQUIT) running.log.write_stacks();
+    if (ends_node(signal)) break;
+  }
+  exit_uncleanly(kFailed, running, why.message());
+}
+
+// Runs the start hooks and spawns `actors`. Uses another thread, so that this one can handle
+// signals. If the node should not become ready, stops it and returns the exit code.
+std::optional<int> start_actors(const Running& running,
+                                const std::vector<manage::SpawnRequest>& actors) {
+  Status started;
+  std::atomic<bool> done = false;
+  std::thread starter([&] {
+    name_thread("goakt-start", ThreadRole::application);
+    started = start_initial_actors(running.node, actors, running.log.logger);
+    done.store(true, std::memory_order_release);
+    running.signals.wake();
+  });
+  std::set<int> later;
+  int signal = 0;
+  while (!ends_node(signal) && !done.load(std::memory_order_acquire)) {
+    signal = running.signals.wait(std::nullopt);
+    if (signal == SIGQUIT)
+      running.log.write_stacks();
+    else if (signal != Signals::kWoken)
+      later.insert(signal);
+  }
+  const bool is_cancelled = ends_node(signal);
+  if (!is_cancelled) {
+    starter.join();
+    if (started) {
+      for (const int other : later) std::raise(other);  // It is blocked, so serve() handles it.
+      return std::nullopt;
+    }
+    const config::Settings settings = running.node.reloader().settings();
+    report_error(kFailed, started.error(), &settings);
+  }
+  StopRequest request(SystemClock::instance().now());
+  // Stopping the node also ends the calls that a start hook may be waiting for.
+  const auto stopped = stop_node(running, request);
+  running.signals.end_at_once(request.hurry_from());
+  if (!stopped || !*stopped)
+    exit_uncleanly(
+        is_cancelled ? kNotClean : kFailed, running,
+        stopped ? stopped->error().message() : "a second signal ended the wait for actors");
+  plugin::Application& application = running.node.application();
+  if (is_cancelled) {
+    starter.join();
+    // The start hook that was running may have succeeded, and made further stop hooks due.
+    for (const HookTime time : {HookTime::before_drain, HookTime::after_actors})
+      if (const Status late = application.stop(time, running.node.system()); !late)
+        exit_uncleanly(kNotClean, running, late.error().message());
+  }
+  if (plugin::has_abandoned_calls())
+    exit_uncleanly(is_cancelled ? kNotClean : kFailed, running, "a start hook has not returned");
+  if (!is_cancelled) return kFailed;
+  running.log.logger.info("goaktd stopped before it was ready");
+  return kOk;
+}
+
+// Reports that the node is ready: on a terminal as text with suggestions, otherwise as a log line.
+void announce(node::Node& node, const admin::Service& admin, const api::Service* api,
+              const std::string& name, const Logger& log, Clock::time_point begin) {
+  const auto took = std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - begin);
+  std::string endpoints;
+  for (const std::string& url : admin.urls()) endpoints += (endpoints.empty() ? "" : ", ") + url;
+  const std::string data = data_directory(node.reloader().settings());
+  if (!on_terminal()) {
+    if (api != nullptr) log.info("serving applications", {{"api", api->url()}});
+    log.info("goaktd ready", {{"version", GOAKT_VERSION},
+                              {"system", name},
+                              {"node", node.local().name()},
+                              {"admin", endpoints},
+                              {"data", data},
+                              {"kinds", node.local().kinds().all().size()},
+                              {"startMs", took.count()}});
+    return;
+  }
+  const std::string first = admin.urls().empty() ? std::string() : admin.urls().front();
+  const std::string with = admin.moved() ? " --endpoint " + first : std::string();
+  auto kinds = node.local().kinds().names();
+  std::erase_if(
+      kinds, [&](const auto& kind) { return node.local().kinds().find(kind)->grain.has_value(); });
+  std::fprintf(stderr,
+               "goaktd %s\n"
+               "  system  %s at %s\n"
+               "  admin   %s\n",
+               GOAKT_VERSION, name.c_str(), node.local().name().c_str(), endpoints.c_str());
+  if (admin.moved())
+    std::fprintf(stderr, "          the default address is in use by another node\n");
+  for (const std::string& url : admin.urls())
+    if (url.starts_with("http")) std::fprintf(stderr, "  console %s/ui/\n", url.c_str());
+  if (api != nullptr) std::fprintf(stderr, "  api     %s\n", api->url().c_str());
+  std::fprintf(stderr, "  data    %s\n", data.c_str());
+  std::fprintf(stderr, "  ready in %lld ms; try in another terminal:\n",
+               static_cast<long long>(took.count()));
+  if (!kinds.empty())
+    std::fprintf(stderr, "    goaktctl%s spawn hello --kind %s\n", with.c_str(),
+                 node.local().kinds().find("demo.echo") ? "demo.echo" : kinds.front().c_str());
+  if (node.local().kinds().find("demo.echo"))
+    std::fprintf(stderr, "    goaktctl%s ask hello --string hi\n", with.c_str());
+  std::fprintf(stderr, "    goaktctl%s tree\n", with.c_str());
+}
+
+// The soft limit is often 1,024 for the sake of select(), which the node does not use.
+void raise_open_file_limit() {
+  rlimit files{};
+  if (::getrlimit(RLIMIT_NOFILE, &files) != 0) return;
+  files.rlim_cur = files.rlim_max;
+  ::setrlimit(RLIMIT_NOFILE, &files);
+}
+
+int run_node(const CommandLine& line, const config::Settings& settings, Kinds kinds,
+             const std::vector<manage::SpawnRequest>& actors,
+             std::shared_ptr<const schema::MessageTypes> types, Clock::time_point begin) {
+  raise_open_file_limit();
+  const Signals signals;
+  const auto log = NodeLog::open(settings);
+  if (!log) return report_error(kIo, log.error(), &settings);
+  handle_fatal_signals(log->format, settings.text("log.file"));
+  // libprotobuf prints a line for each string that is not valid UTF-8, which a peer could use to
+  // flood standard error. The callers of its parsers report errors themselves, at a limited rate.
+  google::protobuf::SetLogHandler(nullptr);
+  const auto data = make_data_directory(settings);
+  if (!data) return report_error(kNoDataDirectory, data.error(), &settings);
+  const ServiceManager manager;
+  node::NodeOptions options;
+  options.log = log->logger;
+  options.logs = log->lines;
+  options.log_output = log->output;
+  options.types = std::move(types);
+  // Flags and environment cannot change, but the configuration files can.
+  options.load_settings = [line, kinds] {
+    return config::Settings::load(sources_of(line, kinds, admin::CheckPhase::reload));
+  };
+  options.on_failure = [&signals] { signals.wake(); };
+  options.on_leave = options.on_failure;
+  options.is_cancelled = [&signals] {
+    return ends_node(signals.wait(std::chrono::milliseconds(0)));
+  };
+  set_reload_hooks(options, *log, manager);
+  auto node = node::Node::create(settings, std::move(kinds), std::move(options));
+  if (!node) {
+    const bool is_cancelled = node.error().is(ErrorCode::system_shutting_down);
+    if (is_cancelled) log->logger.info("goaktd stopped before it was ready");
+    const int exit =
+        is_cancelled ? kOk : report_error(start_exit(node.error()), node.error(), &settings);
+    if (plugin::has_abandoned_calls()) exit_at_once(exit, *log);
+    return exit;
+  }
+
+  auto admin = admin::Service::listen(settings, **node);
+  if (!admin) return report_error(start_exit(admin.error()), admin.error(), &settings);
+  const auto api = api::Service::listen(settings, **node);
+  if (!api) return report_error(start_exit(api.error()), api.error(), &settings);
+  if (*api) (*admin)->add_metrics(std::bind_front(&api::Service::write_metrics, api->get()));
+  const CrashReporter crashes((*node)->crashes(), log->logger);
+  if (const Status started = (*node)->start(); !started) {
+    if (!started.error().is(ErrorCode::system_shutting_down))
+      return report_error(start_exit(started.error()), started.error(), &settings);
+    log->logger.info("goaktd stopped before it was ready");
+    return kOk;
+  }
+  std::optional<EventLogger> events(std::in_place, (*node)->system(), log->logger);
+  const Running running{signals, *log, manager, **node, api->get()};
+  if (const auto exit = start_actors(running, actors)) return *exit;
+  (*admin)->open();
+  if (*api) (*api)->open();
+  announce(**node, **admin, api->get(), settings.text("system.name"), log->logger, begin);
+  manager.ready("running");
+  (*node)->crashes().note_ready();
+
+  const StopCause cause = serve(running, **admin);
+  if ((*node)->health().has_failed()) exit_after_failure(running);
+  if (cause == StopCause::quorum_lost)
+    log->logger.error("the quorum was lost for longer than shutdown.exit-on-quorum-loss",
+                      {{"present", (*node)->local().cluster()->members.size()},
+                       {"quorum", (*node)->local().cluster()->members.quorum()}});
+  StopRequest request(SystemClock::instance().now());
+  log->logger.info("goaktd stopping",
+                   {{"signal", signal_of(cause)}, {"actors", (*node)->system().num_actors()}});
+  // Stop the system before the admin API: that ends asks for which admin requests may be waiting.
+  const auto stopped = stop_node(running, request);
+  signals.end_at_once(request.hurry_from());
+  if (!stopped) exit_uncleanly(kNotClean, running, "a second signal ended the wait for actors");
+  admin->reset();
+  events.reset();
+  if (!*stopped) exit_uncleanly(kNotClean, running, stopped->error().message());
+  if (plugin::has_abandoned_calls())
+    exit_uncleanly(kNotClean, running, "a reload hook has not returned");
+  log->logger.info("goaktd stopped");
+  if (cause == StopCause::quorum_lost) return kQuorumLost;
+  const maintenance::Drainer* const drainer = drainer_of(**node);
+  return drainer != nullptr && drainer->is_drain_incomplete() ? kNotDrained : kOk;
+}
+
+}  // namespace
+
+int run(int argc, char** argv, const Program& program) {
+  const auto begin = Clock::now();
+  // Plugins come first, because they add settings. Loading them forks, so no thread may exist.
+  const CommandLine preview = preview_command_line(argc, argv);
+  const bool needs_plugins = preview.command.empty() || preview.command == "kinds";
+  auto kinds = needs_plugins || preview.command.starts_with("config ")
+                   ? register_kinds(preview, program)
+                   : Kinds();
+  if (!kinds && needs_plugins && !preview.exit) return report_error(kPlugin, kinds.error());
+  const CommandLine line =
+      parse_command_line(argc, argv, kinds ? kinds->keys() : config::KeyTable());
+  // A flag may be unknown because its plugin could not be loaded.
+  if (line.exit == kUsage && !kinds) report_error(kPlugin, kinds.error());
+  if (line.exit) return *line.exit;
+  if (line.command == "version") {
+    std::printf("goaktd %s build %s\n", GOAKT_VERSION, std::string(library_build_id()).c_str());
+    return kOk;
+  }
+  if (line.command.starts_with("config ") || line.command == "docs")
+    return run_config_command(line, kinds);
+  if (line.command.starts_with("token ")) return run_token_command(line);
+  if (!kinds) return report_error(kPlugin, kinds.error());
+  auto settings = config::Settings::load(sources_of(line, *kinds));
+  if (!settings) return report_error(settings_exit(settings.error()), settings.error());
+  for (const config::Diagnostic& warning : settings->warnings())
+    std::fprintf(stderr, "goaktd: warning: %s: %s\n", warning.location.c_str(),
+                 warning.text.c_str());
+
+  if (line.command == "kinds") {
+    for (const Kind* kind : kinds->all())
+      std::printf("%s  %s\n", kind->name.c_str(), kind->from.c_str());
+    return kOk;
+  }
+
+  const InitialActors actors = read_initial_actors(*settings, *kinds);
+  for (const Error& error : actors.errors) report_error(kConfiguration, error, &*settings);
+  if (!actors.errors.empty()) return kConfiguration;
+  auto types = schema::load_types(*settings);
+  if (!types) return report_error(kPlugin, types.error(), &*settings);
+  return run_node(line, *settings, *std::move(kinds), actors.requests, *std::move(types), begin);
+}
+
+}  // namespace goakt::daemon

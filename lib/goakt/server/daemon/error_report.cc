@@ -1,0 +1,76 @@
+#include "goakt/server/daemon/error_report.h"
+
+#include "goakt/server/daemon/exit_codes.h"
+
+#include <cstdio>
+#include <string>
+#include <string_view>
+
+namespace goakt::daemon {
+
+namespace {
+
+// Adds the location of the value to a message such as "admin.listen: ...".
+std::string with_location(std::string message, const config::Settings& settings) {
+  const std::string name = message.substr(0, message.find(':'));
+  if (settings.keys().find(name) == nullptr || settings.location(name).empty()) return message;
+  const std::string& location = settings.location(name);
+  // The location "--admin.listen" replaces the name of the key, others precede it.
+  if (location == "--" + name) return location + message.substr(name.size());
+  return location + ": " + message;
+}
+
+std::string_view usual_hint(int exit) {
+  switch (exit) {
+    case kOsRefusal:
+      return "choose another address, or remove the setting: goaktd then picks a free one";
+    case kNoDataDirectory:
+      return "make it writable for the user that runs goaktd, or choose another directory";
+    case kIo:
+      return "check the permissions and the free space of the directory";
+    case kPermission:
+      return "check its owner and mode, and the user that runs goaktd";
+    default:
+      return {};
+  }
+}
+
+}  // namespace
+
+int report_error(int exit, const Error& error, const config::Settings* settings) {
+  const std::string message =
+      settings == nullptr ? error.message() : with_location(error.message(), *settings);
+  std::fprintf(stderr, "goaktd: %s\n", message.c_str());
+  const std::string hint(error.hint().empty() ? usual_hint(exit) : error.hint());
+  if (!hint.empty()) std::fprintf(stderr, "  hint: %s\n", hint.c_str());
+  return exit;
+}
+
+int settings_exit(const Error& error) {
+  return error.is(ErrorCode::permission_denied) ? kPermission : kConfiguration;
+}
+
+int start_exit(const Error& error) {
+  switch (error.code()) {
+    case ErrorCode::invalid_argument:
+    case ErrorCode::invalid_actor_system_name:
+    case ErrorCode::name_required:
+    case ErrorCode::invalid_timeout:
+    case ErrorCode::invalid_tls_configuration:
+      return kConfiguration;
+    case ErrorCode::permission_denied:
+      return kPermission;
+    case ErrorCode::state_unavailable:
+      return kIo;
+    case ErrorCode::cluster_quorum:
+      return kBootstrap;
+    case ErrorCode::unreachable:
+    case ErrorCode::address_in_use:
+    case ErrorCode::internal:
+      return kOsRefusal;
+    default:
+      return kFailed;
+  }
+}
+
+}  // namespace goakt::daemon

@@ -1,0 +1,50 @@
+#include "goakt/server/daemon/registration.h"
+
+#include "goakt/server/daemon/plugin_loader.h"
+#include "goakt/plugin/plugin.h"
+
+#include <set>
+#include <string>
+
+namespace goakt::daemon {
+
+namespace {
+
+Status register_with(Kinds& kinds, const std::string& name, const Registrar& registrar) {
+  if (!registrar) return {};
+  Status registered = register_plugin(kinds, name, registrar);
+  if (registered) return {};
+  return unexpected(std::move(registered).error().while_doing(name));
+}
+
+// With demo.kinds = "auto", a configuration file or a program of its own means that the node is not
+// just being tried out.
+bool has_demo_kinds(const config::Settings& settings, const Program& program) {
+  if (settings.text("demo.kinds") != "auto") return settings.flag("demo.kinds");
+  for (const config::Key& key : config::keys())
+    if (settings.origin(key.name) == config::Origin::file) return false;
+  return !program.body;
+}
+
+}  // namespace
+
+Result<Kinds> register_kinds(const CommandLine& line, const Program& program) {
+  // Errors in the settings are reported when those of the plugins are known, too.
+  std::set<std::string, std::less<>> invalid_keys;
+  config::Sources sources = sources_of(line, Kinds());
+  auto valid = config::Settings::load_valid(sources, invalid_keys);
+  if (!valid) {
+    sources.files.clear();
+    valid = config::Settings::load_valid(sources, invalid_keys);
+  }
+  const config::Settings& settings = *valid;
+  Kinds kinds(program.adapters);
+  GOAKT_CHECK(register_with(kinds, program.name, program.body));
+  if (has_demo_kinds(settings, program))
+    GOAKT_CHECK(register_with(kinds, "demo", line.is_dev ? program.dev_kinds : program.demo_kinds));
+  for (const std::string& name : settings.list("plugins.load"))
+    GOAKT_CHECK(load_plugin(plugin_path(name, settings.text("plugins.dir")), kinds));
+  return kinds;
+}
+
+}  // namespace goakt::daemon

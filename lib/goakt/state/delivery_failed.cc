@@ -1,4 +1,0 @@
-#include "goakt/state/delivery_failed.h"
-
-// The generated source is compiled here, after the definition of GOAKT_API.
-#include "goakt/state/delivery_failed.pb.cc"

@@ -1,2 +1,0 @@
-find_package(PostgreSQL REQUIRED GLOBAL)
-goakt_component(NAME state/postgres DEPENDS state EXTERNAL PostgreSQL::PostgreSQL)

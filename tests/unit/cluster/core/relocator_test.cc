@@ -1,0 +1,368 @@
+#include "goakt/cluster/placement/relocator.h"
+
+#include "goakt/base/host_port.h"
+#include "goakt/base/names.h"
+#include "goakt/cluster/go/grain_record.h"
+#include "goakt/cluster/store/keys.h"
+#include "goakt/cluster/timing.h"
+#include "goakt/remote/wire/member_requests.h"
+#include "tests/unit/cluster/core/memory_store.h"
+
+#include <doctest/doctest.h>
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <internal/grain.pb.h>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+namespace relocator_test {
+
+using namespace goakt;
+using namespace goakt::cluster;
+using namespace std::chrono_literals;
+
+namespace {
+
+std::string grain(const std::string& id, bool is_eager, const std::string& host = "gone") {
+  internalpb::Grain record;
+  record.mutable_grain_id()->set_value(id);
+  record.set_host(host);
+  record.set_port(1);
+  record.set_eager_relocation(is_eager);
+  return record.SerializeAsString();
+}
+
+// The relocator of a:1, whose only goaktd peer is b:1. Requests to start actors wait for the test.
+struct Leader final : wire::Caller {
+  Leader() {
+    for (const char* node : {"a:1", "b:1"})
+      view.members.push_back({.host = {{.id = node, .remoting = NodeAddress(node)}}});
+    view.members[0].is_self = true;
+    view.members[0].host.status.state = NodeState::cordoned;
+    RelocatorOptions options;
+    options.view = [this] { return view; };
+    options.rules = [] { return std::make_shared<const PlacementRules>(); };
+    options.departed_go_nodes = departed_go_nodes;
+    options.on_relocated = [this](const auto& name, const auto&) { relocated.push_back(name); };
+    options.on_begun = [this](const auto&, std::size_t) { reports.push_back("begun"); };
+    options.on_failed = [this](std::size_t) { reports.push_back("failed"); };
+    options.on_finished = [this](const auto&, const auto&) { reports.push_back("finished"); };
+    const auto post = [this](Duration delay, std::function<void()> task) {
+      tasks.emplace(clock.now() + delay, std::move(task));
+    };
+    relocator = std::make_unique<Relocator>(clock, post, store, *this, std::move(options));
+  }
+
+  void begin(const HostPort& to, std::shared_ptr<wire::AnyCall> open, Duration) override {
+    const NodeAddress node(join_host_port(to.host, to.port));
+    if (const auto* load = open->as<wire::GetLoad>()) return load->done(0u);
+    if (const auto* kinds = open->as<wire::GetKinds>())
+      return kinds->done(std::vector<std::string>{"kind"});
+    if (silent.contains(node)) return open->finish(fail(ErrorCode::unreachable));
+    if (const auto* relocate = open->as<wire::Relocate>()) {
+      if (relocate->request.grains.empty()) return requests.push_back(relocate->done);
+      return relocate->done(activate_grains(node, relocate->request));
+    }
+    if (const auto* list = open->as<wire::GetChildren>()) {
+      if (list->request.name != names::kUserGuardian) return list->done(std::vector<Address>());
+      on_listing();
+      list->done(running[node]);
+    }
+  }
+
+  // As GoAkt does, it removes the record of each grain before it tries to activate it.
+  std::vector<wire::NotRelocated> activate_grains(const NodeAddress& node,
+                                                  const wire::Relocate& request) {
+    const NodeAddress departed(request.departed);
+    std::vector<wire::NotRelocated> failures;
+    for (const std::string& record : request.grains) {
+      const std::string id = GrainRecord::decode(record)->id;
+      const std::string key = std::string(kGrainPrefix) + id;
+      const StoreEntry stored = get(key);
+      if (stored.version != 0 && GrainRecord::decode(stored.value)->node != departed) continue;
+      store.remove(key, stored.version, [](const auto&) {});
+      if (without_grains.contains(node)) {
+        failures.push_back({id, "grain type is not registered"});
+      } else {
+        put(key, grain(id, true, parse_host_port(node.text())->host));
+        activated.insert(id + " on " + node.text());
+      }
+    }
+    return failures;
+  }
+
+  void add_go_nodes(const std::vector<std::string>& nodes) {
+    for (const std::string& node : nodes)
+      view.members.push_back(
+          {.host = {.status = {.id = node, .remoting = NodeAddress(node)}, .is_goaktd = false}});
+  }
+
+  // It is working, but starts no actor.
+  void add_elder(const std::string& node) {
+    view.members.insert(view.members.begin(),
+                        {.host = {{.id = node, .remoting = NodeAddress(node)}}});
+    view.members[0].host.status.state = NodeState::cordoned;
+  }
+
+  void lose_last_member() {
+    run_for(1s);
+    view.members.back().health = MemberHealth::gone;
+    relocator->wake();
+    run_for(1ms);
+  }
+
+  StoreEntry get(const std::string& key) {
+    StoreEntry entry;
+    store.get(key, [&](const auto& found) { entry = found->value_or(StoreEntry()); });
+    return entry;
+  }
+
+  void put(const std::string& key, const std::string& value) {
+    store.remove(key, get(key).version, [](const auto&) {});
+    store.create(key, value, {}, [](const auto&) {});
+  }
+
+  // Writes the record of an actor whose node has failed.
+  void abandon(const std::string& name) {
+    const ActorRecord record{.address = *Address::parse("goakt://sys@gone:1/" + name),
+                             .kind = "kind",
+                             .owner = {"gone:1", 1},
+                             .relocatable = true};
+    store.create(actor_key(name), record.encode(), {}, [](const auto&) {});
+  }
+
+  void run_for(Duration how_long) {
+    const TimePoint end = clock.now() + how_long;
+    while (!tasks.empty() && tasks.begin()->first <= end) {
+      const auto next = tasks.extract(tasks.begin());
+      clock.advance(next.key() - clock.now());
+      next.mapped()();
+    }
+    clock.advance(end - clock.now());
+  }
+
+  FakeClock clock;
+  MemoryStore store{clock};
+  ClusterView view;
+  std::multimap<TimePoint, std::function<void()>> tasks;
+  std::vector<goakt::Callback<std::vector<wire::NotRelocated>>> requests;
+  std::vector<std::string> relocated, reports;
+  std::shared_ptr<DepartedGoNodes> departed_go_nodes = std::make_shared<DepartedGoNodes>();
+  // The Go nodes.
+  std::set<NodeAddress> silent, without_grains;
+  std::map<NodeAddress, std::vector<Address>> running;
+  std::function<void()> on_listing = [] {};
+  std::multiset<std::string> activated;
+  std::unique_ptr<Relocator> relocator;
+};
+
+}  // namespace
+
+TEST_CASE("the relocator does not wait for one start before it requests another") {
+  Leader leader;
+  leader.abandon("slow");
+  leader.run_for(1s);
+  leader.abandon("fast");
+  leader.relocator->wake();
+  leader.run_for(1ms);
+  REQUIRE(leader.requests.size() == 2);
+  leader.requests[1](std::vector<wire::NotRelocated>());
+  leader.run_for(1ms);
+  CHECK(leader.relocated == std::vector<std::string>{"fast"});
+}
+
+TEST_CASE("the relocator begins only when the members are settled and have their quorum") {
+  Leader leader;
+  leader.abandon("x");
+  leader.view.has_quorum = false;
+  leader.run_for(1min);
+  leader.view.has_quorum = true;
+  leader.view.is_settled = false;
+  leader.run_for(1min);
+  CHECK(leader.requests.empty());
+  leader.view.is_settled = true;
+  leader.run_for(kUnsettledRelocatorInterval);
+  CHECK(leader.requests.size() == 1);
+}
+
+TEST_CASE("the relocator takes over from an older member that cannot do the work") {
+  Leader leader;
+  auto& members = leader.view.members;
+  leader.add_elder("old:1");
+  leader.abandon("x");
+  leader.run_for(kStandbyDelay);
+  CHECK(leader.requests.empty());
+  SUBCASE("it has lost its session") {
+    members[0].health = MemberHealth::no_session;
+  }
+  SUBCASE("the resolver has paused it") {
+    members[0].health = MemberHealth::split_off;
+  }
+  SUBCASE("it is shutting down") {
+    members[0].host.status.state = NodeState::leaving;
+  }
+  leader.run_for(kIdleRelocatorInterval);
+  CHECK(leader.requests.size() == 1);
+}
+
+TEST_CASE("members that stand by start the actors that remain missing, the oldest first") {
+  for (const int elders : {1, 2}) {
+    Leader member;
+    for (int i = 0; i < elders; ++i) member.add_elder("old:" + std::to_string(i + 1));
+    member.abandon("x");
+    member.run_for(2 * elders * kStandbyDelay - 1s);
+    CHECK(member.requests.empty());
+    member.run_for(2s);
+    REQUIRE(member.requests.size() == 1);
+    member.requests[0](std::vector<wire::NotRelocated>());
+    member.run_for(1s);
+    CHECK(member.relocated == std::vector<std::string>{"x"});
+    CHECK(member.reports == std::vector<std::string>{"finished"});
+  }
+}
+
+TEST_CASE("a member that stands by does nothing while the one on duty makes progress") {
+  Leader member;
+  member.add_elder("old:1");
+  const std::vector<std::string> names{"a", "b", "c", "d"};
+  for (const std::string& name : names) member.abandon(name);
+  member.run_for(1s);
+  for (const std::string& name : names) {
+    member.run_for(kStandbyDelay);
+    member.put(actor_key(name), "started");
+  }
+  member.run_for(5min);
+  CHECK(member.requests.empty());
+  CHECK(member.reports.empty());
+}
+
+TEST_CASE("only the member on duty reports an actor that no member can start") {
+  Leader member;
+  member.add_elder("old:1");
+  const ActorRecord record{.address = *Address::parse("goakt://sys@gone:1/x"),
+                           .kind = "unknown",
+                           .owner = {"gone:1", 1},
+                           .relocatable = true};
+  member.put(actor_key("x"), record.encode());
+  member.run_for(5min);
+  CHECK(member.reports.empty());
+  CHECK(member.relocator->status(1).waiting == 0);
+  member.view.members[0].health = MemberHealth::gone;
+  member.run_for(1min);
+  CHECK(member.reports == std::vector<std::string>{"begun", "failed", "finished"});
+  CHECK(member.relocator->status(1).waiting == 1);
+}
+
+TEST_CASE("an idle relocator reads many records less often than few, but at once after a change") {
+  Leader leader;
+  const int count = 2 * (kIdleReadInterval / kIdleTimePerRecord);
+  for (int i = 0; i < count; ++i)
+    leader.store.create(actor_key(std::to_string(i)), "?", {}, [](const auto&) {});
+  leader.run_for(kUnsettledTime + 10s);
+  leader.abandon("x");
+  leader.run_for(kIdleReadInterval);
+  CHECK(leader.requests.empty());
+  SUBCASE("the interval ends") {
+    leader.run_for(kIdleReadInterval);
+  }
+  SUBCASE("the members change") {
+    leader.relocator->wake();
+    leader.run_for(1ms);
+  }
+  CHECK(leader.requests.size() == 1);
+}
+
+TEST_CASE("a relocator that is closed ignores late responses") {
+  Leader leader;
+  leader.abandon("x");
+  leader.run_for(1s);
+  leader.relocator.reset();
+  leader.requests.at(0)(std::vector<wire::NotRelocated>());
+  leader.run_for(1min);
+  CHECK(leader.relocated.empty());
+  CHECK(leader.tasks.empty());
+}
+
+TEST_CASE("the Go nodes share the eager grains of one that has crashed or left") {
+  Leader leader;
+  leader.add_go_nodes({"g:1", "h:1", "gone:1"});
+  const std::vector grains{grain("k/a", true), grain("k/b", true), grain("k/lazy", false)};
+  SUBCASE("it crashes") {
+    for (const StoreEntry& entry : DepartedGoNodes::entries_of({}, grains))
+      leader.put(entry.key, entry.value);
+  }
+  SUBCASE("it leaves") {
+    leader.departed_go_nodes->add("gone:1", {}, grains);
+  }
+  leader.lose_last_member();
+  const std::multiset<std::string> expected{"k/a on h:1", "k/b on g:1"};
+  CHECK(leader.activated == expected);
+  CHECK(leader.get("grains::k/lazy").version == 0);
+  leader.run_for(5min);
+  CHECK(leader.activated == expected);
+}
+
+TEST_CASE("an eager grain waits for a Go node that responds and has its kind") {
+  Leader leader;
+  leader.add_go_nodes({"g:1", "h:1", "gone:1"});
+  for (const std::string id : {"k/a", "k/b"}) leader.put("grains::" + id, grain(id, true));
+  leader.silent = {"g:1", "h:1"};
+  leader.lose_last_member();
+  CHECK(leader.activated.empty());
+  leader.silent.clear();
+  leader.without_grains = {"g:1"};
+  leader.run_for(1s);
+  CHECK(leader.activated == std::multiset<std::string>{"k/a on h:1", "k/b on h:1"});
+}
+
+TEST_CASE("a released grain stays on its node if that has returned") {
+  Leader leader;
+  leader.add_go_nodes({"gone:1", "g:1"});
+  for (const std::string id : {"k/a", "k/b"})
+    leader.put("grains::" + id, GrainRecord::released(grain(id, true)));
+  leader.run_for(1s);
+  CHECK(leader.activated == std::multiset<std::string>{"k/a on gone:1", "k/b on gone:1"});
+}
+
+TEST_CASE("an actor that runs on a Go node gets its name back from a goaktd") {
+  Leader leader;
+  leader.add_go_nodes({"g:1", "h:1"});
+  leader.silent = {"h:1"};
+  const NodeSession goaktd{"b:1", 5};
+  leader.put(session_key(goaktd), "b:1");
+  const auto address = [](const std::string& node, const std::string& name) {
+    return *Address::parse("goakt://sys@" + node + "/" + name);
+  };
+  const auto write = [&](const std::string& name, const NodeSession& owner) {
+    const ActorRecord record{address(owner.node.text(), name), "kind", owner, true};
+    leader.put(actor_key(name), record.encode());
+  };
+  const auto owner_of = [&](const std::string& name) {
+    return ActorRecord::decode(leader.get(actor_key(name)).value)->owner;
+  };
+  write("twice", goaktd);
+  write("ours", goaktd);
+  write("theirs", {"h:1"});
+  write("moves", {"g:1"});
+  leader.abandon("waiting");
+  for (const char* name : {"twice", "theirs", "moves", "waiting", "stops"})
+    leader.running["g:1"].push_back(address("g:1", name));
+  // The response is outdated when it arrives.
+  leader.on_listing = [&] { write("moves", goaktd); };
+  leader.run_for(kBusyRelocatorInterval);
+  CHECK(owner_of("twice") == NodeSession{"g:1"});
+  CHECK(owner_of("waiting") == NodeSession{"g:1"});
+  CHECK(leader.requests.empty());
+  CHECK(owner_of("ours") == goaktd);
+  CHECK(owner_of("moves") == goaktd);
+  CHECK(owner_of("theirs") == NodeSession{"h:1"});
+  CHECK(leader.get(actor_key("stops")).version == 0);
+}
+
+}  // namespace relocator_test

@@ -1,0 +1,538 @@
+#include "goakt/cluster/members/split_brain_resolver.h"
+#include "tests/unit/cluster/core/memory_store.h"
+
+#include <doctest/doctest.h>
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+namespace split_brain_test {
+
+using namespace goakt;
+using namespace goakt::cluster;
+using namespace std::chrono_literals;
+using Kind = SplitBrainStrategy::Kind;
+using Ids = std::vector<std::size_t>;
+
+constexpr Kind kStrategies[] = {Kind::keep_majority, Kind::static_quorum, Kind::keep_oldest,
+                                Kind::lease};
+
+constexpr std::size_t kMaxAskedNames = 10;
+
+// Resolvers on a network without delays. The one with the lowest number is the oldest.
+class Members {
+ public:
+  explicit Members(std::size_t size, Kind kind = Kind::keep_majority) {
+    Ids all;
+    for (std::size_t i = 0; i < size; ++i) {
+      add({kind, kind == Kind::static_quorum ? size / 2 + 1 : 1}, all);
+      all.push_back(i);
+    }
+    run_for(1s);
+  }
+
+  // Starts a member that gossip introduces to these others.
+  void add(SplitBrainStrategy strategy, const Ids& others) {
+    const std::size_t id = resolvers_.size();
+    const auto send = [this, id](const std::string& address, const std::string& bytes,
+                                 const std::function<void()>& on_refused) {
+      const std::size_t to = std::stoul(address);
+      if (is_cut(id, to) && !cuts_refuse) return;
+      if (is_cut(id, to) || killed.contains(to)) return in_flight_.push_back(on_refused);
+      if (go_.contains(to)) return;
+      in_flight_.push_back([this, to, bytes] { resolvers_[to].on_message(bytes); });
+    };
+    resolvers_.emplace_back(
+        clock_, SplitBrainOptions{.strategy = strategy, .max_asked_names = kMaxAskedNames}, etcd_);
+    resolvers_[id].open(process(id),
+                        {[this, send](const auto& to, const auto& bytes) {
+                           if (!drops_packets) send(to, bytes, [] {});
+                         },
+                         [send](const auto& to, const auto& bytes, const auto& on_refused) {
+                           send(to.address, bytes, on_refused);
+                         },
+                         [](const auto&) {},
+                         [this, id](const auto& address, const auto& on_connected) {
+                           const std::size_t to = std::stoul(address);
+                           if (!is_cut(id, to) && !killed.contains(to))
+                             in_flight_.push_back(on_connected);
+                         }});
+    report({id}, others, Presence::present);
+    resolvers_[id].start({.use_of =
+                              [id](const std::string& name, Version version) {
+                                return name == "on-" + std::to_string(id) && version < 7
+                                           ? NameUse::held
+                                           : NameUse::none;
+                              },
+                          .on_deadline = [this, id](TimePoint time) { deadlines_[id] = time; }});
+  }
+
+  // Starts a member for each letter. A "g" is a GoAkt (Go) node, which ignores heartbeats.
+  explicit Members(std::string_view kinds) {
+    Ids all;
+    for (const char kind : kinds) {
+      if (kind == 'g') go_.insert(all.size());
+      add({kind == 'g' ? Kind::off : Kind::keep_majority}, all);
+      all.push_back(all.size());
+    }
+    run_for(3s);
+  }
+
+  static MemberProcess process(std::size_t id) {
+    return {static_cast<std::int64_t>(id) + 1, std::to_string(id), std::to_string(id)};
+  }
+
+  // Gossip reports each side to the other one.
+  void report(const Ids& one, const Ids& other, Presence presence) {
+    for (const std::size_t a : one)
+      for (const std::size_t b : other) {
+        resolvers_[a].on_member(process(b), presence, !go_.contains(b));
+        resolvers_[b].on_member(process(a), presence, !go_.contains(a));
+      }
+  }
+
+  void cut(const Ids& one, const Ids& other) {
+    for (const std::size_t a : one)
+      for (const std::size_t b : other) cuts.insert({a, b});
+  }
+
+  void split(const Ids& one, const Ids& other) {
+    cut(one, other);
+    report(one, other, Presence::failed);
+  }
+
+  void heal(const Ids& one, const Ids& other) {
+    cuts.clear();
+    report(one, other, Presence::present);
+  }
+
+  // Returns the first letter of the state of each member afterwards.
+  std::string run_for(Duration time) {
+    for (; time > 0s; time -= 200ms) {
+      for (auto& resolver : resolvers_) resolver.tick();
+      for (; !in_flight_.empty(); in_flight_.pop_front()) in_flight_.front()();
+      clock_.advance(200ms);
+    }
+    std::string states;
+    for (auto& resolver : resolvers_) states += to_string(resolver.status().state).front();
+    return states;
+  }
+
+  // The result is set when the call has ended.
+  auto admit(std::size_t id, const std::string& name, bool asks_all, Version version = 0) {
+    auto result = std::make_shared<std::optional<Status>>();
+    resolvers_[id].admit(name, version, asks_all,
+                         [result](Status status) { *result = std::move(status); });
+    return result;
+  }
+
+  TimePoint now() const { return clock_.now(); }
+
+  // Returns true if the last deadline of the member lets its actors run after that time.
+  bool may_run_in(std::size_t id, Duration time) const {
+    return !deadlines_.contains(id) || clock_.now() + time < deadlines_.at(id);
+  }
+
+  SplitBrainResolver& operator[](std::size_t id) { return resolvers_[id]; }
+
+  std::set<std::pair<std::size_t, std::size_t>> cuts;
+  std::set<std::size_t> killed;
+  bool drops_packets = false;
+  // The cuts are firewalls that reject.
+  bool cuts_refuse = false;
+
+ private:
+  bool is_cut(std::size_t a, std::size_t b) const {
+    return cuts.contains({a, b}) || cuts.contains({b, a});
+  }
+
+  std::set<std::size_t> go_;
+  std::map<std::size_t, TimePoint> deadlines_;
+  FakeClock clock_;
+  std::shared_ptr<Store> etcd_ = std::make_shared<MemoryStore>(clock_);
+  std::deque<SplitBrainResolver> resolvers_;
+  std::deque<std::function<void()>> in_flight_;
+};
+
+TEST_CASE("no strategy lets both sides win") {
+  for (const Kind kind : kStrategies) {
+    const SplitBrainStrategy strategy{kind, 2};
+    CHECK(SplitBrainStrategy::parse(strategy.name()) == kind);
+    for (std::size_t total = 2; total < 9; ++total)
+      for (std::size_t size = 1; size < total; ++size)
+        CHECK_FALSE((strategy.wins({size, total, true, true}) &&
+                     strategy.wins({total - size, total, false, false})));
+  }
+}
+
+TEST_CASE("each strategy decides splits of 2 and 3 and of 2 and 2 members, which then heal") {
+  const auto outcome = [](Kind kind, const Ids& one, const Ids& other) {
+    Members members(one.size() + other.size(), kind);
+    members.split(one, other);
+    const std::string states = members.run_for(30s);
+    members.heal(one, other);
+    CHECK(members.run_for(12s) == std::string(states.size(), 'a'));
+    return states;
+  };
+  CHECK(outcome(Kind::keep_majority, {0, 1}, {2, 3, 4}) == "ddaaa");
+  CHECK(outcome(Kind::keep_majority, {0, 3}, {1, 2}) == "adda");
+  CHECK(outcome(Kind::static_quorum, {0, 1}, {2, 3, 4}) == "ddaaa");
+  CHECK(outcome(Kind::static_quorum, {0, 3}, {1, 2}) == "dddd");
+  CHECK(outcome(Kind::keep_oldest, {0, 1}, {2, 3, 4}) == "aaddd");
+  CHECK(outcome(Kind::keep_oldest, {0, 3}, {1, 2}) == "adda");
+  CHECK(outcome(Kind::keep_oldest, {0}, {1, 2}) == "daa");
+  CHECK(outcome(Kind::lease, {0, 1}, {2, 3, 4}) == "ddaaa");
+  CHECK(outcome(Kind::lease, {0, 3}, {1, 2}) == "adda");
+}
+
+TEST_CASE("members that are connected only indirectly take no names from each other") {
+  for (const Kind kind : kStrategies) {
+    Members members(3, kind);
+    members.split({1}, {2});
+    const auto admitted = members.admit(1, "on-2", false);
+    // The member that does not reach the holder of the lease loses.
+    CHECK(members.run_for(30s) == (kind == Kind::lease ? "aad" : "aaa"));
+    CHECK(admitted->value().has_value() == (kind == Kind::lease));
+  }
+}
+
+TEST_CASE("the winning side admits a name only after the losing side has paused") {
+  Members members(3);
+  members.split({0, 1}, {2});
+  const auto admitted = members.admit(0, "on-2", true);
+  CHECK(members.run_for(3600ms) == "aap");
+  CHECK_FALSE(admitted->has_value());
+  CHECK(members[2].status().unreachable == std::vector<std::string>{"0", "1"});
+  members.run_for(2s);
+  CHECK(admitted->value().has_value());
+  // Its names may have been taken over, so it stops its actors before stable-after.
+  members.heal({0, 1}, {2});
+  CHECK(members.run_for(1s) == "aad");
+  for (const std::size_t id : {0, 2})
+    CHECK(members[id].status().inactive == std::vector<std::string>{"2"});
+  CHECK(members.run_for(12s) == "aaa");
+  CHECK(members[0].status().inactive.empty());
+}
+
+TEST_CASE("a member knows in advance when it will pause") {
+  for (const Kind kind : kStrategies) {
+    Members members(3, kind);
+    members.split({0, 1}, {2});
+    for (int step = 0; step < 50; ++step) {
+      std::string expected;
+      for (std::size_t id = 0; id < 3; ++id) expected += members.may_run_in(id, 0s) ? 'a' : 'p';
+      CHECK(members.run_for(200ms) == expected);
+    }
+    CHECK(members.run_for(200ms) == "aap");
+  }
+}
+
+TEST_CASE("only a member that needs the responses of others has a deadline") {
+  CHECK(Members(1).may_run_in(0, 24h));
+  CHECK(Members(3).may_run_in(0, 2s));
+  CHECK_FALSE(Members(3).may_run_in(0, 4s));
+}
+
+TEST_CASE("after a short split without a winner, all actors continue") {
+  Members members(3);
+  members.cuts = {{0, 1}, {0, 2}, {1, 2}};
+  CHECK(members.run_for(15s) == "ppp");
+  members.cuts.clear();
+  CHECK(members.run_for(2s) == "aaa");
+  CHECK(members[0].status().downs == 0);
+}
+
+TEST_CASE("a leave and the end of a process are no split") {
+  for (const Kind kind : kStrategies) {
+    Members members(3, kind);
+    members[0].leave();
+    members[1].close();
+    members.killed = {1};
+    members.report({1}, {2}, Presence::failed);
+    members.run_for(200ms);
+    CHECK(members[2].is_settled());
+    CHECK(members.run_for(10s) == "lla");
+  }
+}
+
+TEST_CASE("when a firewall stops rejecting, only a side that would have lost stops its actors") {
+  // Returns how often each member has stopped its actors.
+  const auto downs = [](Kind kind, const Ids& one, const Ids& other) {
+    const std::size_t size = one.size() + other.size();
+    Members members(size, kind);
+    members.cuts_refuse = true;
+    members.split(one, other);
+    CHECK(members.run_for(15s) == std::string(size, 'a'));
+    members.heal(one, other);
+    CHECK(members.run_for(15s) == std::string(size, 'a'));
+    std::string counts;
+    for (std::size_t id = 0; id < size; ++id) counts += std::to_string(members[id].status().downs);
+    return counts;
+  };
+  for (const Kind kind : kStrategies) {
+    CHECK(downs(kind, {0, 1}, {2}) == "001");
+    CHECK(downs(kind, {0}, {1, 2}) == "100");
+  }
+  CHECK(downs(Kind::keep_majority, {0}, {1}) == "01");
+  CHECK(downs(Kind::keep_majority, {0, 1}, {2, 3, 4}) == "11000");
+  CHECK(downs(Kind::keep_oldest, {0, 1}, {2, 3, 4}) == "00111");
+  CHECK(downs(Kind::static_quorum, {0, 3}, {1, 2}) == "1111");
+}
+
+TEST_CASE("a rejected link stops no actors if gossip has lost no member") {
+  Members members(3);
+  members.cuts_refuse = true;
+  members.cut({0}, {2});
+  CHECK(members.run_for(3s) == "aaa");
+  members.cuts.clear();
+  CHECK(members.run_for(3s) == "aaa");
+  // They count each other again, so the one that is cut off does not continue.
+  members.cuts_refuse = false;
+  members.split({0, 1}, {2});
+  CHECK(members.run_for(5s) == "aap");
+  CHECK(members[0].status().downs + members[2].status().downs == 0);
+}
+
+TEST_CASE("a late response of a process that has ended stops no actors") {
+  Members members(2);
+  members[0].close();
+  members.killed = {0};
+  members.report({0}, {1}, Presence::failed);
+  const TimePoint before_crash = members.now() - 200ms;
+  members.run_for(1s);
+  members[1].on_message(Heartbeat{.is_response = true,
+                                  .sender = Members::process(0),
+                                  .receiver = Members::process(1).key(),
+                                  .sent = before_crash,
+                                  .state = ResolverState::active,
+                                  .request_sent = before_crash}
+                            .encode());
+  CHECK(members.run_for(10s) == "la");
+  CHECK(members[1].is_settled());
+}
+
+TEST_CASE("new members do not make a minority win") {
+  Members members(3);
+  members.split({0}, {1, 2});
+  members.add({}, {0});
+  members.add({}, {0, 3});
+  CHECK(members.run_for(30s) == "daajj");
+}
+
+TEST_CASE("a member that changes sides does not make the losing side win") {
+  Members members(5);
+  members.split({0, 1}, {2, 3, 4});
+  members.run_for(10s);
+  members.heal({0, 1}, {4});
+  members.split({0, 1, 4}, {2, 3});
+  CHECK(members.run_for(40s) == "ddaad");
+}
+
+TEST_CASE("a member that has missed the return of another one does not continue without it") {
+  Members members(3, Kind::lease);
+  members.split({0}, {1, 2});
+  CHECK(members.run_for(30s) == "daa");
+  members.heal({0}, {1});
+  members.split({0, 1}, {2});
+  CHECK(members.run_for(30s) == "aad");
+  members.heal({1}, {2});
+  members.split({0}, {1, 2});
+  CHECK(members.run_for(40s) == "add");
+  members.heal({0}, {1, 2});
+  CHECK(members.run_for(12s) == "aaa");
+}
+
+TEST_CASE("the view from before a member was fenced is not the one after its return") {
+  const auto view_with_term = [](std::uint64_t term) {
+    VoterTable table(Members::process(0));
+    Voter& other = *table.add(Members::process(1), {});
+    other.contact = TimePoint();
+    other.latest.term = term;
+    REQUIRE(other.counts());
+    return table.view([](const Voter&) { return true; });
+  };
+  CHECK(view_with_term(0) == view_with_term(0));
+  CHECK(view_with_term(0) != view_with_term(1));
+}
+
+TEST_CASE("a node that cannot join does not keep members from continuing") {
+  Members members(3);
+  members.split({0}, {1, 2});
+  members.split({1}, {2});
+  CHECK(members.run_for(30s) == "ddd");
+  members.cuts.insert({{0, 3}, {1, 3}});
+  members.add({}, {2});
+  members.run_for(1s);
+  members[2].close();
+  members.heal({0}, {1});
+  members.report({0, 1}, {3}, Presence::present);
+  members.split({0, 1, 3}, {2});
+  CHECK(members.run_for(30s) == "aala");
+}
+
+TEST_CASE("a member that has paused continues although others know a node that it does not reach") {
+  Members members(3);
+  members.cuts = {{1, 3}};
+  members.add({}, {0, 2});
+  members.run_for(2s);
+  members.cuts.insert({{0, 1}, {0, 2}, {0, 3}});
+  CHECK(members.run_for(5s).front() == 'p');
+  members.cuts = {{1, 3}};
+  CHECK(members.run_for(2s).front() == 'a');
+}
+
+TEST_CASE("an operator lets a minority continue through one of its members") {
+  Members members(5);
+  CHECK(members[3].down_unreachable().empty());
+  for (std::size_t id = 0; id < 3; ++id) members[id].close();
+  members.split({0, 1, 2}, {3, 4});
+  CHECK(members.run_for(30s) == "llldd");
+  CHECK(members[3].down_unreachable() == std::vector<std::string>{"0", "1", "2"});
+  CHECK(members.run_for(1s) == "lllaa");
+}
+
+TEST_CASE("a singleton is not admitted while another member has it") {
+  Members members(3);
+  const auto taken = members.admit(0, "on-2", true);
+  const auto unused = members.admit(0, "unused", true);
+  const auto continued = members.admit(1, "on-2", true, 7);
+  members.run_for(200ms);
+  REQUIRE_FALSE(taken->value().has_value());
+  CHECK(taken->value().error().is(ErrorCode::actor_already_exists));
+  CHECK(unused->value().has_value());
+  CHECK(continued->value().has_value());
+}
+
+TEST_CASE("a member that was asked about a name asks in turn, while the map may be merging") {
+  Members members(3);
+  const auto admitted = members.admit(0, "on-0", true);
+  members.run_for(200ms);
+  REQUIRE(admitted->value().has_value());
+  const auto rival = members.admit(1, "on-0", false);
+  CHECK(members.admit(1, "on-2", false)->has_value());
+  members.run_for(200ms);
+  CHECK_FALSE(rival->value().has_value());
+  members.run_for(10s);
+  CHECK(members.admit(1, "on-0", false)->has_value());
+}
+
+TEST_CASE("a member that remembers too many asked names answers again when it has forgotten some") {
+  Members members(2);
+  for (std::size_t i = 0; i < kMaxAskedNames; ++i) {
+    const auto admitted = members.admit(0, "name-" + std::to_string(i), true);
+    members.run_for(200ms);
+    REQUIRE(admitted->value().has_value());
+  }
+  const auto further = members.admit(0, "further", true);
+  const auto repeated = members.admit(0, "name-9", true);
+  CHECK(members.run_for(2s) == "aa");
+  CHECK_FALSE(further->has_value());
+  CHECK(repeated->value().has_value());
+  CHECK(members.run_for(6s) == "aa");
+  CHECK(further->value().has_value());
+}
+
+TEST_CASE("heartbeats use connections if the network drops packets") {
+  Members members(3);
+  members.drops_packets = true;
+  CHECK(members.run_for(10s) == "aaa");
+}
+
+TEST_CASE("a member whose resolver is off counts while it accepts connections, and never stops") {
+  Members members(2);
+  members.add({Kind::off}, {0, 1});
+  members.run_for(2s);
+  members.split({0}, {1, 2});
+  CHECK(members.run_for(30s) == "dao");
+}
+
+TEST_CASE(
+    "beside Go members, the losing side pauses in time whenever gossip reports the failures") {
+  // The members 0 and 1 win, because one of them is the oldest.
+  for (const std::string_view kinds : {"ggcc", "gcgc", "cggc", "ccgc"})
+    for (const std::size_t first : {0, 1})
+      for (const Duration gap : {0ms, 2700ms, 30'000ms}) {
+        CAPTURE(kinds);
+        CAPTURE(first);
+        CAPTURE(gap.count());
+        const auto expected = [&](char winners, char losers) {
+          std::string states{winners, winners, losers, losers};
+          for (std::size_t i = 0; i < states.size(); ++i)
+            if (kinds[i] == 'g') states[i] = 'o';
+          return states;
+        };
+        Members members(kinds);
+        members.cut({0, 1}, {2, 3});
+        CHECK(members.run_for(4400ms) == expected('a', 'p'));
+        members.report({first}, {2, 3}, Presence::failed);
+        members.run_for(gap);
+        members.report({1 - first}, {2, 3}, Presence::failed);
+        CHECK(members.run_for(30s) == expected('a', 'd'));
+        members.heal({0, 1}, {2, 3});
+        CHECK(members.run_for(12s) == expected('a', 'a'));
+      }
+}
+
+TEST_CASE("the crash of a Go member is no split, even before gossip reports it") {
+  Members members("gc");
+  members.killed = {0};
+  CHECK(members.run_for(30s) == "oa");
+  // If a firewall has refused the connections, the member counts again afterwards.
+  members.killed.clear();
+  members.run_for(2s);
+  members.cut({0}, {1});
+  CHECK(members.run_for(5s) == "op");
+}
+
+TEST_CASE("members with another strategy are reported") {
+  Members members(2);
+  members.add({Kind::keep_oldest}, {0, 1});
+  members.add({Kind::off}, {0, 1, 2});
+  members.run_for(2s);
+  auto reported = members[0].status().misconfigured;
+  std::sort(reported.begin(), reported.end());
+  CHECK(reported == std::vector<std::string>{"2", "3"});
+}
+
+TEST_CASE("heartbeats are decoded as they were encoded, and damaged ones do no harm") {
+  const Heartbeat message{.is_response = true,
+                          .sender = Members::process(1),
+                          .receiver = Members::process(0).key(),
+                          .sent = TimePoint(5s),
+                          .term = 7,
+                          .state = ResolverState::down,
+                          .view = UINT64_MAX,
+                          .fences = {{1, 2}},
+                          .silent = {3, 4},
+                          .name = "billing",
+                          .name_version = 8,
+                          .request_sent = TimePoint(6s),
+                          .is_vote = true,
+                          .name_use = NameUse::held,
+                          .options = 1};
+  const std::string bytes = message.encode();
+  CHECK(Heartbeat::decode(bytes + "later") == message);
+  FakeClock clock;
+  SplitBrainResolver resolver(clock, {});
+  const auto ignore = [](const auto&...) {};
+  resolver.open(Members::process(0), {ignore, ignore, ignore, ignore});
+  for (std::size_t i = 0; i < bytes.size(); ++i) {
+    // Earlier versions do not send the options and the name's version, which are two bytes here.
+    CHECK(Heartbeat::decode(bytes.substr(0, i)).has_value() == (i >= bytes.size() - 2));
+    for (const char byte : {'\0', '\x7f', '\x80', '\xcf', '\xff'})
+      resolver.on_message(std::string(bytes).replace(i, 1, 1, byte));
+  }
+}
+
+}  // namespace split_brain_test

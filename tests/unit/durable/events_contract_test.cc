@@ -1,0 +1,232 @@
+// The feed and the histories of actors, on all engines.
+
+#include "tests/unit/durable/contract.h"
+
+#include <doctest/doctest.h>
+
+#include <atomic>
+#include <map>
+#include <string>
+#include <string_view>
+#include <thread>
+
+namespace engine_test {
+namespace {
+
+// Returns the events of an actor as NUMBER=BODY. It does not poll.
+std::string history(Connection& db, const EventQuery& query) {
+  const EventPage page = value_of(read_events(db, query));
+  std::string text;
+  for (const EventRow& row : page.events)
+    text += (text.empty() ? "" : " ") + std::to_string(row.number) + "=" + row.event.bytes;
+  return text;
+}
+
+void check_expired(Connection& db, const EventQuery& query, std::string_view text) {
+  check_error(read_events(db, query), ErrorCode::cursor_expired, text);
+}
+
+TEST_CASE("a cursor has one text form") {
+  for (const std::string text : {"0", "41", "41-9f3a07c2", "7-00000000"})
+    CHECK(value_of(EventCursor::parse(text)).text() == text);
+  for (const char* text : {"", "x", "-1", "+1", "1-", "1-9f", "1-9f3a07c2a", "1--9f3a07c", " 1",
+                           "1-9f3a07cg", "-9f3a07c2", "99999999999999999999"})
+    check_error(EventCursor::parse(text), ErrorCode::invalid_argument, "malformed");
+}
+
+ON_EACH_ENGINE("events are listed by position") {
+  const WallTime begin = store.now();
+  Writer(db, "a/2").commit({event("x"), event("y")});
+  Writer(db, "a/1").commit({event("z")});
+  CHECK(feed(db) == "1=x 2=y 3=z");
+  CHECK(feed(db, EventCursor{1}, 1) == "2=y");
+  CHECK(feed(db, EventCursor{3}) == "");
+  const EventRow row = value_of(db.list_events({.after = 2})).rows.at(0);
+  CHECK(row.id == "a/1");
+  CHECK(row.event.type == "test.Event");
+  check_time(store, row.at, begin, 0s);
+
+  CHECK(value_of(db.delete_events("a/1")) == 1);
+  CHECK(value_of(db.status()).last_event == 3);
+  Writer(db, "a/1").commit({event("w")});
+  CHECK(feed(db) == "1=x 2=y 4=w");
+}
+
+ON_EACH_ENGINE("events expire, and their positions are not used again") {
+  Writer actor(db, "a/1");
+  actor.commit({event("x"), event("y")});
+  store.pass(kRetention - 1h);
+  actor.commit({event("z")});
+  CHECK(feed(db) == "1=x 2=y 3=z");
+  store.pass(2h);
+  CHECK(feed(db) == "3=z");
+  store.pass(kRetention);
+  CHECK(feed(db) == "");
+  actor.commit({event("w")});
+  CHECK(feed(db) == "4=w");
+}
+
+TEST_CASE("engine: without a retention, events stay") {
+  const auto check = [](TestStore&& store) {
+    const auto db = store.connect();
+    Writer(*db, "a/1").commit({event("x")});
+    store.pass(std::chrono::years(10));
+    CHECK(feed(*db) == "1=x");
+  };
+  check(MemoryStore());
+  check(SqliteStore());
+  if (PostgresStore::is_installed()) check(PostgresStore());
+}
+
+ON_EACH_ENGINE("a reader of the feed misses nothing while several nodes write and poll") {
+  constexpr int kWriters = 4, kSaves = 40;
+  const std::shared_ptr<Engine> nodes[] = {store.open(kPatient), store.open(kPatient)};
+  std::atomic<int> running = kWriters;
+  std::vector<std::jthread> threads;
+  for (int i = 0; i < kWriters; ++i) {
+    std::shared_ptr<Connection> connection = nodes[i % 2]->connect();
+    threads.emplace_back(
+        [&running, connection, actor = Writer(*connection, "a/" + std::to_string(i))]() mutable {
+          for (int n = 0; n < 2 * kSaves; n += 2) {
+            commit_beside_others(actor, {event(std::to_string(n)), event(std::to_string(n + 1))});
+            CHECK(connection->poll({}).has_value());
+          }
+          --running;
+        });
+  }
+
+  std::int64_t position = 0;
+  std::map<std::string, int> counts;
+  for (bool is_last = false; !is_last;) {
+    is_last = running == 0;
+    value_of(db.poll({}));
+    const EventPage page =
+        value_of(read_events(db, {.after = EventCursor{position}, .limit = 1000}));
+    for (const EventRow& row : page.events) {
+      REQUIRE(row.position == ++position);
+      REQUIRE(row.event.bytes == std::to_string(counts[row.id]++));
+      REQUIRE(row.number == counts[row.id]);
+    }
+  }
+  CHECK(position == 2 * kWriters * kSaves);
+}
+
+ON_EACH_ENGINE("a history counts for its actor, and can be read as soon as it is committed") {
+  Writer a(db, "a/1"), b(db, "a/2");
+  a.commit({event("x", 7), event("y", 0xffff'ffff)});
+  b.commit({event("other")});
+  const Save repeated = a.next({event("z", 9)});
+  CHECK(a.save(repeated));
+  CHECK(value_of(a.try_save(repeated)));
+  CHECK(history(db, {.id = "a/1"}) == "1=x 2=y 3=z");
+  CHECK(history(db, {.id = "a/2"}) == "1=other");
+  CHECK(history(db, {.id = "a/3", .after = EventCursor()}) == "");
+  CHECK(history(db, {.id = "a/1", .omits_bodies = true}) == "1= 2= 3=");
+  CHECK(history(db, {.id = "a/1", .last = 2}) == "2=y 3=z");
+  CHECK(history(db, {.id = "a/1", .last = 9}) == "1=x 2=y 3=z");
+  CHECK(value_of(read_events(db, {.id = "a/1", .last = 0})).next.text() == "3-00000009");
+
+  const EventPage first = value_of(read_events(db, {.id = "a/1", .limit = 2}));
+  CHECK((first.next.text() == "2-ffffffff" && first.has_more));
+  const EventPage rest = value_of(read_events(db, {.id = "a/1", .after = first.next}));
+  CHECK((rest.events.size() == 1 && rest.next.text() == "3-00000009" && !rest.has_more));
+}
+
+ON_EACH_ENGINE("a history outlives its actor's row and its own events") {
+  Writer(db, "a/1").commit({event("x", 1), event("y", 2), {Effect::Op::release}});
+  CHECK(value_of(db.status()).empty_rows == 0);
+  store.pass(2 * kRetention);
+  CHECK(feed(db) == "");
+  const EventCursor last{2, 2};
+  CHECK(value_of(read_events(db, {.id = "a/1"})).next == last);
+  CHECK(history(db, {.id = "a/1", .after = last}) == "");
+
+  Writer(db, "a/1").commit({event("z", 3)});
+  CHECK(history(db, {.id = "a/1", .after = last}) == "3=z");
+  CHECK(history(db, {.id = "a/1", .last = 9}) == "3=z");
+  CHECK(feed(db, last) == "3=z");
+  for (const std::string id : {"", "a/1"}) {
+    check_expired(db, {.id = id, .after = EventCursor{1, 1}}, "the events 2 to 2 of the ");
+    check_expired(db, {.id = id, .after = EventCursor()}, "the events 1 to 2 of the ");
+    check_expired(db, {.id = id, .after = EventCursor{2, 9}}, "is not that of the cursor");
+  }
+}
+
+ON_EACH_ENGINE("a cursor from before a restore is refused, however far the store has come") {
+  Writer actor(db, "a/1");
+  actor.commit({event("kept", 1)});
+  const EventCursor of_lost_event{2, 2};
+  CHECK(feed(db) == "1=kept");
+  for (const std::string id : {"", "a/1"})
+    check_expired(db, {.id = id, .after = of_lost_event}, "ends at event 1");
+  actor.commit({event("new", 3), event("next", 4)});
+  CHECK(feed(db, EventCursor{2}) == "3=next");
+  for (const std::string id : {"", "a/1"})
+    check_expired(db, {.id = id, .after = of_lost_event}, "is not that of the cursor");
+}
+
+ON_EACH_ENGINE("deleting a history stops its readers, and not those of the feed") {
+  Writer(db, "a/1").commit({event("expired", 1)});
+  store.pass(2 * kRetention);
+  Writer(db, "a/1").commit({event("x", 2), event("y", 3)});
+  Writer(db, "a/2").commit({event("z", 4)});
+  CHECK(feed(db) == "2=x 3=y 4=z");
+  CHECK(value_of(db.delete_events("")) == 0);
+  CHECK(value_of(db.delete_events("a/1")) == 2);
+  CHECK(feed(db, EventCursor{1, 1}, 1) == "4=z");
+  CHECK(feed(db, EventCursor{3, 3}) == "4=z");
+  const EventRow emptied = value_of(db.list_events({})).rows.at(0);
+  CHECK(emptied.id + emptied.event.type + emptied.event.bytes == "");
+  check_expired(db, {.id = "a/1", .after = EventCursor{3, 3}}, "ends at event 0");
+  Writer(db, "a/1").commit({event("w")});
+  CHECK(history(db, {.id = "a/1"}) == "1=w");
+}
+
+ON_EACH_ENGINE("a prune removes the histories of which nothing else is left") {
+  Writer with_state(db, "a/state");
+  with_state.write("s");
+  with_state.commit({event("x")});
+  for (const char* id : {"a/gone", "a/events"}) Writer(db, id).commit({event("x")});
+  store.pass(2 * kRetention);
+  Writer(db, "a/events").commit({event("y")});
+  CHECK(feed(db) == "4=y");
+  value_of(db.prune());
+  const auto start_of = [&](const char* id) {
+    return value_of(db.list_events({id})).before.position;
+  };
+  CHECK(start_of("a/gone") == 0);
+  CHECK(start_of("a/state") == 1);
+  CHECK(start_of("a/events") == 1);
+  CHECK(start_of("") == 3);
+}
+
+ON_EACH_ENGINE("a reader of some kinds passes over the others, with bounded work") {
+  Writer(db, "Room/1").commit({event("x")});
+  Writer(db, "rooms/1").commit(std::vector<Effect>(1'400, event("other")));
+  Writer(db, "b/1").commit({event("y")});
+  value_of(db.poll({}));
+  EventQuery query{.kinds = {"room", "B"}, .limit = 1};
+  std::string pages;
+  for (bool has_more = true; has_more;) {
+    const EventPage page = value_of(read_events(db, query));
+    pages += page.events.empty() ? "-" : page.events.at(0).event.bytes;
+    query.after = page.next;
+    has_more = page.has_more;
+  }
+  CHECK(pages == "x-y-");
+  CHECK(query.after->position == 1'402);
+}
+
+ON_EACH_ENGINE("a page of events ends at its size") {
+  Writer actor(db, "a/1");
+  actor.commit(std::vector<Effect>(3, event(std::string(kMaxFetchedBytes / 2, 'x'))));
+  value_of(db.poll({}));
+  for (const std::string id : {"", "a/1"}) {
+    CHECK(value_of(db.list_events({id})).rows.size() == 2);
+    CHECK(value_of(db.list_events({.id = id, .omits_bodies = true})).rows.size() == 3);
+    CHECK(value_of(read_events(db, {.id = id})).has_more);
+  }
+}
+
+}  // namespace
+}  // namespace engine_test

@@ -1,0 +1,175 @@
+#include "clerk.h"
+#include "goakt/durable/storage/expiry.h"
+#include "goakt/durable/storage/repair.h"
+
+#include <string>
+
+namespace time_to_live_test {
+
+using namespace durable_test;
+
+struct Session final : Clerk {
+  Status pre_start(Context&) override {
+    seen_at_start = state().value();
+    return {};
+  }
+
+  static inline std::string seen_at_start;
+  static constexpr Duration time_to_live = 20s;
+};
+
+struct Expiring : ClerkFixture {
+  void append(const std::string& more) {
+    run([&](Clerk& self) { self.append(more); });
+  }
+
+  // Stores the state as a version of the class with that time to live does.
+  void store_with(Duration time_to_live,
+                  state::Value value = {"google.protobuf.StringValue",
+                                        text_of("old").SerializeAsString()}) {
+    state::Save save{.id = "clerk/a", .token = {}, .state = value};
+    state::Expiry(time_to_live).renew(save);
+    state::Repair repair = state::put_state("clerk/a", 0, value);
+    repair.effects = save.effects;
+    REQUIRE(*state::apply_repair(*database->connection, repair));
+  }
+
+  std::string in_database() const { return stored("a", "clerk"); }
+};
+
+TEST_CASE_FIXTURE(Expiring, "a state expires after its last change, whether it is active or not") {
+  kit.register_grain<Session>();
+  append("a");
+  kit.advance(10'100ms);  // No poll is at the time of the expiry.
+  append("b");
+  kit.advance(10s);
+  run([](Clerk& self) {
+    self.record(text_of("These are no changes of the state."));
+    self.remind(&self, text_of("late"), 15s, "late");
+    CHECK(self.agenda() == "late=15 ");
+  });
+  kit.advance(9'999ms);
+  CHECK(text() == "ab");
+  SUBCASE("active") {}
+  SUBCASE("inactive") {
+    kit.deactivate(clerk);
+  }
+  kit.advance(1ms);
+  append("c");
+  CHECK(Session::seen_at_start == "");
+  CHECK(agenda() == "");
+  kit.advance(19s);
+  CHECK(text() == "c");
+  CHECK(database->connection->backlog()->lost_actors == 0);
+}
+
+TEST_CASE_FIXTURE(Expiring, "an expired state is removed without a message, and leaves no grain") {
+  kit.register_grain<Session>();
+  append("a");
+  kit.deactivate(clerk);
+  kit.advance(19s);
+  CHECK(in_database() == "a");
+  kit.advance(2s);
+  CHECK(!kit.is_active(clerk));
+  const state::StoreStatus status = *database->connection->status();
+  CHECK(status.actors + status.empty_rows + status.reminders == 0);
+}
+
+TEST_CASE_FIXTURE(Expiring, "a grain that stays active loses its state, too") {
+  start<Session>();
+  append("a");
+  kit.advance(21s);
+  CHECK(in_database() == "(none)");
+  CHECK(kit.is_active(clerk));
+  CHECK(messages().empty());
+}
+
+TEST_CASE_FIXTURE(Expiring, "changes that share a save set the expiry only once") {
+  start<Session>();
+  database->hold();
+  for (int i = 0; i < 100; ++i) kit.tell(clerk, text_of("x"));
+  kit.run();
+  database->resume();
+  CHECK(text().size() == 100);
+  CHECK(messages().at(0).message.number <= 2);
+}
+
+TEST_CASE_FIXTURE(Expiring, "an erased state has no time to live") {
+  kit.register_grain<Session>();
+  append("a");
+  run([](Clerk& self) {
+    self.erase();
+    self.remind(&self, text_of("x"), 30s, "later");
+  });
+  kit.advance(31s);
+  CHECK(text() == "x");
+}
+
+TEST_CASE_FIXTURE(Expiring, "a state from before the time to live gets it at its next activation") {
+  store_with(0s);
+  kit.register_grain<Session>();
+  kit.advance(30s);
+  CHECK(text() == "old");
+  kit.deactivate(clerk);
+  kit.advance(19s);
+  CHECK(in_database() == "old");
+  kit.advance(2s);
+  CHECK(in_database() == "(none)");
+}
+
+TEST_CASE_FIXTURE(Expiring, "a longer time to live counts from the last change") {
+  kit.register_grain<Session>();
+  store_with(5s);
+  kit.advance(19s);
+  CHECK(in_database() == "old");
+  kit.advance(2s);
+  CHECK(in_database() == "(none)");
+}
+
+TEST_CASE_FIXTURE(Expiring, "a shorter time to live applies only from the next change") {
+  kit.register_grain<Session>();
+  store_with(1min);
+  kit.advance(30s);
+  CHECK(text() == "old");
+  SUBCASE("the state is only read") {
+    kit.advance(29s);
+  }
+  SUBCASE("it is changed") {
+    append("er");
+    kit.advance(19s);
+  }
+  CHECK(in_database().starts_with("old"));
+  kit.advance(2s);
+  CHECK(in_database() == "(none)");
+}
+
+TEST_CASE_FIXTURE(Expiring, "a kind that no longer has a time to live keeps its states") {
+  store_with(5s);
+  kit.register_grain<Clerk>();
+  kit.advance(10s);
+  CHECK(text() == "old");
+  CHECK(messages().empty());
+}
+
+TEST_CASE_FIXTURE(Expiring, "a state expires even if the class cannot read it") {
+  store_with(20s, {"test.Unknown", "\xff"});
+  kit.register_grain<Session>();
+  kit.advance(21s);
+  CHECK(!*database->connection->get_actor("clerk/a"));
+}
+
+TEST_CASE_FIXTURE(Expiring, "a state that an operator replaces begins its time again") {
+  kit.register_grain<Session>();
+  append("a");
+  kit.deactivate(clerk);
+  kit.advance(15s);
+  const state::ActorRow row = **database->connection->get_actor("clerk/a");
+  REQUIRE(*apply_repair(*database->connection, put_state(row.id, row.version, row.state)));
+  wake_durable(kit.system(), row.id);
+  kit.advance(19s);
+  CHECK(in_database() == "a");
+  kit.advance(2s);
+  CHECK(in_database() == "(none)");
+}
+
+}  // namespace time_to_live_test

@@ -1,0 +1,185 @@
+#include "goakt/server/common/auth/access.h"
+
+#include "goakt/server/admin/rest.h"
+#include "goakt/server/admin/settings_check.h"
+#include "goakt/base/text.h"
+#include "tests/unit/server/admin/running_node.h"
+
+#include <fstream>
+
+namespace access_test {
+
+using namespace goakt;
+using namespace goakt::admin;
+
+namespace {
+
+config::Settings settings_with(const config::Settings::KeyValues& given) {
+  return must(config::Settings::load(config::Sources{.flags = given, .check_files = false}));
+}
+
+Request at(ListenerKind listener) {
+  Request request;
+  request.listener = listener;
+  request.peer = "10.0.0.9";
+  return request;
+}
+
+std::string line_of(const std::string& role, const std::string& name, const std::string& token) {
+  return role + ":" + name + ":" + hex_encode(sha256(token)) + "\n";
+}
+
+http::Request bearer(http::Request request, const std::string& token) {
+  return with_header(std::move(request), "Authorization", "Bearer " + token);
+}
+
+}  // namespace
+
+TEST_CASE("the kind of listener decides the role of a caller without credentials") {
+  const auto access = must(Access::open(settings_with({})));
+  Request request = at(ListenerKind::socket);
+  access->identify(request);
+  CHECK(request.role == Role::admin);
+  request = at(ListenerKind::loopback);
+  access->identify(request);
+  CHECK(request.role == Role::viewer);
+  CHECK(request.caller == "loopback");
+  request = at(ListenerKind::network);
+  access->identify(request);
+  CHECK(request.role == Role::none);
+}
+
+TEST_CASE("a certificate is valid until it expires or the rules change") {
+  const auto with_rules = [](const char* rules) {
+    return settings_with({{"admin.tls.roles", rules}});
+  };
+  const auto access = must(Access::open(with_rules("CN=*:operator")));
+  Request request = at(ListenerKind::network);
+  request.certificate = "CN=alice";
+  access->identify(request);
+  must(access->prepare_reload(with_rules("CN=*:operator")))();
+  // A dry run does not apply what it has prepared.
+  REQUIRE(access->prepare_reload(with_rules("CN=bob:operator")));
+  CHECK(request.validity.holds());
+  must(access->prepare_reload(with_rules("CN=alice:none,CN=*:operator")))();
+  CHECK_FALSE(request.validity.holds());
+
+  request.certificate = "CN=bob";
+  CHECK(access->credential_of(request)->validity.holds());
+  request.certificate_expiry = SystemClock::instance().wall();
+  CHECK_FALSE(access->credential_of(request)->validity.holds());
+}
+
+TEST_CASE("a certificate cannot take the name of another one") {
+  const auto access = must(Access::open(settings_with({{"admin.tls.roles", "*:caller"}})));
+  const auto name_of = [&](const char* subject) {
+    Request request = at(ListenerKind::network);
+    request.certificate = subject;
+    return std::string(access->credential_of(request)->identity.subject());
+  };
+  CHECK(name_of("O=x,CN=shop") == "cert:shop");
+  CHECK(name_of("OU=CN=shop,CN=evil") == "cert:evil");
+  CHECK(name_of("OU=x\\,CN=shop,CN=evil") == "cert:evil");
+  CHECK(name_of("CN=shop\\,x,O=y") == "cert:shop\\,x");
+}
+
+TEST_CASE("a certificate has the role of the first rule that matches its subject") {
+  const auto access =
+      must(Access::open(settings_with({{"admin.tls.cert", "node.pem"},
+                                       {"admin.tls.key", "node.key"},
+                                       {"admin.tls.client-ca", "ca.pem"},
+                                       {"admin.tls.roles", "CN=ops-*:operator,CN=*:viewer"}})));
+  Request request = at(ListenerKind::network);
+  request.certificate = "CN=ops-7,O=x";
+  access->identify(request);
+  CHECK(request.role == Role::operate);
+  CHECK(request.caller == "cert:ops-7");
+  request.certificate = "CN=alice";
+  access->identify(request);
+  CHECK(request.role == Role::viewer);
+  request.certificate = "O=nobody";
+  access->identify(request);
+  CHECK(request.role == Role::none);
+  CHECK(!Access::open(settings_with({{"admin.tls.roles", "CN=x"}})));
+  CHECK(!Access::open(settings_with({{"admin.tls.roles", "CN=x:king"}})));
+}
+
+TEST_CASE("an invalid token file is rejected with the number of the line") {
+  const ScratchFolder folder;
+  const std::string file = folder / "tokens";
+  CHECK(!Access::open(settings_with({{"admin.token-file", file}})));
+  for (const char* bad : {"viewer:x:12", "king:x:00", "viewer", "viewer:x:zz", ":", "viewer::"}) {
+    std::ofstream(file) << "# comment\n\n" << bad << "\n";
+    const auto access = Access::open(settings_with({{"admin.token-file", file}}));
+    REQUIRE_MESSAGE(!access, bad);
+    CHECK(contains(access.error().message(), ":3 "));
+  }
+}
+
+TEST_CASE(
+    "a token raises the role, an unknown one is rejected, and a reload reads the file again") {
+  const ScratchFolder folder;
+  const std::string file = folder / "tokens";
+  std::ofstream(file) << line_of("operator", "ci", "s3cret");
+  Running running({{"admin.token-file", file}, {"admin.loopback-role", "none"}});
+  auto port = running.by_port();
+  CHECK(status_of(port, get("/livez")) == 200);
+  const auto refused = call(port, get("/v1/actors"));
+  CHECK(refused.status == 401);
+  CHECK(refused.header("www-authenticate") == "Bearer");
+  CHECK(status_of(port, get("/v1/no/such/thing")) == 401);
+  CHECK(status_of(port, get("/metrics")) == 401);
+  CHECK(status_of(port, bearer(get("/v1/actors"), "wrong")) == 401);
+  CHECK(status_of(port, bearer(get("/v1/no/such/thing"), "wrong")) == 401);
+  CHECK(status_of(port, bearer(get("/livez"), "wrong")) == 200);
+  CHECK(status_of(port, bearer(get("/v1/actors"), "s3cret")) == 200);
+  const auto spawn = post("/v1/actors", R"({"name":"a","kind":"test.quiet"})");
+  CHECK(status_of(port, bearer(spawn, "s3cret")) == 201);
+  CHECK(status_of(port, bearer(get("/v1/debug/stacks"), "s3cret")) == 403);
+
+  std::ofstream(file) << line_of("viewer", "new", "other");
+  auto socket = running.by_socket();
+  CHECK(status_of(socket, post("/v1/nodes/self/reload", "{}")) == 200);
+  CHECK(status_of(port, bearer(get("/v1/actors"), "s3cret")) == 401);
+  CHECK(status_of(port, bearer(get("/v1/actors"), "other")) == 200);
+  std::ofstream(file) << "broken\n";
+  CHECK(status_of(socket, post("/v1/nodes/self/reload", "{}")) == 422);
+  CHECK(status_of(port, bearer(get("/v1/actors"), "other")) == 200);
+}
+
+TEST_CASE("an empty token file is valid for a reload, but not for the start of a public listener") {
+  const ScratchFolder folder;
+  const std::string file = folder / "tokens";
+  const config::Settings settings = settings_with({{"admin.listen", "0.0.0.0:0"},
+                                                   {"admin.token-file", file},
+                                                   {"admin.tls.cert", "/no/such.pem"},
+                                                   {"admin.tls.key", "/no/such.key"}});
+  std::ofstream(file) << line_of("operator", "ci", "s3cret");
+  CHECK(check_settings(settings).empty());
+  std::ofstream(file) << "# nobody\n";
+  const auto findings = check_settings(settings);
+  REQUIRE(findings.size() == 1);
+  CHECK(contains(findings[0].text, "admin.token-file with a token"));
+  CHECK(check_settings(settings, CheckPhase::reload).empty());
+}
+
+TEST_CASE("a listener that is reachable from other machines requires TLS and credentials") {
+  Running running;
+  const auto open = Service::listen(
+      settings_with({{"admin.listen", "0.0.0.0:0"}, {"admin.socket", ""}}), running.node());
+  REQUIRE(!open);
+  CHECK(contains(open.error().message(), "admin.tls.cert"));
+  const auto half = config::Settings::load(
+      config::Sources{.flags = {{"admin.tls.cert", "x.pem"}}, .check_files = false});
+  REQUIRE(!half);
+  CHECK(contains(half.error().message(), "admin.tls.cert"));
+  const auto missing = Service::listen(settings_with({{"admin.listen", "127.0.0.1:0"},
+                                                      {"admin.socket", ""},
+                                                      {"admin.tls.cert", "/no/such.pem"},
+                                                      {"admin.tls.key", "/no/such.key"}}),
+                                       running.node());
+  REQUIRE(!missing);
+  CHECK(missing.error().is(ErrorCode::invalid_tls_configuration));
+}
+
+}  // namespace access_test
