@@ -4,10 +4,10 @@
 #include "goakt/durable/durable.h"
 
 #include "bench/local/support.h"
-#include "goakt/durable/transactions/state_access.h"
 #include "goakt/durable/storage/client.h"
 #include "goakt/durable/storage/postgres/postgres.h"
 #include "goakt/durable/storage/sqlite/sqlite.h"
+#include "goakt/durable/transactions/state_access.h"
 
 #include <google/protobuf/type.pb.h>
 #include <google/protobuf/wrappers.pb.h>
@@ -133,14 +133,14 @@ class Crowd {
   std::vector<Pid> callers_;
 };
 
-std::unique_ptr<ActorSystem> start_with(const state::Options& store) {
+std::unique_ptr<ActorSystem> start_with(const storage::Options& store) {
   SystemOptions options;
   options.state = store;
   return start_system(std::move(options));
 }
 
 // Returns the mean number of saves in a transaction while all writers were asked.
-double measure_actors(Run& run, const state::Options& store) {
+double measure_actors(Run& run, const storage::Options& store) {
   const auto system = start_with(store);
   Crowd crowd(*system, std::type_identity<Writer>());
   run.report_rate("", "op/s", kAsks, [&](std::uint64_t count) { crowd.ask(count); });
@@ -157,11 +157,11 @@ double measure_actors(Run& run, const state::Options& store) {
 // Saves the rows of the writers [first, first + count) on a connection of its own.
 class BareWriter {
  public:
-  BareWriter(state::Engine& engine, std::size_t first, std::size_t count)
+  BareWriter(storage::Engine& engine, std::size_t first, std::size_t count)
       : connection_(engine.connect()) {
     BytesValue value;
     value.set_value(std::string(kStateBytes, 'x'));
-    const state::Value stored{value.GetTypeName(), value.SerializeAsString()};
+    const storage::Value stored{value.GetTypeName(), value.SerializeAsString()};
     std::vector<std::string> ids;
     for (std::size_t i = 0; i < count; ++i)
       ids.push_back(std::string(Writer::kind) + "/" + name_of(first + i));
@@ -173,24 +173,24 @@ class BareWriter {
 
   // Saves the next `size` rows in one transaction.
   void commit(std::size_t size) {
-    std::vector<const state::Save*> batch;
+    std::vector<const storage::Save*> batch;
     for (std::size_t i = 0; i < size; ++i) {
-      state::Save& save = saves_[next_++ % saves_.size()];
+      storage::Save& save = saves_[next_++ % saves_.size()];
       ++save.version;
       batch.push_back(&save);
     }
     std::ranges::sort(batch);  // by id
-    for (const state::Saved& saved : must(connection_->save(batch)))
+    for (const storage::Saved& saved : must(connection_->save(batch)))
       if (!saved) give_up(Error(ErrorCode::state_conflict, "a save was refused"));
   }
 
  private:
-  std::unique_ptr<state::Connection> connection_;
-  std::vector<state::Save> saves_;
+  std::unique_ptr<storage::Connection> connection_;
+  std::vector<storage::Save> saves_;
   std::size_t next_ = 0;
 };
 
-void measure_bare(Run& run, const state::Options& store, std::size_t batch) {
+void measure_bare(Run& run, const storage::Options& store, std::size_t batch) {
   // A row is in at most one batch at a time, so large batches leave connections unused.
   const auto connections = static_cast<unsigned>(std::min(store.connections, kActors / batch));
   const std::size_t rows = kActors / connections;
@@ -209,14 +209,14 @@ void measure_bare(Run& run, const state::Options& store, std::size_t batch) {
   });
 }
 
-void measure(Run& run, std::shared_ptr<state::Engine> engine) {
-  const state::Options store{.engine = std::move(engine)};
+void measure(Run& run, std::shared_ptr<storage::Engine> engine) {
+  const storage::Options store{.engine = std::move(engine)};
   const double batch = measure_actors(run, store);
   measure_bare(run, store, static_cast<std::size_t>(std::lround(batch)));
 }
 
 // The classes take turns, because the speed of a disk varies by more than they differ.
-void measure_indexes(Run& run, std::shared_ptr<state::Engine> engine) {
+void measure_indexes(Run& run, std::shared_ptr<storage::Engine> engine) {
   constexpr std::uint64_t kAsksOfTurn = 20'000;
   const auto system = start_with({.engine = std::move(engine)});
   Crowd crowds[] = {{*system, std::type_identity<PlainWriter>()},
@@ -240,12 +240,12 @@ void measure_indexes(Run& run, std::shared_ptr<state::Engine> engine) {
 
 GOAKT_BENCHMARK("durable-sqlite", "D1, D2: 1,000 durable actors of 200 bytes; 1,000 asks, or one") {
   const ScratchFolder folder;
-  measure(run, must(state::open_sqlite(folder.file("state.db"))));
+  measure(run, must(storage::open_sqlite(folder.file("state.db"))));
 }
 
 GOAKT_BENCHMARK("indexes-sqlite", "D3: 1,000 durable actors without indexes, and with two") {
   const ScratchFolder folder;
-  measure_indexes(run, must(state::open_sqlite(folder.file("state.db"))));
+  measure_indexes(run, must(storage::open_sqlite(folder.file("state.db"))));
 }
 
 // These workloads exist only if there is a database for them.
@@ -253,10 +253,10 @@ GOAKT_BENCHMARK("indexes-sqlite", "D3: 1,000 durable actors without indexes, and
   static const char* const url = std::getenv("GOAKT_BENCH_POSTGRES");
   if (url == nullptr) return false;
   Registration("durable-postgres", "D1, D2: the same on PostgreSQL", [](Run& run) {
-    measure(run, state::open_postgres([] { return std::string(url); }));
+    measure(run, storage::open_postgres([] { return std::string(url); }));
   });
   Registration("indexes-postgres", "D3: the same on PostgreSQL", [](Run& run) {
-    measure_indexes(run, state::open_postgres([] { return std::string(url); }));
+    measure_indexes(run, storage::open_postgres([] { return std::string(url); }));
   });
   return true;
 }();

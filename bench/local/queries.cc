@@ -42,7 +42,7 @@ class Item final : public Durable<Field> {
 using Sql = std::function<std::vector<std::string>(const std::string&)>;
 
 struct Database {
-  std::shared_ptr<state::Engine> engine;
+  std::shared_ptr<storage::Engine> engine;
   Sql run;
   std::string_view value_literal;  // an expression that quotes the column `value`
 };
@@ -180,7 +180,7 @@ std::vector<std::string> run_on_postgres(PGconn* connection, const std::string& 
 
 GOAKT_BENCHMARK("query-sqlite", "D4: pages of 100 from a million durable grains") {
   const ScratchFolder folder;
-  const auto engine = must(state::open_sqlite(folder.file("state.db")));
+  const auto engine = must(storage::open_sqlite(folder.file("state.db")));
   SqliteClient client(folder.file("state.db"));
   // The filling gets a large cache, and the queries the default, as in the engine.
   client("PRAGMA cache_size = -500000");
@@ -198,7 +198,7 @@ GOAKT_BENCHMARK("query-sqlite", "D4: pages of 100 from a million durable grains"
     sql("DROP SCHEMA IF EXISTS goakt_query_bench CASCADE");
     sql("SET search_path = goakt_query_bench");
     const auto engine =
-        state::open_postgres([] { return std::string(url); }, {}, "goakt_query_bench");
+        storage::open_postgres([] { return std::string(url); }, {}, "goakt_query_bench");
     measure(run, {engine, sql, "quote_literal(value)"}, "VACUUM ANALYZE actors, index_entries",
             "id COLLATE \"POSIX\"");
     sql("DROP SCHEMA goakt_query_bench CASCADE");

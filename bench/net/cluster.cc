@@ -25,7 +25,7 @@ constexpr unsigned kCallers = 64;
 constexpr std::size_t kNodes = 3;
 
 // Returns true if the node owns partitions and none is moving, or if there is no map.
-bool has_its_partitions(const manage::LocalNode& node) {
+bool has_its_partitions(const operations::LocalNode& node) {
   const dmap::MapService* map = node.cluster()->registry->map;
   if (map == nullptr) return true;
   const auto partitions = map->status().partitions;

@@ -71,7 +71,7 @@ class Callers {
   SecondProcess process_{run};
 };
 
-void wait_for(const remoting::Server& server, std::size_t connections) {
+void wait_for(const remote::Server& server, std::size_t connections) {
   const auto begin = Clock::now();
   while (server.connections() != connections) {
     if (Clock::now() - begin > kTooLong) give_up(Error(ErrorCode::request_timeout));
@@ -86,11 +86,11 @@ GOAKT_BENCHMARK("idle-connections", "10,000 idle connections to one node: memory
   const std::size_t count = run.is_quick() ? most / 20 : most;
   Callers callers;
   net::LoopGroup loops;
-  auto server = must(remoting::Server::open(loops, {}));
+  auto server = must(remote::Server::open(loops, {}));
   SystemOptions options;
   options.port = server.local().port();
   const auto system = start_system(std::move(options));
-  server.serve(std::make_shared<remoting::Service>(*system));
+  server.serve(std::make_shared<remote::Service>(*system));
   // What the first ones find missing, others use again.
   const std::size_t first = count / 100;
   callers.dial(server.local().port(), first);

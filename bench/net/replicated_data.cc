@@ -12,7 +12,7 @@ namespace goakt::bench {
 namespace {
 
 using namespace std::chrono_literals;
-using Count = data::Replicated<data::Counter>;
+using Count = crdt::Replicated<crdt::Counter>;
 
 constexpr std::size_t kNodes = 3;
 constexpr std::uint64_t kOperations = 5'000'000;
@@ -47,7 +47,7 @@ class Replicas {
   void await(const std::string& key, Condition holds) {
     const auto start = Clock::now();
     for (const auto& node : nodes_) {
-      const data::Replicated<T> copy(node->system(), key);
+      const crdt::Replicated<T> copy(node->system(), key);
       while (!holds(copy.get())) {
         if (seconds_since(start) > 60) give_up(Error(ErrorCode::internal, key + " still differs"));
         std::this_thread::yield();
@@ -56,8 +56,8 @@ class Replicas {
   }
 
   void await_count(const std::string& key, std::uint64_t count) {
-    await<data::Counter>(
-        key, [&](const data::Counter& counter) { return std::cmp_equal(counter.value(), count); });
+    await<crdt::Counter>(
+        key, [&](const crdt::Counter& counter) { return std::cmp_equal(counter.value(), count); });
   }
 
  private:
@@ -66,7 +66,7 @@ class Replicas {
 
 void increment(const Count& count, std::uint64_t times) {
   for (std::uint64_t i = 0; i < times; ++i)
-    must(count.update([](data::Counter& counter) { counter.increment(); }));
+    must(count.update([](crdt::Counter& counter) { counter.increment(); }));
 }
 
 // Counts the packets of all processes, with their headers.
@@ -78,11 +78,11 @@ double loopback_bytes() {
 
 // Replaces the values of all keys, and returns the bytes per second after they have spread.
 double idle_traffic(Run& run, Replicas& replicas, std::size_t value_size) {
-  using Text = data::Register<std::string>;
+  using Text = crdt::Register<std::string>;
   const std::string value(value_size, 'x');
   for (int i = 0; i < kIdleKeys; ++i) {
     const std::string key = "text-" + std::to_string(i);
-    must(data::Replicated<Text>(replicas[0], key).update([&](Text& text) { text.set(value); }));
+    must(crdt::Replicated<Text>(replicas[0], key).update([&](Text& text) { text.set(value); }));
     replicas.await<Text>(key, [&](const Text& text) { return text.value() == value; });
   }
   const auto period = run.is_quick() ? 200ms : 3'000ms;
@@ -98,7 +98,7 @@ GOAKT_BENCHMARK("data-update", "one thread updates replicated data on one of thr
   const Count count(replicas[0], "count");
   run.report_rate("", "op/s", kOperations, [&](std::uint64_t times) { increment(count, times); });
 
-  const data::Replicated<data::Set<std::int64_t>> numbers(replicas[0], "numbers");
+  const crdt::Replicated<crdt::Set<std::int64_t>> numbers(replicas[0], "numbers");
   run.report_rate("set", "op/s", kOperations, [&](std::uint64_t times) {
     for (std::uint64_t i = 0; i < times; ++i)
       must(numbers.update([&](auto& set) { set.add(static_cast<std::int64_t>(i % kSetSize)); }));

@@ -1,9 +1,9 @@
 #include "session.h"
 
 #include "exit_codes.h"
-#include "goakt/server/admin/client/endpoints.h"
 #include "goakt/base/random.h"
 #include "goakt/base/text.h"
+#include "goakt/server/admin/client/endpoints.h"
 #include "output/text.h"
 #include "requests/query.h"
 

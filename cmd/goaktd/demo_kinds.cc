@@ -1,7 +1,7 @@
 #include "demo_kinds.h"
 
-#include "goakt/durable/durable.h"
 #include "goakt/base/checked_time.h"
+#include "goakt/durable/durable.h"
 
 #include <google/protobuf/duration.pb.h>
 #include <google/protobuf/empty.pb.h>

@@ -1,8 +1,8 @@
 #include "controlplane/etcd/etcd_control_plane.h"
 
-#include "goakt/net/etcd/client.h"
 #include "goakt/base/async/pending_call.h"
 #include "goakt/config/etcd.h"
+#include "goakt/net/etcd/client.h"
 
 #include <algorithm>
 #include <optional>

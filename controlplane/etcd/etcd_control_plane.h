@@ -1,10 +1,10 @@
 #pragma once
 
-#include "goakt/net/etcd/types.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/log.h"
-#include "goakt/config/settings.h"
 #include "goakt/cluster/datacenter/controlplane/control_plane.h"
+#include "goakt/config/settings.h"
+#include "goakt/net/etcd/types.h"
 
 #include <chrono>
 #include <memory>

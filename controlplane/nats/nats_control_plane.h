@@ -1,10 +1,10 @@
 #pragma once
 
+#include "goakt/base/log.h"
+#include "goakt/cluster/datacenter/controlplane/control_plane.h"
+#include "goakt/config/settings.h"
 #include "goakt/net/nats/client.h"
 #include "goakt/net/nats/key_value.h"
-#include "goakt/base/log.h"
-#include "goakt/config/settings.h"
-#include "goakt/cluster/datacenter/controlplane/control_plane.h"
 
 #include <chrono>
 #include <memory>

@@ -1,10 +1,10 @@
 #pragma once
 
-#include "goakt/net/http/client/client.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/config/settings.h"
+#include "goakt/net/http/client/client.h"
 
 #include <chrono>
 #include <string_view>

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "goakt/net/http/client/client.h"
 #include "goakt/base/clock.h"
 #include "goakt/cluster/discovery/provider.h"
+#include "goakt/net/http/client/client.h"
 
 #include <chrono>
 #include <memory>

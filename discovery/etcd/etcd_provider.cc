@@ -1,9 +1,9 @@
 #include "discovery/etcd/etcd_provider.h"
 
-#include "goakt/net/etcd/client.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/mutex.h"
 #include "goakt/config/etcd.h"
+#include "goakt/net/etcd/client.h"
 
 #include <algorithm>
 #include <functional>

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/net/etcd/types.h"
 #include "goakt/cluster/discovery/provider.h"
+#include "goakt/net/etcd/types.h"
 
 #include <chrono>
 #include <memory>

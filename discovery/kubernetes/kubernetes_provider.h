@@ -1,8 +1,8 @@
 #pragma once
 
-#include "goakt/net/http/client/address.h"
 #include "goakt/base/clock.h"
 #include "goakt/cluster/discovery/provider.h"
+#include "goakt/net/http/client/address.h"
 
 #include <chrono>
 #include <cstdint>

@@ -124,7 +124,7 @@ TEST_CASE("a credit activates its account, which keeps the money while it is not
 
 // After a partition of the network, an account can run on two nodes for a moment.
 TEST_CASE("an account that runs twice does not pay more than it has") {
-  const auto database = goakt::state::open_memory();
+  const auto database = goakt::storage::open_memory();
   TestKit one(1, {.state = {.engine = database}});
   TestKit two(2, {.state = {.engine = database}});
   one.register_grain<bank::Account>();

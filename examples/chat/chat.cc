@@ -11,14 +11,14 @@
 namespace chat {
 
 using goakt::ReceiveContext;
-using Seconds = goakt::data::Register<std::int64_t>;
-using LastSeen = goakt::data::Map<std::string, Seconds>;
+using Seconds = goakt::crdt::Register<std::int64_t>;
+using LastSeen = goakt::crdt::Map<std::string, Seconds>;
 
 // Each open page, on any node, renews the entry of its user in its room. Entries expire, so
 // nothing has to run when the last page of a user closes, or when a node is killed.
 goakt::Stream<Activity> stay_online(std::string room, std::string user) {
   ReceiveContext& ctx = co_await goakt::current_context;
-  const goakt::data::Replicated<LastSeen> online(ctx.system(), "online-" + room);
+  const goakt::crdt::Replicated<LastSeen> online(ctx.system(), "online-" + room);
   for (;;) {
     const std::int64_t now = std::chrono::system_clock::to_time_t(ctx.clock().wall());
     GOAKT_CO_CHECK(online.update([&](LastSeen& seen) {

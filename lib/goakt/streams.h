@@ -3,14 +3,15 @@
 // Streams, channels and their operators; see docs/guides/streams.md. They are not part of
 // <goakt/goakt.h>, so that actors without streams compile faster.
 
-#include "goakt/stream/runtime/stream_metrics.h"
 #include "goakt/actor/system.h"
+#include "goakt/stream/runtime/stream_metrics.h"
 
 // g++ 12 warns without cause if the frame of a coroutine in a header contains the caller's lambda.
 #pragma GCC diagnostic push
 #ifndef __clang__
 #pragma GCC diagnostic ignored "-Wsubobject-linkage"
 #endif
+#include "goakt/remote/stream_refs/refs.h"
 #include "goakt/stream/buffers.h"
 #include "goakt/stream/channel.h"
 #include "goakt/stream/fan_out.h"
@@ -19,7 +20,6 @@
 #include "goakt/stream/map_async.h"
 #include "goakt/stream/merge.h"
 #include "goakt/stream/on_error.h"
-#include "goakt/remote/stream_refs/refs.h"
 #include "goakt/stream/run.h"
 #include "goakt/stream/sinks.h"
 #include "goakt/stream/sources.h"

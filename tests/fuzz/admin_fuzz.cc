@@ -4,11 +4,11 @@
 // The lines of the input are: the number of a route and the value of its parameter, the query, and
 // the body.
 
-#include "goakt/server/admin/admin_metrics.h"
-#include "goakt/server/admin/routes/routes.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/node/node.h"
 #include "goakt/plugin/plugin.h"
+#include "goakt/server/admin/admin_metrics.h"
+#include "goakt/server/admin/routes/routes.h"
 #include "goakt/server/common/router.h"
 #include "tests/fuzz/driver.h"
 
@@ -34,8 +34,8 @@ class Sink final : public goakt::Actor {
   static constexpr auto handles = goakt::handlers(&Sink::take);
 };
 
-void require(bool holds, const goakt::rest::Request& request,
-             const goakt::rest::Response& response) {
+void require(bool holds, const goakt::server::Request& request,
+             const goakt::server::Response& response) {
   if (holds) return;
   std::fprintf(stderr, "%s %s: %d %s\n", request.method.c_str(), request.path.c_str(),
                response.status, response.body.c_str());
@@ -65,8 +65,8 @@ struct Target {
 
   std::unique_ptr<goakt::node::Node> node;
   goakt::admin::AdminMetrics admin_metrics{16, 16};
-  goakt::rest::Router router;
-  std::vector<goakt::rest::Route> entries;
+  goakt::server::Router router;
+  std::vector<goakt::server::Route> entries;
 };
 
 std::string_view take_line(std::string_view& text) {
@@ -77,7 +77,7 @@ std::string_view take_line(std::string_view& text) {
 }
 
 // Parses "a=b&c" without decoding, because decoded text may contain any byte as well.
-void read_query(std::string_view text, goakt::rest::Request& request) {
+void read_query(std::string_view text, goakt::server::Request& request) {
   while (!text.empty()) {
     const auto end = text.find('&');
     const std::string_view pair = text.substr(0, end);
@@ -98,7 +98,7 @@ int test_input(const std::uint8_t* data, std::size_t size) {
   if (head.empty()) return 0;
   const auto& entry =
       target.entries[static_cast<unsigned char>(head.front()) % target.entries.size()];
-  goakt::rest::Request request;
+  goakt::server::Request request;
   request.method = entry.method;
   request.path = entry.path;
   // The rest of the first line is the value of the parameter in the path.
@@ -111,13 +111,13 @@ int test_input(const std::uint8_t* data, std::size_t size) {
       if (c == '/' || c == '{') c = '-';
     request.path.replace(at, end - at + 1, value);
   }
-  request.role = goakt::rest::Role::admin;
+  request.role = goakt::server::Role::admin;
   read_query(take_line(input), request);
   request.body = input;
-  const goakt::rest::Response response = target.router.dispatch(request);
+  const goakt::server::Response response = target.router.dispatch(request);
   require(response.status < 500 || response.status == 501, request, response);
-  if (response.content_type == goakt::rest::kJsonType ||
-      response.content_type == goakt::rest::kProblemType)
+  if (response.content_type == goakt::server::kJsonType ||
+      response.content_type == goakt::server::kProblemType)
     require(goakt::Json::parse(response.body).has_value(), request, response);
   return 0;
 }

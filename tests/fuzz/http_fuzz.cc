@@ -28,19 +28,19 @@ void require(bool holds, std::string_view saw) {
   std::abort();
 }
 
-std::unique_ptr<goakt::rest::HttpServer> start_server() {
-  goakt::rest::HttpServer::Options options;
+std::unique_ptr<goakt::server::HttpServer> start_server() {
+  goakt::server::HttpServer::Options options;
   options.limits.body = 4096;
-  options.admit = [](const goakt::httpd::Request& head, goakt::rest::Request& request) {
-    const auto refusal = goakt::rest::check_head(head, false, false, {});
+  options.admit = [](const goakt::http::server::Request& head, goakt::server::Request& request) {
+    const auto refusal = goakt::server::check_head(head, false, false, {});
     return refusal ? std::optional(refusal->to_response(request)) : std::nullopt;
   };
-  const auto handle = [](goakt::rest::Request& request) {
-    goakt::rest::Response response;
+  const auto handle = [](goakt::server::Request& request) {
+    goakt::server::Response response;
     response.body = request.path;
     return response;
   };
-  return *goakt::rest::HttpServer::start(
+  return *goakt::server::HttpServer::start(
       *goakt::net::ServerSocket::tcp(goakt::net::Endpoint::loopback()), options, handle);
 }
 

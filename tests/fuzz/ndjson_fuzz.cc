@@ -1,10 +1,10 @@
 // Sends arbitrary bytes to POST /v1/messages. The response must have one line for each line that is
 // not blank, in the same order, and never an internal error.
 
-#include "goakt/server/admin/admin_metrics.h"
-#include "goakt/server/admin/routes/routes.h"
 #include "goakt/node/node.h"
 #include "goakt/plugin/plugin.h"
+#include "goakt/server/admin/admin_metrics.h"
+#include "goakt/server/admin/routes/routes.h"
 #include "goakt/server/common/router.h"
 #include "tests/fuzz/driver.h"
 
@@ -41,7 +41,7 @@ struct Target {
     require(made.has_value());
     node = *std::move(made);
     require(node->start().has_value());
-    goakt::manage::SpawnRequest spawn;
+    goakt::operations::SpawnRequest spawn;
     spawn.name = "a";
     spawn.kind = "sink";
     require(node->spawner().spawn(spawn).has_value());
@@ -50,7 +50,7 @@ struct Target {
 
   std::unique_ptr<goakt::node::Node> node;
   goakt::admin::AdminMetrics admin_metrics{16, 16};
-  goakt::rest::Router router;
+  goakt::server::Router router;
 };
 
 bool is_blank(std::string_view line) {
@@ -61,12 +61,12 @@ bool is_blank(std::string_view line) {
 
 int test_input(const std::uint8_t* data, std::size_t size) {
   static Target target;
-  goakt::rest::Request request;
+  goakt::server::Request request;
   request.method = "POST";
   request.path = "/v1/messages";
-  request.role = goakt::rest::Role::admin;
+  request.role = goakt::server::Role::admin;
   request.body.assign(reinterpret_cast<const char*>(data), size);
-  const goakt::rest::Response response = target.router.dispatch(request);
+  const goakt::server::Response response = target.router.dispatch(request);
   require(response.status == 200);
 
   std::string_view answers = response.body;

@@ -1,11 +1,11 @@
 #include "tests/fuzz/ports.h"
 
-#include "goakt/server/admin/service.h"
-#include "goakt/server/api/service.h"
 #include "goakt/base/text.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/node.h"
 #include "goakt/plugin/plugin.h"
+#include "goakt/server/admin/service.h"
+#include "goakt/server/api/service.h"
 #include "goakt/server/common/auth/tokens.h"
 #include "tests/fuzz/amplify.h"
 #include "tests/fuzz/budget.h"
@@ -63,7 +63,7 @@ struct NodeFolder {
     require(::mkdtemp(path.data()) != nullptr);
     std::ofstream tokens(path + "/tokens");
     for (const char* role : {"operator", "viewer", "caller=mirror"})
-      tokens << role << ":fuzz:" << goakt::hex_encode(goakt::rest::sha256(role)) << '\n';
+      tokens << role << ":fuzz:" << goakt::hex_encode(goakt::server::sha256(role)) << '\n';
   }
 
   ~NodeFolder() { std::filesystem::remove_all(path); }
@@ -93,7 +93,7 @@ class ServedNode {
                                                {}));
     node_ = required(goakt::node::Node::create(settings_, std::move(kinds)));
     require(node_->start().has_value());
-    goakt::manage::SpawnRequest spawn;
+    goakt::operations::SpawnRequest spawn;
     spawn.name = "a";
     spawn.kind = "echo";
     required(node_->spawner().spawn(spawn));

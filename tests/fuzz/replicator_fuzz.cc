@@ -14,7 +14,7 @@
 namespace replicator_fuzz {
 
 using namespace goakt;
-using namespace goakt::data::core;
+using namespace goakt::crdt::core;
 
 int test_input(const std::uint8_t* bytes, std::size_t size) {
   if (size == 0) return 0;
@@ -33,9 +33,9 @@ int test_input(const std::uint8_t* bytes, std::size_t size) {
   Store store(clock, {.writer = "a"});
   Replicator replicator(store, {.address = "a", .datacenter = {"home"}});
   fuzz::require(store.open("k")
-                    ->update(data::Type::set,
-                             [](data::Value& set, data::Writer& writer) {
-                               set.add(data::Element::of(true), writer);
+                    ->update(crdt::Type::set,
+                             [](crdt::Value& set, crdt::Writer& writer) {
+                               set.add(crdt::Element::of(true), writer);
                              })
                     .has_value());
   replicator.receive("b", *message);

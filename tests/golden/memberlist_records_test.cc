@@ -1,7 +1,7 @@
 // Compares the metadata that nodes distribute by gossip with recordings of GoAkt's nodes.
 
-#include "goakt/cluster/members/node_meta.h"
 #include "goakt/cluster/dmap/member_record.h"
+#include "goakt/cluster/members/node_meta.h"
 #include "tests/golden/golden.h"
 
 namespace memberlist_records_test {

@@ -182,8 +182,8 @@ StringValue text_message(const std::string& text) {
   return message;
 }
 
-remoting::ServiceOptions service_options(int port) {
-  remoting::ServiceOptions options;
+remote::ServiceOptions service_options(int port) {
+  remote::ServiceOptions options;
   options.make_actor = make_actor;
   auto serializers = std::make_shared<wire::Serializers>();
   if (port != 21508) {
@@ -215,15 +215,15 @@ Node::Node(int port, const net::LoopGroup& loops) : port_(port) {
   REQUIRE(system_->start());
   system_->inject<Dep>();
   spawn_actors();
-  remoting::ServerOptions server;
+  remote::ServerOptions server;
   if (port == 21504) compression_ = net::Compression::gzip;
   if (port == 21505) compression_ = net::Compression::zstd;
   if (port == 21506) compression_ = net::Compression::brotli;
   server.compression = compression_;
-  auto opened = remoting::Server::open(
-      loops, std::make_shared<remoting::Service>(*system_, service_options(port)), server);
+  auto opened = remote::Server::open(
+      loops, std::make_shared<remote::Service>(*system_, service_options(port)), server);
   REQUIRE(opened);
-  server_ = std::make_unique<remoting::Server>(*std::move(opened));
+  server_ = std::make_unique<remote::Server>(*std::move(opened));
 }
 
 Node::~Node() {

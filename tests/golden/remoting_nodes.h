@@ -49,7 +49,7 @@ class Node {
   int port_;
   goakt::net::Compression compression_ = goakt::net::Compression::none;
   std::unique_ptr<goakt::ActorSystem> system_;
-  std::unique_ptr<goakt::remoting::Server> server_;
+  std::unique_ptr<goakt::remote::Server> server_;
   int stashed_ = 0;
   bool is_reinstated_ = false;  // the actor "sus2"
 };

@@ -1,7 +1,7 @@
 #include "requests/query.h"
 
-#include "goakt/net/http/client/client.h"
 #include "goakt/base/grain_id.h"
+#include "goakt/net/http/client/client.h"
 
 #include <algorithm>
 

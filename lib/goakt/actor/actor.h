@@ -1,5 +1,8 @@
 #pragma once
 
+#include "goakt/actor/message/caller.h"
+#include "goakt/actor/message/exposure.h"
+#include "goakt/actor/message/pool.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/task.h"
 #include "goakt/base/clock.h"
@@ -7,9 +10,6 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/caller.h"
-#include "goakt/actor/message/exposure.h"
-#include "goakt/actor/message/pool.h"
 
 #include <cstddef>
 #include <memory>

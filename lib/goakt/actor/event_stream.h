@@ -1,10 +1,10 @@
 #pragma once
 
+#include "goakt/actor/message/envelope.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <atomic>
 #include <chrono>

@@ -1,12 +1,12 @@
 #pragma once
 
 #include "goakt/actor/actor.h"
+#include "goakt/actor/message/type.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/ref.h"
 #include "goakt/actor/task.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
-#include "goakt/actor/message/type.h"
 
 #include <concepts>
 #include <cstddef>

@@ -1,9 +1,9 @@
 #pragma once
 
+#include "goakt/actor/message/envelope.h"
 #include "goakt/actor/pid.h"
 #include "goakt/base/error.h"
 #include "goakt/base/export.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <utility>
 

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/base/export.h"
 #include "goakt/actor/message/envelope.h"
+#include "goakt/base/export.h"
 
 #include <cstddef>
 #include <cstdint>

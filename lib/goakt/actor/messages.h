@@ -1,8 +1,8 @@
 #pragma once
 
+#include "goakt/actor/message/envelope.h"
 #include "goakt/actor/ref.h"
 #include "goakt/base/clock.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <chrono>
 #include <cstdint>

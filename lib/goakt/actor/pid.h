@@ -1,9 +1,9 @@
 #pragma once
 
+#include "goakt/actor/message/envelope.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <chrono>
 #include <compare>
@@ -83,7 +83,8 @@ bool is_nothing(const M& message) {
     return false;
 }
 
-// True for the references to streams, which have one form in all replies (remote/stream_refs/refs.h).
+// True for the references to streams, which have one form in all replies
+// (remote/stream_refs/refs.h).
 template <class R>
 concept HasReplyForm = R::kHasReplyForm;
 

@@ -1,13 +1,13 @@
 #pragma once
 
 #include "goakt/actor/handlers.h"
+#include "goakt/actor/message/envelope.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/ref.h"
 #include "goakt/base/circuit_breaker.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <chrono>
 #include <functional>

@@ -1,10 +1,10 @@
 #pragma once
 
+#include "goakt/actor/message/envelope.h"
+#include "goakt/actor/message/type.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/envelope.h"
-#include "goakt/actor/message/type.h"
 
 #include <array>
 #include <chrono>

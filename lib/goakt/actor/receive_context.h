@@ -4,6 +4,8 @@
 #include "goakt/actor/await_checks.h"
 #include "goakt/actor/grain.h"
 #include "goakt/actor/handlers.h"
+#include "goakt/actor/message/context.h"
+#include "goakt/actor/message/envelope.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/pipe.h"
@@ -18,8 +20,6 @@
 #include "goakt/base/formats/cron.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/context.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <chrono>
 #include <coroutine>

@@ -1,10 +1,10 @@
 #pragma once
 
+#include "goakt/actor/message/context.h"
+#include "goakt/actor/message/trace_parent.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/error.h"
 #include "goakt/base/export.h"
-#include "goakt/actor/message/context.h"
-#include "goakt/actor/message/trace_parent.h"
 
 #include <cstdint>
 #include <memory>

@@ -8,7 +8,7 @@
 #include <functional>
 #include <memory>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 class Connection;
 class Engine;
@@ -39,4 +39,4 @@ struct Options {
   std::shared_ptr<Pool> index_pool = {};
 };
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -1,7 +1,6 @@
 #pragma once
 
 #include "goakt/actor/actor.h"
-#include "goakt/durable/durable.h"
 #include "goakt/actor/event_stream.h"
 #include "goakt/actor/extension.h"
 #include "goakt/actor/grain.h"
@@ -19,6 +18,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
+#include "goakt/durable/durable.h"
 
 #include <chrono>
 #include <cstddef>

@@ -1,12 +1,12 @@
 #pragma once
 
 #include "goakt/actor/passivation.h"
+#include "goakt/actor/state_options.h"
 #include "goakt/actor/supervisor.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/state_options.h"
 
 #include <chrono>
 #include <cstddef>
@@ -152,7 +152,7 @@ struct SystemOptions {
   // messages, the oldest are forgotten earlier.
   Timespan message_retention = std::chrono::minutes(2);
   // The database of durable grains (durable.h). There is none by default.
-  state::Options state = {};
+  storage::Options state = {};
   // The source of time. The default is the real clock.
   std::shared_ptr<Clock> clock = {};
   // For deterministic tests: starts no threads. Every turn runs on the thread that calls

@@ -2,13 +2,13 @@
 
 #include "goakt/actor/actor.h"
 #include "goakt/actor/handlers.h"
+#include "goakt/actor/message/envelope.h"
+#include "goakt/actor/message/type.h"
 #include "goakt/actor/query.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/formats/cron.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/envelope.h"
-#include "goakt/actor/message/type.h"
 
 #include <cstdint>
 #include <optional>
@@ -266,9 +266,9 @@ class Durable : public internal::DurableActor {
     add_send(A::kind, name, Message::of(message), limit);
   }
 
-  // Stores a message for the Outbox (<goakt/remote/reliable/outbox.h>) of that name, which delivers it to
-  // its consumer or its workers with back-pressure. They need not be running now. The outbox keeps
-  // the order of each grain's messages.
+  // Stores a message for the Outbox (<goakt/remote/reliable/outbox.h>) of that name, which delivers
+  // it to its consumer or its workers with back-pressure. They need not be running now. The outbox
+  // keeps the order of each grain's messages.
   template <internal::ProtobufMessage M>
   void produce(std::string_view outbox, const M& message) {
     add_to_outbox(outbox, Message::of(message));

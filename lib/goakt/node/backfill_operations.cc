@@ -1,10 +1,10 @@
 #include "goakt/node/backfill_operations.h"
 
+#include "goakt/base/problem/problem.h"
 #include "goakt/cluster/members/io/member_states.h"
+#include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/operations/operations.h"
-#include "goakt/node/operations/local_node.h"
-#include "goakt/base/problem/problem.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -18,7 +18,7 @@ namespace {
 
 class ReportedBackfill final : public BackfillOperation {
  public:
-  ReportedBackfill(maintenance::Operations& operations, const BackfillPlan& plan)
+  ReportedBackfill(operations::Operations& operations, const BackfillPlan& plan)
       : operations_(operations),
         operation_(operations.begin({"index.backfill", plan.kind, "goaktd", ""})),
         indexes_(plan.indexes) {
@@ -62,8 +62,8 @@ class ReportedBackfill final : public BackfillOperation {
     if (estimate_ != 0) operation_->set_total(std::max(estimate_, handled_));
   }
 
-  maintenance::Operations& operations_;
-  const maintenance::OperationPtr operation_;
+  operations::Operations& operations_;
+  const operations::OperationPtr operation_;
   const std::string indexes_;
   std::uint64_t estimate_ = 0;
   std::uint64_t handled_ = 0;
@@ -82,7 +82,7 @@ bool is_newer_process(const cluster::MemberStatus& a, const cluster::MemberStatu
 
 bool BackfillOperations::is_responsible(std::string_view kind) const {
   if (joins_cluster_ && node_.cluster() == nullptr) return false;
-  const manage::Registry* const registry = node_.registry();
+  const operations::Registry* const registry = node_.registry();
   if (registry == nullptr) return true;
   const cluster::MemberStates& members = *registry->maintenance.placement().states();
   const cluster::MemberStatus own = members.own();

@@ -5,11 +5,11 @@
 #include <memory>
 #include <string_view>
 
-namespace goakt::maintenance {
+namespace goakt::operations {
 class Operations;
 }
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
@@ -21,7 +21,7 @@ namespace goakt::node {
 class BackfillOperations final : public BackfillHost {
  public:
   // `joins_cluster`: the node is responsible for nothing until it has joined.
-  BackfillOperations(const manage::LocalNode& node, maintenance::Operations& operations,
+  BackfillOperations(const operations::LocalNode& node, operations::Operations& operations,
                      bool joins_cluster)
       : node_(node), operations_(operations), joins_cluster_(joins_cluster) {}
 
@@ -29,8 +29,8 @@ class BackfillOperations final : public BackfillHost {
   std::unique_ptr<BackfillOperation> begin(const BackfillPlan& plan) override;
 
  private:
-  const manage::LocalNode& node_;
-  maintenance::Operations& operations_;
+  const operations::LocalNode& node_;
+  operations::Operations& operations_;
   const bool joins_cluster_;
 };
 

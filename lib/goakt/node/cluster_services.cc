@@ -1,14 +1,14 @@
 #include "goakt/node/cluster_services.h"
 
-#include "goakt/actor/ports/move.h"
-#include "goakt/durable/transactions/state_access.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/lookup.h"
-#include "goakt/actor/quarantine/construction.h"
+#include "goakt/actor/ports/move.h"
 #include "goakt/actor/ports/remote.h"
+#include "goakt/actor/quarantine/construction.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/async/pending_call.h"
 #include "goakt/base/hash.h"
+#include "goakt/cluster/crdt/io/replication.h"
 #include "goakt/cluster/events/event_relay.h"
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/go/go_records.h"
@@ -29,13 +29,13 @@
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/cluster/topics/remote_topics.h"
-#include "goakt/cluster/crdt/io/replication.h"
+#include "goakt/durable/storage/client.h"
+#include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/internal/clustering.h"
 #include "goakt/node/internal/split_brain.h"
 #include "goakt/node/remoting.h"
 #include "goakt/plugin/hosting.h"
 #include "goakt/remote/client.h"
-#include "goakt/durable/storage/client.h"
 #include "goakt/remote/wire/member_requests.h"
 
 #include <algorithm>
@@ -162,7 +162,7 @@ void report_membership(ActorSystem& system, const cluster::MembershipEvent& even
   }
 }
 
-void report_peers(remoting::Client& client, const std::vector<cluster::NodeMeta>& peers,
+void report_peers(remote::Client& client, const std::vector<cluster::NodeMeta>& peers,
                   const Logger& log) {
   auto& topics = static_cast<cluster::RemoteTopics&>(*client.runtime().ports().topic_relay);
   if (const Status set = topics.set_peers(client, peers); !set)
@@ -170,7 +170,7 @@ void report_peers(remoting::Client& client, const std::vector<cluster::NodeMeta>
 }
 
 ClusterServices::ClusterServices(ActorSystem& system, const Kinds& kinds, config::Settings settings,
-                                 WallTime birthdate, Logger log, observe::AddEvent add_event)
+                                 WallTime birthdate, Logger log, telemetry::AddEvent add_event)
     : system_(system),
       clock_(RemoteAccess(system).clock()),
       kinds_(kinds),
@@ -187,7 +187,7 @@ ClusterServices::ClusterServices(ActorSystem& system, const Kinds& kinds, config
           RemoteAccess(system).ports().directory)),
       grains_(std::static_pointer_cast<cluster::GrainPlacer>(RemoteAccess(system).ports().grains)) {
   RemoteAccess(system).set_cluster_state(std::bind_front(&cluster::ClusterWatch::read, watch_));
-  data::configure_store(system, settings_);
+  crdt::configure_store(system, settings_);
   if (directory_) {
     departed_go_nodes_ = std::make_shared<cluster::DepartedGoNodes>();
     grain_hand_over_ = std::make_shared<cluster::GrainHandOver>(system);
@@ -206,9 +206,9 @@ ClusterServices::~ClusterServices() {
   close();
 }
 
-remoting::ServiceOptions ClusterServices::service_options() const {
-  const remoting::ClientOptions client = client_options(settings_);
-  remoting::ServiceOptions options;
+remote::ServiceOptions ClusterServices::service_options() const {
+  const remote::ClientOptions client = client_options(settings_);
+  remote::ServiceOptions options;
   options.serializers = kinds_.serializers();
   options.protocols = client.protocols;
   options.max_frame_size = client.max_frame_size;
@@ -238,13 +238,13 @@ remoting::ServiceOptions ClusterServices::service_options() const {
 
 // -- Start
 
-void ClusterServices::prepare_join(const std::shared_ptr<remoting::Client>& client) {
-  data::start_replicator(system_, settings_, client);
+void ClusterServices::prepare_join(const std::shared_ptr<remote::Client>& client) {
+  crdt::start_replicator(system_, settings_, client);
 }
 
 Status ClusterServices::open(Environment environment) {
   environment_ = std::move(environment);
-  data::replicate_with(system_, environment_.members);
+  crdt::replicate_with(system_, environment_.members);
   watch_->follow(environment_.members, states_);
   if (!directory_) return {};
   update_status();
@@ -440,7 +440,7 @@ cluster::ClusterParts ClusterServices::parts() const {
 }
 
 void ClusterServices::start_placement() {
-  if (state::Client* const client = state_client(system_); client && environment_.members)
+  if (storage::Client* const client = state_client(system_); client && environment_.members)
     client->watchers().set_relay(std::bind_front(
         &cluster::EventRelay::send,
         std::make_shared<cluster::EventRelay>(environment_.members, environment_.client)));
@@ -473,7 +473,7 @@ void ClusterServices::update_status() {
   for (GrainKindMetric& kind : grains.metrics())
     if (cluster::has_role(self_.roles, grains.options_of(kind.kind)->actor.role))
       kinds.push_back(std::move(kind.kind));
-  const state::Client* const database = state_client(system_);
+  const storage::Client* const database = state_client(system_);
   const bool lacks_database = database != nullptr && !database->is_available();
   states_->change_own([&](cluster::MemberStatus& status) {
     // The handlers of a kind never change.

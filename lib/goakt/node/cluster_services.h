@@ -60,7 +60,7 @@ ClusterPorts cluster_ports(ClusterMode mode, const Kinds& kinds);
 // Publishes the event on the system's stream. Watchers of a departed node's actors get Terminated.
 void report_membership(ActorSystem& system, const cluster::MembershipEvent& event);
 // Lets the topics of the client's system reach these members, and no others.
-void report_peers(remoting::Client& client, const std::vector<cluster::NodeMeta>& peers,
+void report_peers(remote::Client& client, const std::vector<cluster::NodeMeta>& peers,
                   const Logger& log);
 
 // Creates, connects and stops the parts that give the actors of a node their names and places in
@@ -74,7 +74,7 @@ class GOAKT_API ClusterServices {
   // What a real node and a simulated one provide in different ways.
   struct Environment {
     std::shared_ptr<cluster::MemberList> members;
-    std::shared_ptr<remoting::Client> client;
+    std::shared_ptr<remote::Client> client;
     // The rest is for ClusterMode::registry.
     std::shared_ptr<cluster::Store> store = {};
     // For how long the names of a node that has failed remain taken.
@@ -94,16 +94,16 @@ class GOAKT_API ClusterServices {
 
   // `system` has the cluster_ports(). It and `kinds` must outlive this object.
   ClusterServices(ActorSystem& system, const Kinds& kinds, config::Settings settings,
-                  WallTime birthdate, Logger log, observe::AddEvent add_event);
+                  WallTime birthdate, Logger log, telemetry::AddEvent add_event);
   ~ClusterServices();
   ClusterServices(const ClusterServices&) = delete;
   ClusterServices& operator=(const ClusterServices&) = delete;
 
   // Returns the options with which remoting serves the kinds and these parts. They lack a client.
-  remoting::ServiceOptions service_options() const;
+  remote::ServiceOptions service_options() const;
 
   // Starts what other members expect of this one. Call it when the system runs, before it joins.
-  void prepare_join(const std::shared_ptr<remoting::Client>& client);
+  void prepare_join(const std::shared_ptr<remote::Client>& client);
   // Acquires the lease, so that actors can claim names and move. Call it when the system runs and
   // the node is a member. Blocks. Errors: those of cluster::Registry::start, system_shutting_down
   // (cancelled), invalid_argument (the other members use another store).
@@ -174,7 +174,7 @@ class GOAKT_API ClusterServices {
   const cluster::NodeMeta self_;
   const WallTime birthdate_;
   const Logger log_;
-  const observe::AddEvent add_event_;
+  const telemetry::AddEvent add_event_;
   const std::shared_ptr<ActorPause> pause_;
   const std::shared_ptr<cluster::ActorPlacer> placer_;
   const std::shared_ptr<cluster::ClusterWatch> watch_;

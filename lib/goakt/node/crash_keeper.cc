@@ -46,7 +46,7 @@ bool replace_crash_file(const std::filesystem::path& path, const std::string& te
 }  // namespace
 
 CrashKeeper::CrashKeeper(Quarantine& quarantine, NodeProcess self, std::string file, Logger log,
-                         observe::AddEvent add_event, std::function<void()> on_verdict_ended)
+                         telemetry::AddEvent add_event, std::function<void()> on_verdict_ended)
     : quarantine_(quarantine),
       file_(std::move(file)),
       log_(std::move(log)),

@@ -44,7 +44,7 @@ class GOAKT_API CrashKeeper {
   // Reads the file. `quarantine` and what `add_event` uses must exist until close().
   // `on_verdict_ended` is called when a verdict has ended, and must not block.
   CrashKeeper(Quarantine& quarantine, NodeProcess self, std::string file, Logger log,
-              observe::AddEvent add_event, std::function<void()> on_verdict_ended);
+              telemetry::AddEvent add_event, std::function<void()> on_verdict_ended);
   // Calls close().
   ~CrashKeeper();
   CrashKeeper(const CrashKeeper&) = delete;
@@ -98,7 +98,7 @@ class GOAKT_API CrashKeeper {
   Quarantine& quarantine_;
   const std::string file_;
   const Logger log_;
-  const observe::AddEvent add_event_;
+  const telemetry::AddEvent add_event_;
   const std::function<void()> on_verdict_ended_;
   TaskThread thread_{"goakt-keeper", ThreadRole::application};
   const std::shared_ptr<coro::Strand> strand_;

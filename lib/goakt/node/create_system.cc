@@ -1,23 +1,23 @@
-#include "goakt/durable/activities/activity_kinds.h"
+#include "goakt/actor/extension.h"
+#include "goakt/actor/grains/grains.h"
+#include "goakt/actor/internal/hooks.h"
+#include "goakt/actor/internal/system.h"
 #include "goakt/actor/ports/cluster_names.h"
 #include "goakt/actor/ports/departure.h"
 #include "goakt/actor/ports/directory.h"
-#include "goakt/durable/transactions/durable_grains.h"
-#include "goakt/actor/extension.h"
-#include "goakt/actor/grains/grains.h"
-#include "goakt/durable/query/backfills.h"
-#include "goakt/actor/internal/hooks.h"
-#include "goakt/actor/internal/system.h"
-#include "goakt/actor/quarantine/screening.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/ports/remote_cell.h"
-#include "goakt/stream/runtime/stream_table.h"
+#include "goakt/actor/quarantine/screening.h"
 #include "goakt/actor/system.h"
 #include "goakt/actor/timers/scheduler.h"
 #include "goakt/actor/topics/topics.h"
 #include "goakt/base/names.h"
 #include "goakt/base/thread_role.h"
+#include "goakt/durable/activities/activity_kinds.h"
+#include "goakt/durable/query/backfills.h"
+#include "goakt/durable/transactions/durable_grains.h"
 #include "goakt/remote/reliable/flows.h"
+#include "goakt/stream/runtime/stream_table.h"
 
 #include <algorithm>
 #include <chrono>
@@ -102,7 +102,7 @@ internal::Hooks features_of(internal::System& system) {
   hooks.activities = std::make_unique<internal::ActivityKinds>(system);
   hooks.backfills = std::make_unique<internal::Backfills>(system);
   hooks.quarantine = std::make_unique<internal::Screening>(system);
-  hooks.flows = std::make_unique<delivery::Flows>(system.facade);
+  hooks.flows = std::make_unique<reliable::Flows>(system.facade);
   return hooks;
 }
 

@@ -1,10 +1,9 @@
 #include "goakt/node/node.h"
 
-#include "goakt/durable/transactions/state_access.h"
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/lookup.h"
-#include "goakt/actor/quarantine/quarantine.h"
 #include "goakt/actor/ports/remote.h"
+#include "goakt/actor/quarantine/quarantine.h"
 #include "goakt/actor/system_options.h"
 #include "goakt/base/async/task_thread.h"
 #include "goakt/base/errors.h"
@@ -12,6 +11,11 @@
 #include "goakt/base/logging/log_output.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/thread_role.h"
+#include "goakt/cluster/crdt/io/replication.h"
+#include "goakt/cluster/crdt/io/snapshot_file.h"
+#include "goakt/cluster/datacenter/datacenters.h"
+#include "goakt/cluster/discovery/peer_finder.h"
+#include "goakt/cluster/dmap/io/map_service.h"
 #include "goakt/cluster/members/io/database_agreement.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/members/io/roster.h"
@@ -20,12 +24,8 @@
 #include "goakt/config/data_directory.h"
 #include "goakt/config/etcd.h"
 #include "goakt/config/remoting.h"
-#include "goakt/cluster/crdt/io/replication.h"
-#include "goakt/cluster/crdt/io/snapshot_file.h"
-#include "goakt/cluster/datacenter/datacenters.h"
-#include "goakt/cluster/discovery/peer_finder.h"
-#include "goakt/cluster/dmap/io/map_service.h"
-#include "goakt/node/operations/maintenance.h"
+#include "goakt/durable/storage/client.h"
+#include "goakt/durable/transactions/state_access.h"
 #include "goakt/net/reactor.h"
 #include "goakt/node/backfill_operations.h"
 #include "goakt/node/cluster_services.h"
@@ -35,6 +35,7 @@
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/providers.h"
 #include "goakt/node/internal/shared_store.h"
+#include "goakt/node/operations/maintenance.h"
 #include "goakt/node/remoting.h"
 #include "goakt/node/state_engine.h"
 #include "goakt/node/system_options.h"
@@ -42,7 +43,6 @@
 #include "goakt/plugin/application.h"
 #include "goakt/plugin/hosting.h"
 #include "goakt/remote/client.h"
-#include "goakt/durable/storage/client.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -70,7 +70,7 @@ bool is_worth_recording(const Event& event) {
 // Records when the actor system begins to stop without a request, and when it has stopped.
 class LifecycleHook final : public ShutdownHook {
  public:
-  LifecycleHook(std::shared_ptr<manage::Lifecycle> lifecycle, std::function<void()> on_failure,
+  LifecycleHook(std::shared_ptr<operations::Lifecycle> lifecycle, std::function<void()> on_failure,
                 ShutdownPhase phase)
       : lifecycle_(std::move(lifecycle)), on_failure_(std::move(on_failure)), phase_(phase) {}
 
@@ -86,7 +86,7 @@ class LifecycleHook final : public ShutdownHook {
   ShutdownPhase phase() const override { return phase_; }
 
  private:
-  const std::shared_ptr<manage::Lifecycle> lifecycle_;
+  const std::shared_ptr<operations::Lifecycle> lifecycle_;
   const std::function<void()> on_failure_;
   const ShutdownPhase phase_;
 };
@@ -108,9 +108,9 @@ std::string origin_of_events(const config::Settings& settings, WallTime birthdat
 }
 
 // Ids of operations contain only the node, so that any run can tell whose they are.
-std::string tag_of_operations(const config::Settings& settings, const manage::LocalNode& node) {
+std::string tag_of_operations(const config::Settings& settings, const operations::LocalNode& node) {
   return settings.flag("cluster.enabled")
-             ? maintenance::Operations::member_tag(node.remoting_address())
+             ? operations::Operations::member_tag(node.remoting_address())
              : stable_hash_text(settings.text("system.name"), 4);
 }
 
@@ -120,7 +120,7 @@ std::string id_of_node(const config::Settings& settings, const cluster::NodeMeta
                                           : self.host + ":" + std::to_string(self.remoting_port);
 }
 
-// See data::OtherDatacenters. Stale records are better than none, because data merges anywhere.
+// See crdt::OtherDatacenters. Stale records are better than none, because data merges anywhere.
 std::map<std::string, std::vector<std::string>> other_endpoints(
     const std::weak_ptr<datacenter::Datacenters>& known) {
   std::map<std::string, std::vector<std::string>> endpoints;
@@ -131,8 +131,8 @@ std::map<std::string, std::vector<std::string>> other_endpoints(
 }
 
 // Lets `remoting` answer other nodes, and returns its client. Returns null without remoting.
-remoting::Client* serve_peers(Remoting* remoting, ActorSystem& system,
-                              const ClusterServices& services, const observe::AuditLog& audit_log) {
+remote::Client* serve_peers(Remoting* remoting, ActorSystem& system,
+                            const ClusterServices& services, const telemetry::AuditLog& audit_log) {
   if (remoting == nullptr) return nullptr;
   remoting->serve(system, services.service_options(), audit_log);
   return &remoting->client();
@@ -143,9 +143,9 @@ remoting::Client* serve_peers(Remoting* remoting, ActorSystem& system,
 struct Node::Foundation {
   std::unique_ptr<const Kinds> kinds;
   std::unique_ptr<plugin::Application> application;
-  std::shared_ptr<observe::TraceExporter> trace_exporter;
-  std::shared_ptr<manage::Lifecycle> lifecycle;
-  std::unique_ptr<observe::AuditLog> audit_log;
+  std::shared_ptr<telemetry::TraceExporter> trace_exporter;
+  std::shared_ptr<operations::Lifecycle> lifecycle;
+  std::unique_ptr<telemetry::AuditLog> audit_log;
   std::shared_ptr<net::Reactor> reactor;
   std::unique_ptr<ActorSystem> system;
   std::unique_ptr<Remoting> remoting;
@@ -158,7 +158,7 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
                                            NodeOptions options) {
   auto kept = std::make_unique<const Kinds>(std::move(registered));
   const Kinds& kinds = *kept;
-  if (!options.logs) options.logs = std::make_shared<observe::LogRing>(nullptr);
+  if (!options.logs) options.logs = std::make_shared<telemetry::LogRing>(nullptr);
   if (!options.types) {
     GOAKT_TRY(options.types, schema::load_types(settings));
   }
@@ -174,13 +174,13 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
   const ClusterMode mode = cluster_mode(settings);
   if (mode == ClusterMode::registry)
     system_options.state.admit = std::bind_front(&cluster::DatabaseAgreement::admit, agreement);
-  const auto lifecycle = std::make_shared<manage::Lifecycle>();
+  const auto lifecycle = std::make_shared<operations::Lifecycle>();
   for (const auto phase : {ShutdownPhase::before_unbind, ShutdownPhase::after_actors_stop})
     system_options.shutdown_hooks.push_back(
         std::make_shared<LifecycleHook>(lifecycle, options.on_failure, phase));
   GOAKT_TRY(auto control_plane,
             make_control_plane(settings, kinds.adapters(), options.log.named("dc")));
-  auto audit_log = std::make_unique<observe::AuditLog>(options.logs);
+  auto audit_log = std::make_unique<telemetry::AuditLog>(options.logs);
   GOAKT_CHECK(audit_log->open(settings.text("admin.audit-file")));
   ClusterPorts ports = cluster_ports(mode, kinds);
   std::shared_ptr<net::Reactor> reactor;
@@ -236,9 +236,9 @@ Node::Node(const config::Settings& settings, NodeOptions options, Foundation fou
       database_agreement_(std::move(foundation.database_agreement)),
       birthdate_(SystemClock::instance().wall()),
       // An actor system accepts subscribers before it starts.
-      events_(
-          *system_->subscribe({.capacity = observe::EventLog::kKept, .filter = is_worth_recording}),
-          origin_of_events(settings, birthdate_)),
+      events_(*system_->subscribe(
+                  {.capacity = telemetry::EventLog::kKept, .filter = is_worth_recording}),
+              origin_of_events(settings, birthdate_)),
       attributes_{{options_.log, configured_log_level(settings), timers_of(*system_)}},
       types_(options_.types),
       reloader_(settings, {options_.load_settings, options_.before_reload,
@@ -260,7 +260,7 @@ Node::Node(const config::Settings& settings, NodeOptions options, Foundation fou
       health_(local_, *lifecycle_, *application_),
       spawner_(local_, *services_->placer()),
       operations_(tag_of_operations(settings, local_),
-                  [this](const maintenance::OperationStatus& status) {
+                  [this](const operations::OperationStatus& status) {
                     events_.add("operation.changed", "",
                                 status.id + " " + std::string(to_string(status.state)));
                   }) {
@@ -286,7 +286,8 @@ void Node::keep_crash_log(const config::Settings& settings) {
         events_.add(type, std::move(name), std::move(reason));
       },
       [this] {
-        if (const manage::Registry* const registry = local_.registry()) registry->relocator.wake();
+        if (const operations::Registry* const registry = local_.registry())
+          registry->relocator.wake();
       });
 }
 
@@ -314,7 +315,7 @@ void Node::add_reload_hooks() {
   reloader_.set_hook("audit", [this](const Settings& fresh) -> Result<PreparedReload> {
     const std::string path = fresh.text("admin.audit-file");
     // Checked only: opening would create the file, which a dry run must not do.
-    GOAKT_CHECK(observe::AuditLog::check(path));
+    GOAKT_CHECK(telemetry::AuditLog::check(path));
     const auto open = [this, path] {
       if (const Status opened = audit_log_->open(path); !opened)
         options_.log.log(LogLevel::error, "audit file not opened; the previous one stays in use",
@@ -346,8 +347,8 @@ Status Node::start() {
       interval > Duration::zero()) {
     const std::string path =
         config::data_directory(settings) + "/replicated-" + std::string(system_->name()) + ".pb";
-    GOAKT_CHECK(data::SnapshotFile::restore(*system_, path));
-    snapshots_ = std::make_unique<data::SnapshotFile>(*system_, path, interval);
+    GOAKT_CHECK(crdt::SnapshotFile::restore(*system_, path));
+    snapshots_ = std::make_unique<crdt::SnapshotFile>(*system_, path, interval);
   }
   GOAKT_CHECK(system_->start());
   if (Status joined =
@@ -358,9 +359,9 @@ Status Node::start() {
   }
   if (datacenters_) start_datacenters(local_, datacenters_, events_);
   if (datacenters_ && settings.flag("replication.datacenters"))
-    data::replicate_with(*system_, std::bind_front(&other_endpoints, std::weak_ptr(datacenters_)));
-  if (state::Client* const client = state_client(*system_)) client->start_polling();
-  data::await_data(*system_);
+    crdt::replicate_with(*system_, std::bind_front(&other_endpoints, std::weak_ptr(datacenters_)));
+  if (storage::Client* const client = state_client(*system_)) client->start_polling();
+  crdt::await_data(*system_);
   lifecycle_->has_started = true;
   return {};
 }
@@ -405,11 +406,11 @@ Status Node::join() {
     start_maintenance();
   }
   services_->start_placement();
-  manage::Cluster parts{*membership_, *roster_, *peer_finder_, datacenters_.get()};
+  operations::Cluster parts{*membership_, *roster_, *peer_finder_, datacenters_.get()};
   if (store_->store)
-    parts.registry.emplace(manage::Registry{*store_->store, services_->directory(),
-                                            *services_->relocator(), *maintenance_,
-                                            store_->map.get(), services_->stopped_duplicates()});
+    parts.registry.emplace(
+        operations::Registry{*store_->store, services_->directory(), *services_->relocator(),
+                             *maintenance_, store_->map.get(), services_->stopped_duplicates()});
   local_.set_cluster(parts);
   return {};
 }
@@ -429,7 +430,7 @@ void Node::start_maintenance() {
     ++attributes_.version;
     events_.add("node.state", local_.name(), std::move(state));
   };
-  maintenance_ = std::make_unique<maintenance::Maintenance>(maintenance::Parts{
+  maintenance_ = std::make_unique<operations::Maintenance>(operations::Parts{
       .system = *system_,
       .kinds = *kinds_,
       .configuration = reloader_,
@@ -471,13 +472,13 @@ Result<config::PreparedReload> Node::prepare_servers(const config::Settings& fre
 
 Status Node::stop() {
   lifecycle_->is_stopping = true;
-  if (state::Client* const client = state_client(*system_)) client->waker().retire();
+  if (storage::Client* const client = state_client(*system_)) client->waker().retire();
   const std::uint64_t earlier_dead_letters = system_->dead_letters_count();
   Status stopped = application_->stop(HookTime::before_drain, *system_);
   if (maintenance_)
     maintenance_->shut_down();
   else
-    maintenance::log_ending_schedules(maintenance::staying_schedules(*system_), options_.log);
+    operations::log_ending_schedules(operations::staying_schedules(*system_), options_.log);
   services_->hand_over();
   crashes_->note_stop();
   if (maintenance_) maintenance_->drainer().finish_forwarding();

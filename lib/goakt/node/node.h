@@ -7,9 +7,9 @@
 #include "goakt/cluster/members/node_names.h"
 #include "goakt/config/reload.h"
 #include "goakt/config/settings.h"
-#include "goakt/node/operations/operations.h"
 #include "goakt/node/operations/health.h"
 #include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/operations.h"
 #include "goakt/node/operations/spawner.h"
 #include "goakt/node/telemetry/event_log.h"
 #include "goakt/node/telemetry/log_ring.h"
@@ -30,7 +30,7 @@ class DatabaseAgreement;
 class Roster;
 }  // namespace goakt::cluster
 
-namespace goakt::data {
+namespace goakt::crdt {
 class SnapshotFile;
 }
 
@@ -38,10 +38,10 @@ namespace goakt::net {
 class Reactor;
 }
 
-namespace goakt::observe {
+namespace goakt::telemetry {
 class AuditLog;
 class TraceExporter;
-}  // namespace goakt::observe
+}  // namespace goakt::telemetry
 
 namespace goakt::plugin {
 class Application;
@@ -57,7 +57,7 @@ struct SharedStore;
 // What a program gives its node in addition to the settings.
 struct NodeOptions {
   Logger log = {};  // the parent of all loggers of the node; the node may change its level
-  std::shared_ptr<observe::LogRing> logs = {};  // the sink of `log`; created if null
+  std::shared_ptr<telemetry::LogRing> logs = {};  // the sink of `log`; created if null
   // Where the lines of `log` end, if anywhere. The node reports how many of them it loses.
   std::shared_ptr<const LogOutput> log_output = {};
   // Reads the configuration again for a reload. If it is empty, the settings stay, and a reload
@@ -105,18 +105,18 @@ class GOAKT_API Node {
   ActorSystem& system() { return *system_; }
 
   // Who this node is, and its cluster if it has joined one.
-  const manage::LocalNode& local() const { return local_; }
+  const operations::LocalNode& local() const { return local_; }
 
-  const manage::Health& health() const { return health_; }
+  const operations::Health& health() const { return health_; }
 
-  manage::Health& health() { return health_; }
+  operations::Health& health() { return health_; }
 
-  const manage::Spawner& spawner() const { return spawner_; }
+  const operations::Spawner& spawner() const { return spawner_; }
 
-  manage::Attributes& attributes() { return attributes_; }
+  operations::Attributes& attributes() { return attributes_; }
 
   // The long-running work that operators have started, such as drains and benchmarks.
-  maintenance::Operations& operations() { return operations_; }
+  operations::Operations& operations() { return operations_; }
 
   // Runs the hooks and checks of plugins. The program calls its start() after start().
   plugin::Application& application() { return *application_; }
@@ -134,16 +134,16 @@ class GOAKT_API Node {
   Remoting* remoting() const { return remoting_.get(); }
 
   // The recent events, which `goaktctl events` shows.
-  observe::EventLog& events() { return events_; }
+  telemetry::EventLog& events() { return events_; }
 
   // The record of all changes that operators and other nodes have made.
-  observe::AuditLog& audit_log() { return *audit_log_; }
+  telemetry::AuditLog& audit_log() { return *audit_log_; }
 
   // The program tells it when the node is ready, and when the process crashes.
   CrashKeeper& crashes() { return *crashes_; }
 
   // Null if tracing is off.
-  const observe::TraceExporter* trace_exporter() const { return trace_exporter_.get(); }
+  const telemetry::TraceExporter* trace_exporter() const { return trace_exporter_.get(); }
 
   // The options of create(), in which `logs` is always set.
   const NodeOptions& options() const { return options_; }
@@ -164,10 +164,10 @@ class GOAKT_API Node {
   // These are declared before the system, whose actors and hooks refer to them.
   const std::unique_ptr<const Kinds> kinds_;
   const std::unique_ptr<plugin::Application> application_;
-  const std::shared_ptr<observe::TraceExporter> trace_exporter_;
+  const std::shared_ptr<telemetry::TraceExporter> trace_exporter_;
   const NodeOptions options_;
-  const std::shared_ptr<manage::Lifecycle> lifecycle_;
-  const std::unique_ptr<observe::AuditLog> audit_log_;  // outlives remoting, which writes to it
+  const std::shared_ptr<operations::Lifecycle> lifecycle_;
+  const std::unique_ptr<telemetry::AuditLog> audit_log_;  // outlives remoting, which writes to it
   const std::shared_ptr<net::Reactor> reactor_;
   const std::unique_ptr<ActorSystem> system_;
   const std::unique_ptr<Remoting> remoting_;
@@ -181,19 +181,19 @@ class GOAKT_API Node {
   std::unique_ptr<TaskThread> control_;
   std::unique_ptr<TaskThread> bulk_;
   const WallTime birthdate_;
-  observe::EventLog events_;
-  manage::Attributes attributes_;
+  telemetry::EventLog events_;
+  operations::Attributes attributes_;
   schema::CurrentTypes types_;
   config::Reloader reloader_;
   const std::shared_ptr<cluster::NodeNames> names_;
   const std::unique_ptr<ClusterServices> services_;
-  manage::LocalNode local_;
-  manage::Health health_;
-  const manage::Spawner spawner_;
+  operations::LocalNode local_;
+  operations::Health health_;
+  const operations::Spawner spawner_;
   std::unique_ptr<CrashKeeper> crashes_;
-  std::unique_ptr<data::SnapshotFile> snapshots_;
-  std::unique_ptr<maintenance::Maintenance> maintenance_;
-  maintenance::Operations operations_;  // last: running operations use everything above
+  std::unique_ptr<crdt::SnapshotFile> snapshots_;
+  std::unique_ptr<operations::Maintenance> maintenance_;
+  operations::Operations operations_;  // last: running operations use everything above
 };
 
 }  // namespace goakt::node

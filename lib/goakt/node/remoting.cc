@@ -22,10 +22,10 @@ namespace goakt::node {
 
 namespace {
 
-remoting::ProtocolOptions protocols_of(const config::Settings& settings) {
-  remoting::ProtocolOptions options;
-  if (settings.text("remoting.protocol") == "legacy") options.protocol = remoting::Protocol::legacy;
-  if (settings.text("remoting.protocol") == "duplex") options.protocol = remoting::Protocol::duplex;
+remote::ProtocolOptions protocols_of(const config::Settings& settings) {
+  remote::ProtocolOptions options;
+  if (settings.text("remoting.protocol") == "legacy") options.protocol = remote::Protocol::legacy;
+  if (settings.text("remoting.protocol") == "duplex") options.protocol = remote::Protocol::duplex;
   options.allow_duplex_with_goakt = config::goakt_version(settings) == GoaktVersion::v4_6;
   return options;
 }
@@ -35,9 +35,9 @@ net::Compression compression_of(const config::Settings& settings) {
       .value_or(net::Compression::none);
 }
 
-remoting::ServerOptions server_options(const config::Settings& settings, const PeerTls& tls,
-                                       const net::Endpoint& endpoint, const Logger& log) {
-  remoting::ServerOptions options;
+remote::ServerOptions server_options(const config::Settings& settings, const PeerTls& tls,
+                                     const net::Endpoint& endpoint, const Logger& log) {
+  remote::ServerOptions options;
   options.endpoint = endpoint;
   options.idle_timeout = settings.duration("remoting.idle-timeout");
   options.read_timeout = settings.duration("remoting.read-idle-timeout");
@@ -48,8 +48,8 @@ remoting::ServerOptions server_options(const config::Settings& settings, const P
   return options;
 }
 
-remoting::SocketDialerOptions dialer_options(const config::Settings& settings, const PeerTls& tls) {
-  remoting::SocketDialerOptions options;
+remote::SocketDialerOptions dialer_options(const config::Settings& settings, const PeerTls& tls) {
+  remote::SocketDialerOptions options;
   options.timeout = settings.duration("remoting.dial-timeout");
   options.keep_alive = settings.duration("remoting.keep-alive");
   options.read_timeout = settings.duration("remoting.read-idle-timeout");
@@ -58,7 +58,7 @@ remoting::SocketDialerOptions dialer_options(const config::Settings& settings, c
   return options;
 }
 
-void write_audit_line(const observe::AuditLog& audit_log, const remoting::ChangeRecord& change) {
+void write_audit_line(const telemetry::AuditLog& audit_log, const remote::ChangeRecord& change) {
   audit_log.log().info(
       "request of another node",
       {{"peer", change.peer.to_string()},
@@ -71,8 +71,8 @@ void write_audit_line(const observe::AuditLog& audit_log, const remoting::Change
 
 }  // namespace
 
-remoting::ClientOptions client_options(const config::Settings& settings) {
-  remoting::ClientOptions options;
+remote::ClientOptions client_options(const config::Settings& settings) {
+  remote::ClientOptions options;
   options.max_frame_size = static_cast<std::uint32_t>(settings.number("remoting.max-frame-size"));
   options.messages_per_frame = static_cast<std::size_t>(settings.number("remoting.coalesce-max"));
   options.max_idle_connections =
@@ -91,16 +91,16 @@ struct Remoting::Parts {
   const Logger log;
   PeerTls tls;
   net::LoopGroup loops;
-  std::optional<remoting::Server> server;
-  std::shared_ptr<remoting::Client> client;
-  std::shared_ptr<remoting::Client> unpooled_client;
-  std::shared_ptr<remoting::Service> service;
-  const std::shared_ptr<remoting::ClientRemoteNodes> for_actors =
-      std::make_shared<remoting::ClientRemoteNodes>();
+  std::optional<remote::Server> server;
+  std::shared_ptr<remote::Client> client;
+  std::shared_ptr<remote::Client> unpooled_client;
+  std::shared_ptr<remote::Service> service;
+  const std::shared_ptr<remote::ClientRemoteNodes> for_actors =
+      std::make_shared<remote::ClientRemoteNodes>();
   std::string host;
   Mutex admin_mutex;
-  remoting::AdminHandler admin_handler GOAKT_GUARDED_BY(admin_mutex);
-  remoting::IdentifyToken token_handler GOAKT_GUARDED_BY(admin_mutex);
+  remote::AdminHandler admin_handler GOAKT_GUARDED_BY(admin_mutex);
+  remote::IdentifyToken token_handler GOAKT_GUARDED_BY(admin_mutex);
 };
 
 Result<std::unique_ptr<Remoting>> Remoting::open(const config::Settings& settings,
@@ -115,12 +115,12 @@ Result<std::unique_ptr<Remoting>> Remoting::open(const config::Settings& setting
   }
   GOAKT_TRY(net::Endpoint endpoint, net::Endpoint::parse(ip, port));
   auto server =
-      remoting::Server::open(parts->loops, server_options(settings, parts->tls, endpoint, log));
+      remote::Server::open(parts->loops, server_options(settings, parts->tls, endpoint, log));
   if (!server && server.error().is(ErrorCode::address_in_use) &&
       settings.is_default("remoting.port")) {
     endpoint = endpoint.with_port(0);
     server =
-        remoting::Server::open(parts->loops, server_options(settings, parts->tls, endpoint, log));
+        remote::Server::open(parts->loops, server_options(settings, parts->tls, endpoint, log));
   }
   if (!server) {
     return unexpected(
@@ -150,57 +150,56 @@ std::shared_ptr<Extension> Remoting::extension() const {
   return parts_->for_actors;
 }
 
-void Remoting::serve(ActorSystem& system, remoting::ServiceOptions options,
-                     const observe::AuditLog& audit_log) {
-  const auto dialer = std::make_shared<remoting::SocketDialer>(
+void Remoting::serve(ActorSystem& system, remote::ServiceOptions options,
+                     const telemetry::AuditLog& audit_log) {
+  const auto dialer = std::make_shared<remote::SocketDialer>(
       parts_->loops, dialer_options(parts_->settings, parts_->tls));
-  remoting::ClientOptions client = client_options(parts_->settings);
+  remote::ClientOptions client = client_options(parts_->settings);
   client.serializers = options.serializers;
-  parts_->client = std::make_shared<remoting::Client>(system, dialer, client);
+  parts_->client = std::make_shared<remote::Client>(system, dialer, client);
   client.max_idle_connections = 0;
-  if (client.protocols.protocol == remoting::Protocol::automatic)
-    client.protocols.protocol = remoting::Protocol::legacy;
-  parts_->unpooled_client = std::make_shared<remoting::Client>(system, dialer, client);
+  if (client.protocols.protocol == remote::Protocol::automatic)
+    client.protocols.protocol = remote::Protocol::legacy;
+  parts_->unpooled_client = std::make_shared<remote::Client>(system, dialer, client);
   options.datacenter = datacenter_id(parts_->settings);
-  options.on_change = [&audit_log](const remoting::ChangeRecord& change) {
+  options.on_change = [&audit_log](const remote::ChangeRecord& change) {
     write_audit_line(audit_log, change);
   };
   options.identify_token = [parts = parts_.get()](std::string_view authorization) {
     MutexLock lock(parts->admin_mutex);
-    return parts->token_handler ? parts->token_handler(authorization) : remoting::TokenHolder();
+    return parts->token_handler ? parts->token_handler(authorization) : remote::TokenHolder();
   };
   options.client = parts_->client;
-  parts_->service = std::make_shared<remoting::Service>(system, std::move(options));
-  remoting::handle_admin_requests(
-      parts_->service->handlers(),
-      [parts = parts_.get()](remoting::AdminRequest request, auto respond) {
-        MutexLock lock(parts->admin_mutex);
-        if (!parts->admin_handler) return respond({.is_declined = true});
-        parts->admin_handler(std::move(request), std::move(respond));
-      });
+  parts_->service = std::make_shared<remote::Service>(system, std::move(options));
+  remote::handle_admin_requests(parts_->service->handlers(),
+                                [parts = parts_.get()](remote::AdminRequest request, auto respond) {
+                                  MutexLock lock(parts->admin_mutex);
+                                  if (!parts->admin_handler) return respond({.is_declined = true});
+                                  parts->admin_handler(std::move(request), std::move(respond));
+                                });
   parts_->for_actors->use(parts_->client);
   parts_->server->serve(parts_->service);
 }
 
-void Remoting::set_admin_handler(remoting::AdminHandler handler) {
+void Remoting::set_admin_handler(remote::AdminHandler handler) {
   MutexLock lock(parts_->admin_mutex);
   parts_->admin_handler = std::move(handler);
 }
 
-void Remoting::set_token_handler(remoting::IdentifyToken handler) {
+void Remoting::set_token_handler(remote::IdentifyToken handler) {
   MutexLock lock(parts_->admin_mutex);
   parts_->token_handler = std::move(handler);
 }
 
-remoting::Client& Remoting::client() {
+remote::Client& Remoting::client() {
   return *parts_->client;
 }
 
-std::shared_ptr<remoting::Client> Remoting::shared_client() {
+std::shared_ptr<remote::Client> Remoting::shared_client() {
   return parts_->client;
 }
 
-std::shared_ptr<remoting::Client> Remoting::probe_client(bool is_goaktd) {
+std::shared_ptr<remote::Client> Remoting::probe_client(bool is_goaktd) {
   return is_goaktd ? parts_->client : parts_->unpooled_client;
 }
 

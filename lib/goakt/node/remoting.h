@@ -25,23 +25,23 @@ namespace goakt::net {
 class Reactor;
 }
 
-namespace goakt::observe {
+namespace goakt::telemetry {
 class AuditLog;
 }
 
-namespace goakt::remoting {
+namespace goakt::remote {
 class Client;
 struct ClientOptions;
 struct ServiceOptions;
 struct TokenHolder;
-}  // namespace goakt::remoting
+}  // namespace goakt::remote
 
 namespace goakt::node {
 
 struct PeerTls;
 
 // Reads the keys remoting.*. The result has no serializers.
-remoting::ClientOptions client_options(const config::Settings& settings);
+remote::ClientOptions client_options(const config::Settings& settings);
 
 // Remoting of one node: the server that answers other nodes, and the client through which this
 // node's actors reach theirs. The port is bound before the actor system exists, because the
@@ -68,32 +68,32 @@ class GOAKT_API Remoting {
   // Starts to answer requests of other nodes, with its own client in `options`. Requests that
   // change this node are recorded in `audit_log`. The references must outlive this object. Call it
   // once.
-  void serve(ActorSystem& system, remoting::ServiceOptions options,
-             const observe::AuditLog& audit_log);
+  void serve(ActorSystem& system, remote::ServiceOptions options,
+             const telemetry::AuditLog& audit_log);
 
   // Sets the handler of requests that other nodes forward to the admin API of this one. An empty
   // handler removes it; after that, no call of it is running. Without a handler, such a request
   // closes its connection.
-  void set_admin_handler(remoting::AdminHandler handler);
+  void set_admin_handler(remote::AdminHandler handler);
 
   // Sets what identifies the tokens of clients, in the same way. Without it, no token is known.
-  void set_token_handler(std::function<remoting::TokenHolder(std::string_view)> handler);
+  void set_token_handler(std::function<remote::TokenHolder(std::string_view)> handler);
 
   // The client for actors on other nodes. Requires: serve() was called.
-  remoting::Client& client();
-  std::shared_ptr<remoting::Client> shared_client();
+  remote::Client& client();
+  std::shared_ptr<remote::Client> shared_client();
   // The client for periodic requests to a node. Unless that is a goaktd, it keeps no idle
   // connections, because GoAkt (Go) waits for their end when it stops.
-  std::shared_ptr<remoting::Client> probe_client(bool is_goaktd);
+  std::shared_ptr<remote::Client> probe_client(bool is_goaktd);
   // Opens a TCP connection, without TLS, and closes it. Calls `done` on any thread, unless remoting
   // is closed first. Errors: those of net::connect.
   void try_connect(const std::string& ip, std::uint16_t port, Duration timeout,
                    std::function<void(Status)> done);
   // Returns the number of connections that other nodes have open to this one.
   std::size_t inbound_connections() const;
-  // See remoting::Service::parked_tells.
+  // See remote::Service::parked_tells.
   std::size_t parked_tells() const;
-  // See remoting::Service::tells_for_former_actors.
+  // See remote::Service::tells_for_former_actors.
   std::uint64_t tells_for_former_actors() const;
   // Returns true if only trusted nodes can connect to this one: with TLS and client certificates,
   // remoting.insecure or remoting.trust-loopback.

@@ -1,10 +1,10 @@
 #include "goakt/node/settings_check.h"
 
 #include "goakt/actor/system.h"
-#include "goakt/net/http/client/address.h"
 #include "goakt/base/clock.h"
 #include "goakt/config/etcd.h"
 #include "goakt/config/remoting.h"
+#include "goakt/net/http/client/address.h"
 #include "goakt/node/internal/clustering.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/providers.h"
@@ -53,7 +53,7 @@ Status check_dispatchers(const config::Settings& settings) {
 std::vector<config::Diagnostic> check_settings(const config::Settings& settings) {
   std::vector<config::Diagnostic> findings;
   if (const std::string& url = settings.text("tracing.endpoint"); !url.empty())
-    if (const auto collector = observe::Collector::parse(url); !collector)
+    if (const auto collector = telemetry::Collector::parse(url); !collector)
       findings.push_back(settings.diagnostic("tracing.endpoint", collector.error().message()));
   for (const char* const key : {"tracing.ca", "http-client.ca"})
     if (const std::string& file = settings.text(key);

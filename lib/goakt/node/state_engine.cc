@@ -20,11 +20,11 @@ std::filesystem::path sqlite_path(const config::Settings& settings) {
   return path.empty() ? config::data_directory(settings) + "/state.db" : path;
 }
 
-Result<std::shared_ptr<state::Engine>> open_sqlite_file(const std::filesystem::path& path,
-                                                        const state::EngineOptions& options) {
+Result<std::shared_ptr<storage::Engine>> open_sqlite_file(const std::filesystem::path& path,
+                                                          const storage::EngineOptions& options) {
   std::error_code ignored;  // SQLite reports a directory that is missing.
   std::filesystem::create_directories(path.parent_path(), ignored);
-  auto engine = state::open_sqlite(path, options);
+  auto engine = storage::open_sqlite(path, options);
   if (engine) return engine;
   return unexpected(
       Error(ErrorCode::state_unavailable, "state.sqlite.path: " + engine.error().message())
@@ -55,14 +55,15 @@ Status check_state_engine(const config::Settings& settings, const Kinds& kinds) 
                      "machine can use SQLite with the same state.sqlite.path"));
 }
 
-Result<std::shared_ptr<state::Engine>> open_state_engine(const config::Settings& settings,
-                                                         std::function<Result<std::string>()> url) {
-  const state::EngineOptions options{.timeout = settings.duration("state.timeout"),
-                                     .event_retention = settings.duration("state.event-retention")};
+Result<std::shared_ptr<storage::Engine>> open_state_engine(
+    const config::Settings& settings, std::function<Result<std::string>()> url) {
+  const storage::EngineOptions options{
+      .timeout = settings.duration("state.timeout"),
+      .event_retention = settings.duration("state.event-retention")};
   const std::string& engine = settings.text("state.engine");
-  if (engine == "memory") return state::open_memory(nullptr, options);
+  if (engine == "memory") return storage::open_memory(nullptr, options);
   if (engine == "postgres")
-    return state::open_postgres(std::move(url), options, settings.text("state.postgres.schema"));
+    return storage::open_postgres(std::move(url), options, settings.text("state.postgres.schema"));
   return open_sqlite_file(sqlite_path(settings), options);
 }
 

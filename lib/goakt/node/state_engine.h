@@ -9,7 +9,7 @@
 #include <memory>
 #include <string>
 
-namespace goakt::state {
+namespace goakt::storage {
 class Engine;
 }
 
@@ -25,7 +25,7 @@ GOAKT_API bool needs_state_engine(const config::Settings& settings, const Kinds&
 
 // Opens the engine. Creates the file of SQLite, but does not connect to PostgreSQL yet: `url` is
 // called for each connection. Error: state_unavailable.
-[[nodiscard]] Result<std::shared_ptr<state::Engine>> open_state_engine(
+[[nodiscard]] Result<std::shared_ptr<storage::Engine>> open_state_engine(
     const config::Settings& settings, std::function<Result<std::string>()> url);
 
 // Connects to the database, if the node needs one, and checks that the node could use it. Creates

@@ -95,13 +95,13 @@ void tune_system(ActorSystem& system, const config::Settings& settings) {
                          static_cast<std::uint64_t>(settings.number("system.mailbox-soft-limit")));
 }
 
-Result<std::shared_ptr<observe::TraceExporter>> make_trace_exporter(
+Result<std::shared_ptr<telemetry::TraceExporter>> make_trace_exporter(
     const config::Settings& settings, const std::string& instance, const Logger& log) {
   if (settings.text("tracing.endpoint").empty()) return nullptr;
-  GOAKT_TRY(observe::Collector collector,
-            observe::Collector::parse(settings.text("tracing.endpoint")));
+  GOAKT_TRY(telemetry::Collector collector,
+            telemetry::Collector::parse(settings.text("tracing.endpoint")));
   const std::string& service = settings.text("tracing.service-name");
-  observe::TraceExporter::Options options{
+  telemetry::TraceExporter::Options options{
       .collector = std::move(collector),
       .tls = {.ca_file = settings.text("tracing.ca")},
       .resource = {{"service.name", service.empty() ? settings.text("system.name") : service},
@@ -109,13 +109,13 @@ Result<std::shared_ptr<observe::TraceExporter>> make_trace_exporter(
       .log = log};
   for (auto& [name, value] : settings.map("tracing.headers"))
     options.headers.push_back({std::move(name), std::move(value)});
-  auto exporter = std::make_shared<observe::TraceExporter>(std::move(options));
+  auto exporter = std::make_shared<telemetry::TraceExporter>(std::move(options));
   exporter->set_sample_ratio(settings.real("tracing.sample-ratio"));
   return exporter;
 }
 
 std::shared_ptr<Extension> make_http_client(const config::Settings& settings) {
-  return std::make_shared<outbound::Transfers>(outbound::TransferOptions{
+  return std::make_shared<http_client::Transfers>(http_client::TransferOptions{
       .ca_file = settings.text("http-client.ca"),
       .max_body = static_cast<std::size_t>(settings.number("http-client.max-body"))});
 }

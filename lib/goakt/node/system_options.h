@@ -26,7 +26,7 @@ void tune_system(ActorSystem& system, const config::Settings& settings);
 
 // Returns the exporter of the settings tracing.*, or null if tracing is off. `instance`
 // distinguishes this node from the others. Error: invalid_argument.
-[[nodiscard]] Result<std::shared_ptr<observe::TraceExporter>> make_trace_exporter(
+[[nodiscard]] Result<std::shared_ptr<telemetry::TraceExporter>> make_trace_exporter(
     const config::Settings& settings, const std::string& instance, const Logger& log);
 
 // Returns what sends the HTTP requests of activities, from the keys http-client.*.

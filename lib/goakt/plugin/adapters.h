@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/base/log.h"
-#include "goakt/config/settings.h"
 #include "goakt/cluster/discovery/provider.h"
+#include "goakt/config/settings.h"
 
 #include <functional>
 #include <map>

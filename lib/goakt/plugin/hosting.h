@@ -23,7 +23,7 @@ void register_types(ActorSystem& system, const Kinds& kinds);
 // instance_not_an_actor.
 [[nodiscard]] Result<PreparedSpawn> prepare_actor(const Kinds& kinds, const std::string& kind,
                                                   const SpawnOnOptions& options);
-// See remoting::ServiceOptions::make_actor.
+// See remote::ServiceOptions::make_actor.
 [[nodiscard]] Result<internal::ActorRecipe> make_actor(const Kinds& kinds, std::string_view name,
                                                        SpawnOptions& defaults);
 

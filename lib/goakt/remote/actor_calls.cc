@@ -8,7 +8,7 @@
 #include <internal/remoting.pb.h>
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 using namespace internalpb;
 using wire::about;
@@ -123,4 +123,4 @@ Encoded<std::vector<std::string>> GetDependencies::encode(const HostPort& node) 
       });
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

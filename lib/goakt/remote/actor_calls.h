@@ -14,7 +14,7 @@
 
 // Queries and commands about one actor of another node, C++ or Go. Actors are identified by name, a
 // child by PARENT/NAME; guardians are included. See also wire/member_requests.h.
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // Gets the address of the new actor, or that of the actor that is running on that node under the
 // same name. Go nodes have no options of kinds: there, the actor is not passivated unless `options`
@@ -95,4 +95,4 @@ struct GOAKT_API GetDependencies {
   wire::Encoded<Response> encode(const HostPort& node) const;
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -6,7 +6,7 @@
 #include <memory>
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -77,4 +77,4 @@ void handle_admin_requests(Handlers& handlers, AdminHandler handler) {
       });
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -11,9 +11,9 @@
 #include <string>
 
 // Requests of the admin API between goaktd nodes, and their conversions of messages
-// (server/common/gateway/converter.h). They use the connections of remoting, so the admin API of the other
-// node may be closed to this one.
-namespace goakt::remoting {
+// (server/common/gateway/converter.h). They use the connections of remoting, so the admin API of
+// the other node may be closed to this one.
+namespace goakt::remote {
 
 class Handlers;
 
@@ -59,4 +59,4 @@ using AdminHandler =
 // Registers the handler of these requests.
 void handle_admin_requests(Handlers& handlers, AdminHandler handler);
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -15,7 +15,7 @@
 #include <limits>
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -126,4 +126,4 @@ void Client::close(Duration timeout) {
   endpoints_->close(timeout);
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -7,8 +7,8 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/remote/duplex/message.h"
 #include "goakt/net/function.h"
+#include "goakt/remote/duplex/message.h"
 #include "goakt/remote/protocol.h"
 #include "goakt/remote/transport.h"
 #include "goakt/remote/wire/call.h"
@@ -29,7 +29,7 @@ namespace google::protobuf {
 class MessageLite;
 }
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 class Endpoints;
 
@@ -131,4 +131,4 @@ class GOAKT_API Client final : public wire::Caller {
   HandleTable handles_{runtime_, kKeptHandles};
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -91,4 +91,4 @@ void attempt_call(Client& client, const HostPort& node, const ClientCall& call, 
   send(request, call.message.get()->context);
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -1,10 +1,10 @@
 #pragma once
 
+#include "goakt/actor/message/envelope.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <cstdint>
 #include <functional>
@@ -12,7 +12,7 @@
 #include <string>
 
 // Sends one attempt of a call of goakt::Client to one node (wire/internal/client.proto).
-namespace goakt::remoting {
+namespace goakt::remote {
 
 class Client;
 
@@ -58,4 +58,4 @@ struct ClientAttempt {
 void attempt_call(Client& client, const HostPort& node, const ClientCall& call, Duration timeout,
                   std::function<void(ClientAttempt)> done);
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -3,7 +3,7 @@
 #include "goakt/base/address.h"
 #include "goakt/remote/client.h"
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 std::shared_ptr<Client> ClientRemoteNodes::client_of(const ActorSystem& system) {
   const auto nodes = std::dynamic_pointer_cast<ClientRemoteNodes>(of(system));
@@ -28,4 +28,4 @@ std::shared_ptr<Client> ClientRemoteNodes::client() const {
   return client_;
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

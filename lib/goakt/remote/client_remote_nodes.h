@@ -7,7 +7,7 @@
 #include <memory>
 #include <string_view>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 class Client;
 
@@ -29,4 +29,4 @@ class GOAKT_API ClientRemoteNodes final : public RemoteNodes {
   std::shared_ptr<Client> client_ GOAKT_GUARDED_BY(mutex_);
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -18,7 +18,7 @@
 #include <unordered_map>
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -159,4 +159,4 @@ std::shared_ptr<RemoteRoute> make_go_grain_route(std::shared_ptr<Client> client)
   return std::make_shared<GoGrainRoute>(std::move(client));
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -13,7 +13,7 @@
 
 // Sends GoAkt's requests for grains. Addresses are those of wire/grain_message.h. Between goaktd
 // nodes, a grain gets its messages as any other actor does.
-namespace goakt::remoting {
+namespace goakt::remote {
 
 class Client;
 
@@ -28,4 +28,4 @@ GOAKT_API void request_activation(Client& client, const Address& grain, const st
 // route keeps the order by sending a grain nothing while it has not acknowledged a tell.
 GOAKT_API std::shared_ptr<RemoteRoute> make_go_grain_route(std::shared_ptr<Client> client);
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

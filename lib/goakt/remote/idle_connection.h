@@ -2,10 +2,10 @@
 
 #include <string_view>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // A member sends only these bytes on a connection that it keeps in order to test the link. A goaktd
 // then leaves the connection open, although it has no session.
 inline constexpr std::string_view kIdleGreeting = "goaktd.idle\n";
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

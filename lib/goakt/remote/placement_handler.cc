@@ -7,7 +7,7 @@
 #include <memory>
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 using goaktd::v1::AdoptScheduleRequest;
 using goaktd::v1::AdoptScheduleResponse;
@@ -214,4 +214,4 @@ void add_placement_requests(Handlers& handlers, LocalNode& node) {
       });
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

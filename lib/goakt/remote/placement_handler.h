@@ -19,7 +19,7 @@
 
 // Requests between goaktd nodes about the places of actors.
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // Calls PlacementHandler::move_away of another goaktd. After an error of the call, it is unknown
 // whether the actors have moved.
@@ -114,4 +114,4 @@ class PlacementHandler {
   }
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

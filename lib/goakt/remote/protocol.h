@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // The protocols that a node speaks on the remoting port. See docs/protocols/duplex.md.
 enum class Protocol : std::uint8_t {
@@ -18,4 +18,4 @@ struct ProtocolOptions {
   bool allow_duplex_with_goakt = false;
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -2,10 +2,10 @@
 
 #include "goakt/actor/system.h"
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 std::shared_ptr<RemoteNodes> RemoteNodes::of(const ActorSystem& system) {
   return std::dynamic_pointer_cast<RemoteNodes>(system.extension(kId));
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

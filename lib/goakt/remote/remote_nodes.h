@@ -13,11 +13,11 @@ namespace goakt {
 class ActorSystem;
 }
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // The extension through which actors get handles to actors on other nodes:
 //
-//   if (const auto nodes = remoting::RemoteNodes::of(ctx.system()))
+//   if (const auto nodes = remote::RemoteNodes::of(ctx.system()))
 //     if (const auto till = nodes->pid_of("goakt://shop@10.0.0.4:50052/till")) ctx.watch(*till);
 //
 // goaktd registers it if remoting is enabled. Thread-safe.
@@ -37,4 +37,4 @@ class GOAKT_API RemoteNodes : public Extension {
   std::string id() const override { return std::string(kId); }
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

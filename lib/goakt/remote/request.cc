@@ -5,7 +5,7 @@
 
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 Responder::~Responder() {
   abort();
@@ -41,4 +41,4 @@ const Handler* Handlers::find(std::string_view type_name) const {
   return found == by_type_.end() ? nullptr : &found->second;
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -19,7 +19,7 @@ namespace google::protobuf {
 class MessageLite;
 }
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 struct TellSource;
 
@@ -94,4 +94,4 @@ class GOAKT_API Handlers {
   std::map<std::string, Handler, std::less<>> by_type_;
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

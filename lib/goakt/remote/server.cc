@@ -7,7 +7,7 @@
 
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -82,4 +82,4 @@ void Server::close() {
   listener_.close();
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -14,7 +14,7 @@
 #include <cstddef>
 #include <memory>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // The defaults are GoAkt's where GoAkt has the option.
 struct ServerOptions {
@@ -66,4 +66,4 @@ class GOAKT_API Server {
   net::Listener listener_;
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -6,7 +6,7 @@
 
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 Service::Service(ActorSystem& system, ServiceOptions options)
     : node_(std::make_shared<LocalNode>(system, std::move(options))),
@@ -62,4 +62,4 @@ void Service::close() {
   node_->close();
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

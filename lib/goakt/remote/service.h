@@ -1,11 +1,11 @@
 #pragma once
 
+#include "goakt/actor/message/context.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/async/quota.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/context.h"
 #include "goakt/net/endpoint.h"
 #include "goakt/remote/client.h"
 #include "goakt/remote/protocol.h"
@@ -22,7 +22,7 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 class LocalNode;
 class PlacementHandler;
@@ -133,4 +133,4 @@ class GOAKT_API Service {
   std::shared_ptr<const Handlers> handlers_of_clients_;
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 Session::Session(std::shared_ptr<const Handlers> handlers, std::unique_ptr<Transport> transport,
                  Clock& clock, std::uint32_t max_frame_size, const net::Endpoint& peer)
@@ -103,4 +103,4 @@ void Session::close() {
   transport_->close();
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

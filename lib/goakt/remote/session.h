@@ -16,7 +16,7 @@
 #include <memory>
 #include <string_view>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // The server side of one connection. It splits the received bytes into requests and handles one at
 // a time, because the protocol matches responses to requests by their order alone. Until a handler
@@ -62,4 +62,4 @@ class GOAKT_API Session final : public net::ConnectionHandler,
   bool is_aborted_ = false;
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -1,14 +1,14 @@
 #include "goakt/remote/socket_dialer.h"
 
-#include "goakt/remote/duplex/frame.h"
 #include "goakt/net/connect.h"
 #include "goakt/net/resolve.h"
+#include "goakt/remote/duplex/frame.h"
 #include "goakt/remote/internal/socket_transport.h"
 #include "goakt/remote/wire/frame.h"
 
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 SocketDialer::SocketDialer(const net::LoopGroup& loops, SocketDialerOptions options)
     : loops_(loops), options_(std::move(options)) {}
@@ -38,4 +38,4 @@ void SocketDialer::dial(const std::string& host, std::uint16_t port,
                });
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -10,7 +10,7 @@
 #include <memory>
 #include <string>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // The defaults are GoAkt's where GoAkt has the option.
 struct SocketDialerOptions {
@@ -36,4 +36,4 @@ class GOAKT_API SocketDialer final : public Dialer {
   const SocketDialerOptions options_;
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

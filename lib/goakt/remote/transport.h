@@ -12,7 +12,7 @@
 #include <memory>
 #include <string>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // A byte stream to a peer, as remoting uses it: a socket in a node, a queue of bytes in tests.
 //
@@ -66,4 +66,4 @@ class Dialer {
                     net::Function<void(Result<std::unique_ptr<Transport>>)> done) = 0;
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

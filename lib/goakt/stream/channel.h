@@ -2,13 +2,13 @@
 
 #include "goakt/actor/await_checks.h"
 #include "goakt/actor/mailbox.h"
-#include "goakt/stream/runtime/stream_metrics.h"
-#include "goakt/stream/runtime/wakeup.h"
+#include "goakt/actor/message/type.h"
 #include "goakt/actor/task.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/type.h"
+#include "goakt/stream/runtime/stream_metrics.h"
+#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/stream/stream.h"
 
 #include <cstddef>

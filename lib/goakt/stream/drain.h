@@ -1,8 +1,8 @@
 #pragma once
 
-#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
+#include "goakt/stream/runtime/wakeup.h"
 
 #include <atomic>
 #include <cstdint>

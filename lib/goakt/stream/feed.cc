@@ -1,11 +1,11 @@
 #include "goakt/stream/feed.h"
 
-#include "goakt/durable/transactions/state_access.h"
-#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/actor/task.h"
 #include "goakt/durable/storage/client.h"
 #include "goakt/durable/storage/feed.h"
 #include "goakt/durable/storage/stable_id.h"
+#include "goakt/durable/transactions/state_access.h"
+#include "goakt/stream/runtime/wakeup.h"
 
 #include <algorithm>
 #include <chrono>
@@ -15,13 +15,13 @@ namespace goakt::internal {
 
 namespace {
 
-using EventPageResult = Result<state::EventPage>;
+using EventPageResult = Result<storage::EventPage>;
 
 // The reader of a history is told of commits, so its polls only make up for lost notifications.
 constexpr Duration kIdleHistoryInterval = std::chrono::seconds(8);
 
-Task<EventPageResult> read_event_page(ReceiveContext& ctx, state::Client& database,
-                                      const state::EventQuery& query) {
+Task<EventPageResult> read_event_page(ReceiveContext& ctx, storage::Client& database,
+                                      const storage::EventQuery& query) {
   // The read may outlast this coroutine.
   const auto page = std::make_shared<EventPageResult>();
   Wakeup has_page(ctx);
@@ -34,19 +34,19 @@ Task<EventPageResult> read_event_page(ReceiveContext& ctx, state::Client& databa
 }
 
 // Waits until there are events behind the cursor of the query, which it advances meanwhile.
-Task<EventPageResult> await_event_page(ReceiveContext& ctx, state::Client& database,
-                                       state::EventQuery& query) {
-  const Duration longest = query.id.empty() ? state::Client::kPollInterval : kIdleHistoryInterval;
-  for (Duration interval = state::Client::kPollInterval;;
+Task<EventPageResult> await_event_page(ReceiveContext& ctx, storage::Client& database,
+                                       storage::EventQuery& query) {
+  const Duration longest = query.id.empty() ? storage::Client::kPollInterval : kIdleHistoryInterval;
+  for (Duration interval = storage::Client::kPollInterval;;
        interval = std::min(2 * interval, longest)) {
     // The watch precedes the read, so that no commit falls between them.
     Wakeup may_have_more(ctx, ctx.clock().now() + interval);
-    state::EventWatchers::Watch watch;
+    storage::EventWatchers::Watch watch;
     if (!query.id.empty())
       watch =
           database.watchers().watch(query.id, [waker = may_have_more.waker()] { waker.wake(); });
     EventPageResult page = co_await read_event_page(ctx, database, query);
-    if (page ? page->has_more || !page->events.empty() : state::is_rejection(page.error()))
+    if (page ? page->has_more || !page->events.empty() : storage::is_rejection(page.error()))
       co_return page;
     if (page) query.after = page->next;
     GOAKT_CO_CHECK(co_await may_have_more);
@@ -58,26 +58,26 @@ Task<EventPageResult> await_event_page(ReceiveContext& ctx, state::Client& datab
 Stream<StoredEvent> stored_events(std::string id, std::vector<std::string> kinds,
                                   EventOptions options) {
   ReceiveContext& ctx = co_await current_context;
-  state::Client* const database = state_client(ctx.system());
+  storage::Client* const database = state_client(ctx.system());
   if (database == nullptr)
     co_return fail(ErrorCode::invalid_argument, "events need an engine in SystemOptions::state");
   if (!id.empty()) GOAKT_CO_CHECK(GrainId(id).validate());
-  state::EventQuery query{std::move(id), std::move(kinds), std::nullopt, options.last,
-                          kStreamCapacity};
+  storage::EventQuery query{std::move(id), std::move(kinds), std::nullopt, options.last,
+                            kStreamCapacity};
   if (!options.after.empty()) {
-    GOAKT_CO_TRY(query.after, state::EventCursor::parse(options.after));
+    GOAKT_CO_TRY(query.after, storage::EventCursor::parse(options.after));
   }
   for (;;) {
     auto reading = options.follows ? await_event_page(ctx, *database, query)
                                    : read_event_page(ctx, *database, query);
-    GOAKT_CO_TRY(const state::EventPage page, co_await reading);
-    for (const state::EventRow& row : page.events) {
+    GOAKT_CO_TRY(const storage::EventPage page, co_await reading);
+    for (const storage::EventRow& row : page.events) {
       Result<Message> message = Message::parse(row.event.type, row.event.bytes);
       if (!message)
         co_return unexpected(std::move(message).error().while_doing("reading the event " +
                                                                     query.cursor_of(row).text()));
       StoredEvent event{
-          state::event_id(row), query.cursor_of(row).text(), GrainId(row.id), row.number, row.at,
+          storage::event_id(row), query.cursor_of(row).text(), GrainId(row.id), row.number, row.at,
           *std::move(message)};
       co_yield event;
     }

@@ -1,9 +1,9 @@
 #pragma once
 
+#include "goakt/actor/message/envelope.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/grain_id.h"
-#include "goakt/actor/message/envelope.h"
 #include "goakt/stream/stream.h"
 
 #include <cstdint>

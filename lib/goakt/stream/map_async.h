@@ -1,15 +1,15 @@
 #pragma once
 
+#include "goakt/actor/message/envelope.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/receive_context.h"
 #include "goakt/actor/ref.h"
-#include "goakt/stream/runtime/stream_metrics.h"
-#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/actor/task.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/envelope.h"
 #include "goakt/stream/on_error.h"
+#include "goakt/stream/runtime/stream_metrics.h"
+#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/stream/sources.h"
 #include "goakt/stream/stream.h"
 

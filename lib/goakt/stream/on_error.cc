@@ -1,9 +1,9 @@
 #include "goakt/stream/on_error.h"
 
 #include "goakt/actor/receive_context.h"
+#include "goakt/base/backoff.h"
 #include "goakt/stream/runtime/stream_metrics.h"
 #include "goakt/stream/runtime/wakeup.h"
-#include "goakt/base/backoff.h"
 
 #include <algorithm>
 

@@ -1,12 +1,12 @@
 #pragma once
 
 #include "goakt/actor/pid.h"
-#include "goakt/stream/runtime/stream_actor.h"
 #include "goakt/actor/task.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/stream/channel.h"
 #include "goakt/stream/drain.h"
+#include "goakt/stream/runtime/stream_actor.h"
 #include "goakt/stream/stream.h"
 
 #include <atomic>

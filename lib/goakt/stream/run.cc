@@ -1,11 +1,11 @@
 #include "goakt/stream/run.h"
 
-#include "goakt/stream/runtime/stream_actor.h"
-#include "goakt/stream/runtime/stream_metrics.h"
-#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/base/names.h"
 #include "goakt/stream/channel.h"
 #include "goakt/stream/drain.h"
+#include "goakt/stream/runtime/stream_actor.h"
+#include "goakt/stream/runtime/stream_metrics.h"
+#include "goakt/stream/runtime/wakeup.h"
 
 #include <atomic>
 #include <cstddef>

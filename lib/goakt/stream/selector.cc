@@ -1,7 +1,7 @@
 #include "goakt/stream/selector.h"
 
-#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/base/assert.h"
+#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/stream/stream.h"
 
 #include <algorithm>

@@ -1,10 +1,10 @@
 #pragma once
 
 #include "goakt/actor/await_checks.h"
-#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/actor/task.h"
 #include "goakt/base/result.h"
 #include "goakt/stream/channel.h"
+#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/stream/stream.h"
 
 #include <concepts>

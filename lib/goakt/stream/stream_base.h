@@ -2,12 +2,12 @@
 
 #include "goakt/actor/actor.h"
 #include "goakt/actor/receive_context.h"
-#include "goakt/stream/runtime/pacer.h"
-#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/actor/task.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/stream/drain.h"
+#include "goakt/stream/runtime/pacer.h"
+#include "goakt/stream/runtime/wakeup.h"
 
 #include <coroutine>
 #include <cstddef>

@@ -2,8 +2,8 @@
 
 #include "goakt/actor/actor.h"
 #include "goakt/actor/messages.h"
-#include "goakt/stream/runtime/stream_actor.h"
 #include "goakt/base/uuid.h"
+#include "goakt/stream/runtime/stream_actor.h"
 
 namespace goakt::internal {
 

@@ -3,11 +3,11 @@
 #include "goakt/actor/mailbox.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/receive_context.h"
-#include "goakt/stream/runtime/stream_metrics.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/stream/channel.h"
 #include "goakt/stream/producer.h"
+#include "goakt/stream/runtime/stream_metrics.h"
 #include "goakt/stream/stream.h"
 
 #include <cstddef>

@@ -1,11 +1,11 @@
 #pragma once
 
-#include "goakt/stream/runtime/stream_metrics.h"
-#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 #include "goakt/stream/drain.h"
+#include "goakt/stream/runtime/stream_metrics.h"
+#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/stream/stream.h"
 
 #include <cstddef>

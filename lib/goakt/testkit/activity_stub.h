@@ -1,8 +1,8 @@
 #pragma once
 
-#include "goakt/durable/activities/activity_recipe.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
+#include "goakt/durable/activities/activity_recipe.h"
 
 #include <functional>
 #include <memory>

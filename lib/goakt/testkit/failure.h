@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/base/export.h"
 #include "goakt/actor/message/type.h"
+#include "goakt/base/export.h"
 
 #include <concepts>
 #include <ostream>

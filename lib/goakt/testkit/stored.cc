@@ -1,10 +1,10 @@
-#include "goakt/durable/transactions/state_access.h"
-#include "goakt/durable/query/query_access.h"
 #include "goakt/durable/projections/projection.h"
+#include "goakt/durable/query/query_access.h"
 #include "goakt/durable/storage/client.h"
 #include "goakt/durable/storage/feed.h"
 #include "goakt/durable/storage/projections.h"
 #include "goakt/durable/storage/repair.h"
+#include "goakt/durable/transactions/state_access.h"
 #include "goakt/testkit/internal/text.h"
 #include "goakt/testkit/testkit.h"
 
@@ -22,16 +22,16 @@ namespace goakt {
 namespace {
 
 // It bypasses the simulated network of a TestCluster.
-std::unique_ptr<state::Connection> connect_to_database(const ActorSystem& system) {
+std::unique_ptr<storage::Connection> connect_to_database(const ActorSystem& system) {
   return state_client(system)->options().engine->connect();
 }
 
-Result<std::vector<Message>> read_messages(state::Connection& database, const GrainId* grain,
+Result<std::vector<Message>> read_messages(storage::Connection& database, const GrainId* grain,
                                            const MessageType* type) {
   std::vector<Message> events;
-  for (state::EventQuery query{.limit = 1'000};;) {
-    GOAKT_TRY(const state::EventPage page, state::read_events(database, query));
-    for (const state::EventRow& row : page.events) {
+  for (storage::EventQuery query{.limit = 1'000};;) {
+    GOAKT_TRY(const storage::EventPage page, storage::read_events(database, query));
+    for (const storage::EventRow& row : page.events) {
       if ((grain && GrainId(row.id) != *grain) || (type && row.event.type != type->name)) continue;
       GOAKT_TRY(Message event, Message::parse(row.event.type, row.event.bytes));
       events.push_back(std::move(event));
@@ -41,13 +41,13 @@ Result<std::vector<Message>> read_messages(state::Connection& database, const Gr
   }
 }
 
-Status write_state(state::Connection& database, const std::string& id, const Message& value) {
+Status write_state(storage::Connection& database, const std::string& id, const Message& value) {
   GOAKT_CHECK(GrainId(id).validate());
   GOAKT_TRY(std::string bytes, value.serialize());
   GOAKT_TRY(const auto row, database.get_actor(id));
-  const state::Repair repair = state::put_state(id, row ? row->version : 0,
-                                                {std::string(value.type_name()), std::move(bytes)});
-  GOAKT_CHECK(state::apply_repair(database, repair));
+  const storage::Repair repair = storage::put_state(
+      id, row ? row->version : 0, {std::string(value.type_name()), std::move(bytes)});
+  GOAKT_CHECK(storage::apply_repair(database, repair));
   return {};
 }
 
@@ -64,7 +64,7 @@ void TestKit::catch_up(std::string_view kind, Duration within, TestLine at) {
   const std::string id = std::string(kind).append("/").append(kProjectionName);
   const auto database = connect_to_database(*system_);
   const auto read = [&] {
-    auto status = state::read_projection(*database, id, clock_->wall());
+    auto status = storage::read_projection(*database, id, clock_->wall());
     if (!status) fail("cannot read the position of " + id + ": " + status.error().message(), at);
     return *std::move(status);
   };
@@ -72,13 +72,13 @@ void TestKit::catch_up(std::string_view kind, Duration within, TestLine at) {
   // A poll that takes no wake-ups gives the events their positions.
   if (const auto polled = database->poll({}); !polled)
     fail("cannot read the events: " + polled.error().message(), at);
-  const state::ProjectionStatus first = read();
-  const auto attempts_of = [](const state::ProjectionStatus& status) {
+  const storage::ProjectionStatus first = read();
+  const auto attempts_of = [](const storage::ProjectionStatus& status) {
     return status.failure() ? std::pair(status.next(), status.failure()->attempts)
                             : std::pair(std::int64_t{0}, 0);
   };
   const auto has_caught_up = [&] {
-    const state::ProjectionStatus status = read();
+    const storage::ProjectionStatus status = read();
     // An earlier failure may have been repaired since.
     if (status.failure() && attempts_of(status) != attempts_of(first))
       fail(status.describe_failure() + ": " + status.failure()->error, at);

@@ -1,7 +1,6 @@
 #include "goakt/testkit/testkit.h"
 
 #include "goakt/actor/ask_future.h"
-#include "goakt/durable/transactions/state_access.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/virtual_time.h"
 #include "goakt/actor/lookup.h"
@@ -9,6 +8,7 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/base/random.h"
 #include "goakt/durable/storage/memory.h"
+#include "goakt/durable/transactions/state_access.h"
 #include "goakt/testkit/internal/text.h"
 #include "goakt/testkit/test_run.h"
 
@@ -88,7 +88,7 @@ TestKit::TestKit(std::shared_ptr<TestRun> run, SystemOptions options, const Make
       clock_(run_->clock) {
   options.clock = clock_;
   options.seed = seed_;
-  if (!options.state.engine) options.state.engine = state::open_memory(clock_);
+  if (!options.state.engine) options.state.engine = storage::open_memory(clock_);
   options.workers = 1;
   options.throughput_budget = 1;  // one message per turn, for as many orders as possible
   options.on_failure = [this, also = std::move(options.on_failure)](const Pid& actor,

@@ -1,12 +1,12 @@
 #pragma once
 
-#include "goakt/durable/durable.h"
 #include "goakt/actor/grain.h"
+#include "goakt/actor/message/context.h"
 #include "goakt/actor/ref.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
-#include "goakt/actor/message/context.h"
+#include "goakt/durable/durable.h"
 #include "goakt/testkit/activity_stub.h"
 #include "goakt/testkit/failure.h"
 #include "goakt/testkit/probe.h"

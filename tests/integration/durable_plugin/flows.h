@@ -1,8 +1,8 @@
 #pragma once
 
 #include "durable.pb.h"
-#include "goakt/remote/reliable/outbox.h"
 #include "goakt/goakt.h"
+#include "goakt/remote/reliable/outbox.h"
 #include "goakt/streams.h"
 
 #include <chrono>

@@ -1,8 +1,8 @@
 // Durable kinds, in a plugin of their own: a cluster that loads it needs a shared database.
 #include "durable.pb.h"
 #include "flows.h"
-#include "goakt/goakt.h"
 #include "goakt/durable/storage/delivery_failed.h"
+#include "goakt/goakt.h"
 
 #include <chrono>
 #include <csignal>

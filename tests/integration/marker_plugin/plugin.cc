@@ -18,7 +18,7 @@ using goakt::ReceiveContext;
 using goakt::Status;
 using google::protobuf::BytesValue;
 using google::protobuf::StringValue;
-using Texts = goakt::data::Replicated<goakt::data::Set<std::string>>;
+using Texts = goakt::crdt::Replicated<goakt::crdt::Set<std::string>>;
 
 Status refusal_of(const std::string& text) {
   return goakt::fail("marker.Refused", "cannot use " + text);

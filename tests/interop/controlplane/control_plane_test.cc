@@ -1,9 +1,9 @@
 
 #include "controlplane/etcd/etcd_control_plane.h"
 #include "controlplane/nats/nats_control_plane.h"
-#include "goakt/net/etcd/client.h"
 #include "goakt/base/async/pending_call.h"
 #include "goakt/base/mutex.h"
+#include "goakt/net/etcd/client.h"
 #include "tests/interop/etcd/etcd_server.h"
 #include "tests/interop/nats/nats_server.h"
 

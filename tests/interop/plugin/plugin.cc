@@ -44,7 +44,7 @@ class Echo final : public goakt::Actor {
 // it gets.
 class Watcher final : public goakt::Actor {
   goakt::Result<StringValue> order(const StringValue& message, goakt::ReceiveContext& ctx) {
-    const auto nodes = goakt::remoting::RemoteNodes::of(ctx.system());
+    const auto nodes = goakt::remote::RemoteNodes::of(ctx.system());
     if (!nodes) return goakt::fail("interop.Alone", "this node has no remoting");
     const auto space = message.value().find(' ');
     const std::string word = message.value().substr(0, space);
@@ -120,7 +120,7 @@ class Caller final : public goakt::Actor {
       ctx.tell(name + std::to_string(i), Empty());
     for (int i = 0; word == "address-many" && i < kMany; ++i) {
       const auto actor =
-          goakt::remoting::RemoteNodes::of(ctx.system())->pid_of(name + std::to_string(i));
+          goakt::remote::RemoteNodes::of(ctx.system())->pid_of(name + std::to_string(i));
       if (!actor) return actor.error().message();
     }
     return word;

@@ -14,11 +14,11 @@
 
 namespace replica {
 
-namespace data = goakt::data;
+namespace crdt = goakt::crdt;
 using goakt::Status;
 using Text = google::protobuf::StringValue;
 using Words = std::vector<std::string>;
-using Scores = data::Map<std::string, data::Counter>;
+using Scores = crdt::Map<std::string, crdt::Counter>;
 
 Text text_of(const std::string& value) {
   return goakt::make<Text>([&](Text& made) { made.set_value(value); });
@@ -39,7 +39,7 @@ Text sorted(Words words) {
 
 // Makes that many updates, so that each is published or coalesced.
 template <class Counter, class Step>
-Status repeat(const data::Replicated<Counter>& counter, long count, Step step) {
+Status repeat(const crdt::Replicated<Counter>& counter, long count, Step step) {
   for (long i = 0; i < count; ++i) GOAKT_CHECK(counter.update(step));
   return {};
 }
@@ -57,37 +57,37 @@ class Replica final : public goakt::Actor {
     if (command == "write") co_return outcome_of(write(type, argument));
     if (command == "remove") co_return outcome_of(remove(type, argument));
     // These two do not depend on the type.
-    const auto any = open<data::Flag>();
+    const auto any = open<crdt::Flag>();
     if (command == "erase") co_return outcome_of(any.erase());
-    const auto level = argument == "all" ? data::Level::all : data::Level::majority;
+    const auto level = argument == "all" ? crdt::Level::all : crdt::Level::majority;
     const Status synced = co_await any.sync(ctx, level, std::chrono::seconds(seconds));
     co_return outcome_of(synced);
   }
 
   template <class T>
-  data::Replicated<T> open() const {
-    return data::Replicated<T>(*system_, key_);
+  crdt::Replicated<T> open() const {
+    return crdt::Replicated<T>(*system_, key_);
   }
 
   Words read(const std::string& type) const {
-    if (type == "grow") return {std::to_string(open<data::GrowOnlyCounter>().get().value())};
-    if (type == "counter") return {std::to_string(open<data::Counter>().get().value())};
-    if (type == "flag") return {open<data::Flag>().get().value() ? "true" : "false"};
-    if (type == "register") return {open<data::Register<std::string>>().get().value().value_or("")};
+    if (type == "grow") return {std::to_string(open<crdt::GrowOnlyCounter>().get().value())};
+    if (type == "counter") return {std::to_string(open<crdt::Counter>().get().value())};
+    if (type == "flag") return {open<crdt::Flag>().get().value() ? "true" : "false"};
+    if (type == "register") return {open<crdt::Register<std::string>>().get().value().value_or("")};
     if (type == "note")
-      return {open<data::Register<Text>>().get().value().value_or(Text()).value()};
-    if (type == "multi") return open<data::MultiRegister<std::string>>().get().values();
-    if (type == "set") return open<data::Set<std::string>>().get().elements();
+      return {open<crdt::Register<Text>>().get().value().value_or(Text()).value()};
+    if (type == "multi") return open<crdt::MultiRegister<std::string>>().get().values();
+    if (type == "set") return open<crdt::Set<std::string>>().get().elements();
     Words words;
     if (type == "numbers") {
-      for (const std::int64_t number : open<data::Set<std::int64_t>>().get().elements())
+      for (const std::int64_t number : open<crdt::Set<std::int64_t>>().get().elements())
         words.push_back(std::to_string(number));
       return words;
     }
     const Scores scores = open<Scores>().get();
     for (const std::string& name : scores.keys())
       words.push_back(name + "=" +
-                      std::to_string(scores.get(name).value_or(data::Counter()).value()));
+                      std::to_string(scores.get(name).value_or(crdt::Counter()).value()));
     return words;
   }
 
@@ -95,25 +95,25 @@ class Replica final : public goakt::Actor {
     const long number = std::atol(word.c_str());
     const auto increment = [](auto& counter) { counter.increment(); };
     const auto set = [&](auto& one) { one.set(word); };
-    if (type == "grow") return repeat(open<data::GrowOnlyCounter>(), number, increment);
-    if (type == "counter" && number >= 0) return repeat(open<data::Counter>(), number, increment);
+    if (type == "grow") return repeat(open<crdt::GrowOnlyCounter>(), number, increment);
+    if (type == "counter" && number >= 0) return repeat(open<crdt::Counter>(), number, increment);
     if (type == "counter")
-      return repeat(open<data::Counter>(), -number, [](auto& counter) { counter.decrement(); });
-    if (type == "flag") return open<data::Flag>().update([](auto& flag) { flag.enable(); });
-    if (type == "register") return open<data::Register<std::string>>().update(set);
-    if (type == "multi") return open<data::MultiRegister<std::string>>().update(set);
+      return repeat(open<crdt::Counter>(), -number, [](auto& counter) { counter.decrement(); });
+    if (type == "flag") return open<crdt::Flag>().update([](auto& flag) { flag.enable(); });
+    if (type == "register") return open<crdt::Register<std::string>>().update(set);
+    if (type == "multi") return open<crdt::MultiRegister<std::string>>().update(set);
     if (type == "note")
-      return open<data::Register<Text>>().update([&](auto& note) { note.set(text_of(word)); });
+      return open<crdt::Register<Text>>().update([&](auto& note) { note.set(text_of(word)); });
     if (type == "set")
-      return open<data::Set<std::string>>().update([&](auto& words) { words.add(word); });
+      return open<crdt::Set<std::string>>().update([&](auto& words) { words.add(word); });
     if (type == "numbers")
-      return open<data::Set<std::int64_t>>().update([&](auto& numbers) { numbers.add(number); });
+      return open<crdt::Set<std::int64_t>>().update([&](auto& numbers) { numbers.add(number); });
     return open<Scores>().update([&](Scores& scores) { scores.update(word, increment); });
   }
 
   Status remove(const std::string& type, const std::string& word) const {
     const auto without = [&](auto& collection) { collection.remove(word); };
-    return type == "set" ? open<data::Set<std::string>>().update(without)
+    return type == "set" ? open<crdt::Set<std::string>>().update(without)
                          : open<Scores>().update(without);
   }
 

@@ -97,7 +97,7 @@ class Run {
     auto made = std::make_unique<Goaktd>(world_, id, peers, writer, id < kFirstSite ? "a" : "b");
     if (!snapshots_[id].empty() && random_.chance(0.7))
       require(restore_snapshot(made->store, snapshots_[id]).has_value(), "restores", writer);
-    std::vector<goakt::data::core::Peer> members;
+    std::vector<goakt::crdt::core::Peer> members;
     for (const MachineId peer : peers) members.push_back({address_of(peer), !is_go(peer)});
     made->replicator.set_peers(members);
     std::vector<std::string> others;
@@ -279,5 +279,5 @@ std::optional<std::uint64_t> run_seed(std::uint64_t seed) {
 
 int main(int argc, char** argv) {
   sim::Sweep sweep;
-  return sweep.parse(argc, argv) ? sweep.run(sim::data::run_seed) : 2;
+  return sweep.parse(argc, argv) ? sweep.run(sim::crdt::run_seed) : 2;
 }

@@ -8,9 +8,9 @@
 
 namespace sim::data {
 
-using goakt::data::core::Output;
-using goakt::data::core::write_key;
-using goakt::data::core::write_value;
+using goakt::crdt::core::Output;
+using goakt::crdt::core::write_key;
+using goakt::crdt::core::write_value;
 
 namespace {
 

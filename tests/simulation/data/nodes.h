@@ -17,13 +17,13 @@
 // lost, duplicated or overtaken.
 namespace sim::data {
 
-using goakt::data::Element;
-using goakt::data::Type;
-using goakt::data::Value;
-using goakt::data::Writer;
-using goakt::data::core::Content;
-using goakt::data::core::Replicator;
-using goakt::data::core::SyncResult;
+using goakt::crdt::Element;
+using goakt::crdt::Type;
+using goakt::crdt::Value;
+using goakt::crdt::Writer;
+using goakt::crdt::core::Content;
+using goakt::crdt::core::Replicator;
+using goakt::crdt::core::SyncResult;
 using Message = google::protobuf::Message;
 using Change = std::function<void(Value&, Writer&)>;
 
@@ -80,7 +80,7 @@ class Goaktd final : public Node {
   bool update(const std::string& key, Type type, const Change& change) override;
   void advance(TimePoint now) override;
 
-  goakt::data::core::Store store;
+  goakt::crdt::core::Store store;
   Replicator replicator;
   std::map<std::uint64_t, std::function<void(const SyncResult&)>> on_synced;
 

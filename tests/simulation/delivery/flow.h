@@ -27,8 +27,8 @@
 namespace sim::delivery {
 
 using goakt::Address;
-using goakt::delivery::Consumer;
-using goakt::delivery::Producer;
+using goakt::reliable::Consumer;
+using goakt::reliable::Producer;
 using goakt::wire::DeliveryCommand;
 
 void require(bool holds, const char* invariant, const std::string& what);

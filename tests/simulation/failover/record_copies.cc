@@ -1,8 +1,8 @@
 #include "tests/simulation/failover/record_copies.h"
 
+#include "goakt/cluster/dmap/entry.h"
 #include "goakt/cluster/store/io/map_store.h"
 #include "goakt/cluster/store/keys.h"
-#include "goakt/cluster/dmap/entry.h"
 
 #include <algorithm>
 #include <cstdint>

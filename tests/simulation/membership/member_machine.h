@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/cluster/members/join_policy.h"
 #include "goakt/cluster/gossip/memberlist.h"
+#include "goakt/cluster/members/join_policy.h"
 #include "tests/simulation/world.h"
 
 #include <cstddef>

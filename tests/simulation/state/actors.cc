@@ -1,12 +1,12 @@
 #include "tests/simulation/state/actors.h"
 
+#include "goakt/actor/system.h"
 #include "goakt/durable/activities/activity.h"
 #include "goakt/durable/activities/activity_row.h"
-#include "goakt/durable/transactions/durability.h"
 #include "goakt/durable/durable.h"
-#include "goakt/actor/system.h"
 #include "goakt/durable/storage/activation.h"
 #include "goakt/durable/storage/delivery_failed.h"
+#include "goakt/durable/transactions/durability.h"
 #include "tests/simulation/state/races.h"
 
 #include <google/protobuf/wrappers.pb.h>

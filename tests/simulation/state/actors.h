@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/actor/grain.h"
-#include "goakt/actor/pid.h"
 #include "goakt/actor/message/envelope.h"
+#include "goakt/actor/pid.h"
 #include "tests/simulation/state/scene.h"
 
 #include <optional>

@@ -1,8 +1,8 @@
 #include "tests/simulation/state/cluster.h"
 
-#include "goakt/durable/transactions/state_access.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/ports/remote.h"
+#include "goakt/durable/transactions/state_access.h"
 
 #include <algorithm>
 #include <chrono>

@@ -25,7 +25,7 @@ namespace sim::state {
 using goakt::ErrorCode;
 using goakt::Result;
 using goakt::Status;
-namespace db = goakt::state;
+namespace db = goakt::storage;
 
 // The number of a letter, a run or a life. Each begins at 1.
 using Id = std::uint64_t;

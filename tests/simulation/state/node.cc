@@ -1,6 +1,5 @@
 #include "tests/simulation/state/node.h"
 
-#include "goakt/durable/transactions/state_access.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/grains/grain_directory.h"
 #include "goakt/actor/internal/system.h"
@@ -8,6 +7,7 @@
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/durable/storage/client.h"
+#include "goakt/durable/transactions/state_access.h"
 #include "tests/simulation/state/actors.h"
 
 #include <algorithm>

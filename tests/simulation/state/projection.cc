@@ -1,8 +1,8 @@
 #include "tests/simulation/state/projection.h"
 
-#include "goakt/durable/projections/projection.h"
 #include "goakt/actor/receive_context.h"
 #include "goakt/actor/system.h"
+#include "goakt/durable/projections/projection.h"
 #include "goakt/durable/storage/projections.h"
 #include "goakt/durable/storage/repair.h"
 #include "tests/simulation/state/scene.h"

@@ -19,7 +19,7 @@ namespace sim::values {
 namespace {
 
 using goakt::Rng;
-using goakt::data::Element, goakt::data::Type, goakt::data::Value, goakt::data::Writer;
+using goakt::crdt::Element, goakt::crdt::Type, goakt::crdt::Value, goakt::crdt::Writer;
 
 constexpr std::array<std::string_view, 3> kWriters = {"a", "b", "c"};
 constexpr int kTypes = 7;

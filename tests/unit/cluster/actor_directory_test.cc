@@ -56,7 +56,7 @@ struct Member {
     REQUIRE(made);
     system = *std::move(made);
     REQUIRE(system->start());
-    client = std::make_shared<remoting::Client>(*system, std::make_shared<remoting::Cable>());
+    client = std::make_shared<remote::Client>(*system, std::make_shared<remote::Cable>());
     node = RemoteAccess(*system).prefix();
     node = node.substr(node.find('@') + 1);
     node.pop_back();
@@ -84,7 +84,7 @@ struct Member {
   MemoryStore store{clock};
   ManualExecutor timers{clock};
   std::unique_ptr<ActorSystem> system;
-  std::shared_ptr<remoting::Client> client;
+  std::shared_ptr<remote::Client> client;
   std::string node;
   std::shared_ptr<Registry> registry;
   ActorDirectory directory;
@@ -165,7 +165,7 @@ TEST_CASE("a route is evicted unless it has messages in transit") {
   };
   const auto busy = send("far");
   const auto idle = send("never");
-  CHECK(remoting::eventually([&] { return idle.expired(); }));
+  CHECK(remote::eventually([&] { return idle.expired(); }));
   CHECK_FALSE(busy.expired());
 }
 
@@ -225,9 +225,9 @@ TEST_CASE("the messages that a route has held neither wait for a full mailbox no
   const auto actor = member.system->spawn_function("a", count, {.mailbox = Mailbox::bounded(16)});
   REQUIRE(actor);
   std::exchange(others->finish, nullptr)(fail(ErrorCode::actor_not_found));
-  CHECK(remoting::eventually([&] { return actor->mailbox_depth() >= 100; }));
+  CHECK(remote::eventually([&] { return actor->mailbox_depth() >= 100; }));
   runtime.pause_actors_at(TimePoint::max());
-  CHECK(remoting::eventually([&] { return *handled == 100; }));
+  CHECK(remote::eventually([&] { return *handled == 100; }));
 }
 
 TEST_CASE("a callback of the registry never waits for room in a mailbox") {

@@ -1,8 +1,8 @@
 #include "goakt/cluster/placement/io/actor_mover.h"
 
 #include "goakt/actor/ask_future.h"
-#include "goakt/actor/ports/move.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/ports/move.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/async/pending_call.h"
@@ -42,7 +42,7 @@ using namespace std::chrono_literals;
 using google::protobuf::BoolValue;
 using google::protobuf::Empty;
 using google::protobuf::Int64Value;
-using remoting::eventually;
+using remote::eventually;
 
 namespace {
 
@@ -186,7 +186,7 @@ class FixedMembers final : public MemberList {
 };
 
 struct Member {
-  Member(const std::shared_ptr<remoting::Cable>& cable, const std::shared_ptr<Store>& store,
+  Member(const std::shared_ptr<remote::Cable>& cable, const std::shared_ptr<Store>& store,
          Clock& clock, const std::vector<NodeMeta>& members, std::uint16_t port)
       : meta(meta_of(port)) {
     SystemOptions options;
@@ -196,8 +196,8 @@ struct Member {
     system = RemoteAccess::create_system("sys", std::move(options), {.directory = directory})
                  .value_or(nullptr);
     REQUIRE(system->start());
-    client = std::make_shared<remoting::Client>(*system, cable);
-    remoting::ServiceOptions serving;
+    client = std::make_shared<remote::Client>(*system, cable);
+    remote::ServiceOptions serving;
     serving.make_actor = [this](std::string_view, SpawnOptions& defaults) {
       script.before_claim.pass();
       return Result<internal::ActorRecipe>(make_ledger(defaults));
@@ -207,7 +207,7 @@ struct Member {
     };
     serving.on_change = [this](const auto&) { ++script.requests; };
     serving.client = client;
-    service = std::make_unique<remoting::Service>(*system, std::move(serving));
+    service = std::make_unique<remote::Service>(*system, std::move(serving));
     cable->attach(port, *service);
     const auto present = [&members] {
       std::vector<NodeAddress> addresses;
@@ -281,8 +281,8 @@ struct Member {
   Script script;
   std::shared_ptr<ActorDirectory> directory = std::make_shared<ActorDirectory>();
   std::unique_ptr<ActorSystem> system;
-  std::shared_ptr<remoting::Client> client;
-  std::unique_ptr<remoting::Service> service;
+  std::shared_ptr<remote::Client> client;
+  std::unique_ptr<remote::Service> service;
   std::shared_ptr<Registry> registry;
   TaskThread bulk{"bulk", ThreadRole::shared};
   std::unique_ptr<ActorMover> mover;
@@ -348,7 +348,7 @@ struct Trio {
 
   FakeClock clock;
   std::shared_ptr<MemoryStore> store = std::make_shared<MemoryStore>(clock);
-  std::shared_ptr<remoting::Cable> cable = std::make_shared<remoting::Cable>();
+  std::shared_ptr<remote::Cable> cable = std::make_shared<remote::Cable>();
   std::vector<NodeMeta> members;
   Member a{cable, store, clock, members, 4101};
   Member b{cable, store, clock, members, 4102};

@@ -20,8 +20,8 @@ namespace actor_placer_test {
 using namespace goakt;
 using namespace goakt::cluster;
 using namespace std::chrono_literals;
-using remoting::Cable;
-using remoting::eventually;
+using remote::Cable;
+using remote::eventually;
 
 namespace {
 
@@ -58,8 +58,8 @@ struct Member {
     });
     RemoteAccess(*system).set_placer(placer);
     REQUIRE(system->start());
-    client = std::make_shared<remoting::Client>(*system, cable);
-    remoting::ServiceOptions serving;
+    client = std::make_shared<remote::Client>(*system, cable);
+    remote::ServiceOptions serving;
     serving.make_actor = [this, has_worker](std::string_view kind, SpawnOptions& defaults) {
       if (is_starting && ++refused != 0)
         return Result<internal::ActorRecipe>(fail(ErrorCode::cluster_quorum));
@@ -71,14 +71,14 @@ struct Member {
     };
     serving.kinds = [] { return std::vector<std::string>{"test.worker"}; };
     serving.client = client;
-    service = std::make_unique<remoting::Service>(*system, std::move(serving));
+    service = std::make_unique<remote::Service>(*system, std::move(serving));
     cable->attach(port, *service);
 
     MembershipOptions joining;
     joining.node = {"sys", "127.0.0.1", 0, port, port, std::move(roles), NodeMeta::Mark{}};
     joining.profile = gossip::Config::local();
     joining.seeds = std::move(seeds);
-    auto joined = Membership::start(std::move(joining), remoting::kTimeout);
+    auto joined = Membership::start(std::move(joining), remote::kTimeout);
     REQUIRE(joined);
     membership = *std::move(joined);
 
@@ -102,8 +102,8 @@ struct Member {
   std::atomic<bool> is_starting{false};
   std::atomic<int> refused{0};
   std::unique_ptr<ActorSystem> system;
-  std::shared_ptr<remoting::Client> client;
-  std::unique_ptr<remoting::Service> service;
+  std::shared_ptr<remote::Client> client;
+  std::unique_ptr<remote::Service> service;
   std::shared_ptr<Membership> membership;
   std::shared_ptr<ActorPlacer> placer;
 };

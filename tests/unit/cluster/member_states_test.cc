@@ -17,8 +17,7 @@ using namespace goakt::cluster;
 TEST_CASE("the status of a node that gossip does not list yet is kept for a while") {
   const auto system = ActorSystem::create("sys", SystemOptions());
   REQUIRE(system);
-  const auto client =
-      std::make_shared<remoting::Client>(**system, std::make_shared<remoting::Cable>());
+  const auto client = std::make_shared<remote::Client>(**system, std::make_shared<remote::Cable>());
   const auto states = std::make_shared<MemberStates>();
   const auto is_known = [&] { return states->any_other([](const MemberStatus&) { return true; }); };
   states->exchange(MemberStatus{.id = "a:1", .birthdate = 1, .sequence = 1}.encode());

@@ -16,11 +16,11 @@ namespace remote_topics_test {
 
 using namespace goakt;
 using namespace goakt::cluster;
-using remoting::Cable;
-using remoting::eventually;
-using remoting::kTimeout;
-using remoting::StringValue;
-using remoting::words;
+using remote::Cable;
+using remote::eventually;
+using remote::kTimeout;
+using remote::StringValue;
+using remote::words;
 
 namespace {
 
@@ -78,9 +78,8 @@ struct Member {
     REQUIRE(made);
     system = *std::move(made);
     REQUIRE(system->start());
-    client = std::make_shared<remoting::Client>(*system, cable);
-    service =
-        std::make_unique<remoting::Service>(*system, remoting::ServiceOptions{.client = client});
+    client = std::make_shared<remote::Client>(*system, cable);
+    service = std::make_unique<remote::Service>(*system, remote::ServiceOptions{.client = client});
     cable->attach(port, *service);
   }
 
@@ -89,8 +88,8 @@ struct Member {
   const std::shared_ptr<RemoteTopics> topics = std::make_shared<RemoteTopics>();
   const std::shared_ptr<Reader::Record> record = std::make_shared<Reader::Record>();
   std::unique_ptr<ActorSystem> system;
-  std::shared_ptr<remoting::Client> client;
-  std::unique_ptr<remoting::Service> service;
+  std::shared_ptr<remote::Client> client;
+  std::unique_ptr<remote::Service> service;
 };
 
 // Three members that know each other.

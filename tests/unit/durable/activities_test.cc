@@ -1,9 +1,9 @@
 #include "durable_fixture.h"
+#include "goakt/actor/inspection/running_actor.h"
+#include "goakt/base/limits.h"
 #include "goakt/durable/activities/activity.h"
 #include "goakt/durable/activities/activity_metrics.h"
 #include "goakt/durable/activities/error_marks.h"
-#include "goakt/actor/inspection/running_actor.h"
-#include "goakt/base/limits.h"
 #include "goakt/durable/storage/message_body.h"
 #include "stores.h"
 
@@ -147,7 +147,7 @@ struct Shop : Fixture {
     const auto rows = messages();
     REQUIRE(rows.size() == 1);
     StoredActivity row;
-    REQUIRE(row.ParseFromString(state::decode_message_body(rows[0].message.body)->message.bytes));
+    REQUIRE(row.ParseFromString(storage::decode_message_body(rows[0].message.body)->message.bytes));
     return row;
   }
 
@@ -394,7 +394,7 @@ TEST_CASE_FIXTURE(Shop, "an attempt outlasts a restart of its grain") {
 TEST_CASE_FIXTURE(Shop, "an attempt does not outlast what another activation has written") {
   open({.delay = 5s});
   charge();
-  engine_test::Writer(*database->connection, "buyer/a").commit({{state::Effect::Op::forget}});
+  engine_test::Writer(*database->connection, "buyer/a").commit({{storage::Effect::Op::forget}});
   REQUIRE(GrainAccess(kit.system()).find(buyer).restart());
   kit.advance(1min);
   CHECK(text() == "");

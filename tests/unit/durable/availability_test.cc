@@ -10,7 +10,7 @@
 namespace availability_test {
 
 using namespace durable_test;
-using state::TransactionSize;
+using storage::TransactionSize;
 
 TEST_CASE_FIXTURE(Fixture, "a request without a response fails no other actor") {
   const auto stuck = start();
@@ -55,7 +55,7 @@ TEST_CASE_FIXTURE(Fixture, "one actor cannot use up the pending bytes of its nod
   database->hold();
   for (int i = 0; i < 20; ++i) kit.tell(actor, change);
   kit.run();
-  const state::Client& client = *state_client(kit.system());
+  const storage::Client& client = *state_client(kit.system());
   CHECK(client.metrics().pending_bytes < TransactionSize::kMaxBytes + 2 * large.size());
   database->resume();
   kit.run();

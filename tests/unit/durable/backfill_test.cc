@@ -54,7 +54,7 @@ struct Console final : BackfillHost {
 // A node with one version of the class.
 template <class A>
 struct Version {
-  explicit Version(const std::shared_ptr<state::Engine>& engine)
+  explicit Version(const std::shared_ptr<storage::Engine>& engine)
       : kit(1, {.state = {.engine = engine}}) {
     set_backfill_host(kit.system(), console);
     kit.register_grain<A>();
@@ -76,7 +76,7 @@ struct Update {
     for (int i = 0; i < count; ++i) put(old.kit, std::to_string(i), item_of("text: 'x'"));
   }
 
-  const std::shared_ptr<state::Engine> engine = state::open_memory();
+  const std::shared_ptr<storage::Engine> engine = storage::open_memory();
   Version<Shelf> old{engine};
   Version<IndexedShelf> next{engine};
   Console& console = *next.console;
@@ -163,7 +163,7 @@ struct ShelfWithArgument : IndexedShelf {
 };
 
 TEST_CASE("the arguments of a constructor outlive the object that upgrades a state for an index") {
-  TestKit kit(1, {.state = {.engine = state::open_memory()}});
+  TestKit kit(1, {.state = {.engine = storage::open_memory()}});
   kit.register_grain<ShelfWithArgument>({}, Argument());
   kit.store_state(GrainOf<Shelf>("a"), google::protobuf::StringValue());
   CHECK(names_of(kit, where("text", "alive")) == "a");

@@ -16,7 +16,7 @@ namespace batcher_test {
 
 using namespace std::chrono_literals;
 using namespace goakt;
-using namespace goakt::state;
+using namespace goakt::storage;
 
 struct Fixture {
   CallPtr add(Request request) {

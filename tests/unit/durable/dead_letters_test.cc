@@ -19,14 +19,14 @@ struct Limited : ClerkFixture {
     });
   }
 
-  state::MessageRow only_message() const {
+  storage::MessageRow only_message() const {
     const auto rows = messages();
     REQUIRE(rows.size() == 1);
     return rows.front();
   }
 
   void retry() {
-    const state::MessageRow row = only_message();
+    const storage::MessageRow row = only_message();
     REQUIRE(*database->connection->retry_message(row.id, row.message.number));
     kit.advance(1s);
   }

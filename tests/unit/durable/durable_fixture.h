@@ -1,11 +1,11 @@
 #pragma once
 
-#include "goakt/durable/transactions/state_access.h"
-#include "goakt/durable/durable.h"
 #include "goakt/actor/grains/grain_access.h"
+#include "goakt/durable/durable.h"
 #include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/memory.h"
 #include "goakt/durable/storage/pool.h"
+#include "goakt/durable/transactions/state_access.h"
 #include "goakt/testkit/testkit.h"
 
 #include <doctest/doctest.h>
@@ -102,9 +102,9 @@ inline Script script(std::function<void(Journal&, ReceiveContext&)> run) {
 }
 
 // A database whose requests wait while it is held.
-class Database final : public state::Pool {
+class Database final : public storage::Pool {
  public:
-  void run(std::function<void(state::Connection&)> request, std::function<void()> done) override {
+  void run(std::function<void(storage::Connection&)> request, std::function<void()> done) override {
     jobs_.push_back({std::move(request), std::move(done)});
     if (!is_held_) schedule();
   }
@@ -126,18 +126,18 @@ class Database final : public state::Pool {
 
   // Runs the requests that wait now. The next serve() delivers their responses.
   void serve_without_responding() {
-    for (Job& job : jobs_) std::exchange(job.request, [](state::Connection&) {})(*connection);
+    for (Job& job : jobs_) std::exchange(job.request, [](storage::Connection&) {})(*connection);
   }
 
   // The requests that wait now never get a response, and keep their connections.
   void lose_requests() { jobs_.clear(); }
 
-  std::unique_ptr<state::Connection> connection;
+  std::unique_ptr<storage::Connection> connection;
   Pid server;  // calls serve() for each message
 
  private:
   struct Job {
-    std::function<void(state::Connection&)> request;
+    std::function<void(storage::Connection&)> request;
     std::function<void()> done;
   };
 
@@ -151,7 +151,7 @@ struct Fixture {
   explicit Fixture(std::size_t max_size = 1 << 20)
       : kit(1, {.state = {.max_size = max_size, .pool = database}}) {
     const std::shared_ptr<const Clock> clock(std::shared_ptr<void>(), &kit.clock());  // not owned
-    database->connection = state::open_memory(clock)->connect();
+    database->connection = storage::open_memory(clock)->connect();
     database->server = *kit.system().spawn_function("database", [this](ReceiveContext&) {
       database->serve();
       return Status();
@@ -167,12 +167,12 @@ struct Fixture {
   }
 
   // Does what another node does when it activates the grain and writes.
-  void store(state::Value value) const {
+  void store(storage::Value value) const {
     const std::string_view id = "journal/a";
-    const state::Loaded row = database->connection->load({&id, 1})->front();
-    const state::Save save{std::string(id),  row.token, row.version + 1,
-                           std::move(value), {},        row.created};
-    const state::Save* const saves = &save;
+    const storage::Loaded row = database->connection->load({&id, 1})->front();
+    const storage::Save save{std::string(id),  row.token, row.version + 1,
+                             std::move(value), {},        row.created};
+    const storage::Save* const saves = &save;
     REQUIRE(database->connection->save({&saves, 1})->front().has_value());
   }
 
@@ -200,7 +200,7 @@ struct Fixture {
 
   std::string read(const Pid& actor) { return kit.ask<Note>(actor, Read{}).text; }
 
-  std::vector<state::MessageRow> messages() const {
+  std::vector<storage::MessageRow> messages() const {
     return *database->connection->list_messages({});
   }
 

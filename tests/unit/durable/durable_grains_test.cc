@@ -1,7 +1,7 @@
-#include "goakt/durable/transactions/state_access.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/memory.h"
+#include "goakt/durable/transactions/state_access.h"
 #include "goakt/testkit/testkit.h"
 
 #include <doctest/doctest.h>
@@ -103,7 +103,7 @@ TEST_CASE("a durable class cannot be registered under another kind") {
 
 // Release 1.2 has stored spawned actors under such ids.
 TEST_CASE("a stored id has the kind as its class spells it, and the name without escapes") {
-  const auto engine = state::open_memory();
+  const auto engine = storage::open_memory();
   TestKit kit(1, {.state = {.engine = engine}});
   kit.register_grain<Purse>();
   for (const std::string name : {"Ann", "x--a_5f", "a_b.c-d"}) {
@@ -114,7 +114,7 @@ TEST_CASE("a stored id has the kind as its class spells it, and the name without
 
 TEST_CASE("a stored reminder fires in a new system in which nobody calls a grain") {
   const auto clock = std::make_shared<FakeClock>();
-  const auto engine = state::open_memory(clock);
+  const auto engine = storage::open_memory(clock);
   Purse::added = 0;
   {
     TestKit earlier(1, {.state = {.engine = engine}});

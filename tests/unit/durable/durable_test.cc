@@ -1,12 +1,12 @@
 #include "goakt/durable/durable.h"
 
 #include "goakt/actor/ask_future.h"
-#include "goakt/durable/transactions/state_access.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/held_message.h"
 #include "goakt/durable/storage/client.h"
 #include "goakt/durable/storage/memory.h"
 #include "goakt/durable/storage/pool.h"
+#include "goakt/durable/transactions/state_access.h"
 #include "goakt/testkit/testkit.h"
 #include "tests/unit/durable/durable_fixture.h"
 #include "tests/unit/durable/stores.h"
@@ -496,7 +496,7 @@ TEST_CASE_FIXTURE(Fixture, "a write through an earlier reference is stored after
 
 TEST_CASE_FIXTURE(Fixture, "large durable messages arrive without waiting for a poll") {
   const auto sender = start();
-  const std::string large(state::kMaxFetchedBytes / 4, 'x');
+  const std::string large(storage::kMaxFetchedBytes / 4, 'x');
   StringValue padded = text_of("x");
   padded.GetReflection()->MutableUnknownFields(&padded)->AddLengthDelimited(9, large);
   for (int i = 0; i < 9; ++i)
@@ -533,7 +533,7 @@ TEST_CASE_FIXTURE(Fixture, "what would bypass the gate is refused") {
 }
 
 TEST_CASE_FIXTURE(Fixture, "an actor whose state cannot be read does not start") {
-  state::Value value;
+  storage::Value value;
   SUBCASE("corrupt") {
     value = {"google.protobuf.StringValue", "\xff\xff"};
   }
@@ -681,7 +681,7 @@ TEST_CASE_FIXTURE(Fixture, "an erased actor leaves only its events") {
   CHECK(read(actor) == "");
   REQUIRE(actor.stop());
   kit.run();
-  const state::StoreStatus status = *database->connection->status();
+  const storage::StoreStatus status = *database->connection->status();
   CHECK(status.actors + status.empty_rows + status.reminders == 0);
   CHECK(status.last_event == 1);
 }
@@ -704,7 +704,7 @@ TEST_CASE("a crash in the test kit loses no acknowledged change") {
 
 TEST_CASE("durable messages take effect once while threads restart the actors") {
   constexpr int kMessages = 300;
-  const auto engine = state::open_memory();
+  const auto engine = storage::open_memory();
   const auto system = *ActorSystem::create("test", {.workers = 2, .state = {.engine = engine}});
   REQUIRE(system->start());
   REQUIRE(system->register_grain<Journal>());

@@ -1,7 +1,7 @@
-#include "goakt/durable/transactions/state_access.h"
-#include "goakt/durable/transactions/stored_reply.h"
 #include "goakt/base/hash.h"
 #include "goakt/durable/storage/known_keys.h"
+#include "goakt/durable/transactions/state_access.h"
+#include "goakt/durable/transactions/stored_reply.h"
 #include "tests/unit/durable/durable_fixture.h"
 
 #include <doctest/doctest.h>
@@ -446,7 +446,7 @@ TEST_CASE("a stored result that is cut off is an error") {
 TEST_CASE("known keys are kept for the retention, and dropped within two more") {
   const TimePoint start(1h);
   for (const Duration step : {1s, 7s, 10s, 25s}) {
-    state::KnownKeys keys({.token = {}, .keys = {"loaded"}}, 10s, start);
+    storage::KnownKeys keys({.token = {}, .keys = {"loaded"}}, 10s, start);
     keys.add("added", start + 9s);
     CHECK_FALSE(keys.may_contain("other"));
     for (TimePoint now = start + 9s; now < start + 90s; now += step) {
@@ -459,7 +459,7 @@ TEST_CASE("known keys are kept for the retention, and dropped within two more") 
 }
 
 TEST_CASE("after a load with too many keys, any key may be stored until they have expired") {
-  state::KnownKeys keys({.token = {}, .has_more_keys = true}, 10s, TimePoint(0s));
+  storage::KnownKeys keys({.token = {}, .has_more_keys = true}, 10s, TimePoint(0s));
   keys.expire(TimePoint(9s));
   CHECK(keys.may_contain("any"));
   keys.expire(TimePoint(10s));

@@ -322,7 +322,7 @@ class HeldPool final : public Pool {
 
 TEST_CASE("counts leave a connection to pages, and waiting queries are limited") {
   const auto pool = std::make_shared<HeldPool>();
-  const state::Options options{.index_pool = pool};
+  const storage::Options options{.index_pool = pool};
   FakeClock clock;
   IndexRequests requests(options, clock);
   std::vector<Result<IndexPage>> results;

@@ -1,6 +1,6 @@
-#include "goakt/durable/transactions/state_audit.h"
-#include "goakt/durable/durable.h"
 #include "goakt/base/log.h"
+#include "goakt/durable/durable.h"
+#include "goakt/durable/transactions/state_audit.h"
 #include "goakt/testkit/testkit.h"
 
 #include <doctest/doctest.h>

@@ -50,8 +50,8 @@ class Digest final : public Projection<StringValue> {
 };
 
 struct Following {
-  explicit Following(const state::EngineOptions& options = {})
-      : engine(state::open_memory(clock, options)), kit(1, {.state = {.engine = engine}}) {
+  explicit Following(const storage::EngineOptions& options = {})
+      : engine(storage::open_memory(clock, options)), kit(1, {.state = {.engine = engine}}) {
     Digest::refuses = true;
     kit.register_grain<Journal>();
     kit.register_grain<Digest>();
@@ -80,19 +80,19 @@ struct Following {
 
   std::int64_t version() const { return (*database->get_actor(id))->version; }
 
-  state::ProjectionStatus status() const {
-    return *state::read_projection(*database, id, clock->wall());
+  storage::ProjectionStatus status() const {
+    return *storage::read_projection(*database, id, clock->wall());
   }
 
-  void repair(const state::Repair& change) {
-    REQUIRE(*state::apply_repair(*database, change));
+  void repair(const storage::Repair& change) {
+    REQUIRE(*storage::apply_repair(*database, change));
     advance(5s);
   }
 
   const std::string id = "digest/main";
   const std::shared_ptr<FakeClock> clock = std::make_shared<FakeClock>();
-  const std::shared_ptr<state::Engine> engine;
-  const std::unique_ptr<state::Connection> database = engine->connect();
+  const std::shared_ptr<storage::Engine> engine;
+  const std::unique_ptr<storage::Connection> database = engine->connect();
   TestKit kit;
 };
 
@@ -111,7 +111,7 @@ TEST_CASE_FIXTURE(Following, "an event keeps its id in a replay, and a reused nu
   record_texts({"a"});
   kit.catch_up<Digest>();
   const EventInfo first = std::exchange(Digest::last, {});
-  repair(state::delete_state(id));
+  repair(storage::delete_state(id));
   CHECK(Digest::last.id == first.id);
 
   REQUIRE(database->delete_events("journal/a"));
@@ -204,7 +204,7 @@ TEST_CASE_FIXTURE(Following, "a projection stops at an event that fails, and ret
   CHECK_THROWS_AS(kit.catch_up<Digest>(), TestFailure);
   advance(25s);
   CHECK(text() == "a");
-  const state::ProjectionStatus stopped = status();
+  const storage::ProjectionStatus stopped = status();
   REQUIRE(stopped.failure() != nullptr);
   CHECK(stopped.next() == 2);
   CHECK(stopped.lag == 2);
@@ -223,29 +223,29 @@ TEST_CASE_FIXTURE(Following, "a projection stops at an event that fails, and ret
 TEST_CASE_FIXTURE(Following, "a skip passes one event, and a reset replays all") {
   record_texts({"!", "a", "!", "b"});
   advance(1s);
-  const state::Repair skip = state::skip_failure(status());
+  const storage::Repair skip = storage::skip_failure(status());
   repair(skip);
   CHECK(text() == "a");
   CHECK(status().next() == 3);
-  CHECK_FALSE(*state::apply_repair(*database, skip));
+  CHECK_FALSE(*storage::apply_repair(*database, skip));
 
   Digest::refuses = false;
-  repair(state::delete_state(id));
+  repair(storage::delete_state(id));
   CHECK(text() == "!a!b");
 }
 
 TEST_CASE_FIXTURE(Following, "an operator cannot remove the position and keep the state") {
   record_texts({"a"});
   kit.catch_up<Digest>();
-  const state::DueMessage row = database->list_messages({.id = id})->front().message;
-  for (const state::Repair& removal :
-       {state::drop_message(id, row.number), state::cancel_reminder(id, row.reminder)}) {
-    const auto refused = state::apply_repair(*database, removal);
+  const storage::DueMessage row = database->list_messages({.id = id})->front().message;
+  for (const storage::Repair& removal :
+       {storage::drop_message(id, row.number), storage::cancel_reminder(id, row.reminder)}) {
+    const auto refused = storage::apply_repair(*database, removal);
     REQUIRE_FALSE(refused);
     CHECK(refused.error().is(ErrorCode::invalid_argument));
   }
-  repair(state::put_state(id, version(),
-                          {"google.protobuf.StringValue", text_of("put").SerializeAsString()}));
+  repair(storage::put_state(id, version(),
+                            {"google.protobuf.StringValue", text_of("put").SerializeAsString()}));
   record_texts({"b"});
   kit.catch_up<Digest>();
   CHECK(text() == "putb");
@@ -265,7 +265,7 @@ TEST_CASE_FIXTURE(Following, "an actor cannot use the names of the runtime's rem
 
 TEST_CASE("the error of a projection is cut between characters, and is valid UTF-8") {
   const std::string start(1'022, 'x');
-  state::ProjectionPosition position;
+  storage::ProjectionPosition position;
   position.stop("type", Error(ErrorCode::invalid_argument, start + "\xff\xc3\xa4 and more"));
   CHECK(position.failure->error == start + "?\xc3\xa4");
 }
@@ -273,10 +273,11 @@ TEST_CASE("the error of a projection is cut between characters, and is valid UTF
 TEST_CASE_FIXTURE(Following, "a projection upgrades old events, and stops at a corrupt one") {
   record(BytesValue());
   const std::string_view source = "journal/b";
-  const state::Loaded row = database->load({&source, 1})->front();
-  const state::Effect corrupt{state::Effect::Op::event, "google.protobuf.StringValue", 1, "\n\x7f"};
-  const state::Save save{std::string(source), row.token, 1, {}, {corrupt}, row.created};
-  const state::Save* const saves = &save;
+  const storage::Loaded row = database->load({&source, 1})->front();
+  const storage::Effect corrupt{storage::Effect::Op::event, "google.protobuf.StringValue", 1,
+                                "\n\x7f"};
+  const storage::Save save{std::string(source), row.token, 1, {}, {corrupt}, row.created};
+  const storage::Save* const saves = &save;
   REQUIRE(database->save({&saves, 1})->front().has_value());
   advance(1s);
   CHECK(text() == "upgraded");
@@ -291,28 +292,28 @@ TEST_CASE("a projection stops if its next event has expired, and a skip passes t
   Digest::refuses = false;
   test.advance(20s);
   test.record_texts({"kept"});
-  const state::ProjectionStatus stopped = test.status();
+  const storage::ProjectionStatus stopped = test.status();
   REQUIRE(stopped.failure() != nullptr);
   CHECK(stopped.failure()->error.find("have expired") != std::string::npos);
   CHECK(stopped.expired == 2);
-  test.repair(state::skip_failure(stopped));
+  test.repair(storage::skip_failure(stopped));
   CHECK(test.text() == "kept");
 }
 
 TEST_CASE_FIXTURE(Following, "a projection stops if the feed is not the one that it has read") {
   record_texts({"a", "b"});
   kit.catch_up<Digest>();
-  state::ProjectionPosition other = *status().position;
+  storage::ProjectionPosition other = *status().position;
   ++*other.after->tag;
   repair({id,
-          [](state::Connection&) { return Result<bool>(true); },
+          [](storage::Connection&) { return Result<bool>(true); },
           {},
-          {state::ProjectionPosition::removal(), other.reminder()}});
+          {storage::ProjectionPosition::removal(), other.reminder()}});
   record_texts({"c"});
   advance(1s);
   REQUIRE(status().failure() != nullptr);
   CHECK(text() == "ab");
-  repair(state::skip_failure(status()));
+  repair(storage::skip_failure(status()));
   CHECK(text() == "abc");
 }
 

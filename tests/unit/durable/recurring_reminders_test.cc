@@ -145,7 +145,7 @@ TEST_CASE_FIXTURE(Recurring, "the list of reminders includes the changes of the 
 TEST_CASE_FIXTURE(Recurring, "an actor with too many reminders gets an error, not a partial list") {
   const std::uint64_t before = times_reached(Limit::listed_reminders);
   run([](Clerk& self) {
-    for (std::size_t i = 0; i <= state::kMaxLoadedReminders; ++i)
+    for (std::size_t i = 0; i <= storage::kMaxLoadedReminders; ++i)
       self.remind(&self, text_of(""), 1h, std::to_string(i));
   });
   CHECK(times_reached(Limit::listed_reminders) > before);
@@ -156,11 +156,11 @@ TEST_CASE_FIXTURE(Recurring, "an actor with too many reminders gets an error, no
     self.cancel_reminder("0");
   });
   kit.deactivate(clerk);
-  run([](Clerk& self) { CHECK(self.reminders().size() == state::kMaxLoadedReminders); });
+  run([](Clerk& self) { CHECK(self.reminders().size() == storage::kMaxLoadedReminders); });
 }
 
 TEST_CASE("a run is followed by a later one even if the clock has stepped back") {
-  const auto run = state::Recurrence::decode("50000 every 10000");
+  const auto run = storage::Recurrence::decode("50000 every 10000");
   REQUIRE(run);
   CHECK(run->next(WallTime(1s))->encode() == "60000 every 10000");
   CHECK(run->next(WallTime(70s))->encode() == "80000 every 10000");
@@ -169,8 +169,8 @@ TEST_CASE("a run is followed by a later one even if the clock has stepped back")
 TEST_CASE("a corrupt schedule is no recurrence") {
   for (const char* text : {"", "5", "5 every", "5 every 0", "5 every x", "-5 every 1", "5 utc",
                            "5 often 1", "99999999999999999 every 1"})
-    CHECK(!state::Recurrence::decode(text));
-  CHECK(!state::Recurrence::decode("5 utc nonsense")->next(WallTime()));
+    CHECK(!storage::Recurrence::decode(text));
+  CHECK(!storage::Recurrence::decode("5 utc nonsense")->next(WallTime()));
 }
 
 }  // namespace recurring_reminders_test

@@ -21,7 +21,7 @@ namespace engine_test {
 
 using namespace std::chrono_literals;
 using namespace goakt;
-using namespace goakt::state;
+using namespace goakt::storage;
 
 // For tests in which no request must time out, however busy the machine is.
 inline constexpr EngineOptions kPatient{.timeout = 60s};

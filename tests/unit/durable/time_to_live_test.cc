@@ -25,13 +25,13 @@ struct Expiring : ClerkFixture {
 
   // Stores the state as a version of the class with that time to live does.
   void store_with(Duration time_to_live,
-                  state::Value value = {"google.protobuf.StringValue",
-                                        text_of("old").SerializeAsString()}) {
-    state::Save save{.id = "clerk/a", .token = {}, .state = value};
-    state::Expiry(time_to_live).renew(save);
-    state::Repair repair = state::put_state("clerk/a", 0, value);
+                  storage::Value value = {"google.protobuf.StringValue",
+                                          text_of("old").SerializeAsString()}) {
+    storage::Save save{.id = "clerk/a", .token = {}, .state = value};
+    storage::Expiry(time_to_live).renew(save);
+    storage::Repair repair = storage::put_state("clerk/a", 0, value);
     repair.effects = save.effects;
-    REQUIRE(*state::apply_repair(*database->connection, repair));
+    REQUIRE(*storage::apply_repair(*database->connection, repair));
   }
 
   std::string in_database() const { return stored("a", "clerk"); }
@@ -71,7 +71,7 @@ TEST_CASE_FIXTURE(Expiring, "an expired state is removed without a message, and 
   CHECK(in_database() == "a");
   kit.advance(2s);
   CHECK(!kit.is_active(clerk));
-  const state::StoreStatus status = *database->connection->status();
+  const storage::StoreStatus status = *database->connection->status();
   CHECK(status.actors + status.empty_rows + status.reminders == 0);
 }
 
@@ -163,7 +163,7 @@ TEST_CASE_FIXTURE(Expiring, "a state that an operator replaces begins its time a
   append("a");
   kit.deactivate(clerk);
   kit.advance(15s);
-  const state::ActorRow row = **database->connection->get_actor("clerk/a");
+  const storage::ActorRow row = **database->connection->get_actor("clerk/a");
   REQUIRE(*apply_repair(*database->connection, put_state(row.id, row.version, row.state)));
   wake_durable(kit.system(), row.id);
   kit.advance(19s);

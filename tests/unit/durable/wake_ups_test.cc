@@ -1,9 +1,9 @@
-#include "goakt/durable/transactions/alternation.h"
 #include "goakt/durable/storage/activation.h"
 #include "goakt/durable/storage/client.h"
 #include "goakt/durable/storage/wake_up_rules.h"
 #include "goakt/durable/storage/wake_window.h"
 #include "goakt/durable/storage/waker.h"
+#include "goakt/durable/transactions/alternation.h"
 #include "tests/unit/durable/durable_fixture.h"
 
 #include <doctest/doctest.h>
@@ -25,8 +25,8 @@
 namespace wake_ups_test {
 
 using namespace durable_test;
-using state::Waker;
-using state::WakeWindow;
+using storage::Waker;
+using storage::WakeWindow;
 
 // Takes 200 ms for the text "s" without giving up its thread, and throws for "t".
 class Worker final : public Durable<StringValue> {
@@ -83,13 +83,13 @@ TEST_CASE_FIXTURE(Workers, "an ask waits for one slow durable message at most") 
 
 TEST_CASE_FIXTURE(Workers, "a poll knows that the wake-up after a commit was the first attempt") {
   kit.register_grain<Worker>({}, &kit.clock());
-  state::Save save;
+  storage::Save save;
   for (std::size_t i = 0; i <= Waker::kMaxPerCommit; ++i)
-    save.effects.push_back({state::Effect::Op::send, "worker/" + std::to_string(i)});
+    save.effects.push_back({storage::Effect::Op::send, "worker/" + std::to_string(i)});
   Waker& waker = state_client(kit.system())->waker();
   waker.take_receivers(save);
   const auto is_taken = [&](std::size_t i) {
-    return state::wake_up_of_send(save.effects.at(i), {}).was_taken;
+    return storage::wake_up_of_send(save.effects.at(i), {}).was_taken;
   };
   CHECK(is_taken(Waker::kMaxPerCommit - 1));
   CHECK_FALSE(is_taken(Waker::kMaxPerCommit));
@@ -97,7 +97,7 @@ TEST_CASE_FIXTURE(Workers, "a poll knows that the wake-up after a commit was the
 
 TEST_CASE("a mailbox that is never empty leaves durable messages their share") {
   using internal::Alternation;
-  state::Activation activation("k/a", {}, true);
+  storage::Activation activation("k/a", {}, true);
   Alternation alternation;
   TimePoint now = FakeClock().now();
   int due = 0;
@@ -114,7 +114,7 @@ TEST_CASE("a mailbox that is never empty leaves durable messages their share") {
 
 TEST_CASE("an actor rests after a slice in which it has occupied its thread") {
   using internal::Alternation;
-  const state::Activation activation("k/a", {}, true);
+  const storage::Activation activation("k/a", {}, true);
   Alternation alternation;
   const TimePoint began = FakeClock().now();
   REQUIRE(alternation.is_due_message_next(activation, false, began));
@@ -129,12 +129,12 @@ TEST_CASE("an actor rests after a slice in which it has occupied its thread") {
 }
 
 TEST_CASE("a new message overtakes the retries that were fetched before it") {
-  state::Activation activation("k/a", {}, true);
-  const state::DueMessage first{.number = 1, .attempts = 1}, second{.number = 2, .attempts = 1};
+  storage::Activation activation("k/a", {}, true);
+  const storage::DueMessage first{.number = 1, .attempts = 1}, second{.number = 2, .attempts = 1};
   REQUIRE(activation.next_request());
   activation.on_success({first, second});
   activation.wake();
-  CHECK_FALSE(std::get<state::Verify>(activation.next_request().value()).only_reminders);
+  CHECK_FALSE(std::get<storage::Verify>(activation.next_request().value()).only_reminders);
   activation.on_success({{.number = 3}, first, second});
   for (const int number : {3, 1, 2}) CHECK(activation.take_message().number == number);
   CHECK_FALSE(activation.has_message());
@@ -216,8 +216,8 @@ struct EndlessBacklog {
       open.front().second(result ? Status() : fail(result.error().code()));
   }
 
-  void poll(const state::Poll& request, const Callback<std::vector<state::WakeUp>>& done) {
-    std::vector<state::WakeUp> taken;
+  void poll(const storage::Poll& request, const Callback<std::vector<storage::WakeUp>>& done) {
+    std::vector<storage::WakeUp> taken;
     while (has_backlog && taken.size() < request.limit)
       taken.push_back({"k/" + std::to_string(++last_id)});
     done(std::move(taken));
@@ -233,7 +233,7 @@ struct EndlessBacklog {
                [this](Duration delay, std::function<void()> task) {
                  tasks.emplace(clock.now() + delay, std::move(task));
                },
-               [this](const state::WakeUp& wake_up, Callback<void> done) {
+               [this](const storage::WakeUp& wake_up, Callback<void> done) {
                  open.emplace_back(wake_up.id, std::move(done));
                },
                [this] { return can_run; }},

@@ -2,9 +2,9 @@
 // scripts/checks/compile_docs.py extracts the classes from the pages: querying_1 is the first block
 // of querying.md that has one. This file does not compile until a new class has a SCENARIO_OF.
 
-#include "goakt/durable/transactions/state_access.h"
 #include "goakt/durable/storage/client.h"
 #include "goakt/durable/storage/repair.h"
+#include "goakt/durable/transactions/state_access.h"
 #include "goakt/testkit/cluster/test_cluster.h"
 #include "pages.h"
 
@@ -296,7 +296,8 @@ SCENARIO_OF(projections_2::ByCustomer) {
   check_totals();
 
   const auto database = goakt::state_client(kit.system())->options().engine->connect();
-  REQUIRE(*goakt::state::apply_repair(*database, goakt::state::delete_state("by-customer/main")));
+  REQUIRE(
+      *goakt::storage::apply_repair(*database, goakt::storage::delete_state("by-customer/main")));
   check_totals();  // after the replay
 }
 

@@ -96,7 +96,7 @@ TEST_CASE("a member has its id before it joins, but no part of a cluster") {
           {{"remoting.bind", "127.0.0.1"}, {"remoting.port", "0"}, {"cluster.peers-port", "4711"}}),
       Kinds());
   REQUIRE(created);
-  const manage::LocalNode& local = (*created)->local();
+  const operations::LocalNode& local = (*created)->local();
   CHECK(local.id() == "127.0.0.1:4711");
   CHECK(local.cluster() == nullptr);
   CHECK(local.registry() == nullptr);

@@ -61,8 +61,8 @@ std::unique_ptr<Node> started() {
   return *std::move(node);
 }
 
-manage::SpawnRequest request(std::string name, std::string kind, std::string parent = {}) {
-  manage::SpawnRequest spawn;
+operations::SpawnRequest request(std::string name, std::string kind, std::string parent = {}) {
+  operations::SpawnRequest spawn;
   spawn.name = std::move(name);
   spawn.kind = std::move(kind);
   spawn.parent = std::move(parent);
@@ -107,7 +107,7 @@ TEST_CASE("names of kinds and dependencies are the same regardless of case and s
   CHECK(!first.status());
 
   const auto node = started();
-  manage::SpawnRequest spawn = request("a", " Test.PINGER ");
+  operations::SpawnRequest spawn = request("a", " Test.PINGER ");
   const auto pid = node->spawner().spawn(spawn);
   REQUIRE(pid);
   CHECK(pid->kind() == "test.pinger");
@@ -125,16 +125,16 @@ TEST_CASE("actors are spawned by kind, found by name and stopped") {
   const auto child = node->spawner().spawn(request("b", "test.pinger", "a"));
   REQUIRE(child);
   CHECK(child->parent() == *pid);
-  const auto found = manage::find_here(node->local(), "a/b");
+  const auto found = operations::find_here(node->local(), "a/b");
   REQUIRE(found);
   CHECK(*found == *child);
   const auto answer = found->ask<int>(Ping{}, 10s);
   REQUIRE(answer);
   CHECK(*answer == 1);
-  CHECK(manage::find_here(node->local(), "GoAktSystemGuardian"));
+  CHECK(operations::find_here(node->local(), "GoAktSystemGuardian"));
   REQUIRE(node->system().kill("a"));
-  CHECK(code_of(manage::find_here(node->local(), "a")) == ErrorCode::actor_not_found);
-  CHECK(code_of(manage::find_here(node->local(), "a/b")) == ErrorCode::actor_not_found);
+  CHECK(code_of(operations::find_here(node->local(), "a")) == ErrorCode::actor_not_found);
+  CHECK(code_of(operations::find_here(node->local(), "a/b")) == ErrorCode::actor_not_found);
 }
 
 TEST_CASE("an invalid spawn request fails with the reason and has no side effects") {
@@ -151,7 +151,7 @@ TEST_CASE("an invalid spawn request fails with the reason and has no side effect
   CHECK(!node->spawner().spawn(request("", "test.pinger")));
   CHECK(node->system().num_actors() == 1);
 
-  manage::SpawnRequest again = request("a", "test.pinger");
+  operations::SpawnRequest again = request("a", "test.pinger");
   again.if_absent = true;
   CHECK(node->spawner().spawn(again));
   again.kind = "test.fragile";
@@ -272,7 +272,7 @@ TEST_CASE("events are kept in order with growing ids") {
   REQUIRE(events.size() >= 2);
   std::uint64_t last = 0;
   bool stopped = false;
-  for (const observe::EventRecord& event : events) {
+  for (const telemetry::EventRecord& event : events) {
     CHECK(event.id > last);
     last = event.id;
     stopped = stopped || (event.type == "actor.stopped" && event.actor.ends_with("/a"));

@@ -1,6 +1,6 @@
 #include "goakt/base/uuid.h"
-#include "goakt/data.h"
 #include "goakt/cluster/crdt/inspection.h"
+#include "goakt/data.h"
 #include "goakt/node/node.h"
 
 #include <doctest/doctest.h>
@@ -13,7 +13,7 @@
 namespace node_snapshot_test {
 
 using namespace goakt;
-using Hits = data::Replicated<data::Counter>;
+using Hits = crdt::Replicated<crdt::Counter>;
 
 struct Directory {
   ~Directory() { std::filesystem::remove_all(path); }
@@ -36,7 +36,7 @@ std::unique_ptr<node::Node> start_in(const Directory& directory) {
 }
 
 Status hit(node::Node& node, std::string_view key) {
-  return Hits(node.system(), key).update([](data::Counter& counter) { counter.increment(); });
+  return Hits(node.system(), key).update([](crdt::Counter& counter) { counter.increment(); });
 }
 
 TEST_CASE("a snapshot restores values and tombstones, and a damaged one is set aside") {
@@ -50,13 +50,13 @@ TEST_CASE("a snapshot restores values and tombstones, and a damaged one is set a
   REQUIRE(hit(*node, "kept"));
   CHECK(Hits(node->system(), "kept").get().value() == 2);
   CHECK(hit(*node, "deleted").error().is(ErrorCode::data_deleted));
-  CHECK(data::replication_status(node->system()).problem.empty());
+  CHECK(crdt::replication_status(node->system()).problem.empty());
   node.reset();
 
   std::ofstream(directory.path / "replicated-sys.pb", std::ios::app) << "more";
   node = start_in(directory);
-  CHECK(data::list_keys(node->system()).empty());
-  CHECK(data::replication_status(node->system()).problem.find("set aside") != std::string::npos);
+  CHECK(crdt::list_keys(node->system()).empty());
+  CHECK(crdt::replication_status(node->system()).problem.find("set aside") != std::string::npos);
   CHECK(std::filesystem::exists(directory.path / "replicated-sys.pb.damaged"));
 }
 

@@ -16,7 +16,7 @@
 namespace actor_calls_test {
 
 using namespace goakt;
-using namespace goakt::remoting;
+using namespace goakt::remote;
 
 namespace {
 

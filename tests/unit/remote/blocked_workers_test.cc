@@ -12,7 +12,7 @@
 namespace blocked_workers_test {
 
 using namespace goakt;
-using namespace goakt::remoting;
+using namespace goakt::remote;
 
 namespace {
 

@@ -5,7 +5,7 @@
 namespace broken_frame_test {
 
 using namespace goakt;
-using namespace goakt::remoting;
+using namespace goakt::remote;
 
 namespace {
 

@@ -18,7 +18,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // Connects the nodes of a test without sockets: connections are queues of bytes, and all of them
 // run on one thread.
@@ -225,4 +225,4 @@ class Cable final : public Dialer {
   std::thread thread_;
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -17,7 +17,7 @@
 namespace duplex_test {
 
 using namespace goakt;
-using namespace goakt::remoting;
+using namespace goakt::remote;
 using namespace std::chrono_literals;
 using google::protobuf::Int32Value;
 

@@ -5,7 +5,7 @@
 namespace legacy_connection_test {
 
 using namespace goakt;
-using namespace goakt::remoting;
+using namespace goakt::remote;
 
 namespace {
 

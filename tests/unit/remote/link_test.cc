@@ -15,7 +15,7 @@
 namespace link_test {
 
 using namespace goakt;
-using namespace goakt::remoting;
+using namespace goakt::remote;
 using namespace std::chrono_literals;
 
 namespace {

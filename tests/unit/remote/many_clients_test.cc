@@ -13,7 +13,7 @@
 namespace many_clients_test {
 
 using namespace goakt;
-using namespace goakt::remoting;
+using namespace goakt::remote;
 
 namespace {
 

@@ -19,7 +19,7 @@
 namespace open_calls_test {
 
 using namespace goakt;
-using namespace goakt::remoting;
+using namespace goakt::remote;
 
 namespace {
 

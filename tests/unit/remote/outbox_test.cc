@@ -5,7 +5,7 @@
 namespace outbox_test {
 
 using namespace goakt;
-using namespace goakt::remoting;
+using namespace goakt::remote;
 
 namespace {
 

@@ -12,7 +12,7 @@
 namespace peer_restart_test {
 
 using namespace goakt;
-using namespace goakt::remoting;
+using namespace goakt::remote;
 using google::protobuf::UInt64Value;
 
 namespace {

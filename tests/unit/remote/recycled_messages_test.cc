@@ -8,7 +8,7 @@
 namespace recycled_messages_test {
 
 using namespace goakt;
-using namespace goakt::remoting;
+using namespace goakt::remote;
 
 namespace {
 

@@ -10,7 +10,7 @@
 namespace replaced_connection_test {
 
 using namespace goakt;
-using namespace goakt::remoting;
+using namespace goakt::remote;
 
 namespace {
 

@@ -1,7 +1,7 @@
 #include "goakt/remote/service.h"
 
-#include "goakt/actor/ports/directory.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/ports/directory.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/type_names.h"
 #include "goakt/remote/placement_handler.h"
@@ -19,7 +19,7 @@
 namespace service_test {
 
 using namespace goakt;
-using namespace goakt::remoting;
+using namespace goakt::remote;
 
 namespace {
 

@@ -8,7 +8,7 @@
 namespace slow_peer_test {
 
 using namespace goakt;
-using namespace goakt::remoting;
+using namespace goakt::remote;
 
 namespace {
 

@@ -15,7 +15,7 @@
 #include <list>
 #include <set>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 using net::RawSocket;
 
@@ -240,4 +240,4 @@ inline FakeNode::End respond_to_all(const RawSocket& peer) {
   return FakeNode::End::close;
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -24,7 +24,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 using google::protobuf::StringValue;
 
@@ -198,4 +198,4 @@ std::vector<M> responses(std::string_view bytes) {
   return found;
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -8,7 +8,7 @@
 namespace unresponsive_peer_test {
 
 using namespace goakt;
-using namespace goakt::remoting;
+using namespace goakt::remote;
 using namespace std::chrono_literals;
 
 namespace {

@@ -11,7 +11,7 @@
 namespace stream_replicated_test {
 
 using namespace goakt;
-using Numbers = data::Set<std::int64_t>;
+using Numbers = crdt::Set<std::int64_t>;
 
 TEST_CASE("threads update and read one key at once, and a subscriber sees the last value") {
   constexpr std::int64_t kThreads = 4;
@@ -20,9 +20,9 @@ TEST_CASE("threads update and read one key at once, and a subscriber sees the la
   const std::future<void> completed = complete.get_future();
   const auto system = *ActorSystem::create("sys");
   REQUIRE(system->start());
-  const data::Replicated<Numbers> numbers(*system, "numbers");
+  const crdt::Replicated<Numbers> numbers(*system, "numbers");
   const auto subscriber = system->spawn_function("subscriber", [&](ReceiveContext& ctx) -> Status {
-    const auto* changed = ctx.message<data::Changed<Numbers>>();
+    const auto* changed = ctx.message<crdt::Changed<Numbers>>();
     if (changed == nullptr) return numbers.subscribe(ctx);
     if (changed->value->size() == kThreads * kEach) complete.set_value();
     return {};
@@ -32,7 +32,7 @@ TEST_CASE("threads update and read one key at once, and a subscriber sees the la
   std::vector<std::future<bool>> threads;
   for (std::int64_t first = 0; first < kThreads * kEach; first += kEach)
     threads.push_back(std::async(std::launch::async, [&system, first] {
-      const data::Replicated<Numbers> own(*system, "numbers");
+      const crdt::Replicated<Numbers> own(*system, "numbers");
       for (std::int64_t n = first; n < first + kEach; ++n)
         if (!own.update([n](Numbers& set) { set.add(n); }) || !own.get().contains(n)) return false;
       return true;

@@ -1,7 +1,7 @@
 #include "goakt/stream/stream.h"
 
-#include "goakt/durable/durable.h"
 #include "goakt/base/log.h"
+#include "goakt/durable/durable.h"
 #include "tests/unit/stream/script.h"
 
 #include <doctest/doctest.h>

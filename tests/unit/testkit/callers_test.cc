@@ -1,5 +1,5 @@
-#include "goakt/base/formats/json.h"
 #include "goakt/actor/router.h"
+#include "goakt/base/formats/json.h"
 #include "goakt/testkit/cluster/test_cluster.h"
 
 #include <doctest/doctest.h>

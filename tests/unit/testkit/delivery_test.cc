@@ -1,6 +1,6 @@
+#include "goakt/actor/held_message.h"
 #include "goakt/actor/ports/directory.h"
 #include "goakt/actor/ports/move.h"
-#include "goakt/actor/held_message.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/remote/reliable/flows.h"
 #include "goakt/testkit/cluster/test_cluster.h"
@@ -121,8 +121,8 @@ Numbers up_to(std::size_t count) {
   return numbers;
 }
 
-delivery::FlowStatus status_of(TestKit& kit, std::string_view endpoint) {
-  const auto status = delivery::Flows::of(kit.system()).status_of(endpoint);
+reliable::FlowStatus status_of(TestKit& kit, std::string_view endpoint) {
+  const auto status = reliable::Flows::of(kit.system()).status_of(endpoint);
   REQUIRE(status);
   return *status;
 }
@@ -372,7 +372,7 @@ TEST_CASE_FIXTURE(OneNode, "delivery: controllers are hidden, and end with their
   REQUIRE(producer.stop());
   kit.run();
   CHECK_FALSE(controller.is_running());
-  CHECK(delivery::Flows::of(kit.system()).status().empty());
+  CHECK(reliable::Flows::of(kit.system()).status().empty());
 }
 
 TEST_CASE_FIXTURE(OneNode, "delivery: options that cannot apply are refused") {

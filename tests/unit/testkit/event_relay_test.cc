@@ -1,5 +1,5 @@
-#include "goakt/durable/transactions/state_access.h"
 #include "goakt/durable/storage/client.h"
+#include "goakt/durable/transactions/state_access.h"
 #include "goakt/testkit/cluster/test_cluster.h"
 
 #include <doctest/doctest.h>

@@ -1,5 +1,5 @@
-#include "goakt/data.h"
 #include "goakt/cluster/crdt/inspection.h"
+#include "goakt/data.h"
 #include "goakt/testkit/cluster/test_cluster.h"
 
 #include <doctest/doctest.h>
@@ -17,7 +17,7 @@ namespace testkit_replicated_test {
 
 using namespace goakt;
 using namespace std::chrono_literals;
-using Hits = data::Replicated<data::Counter>;
+using Hits = crdt::Replicated<crdt::Counter>;
 using Seen = std::vector<std::optional<std::int64_t>>;
 
 Hits hits_of(TestKit& kit, std::string_view key = "hits") {
@@ -25,7 +25,7 @@ Hits hits_of(TestKit& kit, std::string_view key = "hits") {
 }
 
 Status hit(const Hits& hits) {
-  return hits.update([](data::Counter& counter) { counter.increment(); });
+  return hits.update([](crdt::Counter& counter) { counter.increment(); });
 }
 
 struct Subscribe {};
@@ -40,7 +40,7 @@ struct Nap {
 
 struct Sync {
   std::string key;
-  data::Level level;
+  crdt::Level level;
 };
 
 class User final : public Actor {
@@ -57,7 +57,7 @@ class User final : public Actor {
     return {};
   }
 
-  void changed(const data::Changed<data::Counter>& change, ReceiveContext&) {
+  void changed(const crdt::Changed<crdt::Counter>& change, ReceiveContext&) {
     CHECK(change.key == "hits");
     note(change.value);
   }
@@ -76,7 +76,7 @@ class User final : public Actor {
     co_return co_await hits.sync(ctx, order.level, 2s);
   }
 
-  void note(const std::optional<data::Counter>& value) {
+  void note(const std::optional<crdt::Counter>& value) {
     seen_->push_back(value ? std::optional(value->value()) : std::nullopt);
   }
 
@@ -99,16 +99,16 @@ void await_hits(TestCluster& cluster, std::size_t node, std::int64_t count, Dura
 TEST_CASE("replicated data works without a cluster") {
   TestKit kit;
   const Hits hits = hits_of(kit);
-  CHECK(data::list_keys(kit.system()).empty());
+  CHECK(crdt::list_keys(kit.system()).empty());
   REQUIRE(hit(hits));
-  const data::Counter snapshot = hits.get();
+  const crdt::Counter snapshot = hits.get();
   REQUIRE(hit(hits_of(kit)));
   CHECK(snapshot.value() == 1);
   CHECK(hits.get().value() == 2);
-  kit.ask(kit.spawn<User>("user"), Sync{"hits", data::Level::all});
+  kit.ask(kit.spawn<User>("user"), Sync{"hits", crdt::Level::all});
 
-  const data::Replicated<data::Flag> flag(kit.system(), "hits");
-  CHECK(flag.update([](data::Flag& it) { it.enable(); }).error().is(ErrorCode::invalid_argument));
+  const crdt::Replicated<crdt::Flag> flag(kit.system(), "hits");
+  CHECK(flag.update([](crdt::Flag& it) { it.enable(); }).error().is(ErrorCode::invalid_argument));
   CHECK_FALSE(flag.get().value());
   CHECK(hits.get().value() == 2);
 }
@@ -126,7 +126,7 @@ TEST_CASE("a subscriber and a stream get each change and the deletion once") {
   kit.advance(1ms);
   REQUIRE(hit(hits));
   kit.advance(1ms);
-  REQUIRE(hits.update([](data::Counter&) {}));
+  REQUIRE(hits.update([](crdt::Counter&) {}));
   kit.advance(1ms);
   REQUIRE(hits.erase());
   kit.advance(5s);
@@ -167,14 +167,14 @@ TEST_CASE("a sync with all fails in time if a member hangs, while other keys are
   const auto user = kit.spawn<User>("user");
   const auto other = kit.spawn<User>("other");
   REQUIRE(hit(hits_of(kit)));
-  kit.ask(user, Sync{"hits", data::Level::all});
+  kit.ask(user, Sync{"hits", crdt::Level::all});
   CHECK(hits_of(cluster.node(2)).get().value() == 1);
 
   cluster.partition({0}, {2});
   const TimePoint begun = kit.clock().now();
-  auto hanging = kit.begin_ask(user, Sync{"hits", data::Level::all});
+  auto hanging = kit.begin_ask(user, Sync{"hits", crdt::Level::all});
   REQUIRE(hit(hits_of(kit, "misses")));
-  kit.ask(other, Sync{"misses", data::Level::majority});
+  kit.ask(other, Sync{"misses", crdt::Level::majority});
   CHECK(hits_of(cluster.node(1), "misses").get().value() == 1);
   CHECK_FALSE(hanging.is_done());
   CHECK(hanging.error().message().find("2 of 3 members") != std::string::npos);
@@ -186,12 +186,12 @@ TEST_CASE("a member without a replicator is not counted and gets nothing") {
   TestCluster cluster(2, {.node_settings = {{2, {{"replication.enabled", "false"}}}}}, {});
   TestKit& kit = cluster.node(0);
   REQUIRE(hit(hits_of(kit)));
-  kit.ask(kit.spawn<User>("user"), Sync{"hits", data::Level::all});
+  kit.ask(kit.spawn<User>("user"), Sync{"hits", crdt::Level::all});
   cluster.advance(61s);
-  CHECK(data::replication_status(kit.system()).peers == 1);
+  CHECK(crdt::replication_status(kit.system()).peers == 1);
   TestKit& apart = cluster.node(2);
-  CHECK(data::list_keys(apart.system()).empty());
-  CHECK(apart.ask_error(apart.spawn<User>("apart"), Sync{"hits", data::Level::all})
+  CHECK(crdt::list_keys(apart.system()).empty());
+  CHECK(apart.ask_error(apart.spawn<User>("apart"), Sync{"hits", crdt::Level::all})
             .is(ErrorCode::cluster_disabled));
 }
 
@@ -199,9 +199,9 @@ TEST_CASE("nodes without keys send one digest in each interval, and show no topi
   TestCluster cluster(3, {}, {});
   cluster.advance(1s);
   ActorSystem& system = cluster.node(0).system();
-  const std::uint64_t before = data::replication_status(system).sent;
+  const std::uint64_t before = crdt::replication_status(system).sent;
   cluster.advance(90s);
-  CHECK(data::replication_status(system).sent - before == 3);
+  CHECK(crdt::replication_status(system).sent - before == 3);
   CHECK(system.topics().empty());
 }
 
@@ -243,14 +243,14 @@ TEST_CASE("a deletion reaches a member that was away, and expires") {
 
 TEST_CASE("a key with two types is reported, and other keys still converge") {
   TestCluster cluster(5, {.nodes = 2}, {});
-  const data::Replicated<data::Flag> flag(cluster.node(1).system(), "clash");
-  REQUIRE(flag.update([](data::Flag& it) { it.enable(); }));
+  const crdt::Replicated<crdt::Flag> flag(cluster.node(1).system(), "clash");
+  REQUIRE(flag.update([](crdt::Flag& it) { it.enable(); }));
   REQUIRE(hit(hits_of(cluster.node(0), "clash")));
   REQUIRE(hit(hits_of(cluster.node(0))));
   await_hits(cluster, 1, 1, 1s);
   ActorSystem& system = cluster.node(1).system();
-  cluster.run_until([&] { return data::replication_status(system).refused != 0; });
-  CHECK(data::replication_status(system).problem.find("clash") != std::string::npos);
+  cluster.run_until([&] { return crdt::replication_status(system).refused != 0; });
+  CHECK(crdt::replication_status(system).problem.find("clash") != std::string::npos);
   CHECK(flag.get().value());
 }
 

@@ -2,9 +2,9 @@
 #include "goakt/remote/client.h"
 #include "goakt/remote/client_remote_nodes.h"
 #include "goakt/remote/stream_refs/drain.h"
+#include "goakt/remote/wire/stream_messages.h"
 #include "goakt/streams.h"
 #include "goakt/testkit/cluster/test_cluster.h"
-#include "goakt/remote/wire/stream_messages.h"
 
 #include <doctest/doctest.h>
 #include <google/protobuf/empty.pb.h>
@@ -512,7 +512,7 @@ TEST_CASE("a drain of the endpoint's node fails the stream with a temporary erro
     const FlowPtr flow = flow_of({.interval = 100ms});
     way.connect(flow);
     way.cluster.run_until([&] { return flow->consumed > 3; });
-    refs::drain_endpoints(way.cluster.node(way.is_sink ? way.writer : way.reader).system());
+    stream_refs::drain_endpoints(way.cluster.node(way.is_sink ? way.writer : way.reader).system());
     way.cluster.advance(1s);
     CHECK_FALSE(flow->read);
     way.cluster.stop(way.is_sink ? way.reader : way.writer);
@@ -680,7 +680,7 @@ TEST_CASE("a writer of GoAkt is asked for fewer elements if they are large") {
       read(cluster.node(1), flow_of({}), counted(std::move(accepted.elements)));
       const auto go = go_endpoint<SinkRef<Text>>(cluster, "sink-ref-0000000a").first;
       const Pid endpoint = RemoteAccess(cluster.node(1).system()).find({}, accepted.ref.name);
-      go->peer = must(remoting::ClientRemoteNodes::client_of(cluster.node(0).system())
+      go->peer = must(remote::ClientRemoteNodes::client_of(cluster.node(0).system())
                           ->pid_of(must(Address::parse(endpoint.path()))));
       go->send(wire::StreamSubscribe{"s"});
       cluster.advance(200ms);

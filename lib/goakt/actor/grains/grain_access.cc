@@ -1,6 +1,5 @@
 #include "goakt/actor/grains/grain_access.h"
 
-#include "goakt/actor/ports/forwarders.h"
 #include "goakt/actor/grains/grain_admission.h"
 #include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/grains/grains.h"
@@ -9,6 +8,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/message/context.h"
 #include "goakt/actor/message/exposure.h"
+#include "goakt/actor/ports/forwarders.h"
 
 #include <algorithm>
 #include <utility>

@@ -2,11 +2,11 @@
 
 #include "goakt/actor/grain.h"
 #include "goakt/actor/grains/grain_directory.h"
+#include "goakt/actor/message/envelope.h"
 #include "goakt/actor/pid.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -4,11 +4,11 @@
 #include "goakt/actor/handlers.h"
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/system.h"
-#include "goakt/durable/projections/projection.h"
+#include "goakt/actor/message/type.h"
 #include "goakt/actor/quarantine/screening.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/limits.h"
-#include "goakt/actor/message/type.h"
+#include "goakt/durable/projections/projection.h"
 
 #include <algorithm>
 #include <cstdint>

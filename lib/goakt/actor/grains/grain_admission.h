@@ -2,9 +2,9 @@
 
 #include "goakt/actor/grains/grain_directory.h"
 #include "goakt/actor/grains/grain_kind.h"
+#include "goakt/actor/message/envelope.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <string_view>
 

@@ -2,9 +2,9 @@
 
 #include "goakt/actor/grains/lookup_backlog.h"
 #include "goakt/actor/pid.h"
-#include "goakt/durable/query/index_set.h"
 #include "goakt/actor/spawn_options.h"
 #include "goakt/actor/system.h"
+#include "goakt/durable/query/index_set.h"
 
 #include <atomic>
 #include <cstdint>

@@ -1,6 +1,5 @@
 #include "goakt/actor/grains/grains.h"
 
-#include "goakt/actor/ports/forwarders.h"
 #include "goakt/actor/grains/grain_admission.h"
 #include "goakt/actor/grains/grain_eviction.h"
 #include "goakt/actor/grains/grain_lifecycle.h"
@@ -13,6 +12,7 @@
 #include "goakt/actor/internal/spawn.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/ports/forwarders.h"
 #include "goakt/actor/ports/remote_cell.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/text.h"

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/actor/internal/cell/cell.h"
-#include "goakt/base/result.h"
 #include "goakt/actor/message/envelope.h"
+#include "goakt/base/result.h"
 
 #include <string_view>
 

@@ -1,6 +1,5 @@
 #include "goakt/actor/inspection/running_actor.h"
 
-#include "goakt/durable/activities/attempt.h"
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/dispatch/worker_pool.h"
@@ -8,11 +7,12 @@
 #include "goakt/actor/internal/receive_access.h"
 #include "goakt/actor/internal/spawn.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/message/type.h"
 #include "goakt/actor/quarantine/construction.h"
 #include "goakt/actor/quarantine/crash_log.h"
 #include "goakt/actor/quarantine/screening.h"
 #include "goakt/base/grain_id.h"
-#include "goakt/actor/message/type.h"
+#include "goakt/durable/activities/attempt.h"
 
 namespace goakt {
 

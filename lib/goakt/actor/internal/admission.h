@@ -3,8 +3,8 @@
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/cell/spin.h"
 #include "goakt/actor/mailbox.h"
-#include "goakt/base/result.h"
 #include "goakt/actor/message/envelope.h"
+#include "goakt/base/result.h"
 
 #include <algorithm>
 #include <atomic>

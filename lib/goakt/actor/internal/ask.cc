@@ -11,12 +11,12 @@
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/tracing.h"
-#include "goakt/base/assert.h"
-#include "goakt/base/checked_time.h"
-#include "goakt/base/thread_role.h"
 #include "goakt/actor/message/context.h"
 #include "goakt/actor/message/exposure.h"
 #include "goakt/actor/message/key_refusal.h"
+#include "goakt/base/assert.h"
+#include "goakt/base/checked_time.h"
+#include "goakt/base/thread_role.h"
 
 #include <optional>
 #include <string>

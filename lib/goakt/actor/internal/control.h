@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/actor/internal/cell/cell.h"
-#include "goakt/actor/pid.h"
 #include "goakt/actor/message/envelope.h"
+#include "goakt/actor/pid.h"
 
 #include <cstdint>
 #include <utility>

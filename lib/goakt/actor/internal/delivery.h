@@ -2,11 +2,11 @@
 
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/hooks.h"
+#include "goakt/actor/message/envelope.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/ref.h"
 #include "goakt/base/result.h"
 #include "goakt/base/thread_role.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <functional>
 #include <memory>

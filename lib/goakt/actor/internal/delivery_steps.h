@@ -5,8 +5,8 @@
 #include "goakt/actor/internal/dispatch/worker_pool.h"
 #include "goakt/actor/internal/runner.h"
 #include "goakt/actor/internal/system.h"
-#include "goakt/base/result.h"
 #include "goakt/actor/message/envelope.h"
+#include "goakt/base/result.h"
 
 #include <cstdint>
 

@@ -3,9 +3,9 @@
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/message/pool.h"
 #include "goakt/base/resources.h"
 #include "goakt/base/thread_role.h"
-#include "goakt/actor/message/pool.h"
 
 #include <algorithm>
 #include <chrono>

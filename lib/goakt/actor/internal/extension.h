@@ -9,6 +9,7 @@
 #include "goakt/actor/internal/pid_set.h"
 #include "goakt/actor/internal/tracing.h"
 #include "goakt/actor/mailbox.h"
+#include "goakt/actor/message/envelope.h"
 #include "goakt/actor/passivation.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/spawn_options.h"
@@ -18,7 +19,6 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/base/uuid.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <atomic>
 #include <cstdint>

@@ -1,13 +1,13 @@
 #pragma once
 
-#include "goakt/actor/ports/endpoint.h"
 #include "goakt/actor/internal/completion.h"
+#include "goakt/actor/message/envelope.h"
 #include "goakt/actor/pid.h"
+#include "goakt/actor/ports/endpoint.h"
 #include "goakt/actor/task.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <array>
 #include <atomic>

@@ -1,9 +1,9 @@
 #pragma once
 
 #include "goakt/actor/internal/cell/cell.h"
+#include "goakt/actor/message/envelope.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/ref.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <cstdint>
 #include <string_view>

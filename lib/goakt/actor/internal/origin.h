@@ -2,8 +2,8 @@
 
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/reply_slot.h"
-#include "goakt/actor/pid.h"
 #include "goakt/actor/message/envelope.h"
+#include "goakt/actor/pid.h"
 
 #include <cstdint>
 

@@ -1,9 +1,9 @@
 #pragma once
 
 #include "goakt/actor/internal/dispatch/worker_pool.h"
+#include "goakt/actor/message/envelope.h"
 #include "goakt/actor/ref.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <cstdint>
 #include <functional>

@@ -1,9 +1,9 @@
 #pragma once
 
+#include "goakt/actor/message/envelope.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/error.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <atomic>
 #include <chrono>

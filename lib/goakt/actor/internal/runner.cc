@@ -16,9 +16,9 @@
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/internal/tracing.h"
+#include "goakt/actor/message/context.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/handler_error.h"
-#include "goakt/actor/message/context.h"
 
 #include <algorithm>
 

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/actor/internal/cell/cell.h"
-#include "goakt/base/error.h"
 #include "goakt/actor/message/envelope.h"
+#include "goakt/base/error.h"
 
 #include <cstdint>
 #include <string>

@@ -1,8 +1,8 @@
 #pragma once
 
+#include "goakt/actor/message/envelope.h"
 #include "goakt/actor/span.h"
 #include "goakt/base/export.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <cstdint>
 #include <memory>

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/base/result.h"
 #include "goakt/actor/message/caller.h"
+#include "goakt/base/result.h"
 
 #include <algorithm>
 #include <atomic>

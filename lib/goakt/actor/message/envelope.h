@@ -1,8 +1,8 @@
 #pragma once
 
-#include "goakt/base/export.h"
 #include "goakt/actor/message/pool.h"
 #include "goakt/actor/message/type.h"
+#include "goakt/base/export.h"
 
 #include <concepts>
 #include <cstddef>

@@ -1,8 +1,8 @@
 #pragma once
 
+#include "goakt/actor/message/type.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/type.h"
 
 #include <optional>
 #include <string_view>

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/base/result.h"
 #include "goakt/actor/message/context.h"
+#include "goakt/base/result.h"
 
 #include <optional>
 

@@ -1,12 +1,12 @@
 #include "goakt/actor/ports/cluster_names.h"
 
-#include "goakt/actor/ports/forwarders.h"
-#include "goakt/actor/ports/move.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/dispatch/job_scope.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/lookup.h"
+#include "goakt/actor/ports/forwarders.h"
+#include "goakt/actor/ports/move.h"
 
 #include <chrono>
 #include <memory>

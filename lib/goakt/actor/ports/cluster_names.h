@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/actor/ports/directory.h"
 #include "goakt/actor/internal/hooks.h"
+#include "goakt/actor/ports/directory.h"
 
 #include <functional>
 #include <string_view>

@@ -1,10 +1,10 @@
 #pragma once
 
-#include "goakt/actor/ports/forwarders.h"
-#include "goakt/actor/ports/move.h"
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/hooks.h"
+#include "goakt/actor/ports/forwarders.h"
+#include "goakt/actor/ports/move.h"
 #include "goakt/base/async/first_result.h"
 
 #include <atomic>

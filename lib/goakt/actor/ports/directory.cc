@@ -1,8 +1,8 @@
 #include "goakt/actor/ports/directory.h"
 
-#include "goakt/actor/ports/forwarders.h"
 #include "goakt/actor/internal/output.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/ports/forwarders.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/ports/remote_cell.h"
 #include "goakt/actor/system.h"

@@ -1,6 +1,5 @@
 #include "goakt/actor/ports/forwarders.h"
 
-#include "goakt/actor/ports/departure.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/dead_letters.h"
 #include "goakt/actor/internal/delivery.h"
@@ -10,6 +9,7 @@
 #include "goakt/actor/internal/receive_access.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/ports/departure.h"
 #include "goakt/actor/ports/remote_cell.h"
 #include "goakt/base/limits.h"
 

@@ -1,11 +1,11 @@
 #include "goakt/actor/ports/move.h"
 
-#include "goakt/actor/ports/departure.h"
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/actor/ports/departure.h"
 #include "goakt/base/checked_time.h"
 
 #include <algorithm>

@@ -1,6 +1,8 @@
 #pragma once
 
 #include "goakt/actor/event_stream.h"
+#include "goakt/actor/message/envelope.h"
+#include "goakt/actor/message/remote_actor.h"
 #include "goakt/actor/passivation.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/ref.h"
@@ -11,8 +13,6 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/base/result.h"
 #include "goakt/base/thread_role.h"
-#include "goakt/actor/message/envelope.h"
-#include "goakt/actor/message/remote_actor.h"
 
 #include <chrono>
 #include <cstddef>
@@ -176,7 +176,8 @@ class GOAKT_API RemoteAccess {
   Pid add_system_actor(std::string_view name, std::unique_ptr<Actor> object,
                        const Behaviour& behaviour) const;
 
-  // Returns the system's replicated data (cluster/crdt/replica.h), which `make` creates at the first call.
+  // Returns the system's replicated data (cluster/crdt/replica.h), which `make` creates at the
+  // first call.
   void* replica(const std::function<std::shared_ptr<void>()>& make) const;
 
   // Returns the actor of that name under `parent`, or at the top level if `parent` is empty. Also

@@ -3,9 +3,9 @@
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/system.h"
-#include "goakt/base/hash.h"
 #include "goakt/actor/message/deterministic_bytes.h"
 #include "goakt/actor/message/type.h"
+#include "goakt/base/hash.h"
 
 #include <optional>
 

@@ -1,9 +1,9 @@
 #pragma once
 
 #include "goakt/actor/internal/hooks.h"
+#include "goakt/actor/message/envelope.h"
 #include "goakt/actor/quarantine/quarantine.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <cstdint>
 #include <string>

@@ -3,9 +3,9 @@
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/dispatch/timers.h"
 #include "goakt/actor/internal/hooks.h"
+#include "goakt/actor/message/envelope.h"
 #include "goakt/actor/timers/cron_schedule.h"
 #include "goakt/base/clock.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <cstdint>
 #include <map>

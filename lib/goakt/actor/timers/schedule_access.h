@@ -1,10 +1,10 @@
 #pragma once
 
+#include "goakt/actor/message/context.h"
 #include "goakt/actor/scheduler.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/context.h"
 
 #include <chrono>
 #include <string>

@@ -1,8 +1,9 @@
 #pragma once
 
-#include "goakt/actor/ports/directory.h"
 #include "goakt/actor/internal/dispatch/timers.h"
 #include "goakt/actor/internal/hooks.h"
+#include "goakt/actor/message/envelope.h"
+#include "goakt/actor/ports/directory.h"
 #include "goakt/actor/ref.h"
 #include "goakt/actor/scheduler.h"
 #include "goakt/actor/timers/cron_schedule.h"
@@ -10,7 +11,6 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <atomic>
 #include <cstdint>

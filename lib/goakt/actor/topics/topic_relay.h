@@ -1,8 +1,8 @@
 #pragma once
 
+#include "goakt/actor/message/envelope.h"
 #include "goakt/actor/pid.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <chrono>
 #include <cstddef>

@@ -3,12 +3,12 @@
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/pid_set.h"
+#include "goakt/actor/message/envelope.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/topic.h"
 #include "goakt/actor/topics/recent_keys.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <cstddef>
 #include <initializer_list>

@@ -5,7 +5,7 @@
 #include <cmath>
 #include <iterator>
 
-namespace goakt::observe {
+namespace goakt::metrics {
 
 namespace {
 
@@ -93,4 +93,4 @@ std::string Exposition::finish() && {
   return std::move(text_);
 }
 
-}  // namespace goakt::observe
+}  // namespace goakt::metrics

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::observe {
+namespace goakt::metrics {
 
 // One series of a histogram. Not thread-safe.
 struct Buckets {
@@ -96,4 +96,4 @@ class GOAKT_API Exposition {
   Type type_ = Type::gauge;
 };
 
-}  // namespace goakt::observe
+}  // namespace goakt::metrics

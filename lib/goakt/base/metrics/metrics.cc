@@ -1,10 +1,10 @@
 #include "goakt/base/metrics/metrics.h"
 
 #include "goakt/base/limits.h"
-#include "goakt/base/mutex.h"
-#include "goakt/base/text.h"
 #include "goakt/base/metrics/exposition.h"
 #include "goakt/base/metrics/valid_text.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/text.h"
 
 #include <algorithm>
 #include <atomic>
@@ -63,8 +63,7 @@ Metric::Metric(Type type, std::string name, std::string help, Texts labels,
 Metric::Metric(const Metric& metric, Texts values) : Metric(metric) {
   if (series_ != nullptr) return;
   std::vector<std::string> valid;
-  for (const std::string_view text : values)
-    valid.push_back(goakt::observe::valid_text(text, kMaxLabelBytes));
+  for (const std::string_view text : values) valid.push_back(valid_text(text, kMaxLabelBytes));
   series_ = &family_->series_of(std::move(valid));
 }
 
@@ -98,8 +97,7 @@ Status Metric::validate() const {
   return {};
 }
 
-void Metric::write(goakt::observe::Exposition& out) const {
-  using goakt::observe::Exposition;
+void Metric::write(Exposition& out) const {
   Family& family = *family_;
   out.family(family.name,
              family.type == Type::counter ? Exposition::Type::counter
@@ -120,7 +118,7 @@ void Metric::write(goakt::observe::Exposition& out) const {
       out.sample(labels, series->value.load(std::memory_order_relaxed));
       continue;
     }
-    goakt::observe::Buckets histogram{.sum = series->value.load(std::memory_order_relaxed)};
+    Buckets histogram{.sum = series->value.load(std::memory_order_relaxed)};
     for (std::size_t i = 0; i < series->counts.size(); ++i) {
       histogram.count += series->counts[i].load(std::memory_order_relaxed);
       if (i < family.bounds.size())

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::observe {
+namespace goakt::metrics {
 class Exposition;
 }
 
@@ -40,7 +40,7 @@ class GOAKT_API Metric {
   // Error: invalid_argument if the name, a label or the bounds violate the rules of Prometheus.
   Status validate() const;
   // Appends all series. For the admin API.
-  void write(goakt::observe::Exposition& out) const;
+  void write(Exposition& out) const;
 
  protected:
   // The TYPE line of the metric.

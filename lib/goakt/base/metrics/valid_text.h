@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-namespace goakt::observe {
+namespace goakt::metrics {
 
 // Returns about the first `limit` bytes, with invalid UTF-8 replaced. Prometheus and collectors of
 // traces reject a whole document because of one invalid byte.
@@ -17,4 +17,4 @@ inline std::string valid_text(std::string_view text, std::size_t limit) {
   return Json::parse(Json(text).dump()).value_or(Json("")).text();
 }
 
-}  // namespace goakt::observe
+}  // namespace goakt::metrics

@@ -5,7 +5,7 @@
 
 #include <utility>
 
-namespace goakt::data {
+namespace goakt::crdt {
 
 namespace {
 
@@ -50,4 +50,4 @@ ReplicationStatus replication_status(ActorSystem& system) {
   return {replica.peers, replica.sent, replica.received, replica.refused, replica.problem()};
 }
 
-}  // namespace goakt::data
+}  // namespace goakt::crdt

@@ -16,7 +16,7 @@ class ActorSystem;
 }
 
 // This node's replicated data for operators, whatever its types. Thread-safe.
-namespace goakt::data {
+namespace goakt::crdt {
 
 struct KeyInfo {
   std::string key;
@@ -51,4 +51,4 @@ struct ReplicationStatus {
 
 GOAKT_API ReplicationStatus replication_status(ActorSystem& system);
 
-}  // namespace goakt::data
+}  // namespace goakt::crdt

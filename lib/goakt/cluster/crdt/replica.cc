@@ -7,7 +7,7 @@
 
 #include <memory>
 
-namespace goakt::data::internal {
+namespace goakt::crdt::internal {
 
 void SyncCall::finish(Status outcome) {
   {
@@ -93,4 +93,4 @@ std::string Replica::problem() const {
   return runtime.clock().now() < problem_ends_ ? problem_ : std::string();
 }
 
-}  // namespace goakt::data::internal
+}  // namespace goakt::crdt::internal

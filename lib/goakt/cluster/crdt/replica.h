@@ -2,13 +2,13 @@
 
 #include "goakt/actor/pid.h"
 #include "goakt/actor/ports/remote.h"
-#include "goakt/stream/runtime/stream_actor.h"
-#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/crdt/core/store.h"
 #include "goakt/cluster/crdt/replicated.h"
+#include "goakt/stream/runtime/stream_actor.h"
+#include "goakt/stream/runtime/wakeup.h"
 
 #include <atomic>
 #include <cstdint>
@@ -20,7 +20,7 @@
 
 // What the handles of one actor system share with its replicator (io/), which exists only in a
 // cluster.
-namespace goakt::data::internal {
+namespace goakt::crdt::internal {
 
 // For the replicator: keys have been updated on this node.
 struct LocalChanges {};
@@ -107,4 +107,4 @@ class Replica {
   TimePoint problem_ends_ GOAKT_GUARDED_BY(mutex_) = TimePoint::min();
 };
 
-}  // namespace goakt::data::internal
+}  // namespace goakt::crdt::internal

@@ -1,12 +1,12 @@
 #include "goakt/cluster/crdt/replicated.h"
 
-#include "goakt/stream/runtime/stream_actor.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/cluster/crdt/replica.h"
+#include "goakt/stream/runtime/stream_actor.h"
 
 #include <chrono>
 
-namespace goakt::data::internal {
+namespace goakt::crdt::internal {
 
 namespace {
 
@@ -151,4 +151,4 @@ void Handle::unsubscribe(ReceiveContext& ctx) const {
   replica_->subscriptions.remove(ctx.self(), key());
 }
 
-}  // namespace goakt::data::internal
+}  // namespace goakt::crdt::internal

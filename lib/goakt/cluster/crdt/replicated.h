@@ -1,13 +1,13 @@
 #pragma once
 
 #include "goakt/actor/receive_context.h"
-#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/actor/task.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/crdt/values/types.h"
 #include "goakt/cluster/crdt/values/value.h"
+#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/stream/stream.h"
 
 #include <cstdint>
@@ -19,7 +19,7 @@
 #include <utility>
 
 // Handles of replicated data: values of which every member of a cluster has a copy in memory.
-namespace goakt::data {
+namespace goakt::crdt {
 
 // How many members Replicated::sync waits for. Both count this one, and only members that take
 // part in replication.
@@ -102,7 +102,7 @@ struct Changed {
 // one of the types of values/types.h. Updates reach the other members in the background, where they
 // are merged with theirs.
 //
-//   const data::Replicated<data::Set<std::string>> online(ctx.system(), "online");
+//   const crdt::Replicated<crdt::Set<std::string>> online(ctx.system(), "online");
 //   Status added = online.update([&](auto& users) { users.add(user); });
 //
 // A handle is cheap to copy. Creating one looks the key up, so keep it for frequent calls. It must
@@ -174,4 +174,4 @@ class Replicated {
   internal::Handle handle_;
 };
 
-}  // namespace goakt::data
+}  // namespace goakt::crdt

@@ -3,11 +3,11 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/names.h"
-#include "goakt/cluster/names/name_cache.h"
 #include "goakt/cluster/datacenter/core/silent_datacenters.h"
 #include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/cluster/datacenter/endpoint_search.h"
 #include "goakt/cluster/datacenter/selection.h"
+#include "goakt/cluster/names/name_cache.h"
 
 #include <chrono>
 #include <cstddef>
@@ -61,8 +61,8 @@ class FirstFound {
 class ActorFinder final : public cluster::OtherClusters,
                           public std::enable_shared_from_this<ActorFinder> {
  public:
-  ActorFinder(std::shared_ptr<const Datacenters> datacenters,
-              std::weak_ptr<remoting::Client> client, Duration timeout)
+  ActorFinder(std::shared_ptr<const Datacenters> datacenters, std::weak_ptr<remote::Client> client,
+              Duration timeout)
       : datacenters_(std::move(datacenters)), client_(std::move(client)), timeout_(timeout) {}
 
   std::optional<std::string> local_name(const std::string& name) const override {
@@ -151,7 +151,7 @@ class ActorFinder final : public cluster::OtherClusters,
   }
 
   const std::shared_ptr<const Datacenters> datacenters_;
-  const std::weak_ptr<remoting::Client> client_;
+  const std::weak_ptr<remote::Client> client_;
   const Duration timeout_;
   Mutex mutex_;
   cluster::NameCache<FoundElsewhere> cache_ GOAKT_GUARDED_BY(mutex_){kCachedNames};
@@ -161,7 +161,7 @@ class ActorFinder final : public cluster::OtherClusters,
 }  // namespace
 
 std::shared_ptr<cluster::OtherClusters> make_actor_finder(
-    std::shared_ptr<const Datacenters> datacenters, std::weak_ptr<remoting::Client> client,
+    std::shared_ptr<const Datacenters> datacenters, std::weak_ptr<remote::Client> client,
     Duration timeout) {
   return std::make_shared<ActorFinder>(std::move(datacenters), std::move(client), timeout);
 }

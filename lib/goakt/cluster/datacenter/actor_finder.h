@@ -6,7 +6,7 @@
 
 #include <memory>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 class Client;
 }
 
@@ -17,7 +17,7 @@ class Datacenters;
 // Returns what finds actors in the other datacenters, drained ones included. It asks all of them at
 // the same time, for at most `timeout`, and takes the first actor that is found.
 GOAKT_API std::shared_ptr<cluster::OtherClusters> make_actor_finder(
-    std::shared_ptr<const Datacenters> datacenters, std::weak_ptr<remoting::Client> client,
+    std::shared_ptr<const Datacenters> datacenters, std::weak_ptr<remote::Client> client,
     Duration timeout);
 
 }  // namespace goakt::datacenter

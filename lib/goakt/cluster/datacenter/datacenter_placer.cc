@@ -26,8 +26,8 @@ bool is_refusal(const Error& error) {
          error.is(ErrorCode::remote_send_failure);
 }
 
-Result<Address> spawn_in(Record place, const remoting::RemoteSpawn& actor,
-                         const std::shared_ptr<remoting::Client>& client, Duration timeout) {
+Result<Address> spawn_in(Record place, const remote::RemoteSpawn& actor,
+                         const std::shared_ptr<remote::Client>& client, Duration timeout) {
   const auto search = [&](auto done) {
     search_endpoints(client, place, actor.name, timeout, std::move(done));
   };
@@ -59,7 +59,7 @@ Result<Pid> DatacenterPlacer::spawn(std::string_view name, std::string_view kind
   if (places.front().id == options_.datacenters->self().id())
     return options_.local->spawn(name, kind, options);
 
-  remoting::RemoteSpawn actor{
+  remote::RemoteSpawn actor{
       .name = std::string(name), .kind = std::string(kind), .options = options.actor};
   actor.options.unique = true;
   for (std::size_t i = 0;; ++i) {

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 class Client;
 }
 
@@ -25,7 +25,7 @@ class GOAKT_API DatacenterPlacer final : public Placer {
     std::shared_ptr<Placer> local;
     // Null if datacenters are not enabled.
     std::shared_ptr<const Datacenters> datacenters = {};
-    std::weak_ptr<remoting::Client> client = {};
+    std::weak_ptr<remote::Client> client = {};
     // For finding a member of one datacenter that responds.
     Duration timeout = {};
   };

@@ -38,7 +38,7 @@ constexpr std::size_t kMaxAttempts = 32;
 
 // Shared with the requests, which may end after the search.
 struct EndpointSearch {
-  std::weak_ptr<remoting::Client> client;
+  std::weak_ptr<remote::Client> client;
   wire::FindActor request;
   coro::Wakeup responded;
   std::size_t open = 0;
@@ -91,7 +91,7 @@ coro::Task<Result<SearchResult>> ask_endpoints(std::shared_ptr<EndpointSearch> s
 
 }  // namespace
 
-void search_endpoints(std::weak_ptr<remoting::Client> client, controlplane::Record datacenter,
+void search_endpoints(std::weak_ptr<remote::Client> client, controlplane::Record datacenter,
                       std::string actor, Duration timeout,
                       std::function<void(Result<SearchResult>)> done) {
   const auto sender = client.lock();

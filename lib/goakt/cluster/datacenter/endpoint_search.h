@@ -12,7 +12,7 @@
 #include <optional>
 #include <string>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 class Client;
 }
 
@@ -32,7 +32,7 @@ struct SearchResult {
 //
 // Does not block. Calls `done` once within `timeout`, on any thread. Errors: unreachable (no member
 // has responded), and those of the member.
-GOAKT_API void search_endpoints(std::weak_ptr<remoting::Client> client,
+GOAKT_API void search_endpoints(std::weak_ptr<remote::Client> client,
                                 controlplane::Record datacenter, std::string actor,
                                 Duration timeout, std::function<void(Result<SearchResult>)> done);
 

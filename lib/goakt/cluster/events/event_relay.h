@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 class Client;
 }
 
@@ -35,7 +35,7 @@ class GOAKT_API EventRelay : public std::enable_shared_from_this<EventRelay> {
   static constexpr std::chrono::seconds kSkipTime{1};
 
   // The actor system owns the relay, and both of these refer to the system.
-  EventRelay(std::weak_ptr<const MemberList> members, std::weak_ptr<remoting::Client> client)
+  EventRelay(std::weak_ptr<const MemberList> members, std::weak_ptr<remote::Client> client)
       : members_(std::move(members)), client_(std::move(client)) {}
 
   // Never blocks.
@@ -52,7 +52,7 @@ class GOAKT_API EventRelay : public std::enable_shared_from_this<EventRelay> {
   void pause(const NodeAddress& member, bool has_readers);
 
   const std::weak_ptr<const MemberList> members_;
-  const std::weak_ptr<remoting::Client> client_;
+  const std::weak_ptr<remote::Client> client_;
   Mutex mutex_;
   std::map<NodeAddress, Pending> pending_ GOAKT_GUARDED_BY(mutex_);
 };

@@ -1,10 +1,10 @@
 #pragma once
 
+#include "goakt/actor/message/remote_actor.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/names/name_cache.h"
-#include "goakt/actor/message/remote_actor.h"
 
 #include <atomic>
 #include <cstddef>

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/base/export.h"
-#include "goakt/cluster/placement/host.h"
 #include "goakt/base/problem/problem.h"
+#include "goakt/cluster/placement/host.h"
 
 #include <cstddef>
 #include <optional>

@@ -1,9 +1,9 @@
 #pragma once
 
 #include "goakt/base/export.h"
+#include "goakt/base/problem/problem.h"
 #include "goakt/cluster/placement/choose_node.h"
 #include "goakt/cluster/placement/placement_rules.h"
-#include "goakt/base/problem/problem.h"
 
 #include <string>
 #include <vector>

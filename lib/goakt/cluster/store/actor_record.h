@@ -56,8 +56,8 @@ struct Takeovers {
 // What the cluster stores about an actor: GoAkt's message internalpb.Actor. Additional fields,
 // which GoAkt ignores, name the session of the node that runs the actor.
 //
-// For a grain, the message is internalpb.Grain, and the address is that of remote/wire/grain_message.h.
-// It has no options, and is not relocatable.
+// For a grain, the message is internalpb.Grain, and the address is that of
+// remote/wire/grain_message.h. It has no options, and is not relocatable.
 struct ActorRecord {
   // With the incarnation of the actor.
   Address address;

@@ -1,13 +1,13 @@
 #include "goakt/cluster/topics/remote_topics.h"
 
 #include "goakt/actor/ask_future.h"
-#include "goakt/actor/receive_context.h"
+#include "goakt/actor/message/context.h"
 #include "goakt/actor/ports/remote.h"
+#include "goakt/actor/receive_context.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/address.h"
 #include "goakt/base/names.h"
 #include "goakt/base/uuid.h"
-#include "goakt/actor/message/context.h"
 #include "goakt/remote/client.h"
 
 #include <internal/remoting.pb.h>
@@ -41,7 +41,7 @@ RemoteTopics::RemoteTopics(std::shared_ptr<const wire::Serializers> serializers)
     : serializers_(serializers ? std::move(serializers)
                                : std::make_shared<const wire::Serializers>()) {}
 
-Status RemoteTopics::set_peers(remoting::Client& client, const std::vector<NodeMeta>& peers) {
+Status RemoteTopics::set_peers(remote::Client& client, const std::vector<NodeMeta>& peers) {
   Status status;
   auto reached = std::make_shared<Peers>();
   for (const NodeMeta& peer : peers) {

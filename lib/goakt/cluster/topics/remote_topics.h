@@ -17,7 +17,7 @@ namespace goakt {
 struct RemoteActor;
 }
 
-namespace goakt::remoting {
+namespace goakt::remote {
 class Client;
 }
 
@@ -36,7 +36,7 @@ class GOAKT_API RemoteTopics final : public TopicRelay {
 
   // Sets the other members. Returns the error of the last one that cannot be reached under its
   // address.
-  Status set_peers(remoting::Client& client, const std::vector<NodeMeta>& peers);
+  Status set_peers(remote::Client& client, const std::vector<NodeMeta>& peers);
 
   void publish(const Publication& publication, const Pid& topic_actor) override;
   void receive(ReceiveContext& ctx) override;

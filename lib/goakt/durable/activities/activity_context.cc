@@ -1,10 +1,10 @@
 #include "goakt/durable/activities/activity_context.h"
 
-#include "goakt/durable/activities/activity.h"
-#include "goakt/durable/activities/error_marks.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/message/trace_parent.h"
+#include "goakt/durable/activities/activity.h"
+#include "goakt/durable/activities/error_marks.h"
 
 #include <string>
 #include <string_view>

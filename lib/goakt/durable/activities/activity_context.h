@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/message/context.h"
 #include "goakt/actor/receive_context.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/clock.h"
@@ -7,7 +8,6 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/context.h"
 
 #include <coroutine>
 #include <cstdint>

@@ -1,12 +1,12 @@
 #pragma once
 
-#include "goakt/durable/activities/activity_metrics.h"
-#include "goakt/durable/activities/activity_recipe.h"
 #include "goakt/actor/internal/dispatch/blocking_pool.h"
 #include "goakt/base/async/quota.h"
 #include "goakt/base/circuit_breaker.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
+#include "goakt/durable/activities/activity_metrics.h"
+#include "goakt/durable/activities/activity_recipe.h"
 
 #include <cstddef>
 #include <cstdint>

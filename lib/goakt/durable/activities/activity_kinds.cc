@@ -1,8 +1,8 @@
 #include "goakt/durable/activities/activity_kinds.h"
 
-#include "goakt/durable/activities/activity_metrics.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/base/names.h"
+#include "goakt/durable/activities/activity_metrics.h"
 
 #include <chrono>
 #include <utility>

@@ -1,10 +1,10 @@
 #pragma once
 
-#include "goakt/durable/activities/activity_kind.h"
-#include "goakt/durable/activities/activity_recipe.h"
 #include "goakt/actor/internal/hooks.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
+#include "goakt/durable/activities/activity_kind.h"
+#include "goakt/durable/activities/activity_recipe.h"
 
 #include <functional>
 #include <map>

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/durable/activities/activity_context.h"
 #include "goakt/actor/handlers.h"
+#include "goakt/actor/message/envelope.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/spawn_detail.h"
 #include "goakt/actor/system.h"
@@ -11,7 +11,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/envelope.h"
+#include "goakt/durable/activities/activity_context.h"
 
 #include <chrono>
 #include <concepts>

@@ -1,6 +1,5 @@
 #include "goakt/durable/activities/attempt.h"
 
-#include "goakt/durable/activities/error_marks.h"
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/lifecycle.h"
 #include "goakt/actor/internal/receive_access.h"
@@ -12,6 +11,7 @@
 #include "goakt/base/assert.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/uuid.h"
+#include "goakt/durable/activities/error_marks.h"
 
 #include <chrono>
 #include <typeinfo>
@@ -64,7 +64,7 @@ AttemptEnd attempt_end_of(const Error& error) {
 }  // namespace
 
 Attempt::Attempt(System& system, std::unique_ptr<ActivityKind::Slot> slot, AttemptInfo info,
-                 std::string request, Callback<state::Value> done)
+                 std::string request, Callback<storage::Value> done)
     : system_(system),
       slot_(std::move(slot)),
       recipe_(slot_->kind().recipe()),
@@ -118,8 +118,8 @@ void Attempt::cancel() {
 
 Task<> Attempt::run(ReceiveContext* handler) {
   if (has_ended_) co_return;
-  const Task<Result<state::Value>> task = call(handler);
-  Result<state::Value> outcome = co_await task;
+  const Task<Result<storage::Value>> task = call(handler);
+  Result<storage::Value> outcome = co_await task;
   if (outcome) {
     finish(AttemptEnd::succeeded, std::move(outcome));
   } else if (system_.running() || is_accepted_error(outcome.error())) {
@@ -129,7 +129,7 @@ Task<> Attempt::run(ReceiveContext* handler) {
   }
 }
 
-Task<Result<state::Value>> Attempt::call(ReceiveContext* handler) {
+Task<Result<storage::Value>> Attempt::call(ReceiveContext* handler) {
   Result<Message> request = Message::of_type(*recipe_->request);
   if (!request || !recipe_->request->codec->parse(request->mutable_value(), request_))
     co_return unexpected(
@@ -140,7 +140,7 @@ Task<Result<state::Value>> Attempt::call(ReceiveContext* handler) {
     const Task<Result<Message>> task = recipe_->run(*request, ctx);
     Result<Message> result = co_await task;
     if (!result) co_return unexpected(std::move(result).error());
-    Result<state::Value> value = storable(*result);
+    Result<storage::Value> value = storable(*result);
     if (!value) co_return unexpected(accepted_error(std::move(value).error()));
     co_return value;
   } catch (...) {
@@ -148,8 +148,8 @@ Task<Result<state::Value>> Attempt::call(ReceiveContext* handler) {
   }
 }
 
-Result<state::Value> Attempt::storable(const Message& result) const {
-  if (!result) return state::Value();
+Result<storage::Value> Attempt::storable(const Message& result) const {
+  if (!result) return storage::Value();
   GOAKT_TRY(std::string bytes, result.serialize());
   if (const std::size_t limit = system_.options.state.max_size; bytes.size() > limit)
     return fail(ErrorCode::state_too_large, "the result has " + std::to_string(bytes.size()) +
@@ -158,10 +158,10 @@ Result<state::Value> Attempt::storable(const Message& result) const {
   // Protobuf writes some values that it refuses to read.
   if (auto parsed = Message::parse(result.type_name(), bytes); !parsed)
     return unexpected(std::move(parsed).error());
-  return state::Value{std::string(result.type_name()), std::move(bytes)};
+  return storage::Value{std::string(result.type_name()), std::move(bytes)};
 }
 
-void Attempt::finish(AttemptEnd end, Result<state::Value> outcome) {
+void Attempt::finish(AttemptEnd end, Result<storage::Value> outcome) {
   if (has_ended_.exchange(true) || !began_) return;
   if (const Timers::Id timer = timer_; timer != 0) system_.timers.cancel(timer);
   const std::string error = outcome ? std::string() : outcome.error().message();

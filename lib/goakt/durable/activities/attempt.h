@@ -1,11 +1,11 @@
 #pragma once
 
-#include "goakt/durable/activities/activity_context.h"
-#include "goakt/durable/activities/activity_kind.h"
 #include "goakt/actor/internal/dispatch/timers.h"
 #include "goakt/actor/span.h"
 #include "goakt/actor/task.h"
 #include "goakt/base/async/executor.h"
+#include "goakt/durable/activities/activity_context.h"
+#include "goakt/durable/activities/activity_kind.h"
 #include "goakt/durable/storage/engine.h"
 
 #include <atomic>
@@ -32,7 +32,7 @@ class Attempt : public std::enable_shared_from_this<Attempt> {
   // `done` is called on any thread, unless the attempt is cancelled or its system stops. The value
   // has no type if the activity has no result.
   Attempt(System& system, std::unique_ptr<ActivityKind::Slot> slot, AttemptInfo info,
-          std::string request, Callback<state::Value> done);
+          std::string request, Callback<storage::Value> done);
 
   // These are for the turn of the grain. After cancel(), start() has no effect.
   void start();
@@ -51,10 +51,10 @@ class Attempt : public std::enable_shared_from_this<Attempt> {
   const MessageContext* context() const { return info_.context.get(); }
 
  private:
-  Task<Result<state::Value>> call(ReceiveContext* handler);
-  Result<state::Value> storable(const Message& result) const;
+  Task<Result<storage::Value>> call(ReceiveContext* handler);
+  Result<storage::Value> storable(const Message& result) const;
   void spawn_actor();
-  void finish(AttemptEnd end, Result<state::Value> outcome);
+  void finish(AttemptEnd end, Result<storage::Value> outcome);
 
   System& system_;
   const std::unique_ptr<ActivityKind::Slot> slot_;
@@ -62,7 +62,7 @@ class Attempt : public std::enable_shared_from_this<Attempt> {
   AttemptInfo info_;  // constant after start()
   const std::string blamed_;
   const std::string request_;  // encoded
-  const Callback<state::Value> done_;
+  const Callback<storage::Value> done_;
 
   std::optional<TimePoint> began_;
   Span span_;

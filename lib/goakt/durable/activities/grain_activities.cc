@@ -1,10 +1,5 @@
 #include "goakt/durable/activities/grain_activities.h"
 
-#include "goakt/durable/activities/activity.h"
-#include "goakt/durable/activities/activity_kinds.h"
-#include "goakt/durable/activities/activity_row.h"
-#include "goakt/durable/activities/attempt.h"
-#include "goakt/durable/activities/error_marks.h"
 #include "goakt/actor/grains/newer_member.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/extension.h"
@@ -13,6 +8,11 @@
 #include "goakt/base/backoff.h"
 #include "goakt/base/random.h"
 #include "goakt/base/uuid.h"
+#include "goakt/durable/activities/activity.h"
+#include "goakt/durable/activities/activity_kinds.h"
+#include "goakt/durable/activities/activity_row.h"
+#include "goakt/durable/activities/attempt.h"
+#include "goakt/durable/activities/error_marks.h"
 #include "goakt/durable/storage/failed_attempt.h"
 
 #include <chrono>
@@ -21,7 +21,7 @@ namespace goakt::internal {
 
 namespace {
 
-using state::Effect;
+using storage::Effect;
 
 constexpr std::string_view kTypeUrlPrefix = "type.googleapis.com/";
 // The time for the commits before and after an attempt.
@@ -33,13 +33,13 @@ constexpr int kMaxInterruptions = 10;
 
 // Returns a type of the application, such as "pay.Declined", or else the name of the code.
 std::string failure_type_of(const Error& error) {
-  if (error.code() == ErrorCode::user) return state::short_utf8(error.type_name());
+  if (error.code() == ErrorCode::user) return storage::short_utf8(error.type_name());
   return std::string(error_name(error.code()));
 }
 
 }  // namespace
 
-state::Value new_activity(std::string_view kind, state::Value request) {
+storage::Value new_activity(std::string_view kind, storage::Value request) {
   StoredActivity stored;
   stored.set_kind(std::string(kind));
   stored.set_id(Uuid::random().to_string());
@@ -54,10 +54,10 @@ struct GrainActivities::Entry {
     if (attempt) attempt->cancel();
   }
 
-  Effect row_with(state::Value message, Duration delay) const {
+  Effect row_with(storage::Value message, Duration delay) const {
     return {Effect::Op::remind, reminder,
             std::chrono::ceil<std::chrono::milliseconds>(delay).count(),
-            encode(state::MessageBody{std::move(message), sender, context})};
+            encode(storage::MessageBody{std::move(message), sender, context})};
   }
 
   Effect row(Duration delay) const {
@@ -72,22 +72,22 @@ struct GrainActivities::Entry {
     return row(kWaitBackoff.after(waits, Rng::local()));
   }
 
-  state::Value failure_notice(const Error& error) const {
+  storage::Value failure_notice(const Error& error) const {
     ActivityFailed notice;
-    notice.set_error(state::short_utf8(error.message()));
+    notice.set_error(storage::short_utf8(error.message()));
     notice.set_error_type(failure_type_of(error));
     notice.set_attempts(stored.attempts());
     return with_activity(std::move(notice));
   }
 
-  state::Value acceptance_notice(const Error& error) const {
+  storage::Value acceptance_notice(const Error& error) const {
     ActivityAccepted notice = acceptance_in(error);
-    notice.set_reason(state::short_utf8(error.message()));
+    notice.set_reason(storage::short_utf8(error.message()));
     return with_activity(std::move(notice));
   }
 
   template <class Notice>
-  state::Value with_activity(Notice notice) const {
+  storage::Value with_activity(Notice notice) const {
     notice.set_name(std::string(activity_of_reminder(reminder)));
     notice.set_kind(stored.kind());
     notice.set_id(stored.id());
@@ -113,7 +113,7 @@ GrainActivities::~GrainActivities() = default;
 
 // The error says why this node cannot run the activity.
 Result<std::unique_ptr<GrainActivities::Entry>> GrainActivities::read(const std::string& reminder,
-                                                                      state::MessageBody body) {
+                                                                      storage::MessageBody body) {
   auto entry = std::make_unique<Entry>();
   entry->reminder = reminder;
   entry->serial = ++serials_;
@@ -135,8 +135,8 @@ Result<std::unique_ptr<GrainActivities::Entry>> GrainActivities::read(const std:
 }
 
 void GrainActivities::replace_row(const std::string& reminder, std::optional<Effect> row,
-                                  const state::DueMessage* fetched) {
-  state::Transaction changes;
+                                  const storage::DueMessage* fetched) {
+  storage::Transaction changes;
   if (fetched != nullptr) changes.effects.push_back({Effect::Op::done, {}, fetched->number});
   changes.effects.push_back({Effect::Op::forget, reminder});
   if (row) changes.effects.push_back(*std::move(row));
@@ -147,7 +147,7 @@ void GrainActivities::on_effects(std::vector<Effect>& effects) {
   for (Effect& effect : effects) {
     if (effect.op == Effect::Op::forget) cancel(effect.key);
     if (effect.op != Effect::Op::remind || activity_of_reminder(effect.key).empty()) continue;
-    Result<state::MessageBody> body = state::decode_message_body(effect.body);
+    Result<storage::MessageBody> body = storage::decode_message_body(effect.body);
     GOAKT_ASSERT(body.has_value());
     // If this node cannot run it, the row stays due, and on_due() reports that.
     if (auto entry = read(effect.key, *std::move(body))) effect = admit(*std::move(entry));
@@ -162,7 +162,7 @@ void GrainActivities::cancel(const std::string& reminder) {
     entries_.erase(reminder);
 }
 
-Status GrainActivities::on_due(const state::DueMessage& due, state::MessageBody body) {
+Status GrainActivities::on_due(const storage::DueMessage& due, storage::MessageBody body) {
   if (const auto known = entries_.find(due.reminder); known != entries_.end()) {
     replace_row(due.reminder, known->second->leased_row(), &due);
     return {};
@@ -265,7 +265,7 @@ std::optional<Effect> GrainActivities::end_attempt(Entry& entry, Outcome outcome
   const ActivityOptions& options = entry.kind->options();
   StoredActivity& stored = entry.stored;
   if (!is_postponement(error)) stored.set_failures(stored.failures() + 1);
-  stored.set_error(state::short_utf8(error.message()));
+  stored.set_error(storage::short_utf8(error.message()));
   stored.set_running(false);
   stored.set_interruptions(0);
   if (is_final_error(error) || (options.attempts != 0 && stored.failures() >= options.attempts))
@@ -274,7 +274,7 @@ std::optional<Effect> GrainActivities::end_attempt(Entry& entry, Outcome outcome
   return entry.row(options.backoff.after(earlier, Rng::local()));
 }
 
-Effect GrainActivities::conclude(const Entry& entry, state::Value message) {
+Effect GrainActivities::conclude(const Entry& entry, storage::Value message) {
   host_.fetch_after_commit();
   return entry.row_with(std::move(message), Duration::zero());
 }

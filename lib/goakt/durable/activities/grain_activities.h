@@ -1,9 +1,9 @@
 #pragma once
 
-#include "goakt/durable/activities/activity_kind.h"
 #include "goakt/actor/internal/output.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
+#include "goakt/durable/activities/activity_kind.h"
 #include "goakt/durable/storage/activation.h"
 #include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/message_body.h"
@@ -25,7 +25,7 @@ namespace goakt::internal {
 struct Cell;
 
 // Returns the message of the row of a new activity, which gets its id here.
-state::Value new_activity(std::string_view kind, state::Value request);
+storage::Value new_activity(std::string_view kind, storage::Value request);
 
 // The activities that one durable grain is working on (docs/design/050-activities.md).
 //
@@ -58,7 +58,7 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
     // Fetches the due messages when the next step is committed.
     virtual void fetch_after_commit() = 0;
     // Adds a step that belongs to no handler.
-    virtual void add_step(state::Transaction changes) = 0;
+    virtual void add_step(storage::Transaction changes) = 0;
 
    protected:
     ~Host() = default;
@@ -74,9 +74,9 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
 
   // Call it with the effects of each step but those of Host::add_step, before it is added. Starts
   // and cancels activities as they say, and completes the rows of the new ones.
-  void on_effects(std::vector<state::Effect>& effects);
+  void on_effects(std::vector<storage::Effect>& effects);
   // The row of an activity is due. After an error, the caller settles it as a failed message.
-  Status on_due(const state::DueMessage& due, state::MessageBody body);
+  Status on_due(const storage::DueMessage& due, storage::MessageBody body);
   // Stores the slots and outcomes that have arrived, as far as there is room.
   void proceed();
 
@@ -92,7 +92,7 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
   struct Entry;
   using Entries = std::map<std::string, std::unique_ptr<Entry>, std::less<>>;  // by reminder
   using SlotPtr = std::unique_ptr<ActivityKind::Slot>;
-  using Outcome = Result<state::Value>;
+  using Outcome = Result<storage::Value>;
 
   // What another thread has for an entry.
   struct News {
@@ -101,19 +101,19 @@ class GrainActivities : public std::enable_shared_from_this<GrainActivities> {
     std::variant<SlotPtr, Outcome> what;
   };
 
-  Result<std::unique_ptr<Entry>> read(const std::string& reminder, state::MessageBody body);
+  Result<std::unique_ptr<Entry>> read(const std::string& reminder, storage::MessageBody body);
   bool leaves_for_newer_member(const Result<std::unique_ptr<Entry>>& entry);
   template <class What>
   auto reporter_for(const Entry& entry);
 
   // These return the new row.
-  state::Effect admit(std::unique_ptr<Entry> entry);
-  state::Effect begin_attempt(Entry& entry, SlotPtr slot);
-  std::optional<state::Effect> end_attempt(Entry& entry, Outcome outcome);
-  state::Effect conclude(const Entry& entry, state::Value message);
+  storage::Effect admit(std::unique_ptr<Entry> entry);
+  storage::Effect begin_attempt(Entry& entry, SlotPtr slot);
+  std::optional<storage::Effect> end_attempt(Entry& entry, Outcome outcome);
+  storage::Effect conclude(const Entry& entry, storage::Value message);
 
-  void replace_row(const std::string& reminder, std::optional<state::Effect> row,
-                   const state::DueMessage* fetched = nullptr);
+  void replace_row(const std::string& reminder, std::optional<storage::Effect> row,
+                   const storage::DueMessage* fetched = nullptr);
   void receive(News news);
   void store(News news);
   void cancel(const std::string& reminder);

@@ -12,14 +12,14 @@
 
 namespace goakt::internal {
 
-using state::ProjectionPosition;
+using storage::ProjectionPosition;
 
 // -- Start
 
-Result<std::shared_ptr<FeedFollower>> FeedFollower::start(Host host, const state::Loaded& row) {
+Result<std::shared_ptr<FeedFollower>> FeedFollower::start(Host host, const storage::Loaded& row) {
   ProjectionPosition position;
   const auto stored =
-      std::ranges::find_if(row.reminders, [](const state::StoredReminder& reminder) {
+      std::ranges::find_if(row.reminders, [](const storage::StoredReminder& reminder) {
         return reminder.name == ProjectionPosition::kReminder;
       });
   if (stored != row.reminders.end()) {
@@ -56,7 +56,7 @@ void FeedFollower::read_later() {
   host_.cell.system->timers.after(kReadInterval, in_turn(&FeedFollower::read));
 }
 
-void FeedFollower::on_read(Result<state::EventPage> page) {
+void FeedFollower::on_read(Result<storage::EventPage> page) {
   // The client reports the failures of the database.
   const bool is_news = page ? page->next != position_.after || position_.failure.has_value()
                             : page.error().is(ErrorCode::cursor_expired);
@@ -67,13 +67,13 @@ void FeedFollower::on_read(Result<state::EventPage> page) {
 
 // -- Events
 
-Message FeedFollower::next_event(state::Transaction& changes) {
+Message FeedFollower::next_event(storage::Transaction& changes) {
   if (!*page_) {
     stop({}, page_->error(), changes);
     return {};
   }
   for (; index_ < (*page_)->events.size(); pass_event()) {
-    const state::EventRow& row = current();
+    const storage::EventRow& row = current();
     Result<Message> value = parse(row.event);
     if (needs_newer_member(row.event, value)) {
       const std::string type = name_of_event_type(row.event.type);
@@ -89,14 +89,14 @@ Message FeedFollower::next_event(state::Transaction& changes) {
       return {};
     }
     if (const FollowedType* const followed = *value ? find_type(value->type().name) : nullptr)
-      return followed->make_event({state::event_id(row), GrainId(row.id), row.number, row.at},
+      return followed->make_event({storage::event_id(row), GrainId(row.id), row.number, row.at},
                                   std::move(*value));
   }
   end_page(changes);
   return {};
 }
 
-void FeedFollower::settle(const Error* refusal, state::Transaction& changes) {
+void FeedFollower::settle(const Error* refusal, storage::Transaction& changes) {
   if (refusal != nullptr) return stop_at_event(*refusal, changes);
   pass_event();
   store_position(changes);
@@ -107,7 +107,7 @@ void FeedFollower::pass_event() {
   ++index_;
 }
 
-void FeedFollower::end_page(state::Transaction& changes) {
+void FeedFollower::end_page(storage::Transaction& changes) {
   const bool has_more = (*page_)->has_more;
   position_ = {(*page_)->next};
   page_.reset();
@@ -125,12 +125,12 @@ const FollowedType* FeedFollower::find_type(std::string_view name) const {
 }
 
 // Returns an empty message if the type has no handler.
-Result<Message> FeedFollower::parse(const state::Value& stored) const {
+Result<Message> FeedFollower::parse(const storage::Value& stored) const {
   if (find_type(stored.type) == nullptr) return Message();
   return Message::parse(stored.type, stored.bytes);
 }
 
-Result<Message> FeedFollower::upgrade_if_needed(const state::Value& stored,
+Result<Message> FeedFollower::upgrade_if_needed(const storage::Value& stored,
                                                 Result<Message> value) const {
   if (value && *value) return value;
   Result<Message> upgraded = host_.upgrade(stored);
@@ -140,7 +140,7 @@ Result<Message> FeedFollower::upgrade_if_needed(const state::Value& stored,
 
 // Returns true if this node would ignore the event or some of its fields, and a newer one would
 // not.
-bool FeedFollower::needs_newer_member(const state::Value& stored,
+bool FeedFollower::needs_newer_member(const storage::Value& stored,
                                       const Result<Message>& value) const {
   if (!has_newer_member(host_.cell, {})) return false;
   return has_newer_member(host_.cell, name_of_event_type(stored.type)) &&
@@ -149,14 +149,14 @@ bool FeedFollower::needs_newer_member(const state::Value& stored,
 
 // -- Failures
 
-void FeedFollower::stop_at_event(const Error& error, state::Transaction& changes) {
-  const state::EventRow& row = current();
+void FeedFollower::stop_at_event(const Error& error, storage::Transaction& changes) {
+  const storage::EventRow& row = current();
   // Deleted events may precede it. The cursor also lets it notice if this first event expires.
   if (!position_.after || position_.next() != row.position) position_.advance({row.position - 1});
   stop(row.event.type, error, changes);
 }
 
-void FeedFollower::stop(std::string event_type, const Error& error, state::Transaction& changes) {
+void FeedFollower::stop(std::string event_type, const Error& error, storage::Transaction& changes) {
   position_.stop(std::move(event_type), error);
   host_.cell.system->options.logger.log(LogLevel::error, "a projection has stopped, and will retry",
                                         error,
@@ -169,8 +169,8 @@ void FeedFollower::stop(std::string event_type, const Error& error, state::Trans
   page_.reset();
 }
 
-state::Transaction FeedFollower::retry(const state::DueMessage& reminder) {
-  state::Transaction changes{.effects = {{state::Effect::Op::done, {}, reminder.number}}};
+storage::Transaction FeedFollower::retry(const storage::DueMessage& reminder) {
+  storage::Transaction changes{.effects = {{storage::Effect::Op::done, {}, reminder.number}}};
   store_position(changes);
   if (std::exchange(is_stopped_, false)) read();
   return changes;
@@ -178,13 +178,13 @@ state::Transaction FeedFollower::retry(const state::DueMessage& reminder) {
 
 // -- The stored position
 
-void FeedFollower::store_position(state::Transaction& changes) {
+void FeedFollower::store_position(storage::Transaction& changes) {
   if (!std::exchange(is_removed_, true)) changes.effects.push_back(ProjectionPosition::removal());
 }
 
-void FeedFollower::renew(state::Save& save) {
-  const state::DueMessage stored{.reminder = std::string(ProjectionPosition::kReminder)};
-  const auto removes_it = [&](const state::Effect& effect) { return forgets(effect, stored); };
+void FeedFollower::renew(storage::Save& save) {
+  const storage::DueMessage stored{.reminder = std::string(ProjectionPosition::kReminder)};
+  const auto removes_it = [&](const storage::Effect& effect) { return forgets(effect, stored); };
   if (std::ranges::any_of(save.effects, removes_it)) save.effects.push_back(position_.reminder());
   is_removed_ = false;
 }

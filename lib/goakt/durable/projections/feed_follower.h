@@ -1,10 +1,10 @@
 #pragma once
 
 #include "goakt/actor/internal/cell/cell.h"
-#include "goakt/durable/projections/projection.h"
+#include "goakt/actor/message/envelope.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/envelope.h"
+#include "goakt/durable/projections/projection.h"
 #include "goakt/durable/storage/activation.h"
 #include "goakt/durable/storage/client.h"
 #include "goakt/durable/storage/feed.h"
@@ -35,20 +35,20 @@ class FeedFollower : public std::enable_shared_from_this<FeedFollower> {
   // Enough to spread the cost of a read, and few enough not to delay other readers.
   static constexpr std::size_t kPageSize = 512;
   // At the end of the feed. Events get their positions in the polls of the nodes.
-  static constexpr Duration kReadInterval = state::Client::kPollInterval / 2;
+  static constexpr Duration kReadInterval = storage::Client::kPollInterval / 2;
 
   // What the follower needs from its grain.
   struct Host {
     Cell& cell;
-    state::Client& client;
+    storage::Client& client;
     std::span<const FollowedType> types;
-    std::function<Result<Message>(const state::Value&)> upgrade;  // Durable::upgrade_message
+    std::function<Result<Message>(const storage::Value&)> upgrade;  // Durable::upgrade_message
   };
 
   // Continues at the position that the row has. Error: state_unreadable.
-  static Result<std::shared_ptr<FeedFollower>> start(Host host, const state::Loaded& row);
+  static Result<std::shared_ptr<FeedFollower>> start(Host host, const storage::Loaded& row);
 
-  FeedFollower(Host host, state::ProjectionPosition position);
+  FeedFollower(Host host, storage::ProjectionPosition position);
 
   bool has_work() const { return page_.has_value(); }
 
@@ -57,7 +57,7 @@ class FeedFollower : public std::enable_shared_from_this<FeedFollower> {
 
   // Returns the next event that has a handler, which settle() must follow. If there is none for
   // now, the result is empty, and `changes` are those of a step without a handler.
-  Message next_event(state::Transaction& changes);
+  Message next_event(storage::Transaction& changes);
 
   // Returns the position of that event.
   std::int64_t position_of_event() const { return current().position; }
@@ -68,14 +68,14 @@ class FeedFollower : public std::enable_shared_from_this<FeedFollower> {
   }
 
   // The handler has accepted the event, or `refusal` says why not.
-  void settle(const Error* refusal, state::Transaction& changes);
+  void settle(const Error* refusal, storage::Transaction& changes);
   // The reminder with the position is due. Returns the changes of a step without a handler.
-  state::Transaction retry(const state::DueMessage& reminder);
+  storage::Transaction retry(const storage::DueMessage& reminder);
   // Adds the position to a save that removes it, as Durable::erase does too.
-  void renew(state::Save& save);
+  void renew(storage::Save& save);
 
  private:
-  const state::EventRow& current() const { return (*page_)->events[index_]; }
+  const storage::EventRow& current() const { return (*page_)->events[index_]; }
 
   // Returns a function for any thread that runs `step` in a turn, unless this object has ended.
   template <class... Args>
@@ -83,24 +83,24 @@ class FeedFollower : public std::enable_shared_from_this<FeedFollower> {
 
   void read();
   void read_later();
-  void on_read(Result<state::EventPage> page);
-  void end_page(state::Transaction& changes);
+  void on_read(Result<storage::EventPage> page);
+  void end_page(storage::Transaction& changes);
   void pass_event();
-  void stop_at_event(const Error& error, state::Transaction& changes);
-  void stop(std::string event_type, const Error& error, state::Transaction& changes);
-  void store_position(state::Transaction& changes);
+  void stop_at_event(const Error& error, storage::Transaction& changes);
+  void stop(std::string event_type, const Error& error, storage::Transaction& changes);
+  void store_position(storage::Transaction& changes);
   const FollowedType* find_type(std::string_view name) const;
-  Result<Message> parse(const state::Value& stored) const;
-  Result<Message> upgrade_if_needed(const state::Value& stored, Result<Message> value) const;
-  bool needs_newer_member(const state::Value& stored, const Result<Message>& value) const;
+  Result<Message> parse(const storage::Value& stored) const;
+  Result<Message> upgrade_if_needed(const storage::Value& stored, Result<Message> value) const;
+  bool needs_newer_member(const storage::Value& stored, const Result<Message>& value) const;
 
   const Host host_;
-  state::ProjectionPosition position_;
+  storage::ProjectionPosition position_;
   bool is_stopped_;
   bool has_reached_end_ = false;
   bool is_removed_ = false;  // A step has removed the stored position, and no save covers it yet.
   // The page that is being handled, or the refusal of the cursor.
-  std::optional<Result<state::EventPage>> page_;
+  std::optional<Result<storage::EventPage>> page_;
   std::size_t index_ = 0;  // of its first event that has not been passed
 };
 

@@ -1,12 +1,12 @@
 #pragma once
 
-#include "goakt/durable/durable.h"
 #include "goakt/actor/grain.h"
 #include "goakt/actor/handlers.h"
-#include "goakt/base/clock.h"
-#include "goakt/base/grain_id.h"
 #include "goakt/actor/message/envelope.h"
 #include "goakt/actor/message/type.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/grain_id.h"
+#include "goakt/durable/durable.h"
 
 #include <cstdint>
 #include <string>

@@ -1,9 +1,9 @@
 #include "goakt/durable/query/backfill.h"
 
-#include "goakt/durable/query/state_upgrade.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/durable/query/index_set.h"
+#include "goakt/durable/query/state_upgrade.h"
 #include "goakt/durable/storage/client.h"
 #include "goakt/durable/storage/transaction_size.h"
 
@@ -15,7 +15,7 @@ namespace goakt::internal {
 
 namespace {
 
-using StaleRows = std::vector<state::StaleRow>;
+using StaleRows = std::vector<storage::StaleRow>;
 
 constexpr std::size_t kListedFailures = 100;
 
@@ -33,7 +33,7 @@ Executor turns_of_actor(System& system, Pid actor) {
 
 }  // namespace
 
-Backfill::Backfill(System& system, const GrainKind& kind, state::Client& client,
+Backfill::Backfill(System& system, const GrainKind& kind, storage::Client& client,
                    std::shared_ptr<BackfillHost> host)
     : system_(system),
       kind_(kind),
@@ -67,7 +67,7 @@ coro::Task<> Backfill::watch() {
 }
 
 // A new state is no standstill: an older node has saved it, and an update must be able to go on.
-void Backfill::note_first_stale(const state::StaleRow& row) {
+void Backfill::note_first_stale(const storage::StaleRow& row) {
   if (standstill_ && standstill_->id == row.id && standstill_->version == row.version &&
       standstill_->backfilled == status_.backfilled)
     return;
@@ -162,13 +162,13 @@ bool Backfill::may_continue(const Run& run) const {
 }
 
 coro::Task<Status> Backfill::write_batch(Run& run, const StaleRows& rows) {
-  std::vector<state::Reindex> batch;
+  std::vector<storage::Reindex> batch;
   std::int64_t left_stale = 0;  // Those rows get their other indexes.
   std::size_t entries = 0;
-  for (const state::StaleRow& row : rows) {
-    if (entries >= state::TransactionSize::kMaxEffects) break;
+  for (const storage::StaleRow& row : rows) {
+    if (entries >= storage::TransactionSize::kMaxEffects) break;
     run.after = row.id;
-    Result<state::Indexed> indexed = entries_of(row);
+    Result<storage::Indexed> indexed = entries_of(row);
     Status complete = indexed ? kind_.indexes->check_complete(*indexed)
                               : Status(unexpected(indexed.error().clone()));
     if (indexed) {
@@ -197,22 +197,22 @@ coro::Task<Status> Backfill::write_batch(Run& run, const StaleRows& rows) {
 
 // Without a count, the operation has no total.
 coro::Task<> Backfill::estimate(Run& run) {
-  const std::function<void(Callback<state::IndexPage>)> send = [this](auto done) {
+  const std::function<void(Callback<storage::IndexPage>)> send = [this](auto done) {
     client_.query(
-        {.kind = std::string(kind_.durable->name), .output = state::IndexQuery::Output::count},
+        {.kind = std::string(kind_.durable->name), .output = storage::IndexQuery::Output::count},
         std::move(done));
   };
-  const Result<state::IndexPage> all = co_await strand_->call<state::IndexPage>(send);
+  const Result<storage::IndexPage> all = co_await strand_->call<storage::IndexPage>(send);
   if (all) run.operation->set_estimate(all->count);
 }
 
 coro::Task<Result<StaleRows>> Backfill::list_stale(Goal goal, std::string after,
                                                    std::size_t limit) {
-  const state::StaleQuery query{.kind = std::string(kind_.durable->name),
-                                .fields = kind_.indexes->stored_names(),
-                                .after = std::move(after),
-                                .limit = limit,
-                                .is_exact = goal == Goal::clean};
+  const storage::StaleQuery query{.kind = std::string(kind_.durable->name),
+                                  .fields = kind_.indexes->stored_names(),
+                                  .after = std::move(after),
+                                  .limit = limit,
+                                  .is_exact = goal == Goal::clean};
   const std::function<void(Callback<StaleRows>)> send = [this, query](auto done) {
     client_.list_stale(query, std::move(done));
   };
@@ -220,13 +220,13 @@ coro::Task<Result<StaleRows>> Backfill::list_stale(Goal goal, std::string after,
   co_return rows;
 }
 
-Result<state::Indexed> Backfill::entries_of(const state::StaleRow& row) const {
-  if (kind_.indexes->empty()) return state::Indexed();
+Result<storage::Indexed> Backfill::entries_of(const storage::StaleRow& row) const {
+  if (kind_.indexes->empty()) return storage::Indexed();
   const MessageType& type = *kind_.durable->state;
   const auto unreadable = [&](const std::string& why) {
     return fail(ErrorCode::state_unreadable, "it is stored as " + row.type + ": " + why);
   };
-  Result<state::Value> current = state::Value{row.type, row.state};
+  Result<storage::Value> current = storage::Value{row.type, row.state};
   if (row.type != type.name) current = StateUpgrade::run(system_, kind_, row.id, *current);
   if (!current) return unreadable(current.error().message());
   GOAKT_TRY(Message value, Message::of_type(type));

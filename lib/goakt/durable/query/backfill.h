@@ -1,12 +1,12 @@
 #pragma once
 
 #include "goakt/actor/grains/grain_kind.h"
-#include "goakt/durable/query/backfill_host.h"
 #include "goakt/base/async/strand.h"
 #include "goakt/base/async/task.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
+#include "goakt/durable/query/backfill_host.h"
 #include "goakt/durable/storage/index.h"
 
 #include <chrono>
@@ -18,7 +18,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::state {
+namespace goakt::storage {
 class Client;
 }
 
@@ -45,7 +45,7 @@ class Backfill {
   static constexpr std::size_t kBatchSize = 250;
   static constexpr auto kShortestRest = std::chrono::milliseconds(50);
 
-  Backfill(System& system, const GrainKind& kind, state::Client& client,
+  Backfill(System& system, const GrainKind& kind, storage::Client& client,
            std::shared_ptr<BackfillHost> host);
   Backfill(const Backfill&) = delete;
   Backfill& operator=(const Backfill&) = delete;
@@ -83,7 +83,7 @@ class Backfill {
   };
 
   coro::Task<> watch();
-  void note_first_stale(const state::StaleRow& row);
+  void note_first_stale(const storage::StaleRow& row);
   void publish();
   coro::Task<> work();
   // Returns how long to rest afterwards.
@@ -91,17 +91,17 @@ class Backfill {
   void report(Run& run, const Status& outcome);
   coro::Task<Status> pass(Run& run);
   // Ends early if the rows have more entries than one transaction should write.
-  coro::Task<Status> write_batch(Run& run, const std::vector<state::StaleRow>& rows);
+  coro::Task<Status> write_batch(Run& run, const std::vector<storage::StaleRow>& rows);
   coro::Task<> estimate(Run& run);
-  coro::Task<Result<std::vector<state::StaleRow>>> list_stale(Goal goal, std::string after,
-                                                              std::size_t limit);
-  Result<state::Indexed> entries_of(const state::StaleRow& row) const;
+  coro::Task<Result<std::vector<storage::StaleRow>>> list_stale(Goal goal, std::string after,
+                                                                std::size_t limit);
+  Result<storage::Indexed> entries_of(const storage::StaleRow& row) const;
   BackfillOperation& operation_of(Run& run);
   bool may_continue(const Run& run) const;
 
   System& system_;
   const GrainKind& kind_;
-  state::Client& client_;
+  storage::Client& client_;
   const std::shared_ptr<BackfillHost> host_;
   const std::shared_ptr<coro::Strand> strand_;
 

@@ -1,7 +1,7 @@
 #include "goakt/durable/query/backfills.h"
 
-#include "goakt/durable/transactions/state_access.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/durable/transactions/state_access.h"
 
 #include <utility>
 

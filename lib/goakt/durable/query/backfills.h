@@ -1,9 +1,9 @@
 #pragma once
 
-#include "goakt/durable/query/backfill.h"
-#include "goakt/durable/query/backfill_host.h"
 #include "goakt/actor/internal/hooks.h"
 #include "goakt/base/mutex.h"
+#include "goakt/durable/query/backfill.h"
+#include "goakt/durable/query/backfill_host.h"
 
 #include <list>
 #include <memory>

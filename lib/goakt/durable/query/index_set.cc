@@ -1,10 +1,10 @@
 #include "goakt/durable/query/index_set.h"
 
-#include "goakt/durable/query/index_value.h"
+#include "goakt/actor/message/envelope.h"
 #include "goakt/actor/query.h"
 #include "goakt/base/hash.h"
 #include "goakt/base/text.h"
-#include "goakt/actor/message/envelope.h"
+#include "goakt/durable/query/index_value.h"
 
 #include <google/protobuf/descriptor.h>
 #include <google/protobuf/message.h>
@@ -21,7 +21,7 @@ using google::protobuf::FieldDescriptor;
 // A stored name is the beginning of the path, for people, and a hash of the definition.
 constexpr std::size_t kStoredPathSize = 40;
 constexpr std::size_t kStoredHashSize = 12;
-static_assert(kMaxIndexes * (kStoredPathSize + kStoredHashSize + 2) <= state::kMaxStampSize);
+static_assert(kMaxIndexes * (kStoredPathSize + kStoredHashSize + 2) <= storage::kMaxStampSize);
 
 const google::protobuf::Message& reflectable(const MessageType& type, const void* value) {
   return *static_cast<const google::protobuf::Message*>(type.codec->as_protobuf(value));
@@ -66,7 +66,7 @@ Result<FieldIndex> resolve_index(const google::protobuf::Descriptor& root, std::
 
 // Appends an entry for each value that the index has in the message, which is at that depth.
 void collect_entries(const google::protobuf::Message& message, const FieldIndex& index,
-                     std::size_t depth, std::vector<state::IndexEntry>& entries) {
+                     std::size_t depth, std::vector<storage::IndexEntry>& entries) {
   const FieldDescriptor& field = *index.fields[depth];
   const google::protobuf::Reflection& fields = *message.GetReflection();
   if (field.has_presence() && !fields.HasField(message, &field)) return;
@@ -98,7 +98,7 @@ Result<IndexSet> IndexSet::resolve(const MessageType& type,
     set.indexes_.push_back(std::move(*index));
   }
   std::ranges::sort(set.indexes_, {}, &FieldIndex::stored_name);
-  set.stamp_ = state::stamp_of(set.stored_names());
+  set.stamp_ = storage::stamp_of(set.stored_names());
   return set;
 }
 
@@ -124,9 +124,9 @@ Result<const FieldIndex*> IndexSet::find(std::string_view path) const {
                   (empty() ? "the kind has no indexes" : "the indexes are: " + describe()));
 }
 
-state::Indexed IndexSet::entries_of(const void* value) const {
-  state::Indexed indexed;
-  std::vector<state::IndexEntry>& entries = indexed.entries;
+storage::Indexed IndexSet::entries_of(const void* value) const {
+  storage::Indexed indexed;
+  std::vector<storage::IndexEntry>& entries = indexed.entries;
   entries.reserve(indexes_.size());
   indexed.stamp.reserve(stamp_.size());
   for (const FieldIndex& index : indexes_) {
@@ -144,25 +144,25 @@ state::Indexed IndexSet::entries_of(const void* value) const {
   return indexed;
 }
 
-Status IndexSet::check_complete(const state::Indexed& indexed) const {
+Status IndexSet::check_complete(const storage::Indexed& indexed) const {
   if (indexed.stamp == stamp_) return {};
   const std::vector<std::string> names = stored_names();
-  const auto index = std::ranges::find(indexes_, state::first_missing(indexed.stamp, names),
+  const auto index = std::ranges::find(indexes_, storage::first_missing(indexed.stamp, names),
                                        &FieldIndex::stored_name);
   return fail(ErrorCode::state_too_large, "the indexed field \"" + index->path +
                                               "\" has more than " + std::to_string(kMaxValues) +
                                               " distinct values");
 }
 
-Result<state::Indexed> IndexSet::entries_of_change(const void* value,
-                                                   std::string_view previous) const {
-  state::Indexed indexed = entries_of(value);
+Result<storage::Indexed> IndexSet::entries_of_change(const void* value,
+                                                     std::string_view previous) const {
+  storage::Indexed indexed = entries_of(value);
   Status complete = check_complete(indexed);
   if (complete) return indexed;
   GOAKT_TRY(Message before, Message::of_type(*type_));
   static_cast<void>(type_->codec->parse(before.mutable_value(), previous));
-  for (const state::IndexEntry& had : entries_of(before.value()).entries)
-    if (!state::first_missing(indexed.stamp, {&had.field, 1}).empty())
+  for (const storage::IndexEntry& had : entries_of(before.value()).entries)
+    if (!storage::first_missing(indexed.stamp, {&had.field, 1}).empty())
       return unexpected(std::move(complete).error());
   return indexed;
 }

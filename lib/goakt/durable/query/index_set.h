@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/base/result.h"
 #include "goakt/actor/message/type.h"
+#include "goakt/base/result.h"
 #include "goakt/durable/storage/index.h"
 
 #include <cstddef>
@@ -49,12 +49,12 @@ class IndexSet {
   Result<const FieldIndex*> find(std::string_view path) const;
 
   // Leaves out the indexes for which the state has too many values, also from the stamp.
-  state::Indexed entries_of(const void* value) const;
+  storage::Indexed entries_of(const void* value) const;
   // Error: state_too_large if entries_of() has left out an index.
-  Status check_complete(const state::Indexed& indexed) const;
+  Status check_complete(const storage::Indexed& indexed) const;
   // The same two for the change of a handler, where `previous` encodes the state before. A state
   // that had too many values before its index was added stays writable.
-  Result<state::Indexed> entries_of_change(const void* value, std::string_view previous) const;
+  Result<storage::Indexed> entries_of_change(const void* value, std::string_view previous) const;
 
  private:
   explicit IndexSet(const MessageType& type) : type_(&type) {}

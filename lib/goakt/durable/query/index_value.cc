@@ -24,7 +24,7 @@ namespace {
 using google::protobuf::FieldDescriptor;
 
 // With the first byte, the byte beyond the limit, and the one that makes a bound exclusive.
-static_assert(kMaxComparedText + 3 <= state::kMaxIndexValueSize);
+static_assert(kMaxComparedText + 3 <= storage::kMaxIndexValueSize);
 
 // -- Encodings
 

@@ -1,15 +1,15 @@
 #include "goakt/durable/query/query_access.h"
 
-#include "goakt/durable/transactions/state_access.h"
 #include "goakt/actor/grains/grains.h"
-#include "goakt/durable/query/state_upgrade.h"
 #include "goakt/actor/internal/completion.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/internal/system.h"
-#include "goakt/durable/query/query_plan.h"
 #include "goakt/actor/receive_context.h"
+#include "goakt/durable/query/query_plan.h"
+#include "goakt/durable/query/state_upgrade.h"
 #include "goakt/durable/storage/client.h"
+#include "goakt/durable/transactions/state_access.h"
 
 #include <algorithm>
 #include <memory>
@@ -30,9 +30,9 @@ Result<const GrainKind*> queried_kind(const ActorSystem& facade, std::string_vie
 }
 
 // An incomplete index becomes an error here, so that no caller can mistake it for a result.
-void send_query(const ActorSystem& system, const GrainKind& kind, state::IndexQuery plan,
-                Callback<state::IndexPage> done) {
-  const auto check = [&kind, done = std::move(done)](Result<state::IndexPage> page) {
+void send_query(const ActorSystem& system, const GrainKind& kind, storage::IndexQuery plan,
+                Callback<storage::IndexPage> done) {
+  const auto check = [&kind, done = std::move(done)](Result<storage::IndexPage> page) {
     if (!page || page->incomplete_field.empty()) return done(std::move(page));
     const auto index =
         std::ranges::find(kind.indexes->all(), page->incomplete_field, &FieldIndex::stored_name);
@@ -45,13 +45,13 @@ void send_query(const ActorSystem& system, const GrainKind& kind, state::IndexQu
   state_client(system)->query(std::move(plan), check);
 }
 
-StoredPage page_of_rows(const state::IndexQuery& plan, state::IndexPage found) {
+StoredPage page_of_rows(const storage::IndexQuery& plan, storage::IndexPage found) {
   StoredPage page;
   if (found.has_more) page.next = cursor_behind(plan, found.rows.back().position);
   page.items.reserve(found.rows.size());
-  for (state::IndexRow& row : found.rows)
+  for (storage::IndexRow& row : found.rows)
     page.items.push_back({row.position.id.substr(plan.kind.size() + 1), row.version,
-                          state::Value{std::move(row.type), std::move(row.state)}});
+                          storage::Value{std::move(row.type), std::move(row.state)}});
   return page;
 }
 
@@ -169,7 +169,7 @@ void query_grains(const ActorSystem& system, std::string_view name, const Query&
   auto planned = internal::plan_page(kind.durable->name, *kind.indexes, query);
   if (!planned) return done(unexpected(std::move(planned).error()));
   internal::send_query(
-      system, kind, *planned, [&kind, plan = *planned, done](Result<state::IndexPage> page) {
+      system, kind, *planned, [&kind, plan = *planned, done](Result<storage::IndexPage> page) {
         if (!page) return done(unexpected(std::move(page).error()));
         internal::upgrade_page(kind, internal::page_of_rows(plan, std::move(*page)), done);
       });
@@ -182,7 +182,7 @@ void count_grains(const ActorSystem& system, std::string_view name, const Query&
   const internal::GrainKind& kind = **found;
   auto plan = internal::plan_count(kind.durable->name, *kind.indexes, query);
   if (!plan) return done(unexpected(std::move(plan).error()));
-  internal::send_query(system, kind, std::move(*plan), [done](Result<state::IndexPage> page) {
+  internal::send_query(system, kind, std::move(*plan), [done](Result<storage::IndexPage> page) {
     if (!page) return done(unexpected(std::move(page).error()));
     done(page->count);
   });

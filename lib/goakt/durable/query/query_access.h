@@ -33,7 +33,7 @@ GOAKT_API std::vector<IndexedField> indexed_fields(const ActorSystem& system,
                                                    std::string_view kind);
 
 // A state of another type has passed upgrade(). If that has failed, it is as it was stored.
-using StoredPage = Page<state::Value>;
+using StoredPage = Page<storage::Value>;
 
 // These do not block. They call `done` once, on any thread and possibly before they return, but not
 // after the system has stopped.

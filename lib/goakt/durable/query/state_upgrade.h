@@ -15,8 +15,8 @@ struct StateUpgrade {
   // Calls Durable::upgrade on a new object that never starts, and returns the encoded result. That
   // is code of the application, so it must run on a worker, and a crash is blamed on the grain
   // `id`. Errors: those of upgrade(), quarantined, held_off.
-  static Result<state::Value> run(System& system, const GrainKind& kind, std::string_view id,
-                                  const state::Value& stored);
+  static Result<storage::Value> run(System& system, const GrainKind& kind, std::string_view id,
+                                    const storage::Value& stored);
 };
 
 }  // namespace goakt::internal

@@ -6,7 +6,7 @@
 #include <cstddef>
 #include <utility>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 Activation::Activation(std::string id, const Loaded& row, bool verifies_reads)
     : id_(std::move(id)),
@@ -144,4 +144,4 @@ std::optional<Save> Activation::release() const {
   return Save{id_, token_, version_ + 1, {}, {Effect{Effect::Op::release}}, created_};
 }
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -14,7 +14,7 @@
 #include <variant>
 #include <vector>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 // What one message has changed. It is stored entirely or not at all.
 struct Transaction {
@@ -144,4 +144,4 @@ class Activation {
   std::unordered_set<std::int64_t> unsettled_;
 };
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 namespace {
 
@@ -289,4 +289,4 @@ Blockage Batcher::blockage(TimePoint now) const {
   return blockage;
 }
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -20,7 +20,7 @@
 #include <variant>
 #include <vector>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 struct Load {
   std::string id;
@@ -151,4 +151,4 @@ class Batcher {
   std::map<CallPtr, std::string> last_errors_;  // of calls that are queued or in flight
 };
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 namespace {
 
@@ -273,7 +273,7 @@ void Client::read_events(EventQuery query, Callback<EventPage> done) {
 void Client::send_next_read() {
   MutexLock lock(mutex_);
   const auto read = [query = reads_.front().first](Connection& connection) {
-    return state::read_events(connection, query);
+    return storage::read_events(connection, query);
   };
   lock.unlock();
   send_background<EventPage>(event_reading_, read, [this](Result<EventPage> page) {
@@ -351,4 +351,4 @@ ClientMetrics Client::metrics() const {
   return metrics;
 }
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

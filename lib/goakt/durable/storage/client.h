@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/state_options.h"
 #include "goakt/base/async/executor.h"
 #include "goakt/base/async/rate_limit.h"
 #include "goakt/base/clock.h"
@@ -11,7 +12,6 @@
 #include "goakt/durable/storage/event_watchers.h"
 #include "goakt/durable/storage/feed.h"
 #include "goakt/durable/storage/index_requests.h"
-#include "goakt/actor/state_options.h"
 #include "goakt/durable/storage/pool.h"
 #include "goakt/durable/storage/projections.h"
 #include "goakt/durable/storage/waker.h"
@@ -28,7 +28,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 // What a Client has observed since its start.
 struct ClientMetrics {
@@ -82,7 +82,7 @@ class GOAKT_API Client {
   // `done` is called on any thread, but not after close(). When a save has succeeded, the receivers
   // of its messages are woken.
   CallPtr submit(Request request, Call::Done done);
-  // Calls state::read_events() and then `done`, on any thread, but not after close(). Reads take
+  // Calls storage::read_events() and then `done`, on any thread, but not after close(). Reads take
   // turns on one connection at a time, so that any number of readers leaves the others to actors.
   // They fail with state_unavailable while the database is unavailable.
   void read_events(EventQuery query, Callback<EventPage> done);
@@ -182,4 +182,4 @@ class GOAKT_API Client {
   ClientMetrics metrics_ GOAKT_GUARDED_BY(mutex_);
 };
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -33,7 +33,7 @@
 // Each event is in two sequences without gaps: the history of its actor, which gives it a number,
 // and the feed of all actors, which gives it a position. Both outlive the actor's row, and both
 // remember the cursor of their last event that has expired.
-namespace goakt::state {
+namespace goakt::storage {
 
 // The state of an actor as it is stored.
 struct Value {
@@ -419,4 +419,4 @@ class Engine {
   virtual Status check(std::string_view system) = 0;
 };
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

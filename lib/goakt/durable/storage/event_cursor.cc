@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <cstdio>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 namespace {
 
@@ -38,4 +38,4 @@ std::string EventCursor::text() const {
   return std::to_string(position) + suffix;
 }
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 // The position of a reader in the events of durable grains. Applications get only its text. The
 // default cursor is before the first event ever recorded. Value type.
@@ -29,4 +29,4 @@ struct GOAKT_API EventCursor {
   friend auto operator<=>(const EventCursor&, const EventCursor&) = default;
 };
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

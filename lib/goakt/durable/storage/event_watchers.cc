@@ -1,6 +1,6 @@
 #include "goakt/durable/storage/event_watchers.h"
 
-namespace goakt::state {
+namespace goakt::storage {
 
 EventWatchers::Watch EventWatchers::watch(std::string id, std::function<void()> recorded) {
   MutexLock lock(mutex_);
@@ -24,4 +24,4 @@ bool EventWatchers::notify(const Ids& ids) {
   return !watchers_.empty();
 }
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 // Tells readers on this node that a grain has committed events, so that they need not wait for
 // their next poll (docs/design/048-live-clients.md). A notification has no content: it can be lost
@@ -40,4 +40,4 @@ class GOAKT_API EventWatchers {
   std::multimap<std::string, std::function<void()>> watchers_ GOAKT_GUARDED_BY(mutex_);
 };
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <string>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 namespace {
 
@@ -74,4 +74,4 @@ void Expiry::set_reminder(std::vector<Effect>& effects, Duration left) const {
                      .schedule = std::to_string(time_to_live_.count())});
 }
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 // The time to live of one actor's state, without I/O.
 //
@@ -47,4 +47,4 @@ class Expiry {
   TimePoint deadline_ = TimePoint::max();
 };
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

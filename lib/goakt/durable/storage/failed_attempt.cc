@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 namespace {
 
@@ -53,4 +53,4 @@ std::vector<Effect> effects_of_failure(std::string_view id, const DueMessage& me
   return effects;
 }
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 // Returns the beginning of the text of an error as valid UTF-8, which protobuf and databases need.
 std::string short_utf8(std::string_view text);
@@ -19,4 +19,4 @@ std::string short_utf8(std::string_view text);
 std::vector<Effect> effects_of_failure(std::string_view id, const DueMessage& message,
                                        const Error& error);
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <utility>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 namespace {
 
@@ -91,4 +91,4 @@ Result<EventPage> read_events(Connection& database, const EventQuery& query) {
   return page;
 }
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -12,7 +12,7 @@
 #include <vector>
 
 // How all readers read events, from the feed or from the history of one actor.
-namespace goakt::state {
+namespace goakt::storage {
 
 // What a reader wants next. It follows the events by replacing `after` with EventPage::next.
 struct EventQuery {
@@ -46,4 +46,4 @@ struct EventPage {
 // of the cursor is not the one that the reader has seen. Its hint says where the reader can go on.
 GOAKT_API Result<EventPage> read_events(Connection& database, const EventQuery& query);
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

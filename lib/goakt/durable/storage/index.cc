@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cstring>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 namespace {
 
@@ -101,4 +101,4 @@ bool StaleQuery::selects(std::string_view stamp) const {
   return is_exact ? stamp != stamp_of(fields) : !first_missing(stamp, fields).empty();
 }
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

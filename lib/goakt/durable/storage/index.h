@@ -21,7 +21,7 @@
 // state replaces both, so a version of the application that lacks an index marks the rows that it
 // writes. A row is stale for a field that its stamp lacks, and a query is answered only if no row
 // of the kind is stale for a field that it uses.
-namespace goakt::state {
+namespace goakt::storage {
 
 // Callers keep to these limits, with which every key fits into a B-tree of PostgreSQL.
 inline constexpr std::size_t kMaxIndexValueSize = 512;  // in bytes
@@ -155,4 +155,4 @@ struct Reindex {
   Indexed indexed = {};      // of its state
 };
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -9,7 +9,7 @@
 #include <string>
 #include <utility>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 template <class T>
 void IndexRequests::send(Lane& lane, std::function<Result<T>(Connection&)> request,
@@ -84,4 +84,4 @@ void IndexRequests::start_next(Lane& lane) {
   });
 }
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -1,10 +1,10 @@
 #pragma once
 
+#include "goakt/actor/state_options.h"
 #include "goakt/base/async/executor.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 #include "goakt/durable/storage/engine.h"
-#include "goakt/actor/state_options.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -12,7 +12,7 @@
 #include <functional>
 #include <vector>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 // Sends the requests for indexes on connections that actors do not use, because a query can take
 // seconds. The backfill and counts share one of them, so pages always have another. Thread-safe.
@@ -54,4 +54,4 @@ class IndexRequests {
   Lane backfill_, counts_, pages_;
 };
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

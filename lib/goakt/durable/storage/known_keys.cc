@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 namespace {
 
@@ -42,4 +42,4 @@ void KnownKeys::expire(TimePoint now) {
   end_of_current_ = time_after(now, retention_);
 }
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

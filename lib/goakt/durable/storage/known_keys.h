@@ -7,7 +7,7 @@
 #include <string_view>
 #include <unordered_set>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 // The hashes of the idempotency keys that an actor may have stored, so that a new key costs no
 // request. A key is remembered for at least the retention. Whole generations are dropped, so there
@@ -35,4 +35,4 @@ class KnownKeys {
   bool is_incomplete_ = false;  // `previous_` lacks keys, because there were too many to load
 };
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -11,7 +11,7 @@
 #include <set>
 #include <utility>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 namespace {
 
@@ -471,4 +471,4 @@ std::shared_ptr<Engine> open_memory(std::shared_ptr<const Clock> clock,
   return std::make_shared<MemoryEngine>(std::move(clock), options);
 }
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

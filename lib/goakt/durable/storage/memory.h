@@ -6,7 +6,7 @@
 
 #include <memory>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 // Returns an engine that keeps everything in memory, for tests. Several actor systems may share it,
 // whatever their names.
@@ -14,4 +14,4 @@ namespace goakt::state {
 GOAKT_API std::shared_ptr<Engine> open_memory(std::shared_ptr<const Clock> clock = {},
                                               const EngineOptions& options = {});
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

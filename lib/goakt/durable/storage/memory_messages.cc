@@ -7,7 +7,7 @@
 #include <cstddef>
 #include <tuple>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 class MemoryMessages::Polling final : public DueWakeUps {
  public:
@@ -225,4 +225,4 @@ Backlog MemoryMessages::backlog(WallTime now) const {
   return backlog;
 }
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

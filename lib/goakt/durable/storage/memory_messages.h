@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 // The messages and the wake-ups of the memory engine. Not thread-safe.
 class MemoryMessages {
@@ -82,4 +82,4 @@ class MemoryMessages {
   std::set<std::string> changed_;  // the actors whose wake-ups are not up to date
 };
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <utility>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 namespace {
 
@@ -62,4 +62,4 @@ Result<MessageBody> decode_message_body(std::string_view bytes) {
   return body;
 }
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 // The contents of a durable message or a reminder.
 struct MessageBody {
@@ -24,4 +24,4 @@ GOAKT_API std::string encode(const MessageBody& body);
 // Error: state_unreadable.
 GOAKT_API Result<MessageBody> decode_message_body(std::string_view bytes);
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

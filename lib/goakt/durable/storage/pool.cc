@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 namespace {
 
@@ -77,4 +77,4 @@ std::shared_ptr<Pool> make_thread_pool(Engine& engine, std::string_view system,
   return std::make_shared<ThreadPool>(engine, system, connections);
 }
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

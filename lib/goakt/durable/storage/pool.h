@@ -7,7 +7,7 @@
 #include <memory>
 #include <string_view>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 // Runs requests on the connections of an engine. Thread-safe.
 class Pool {
@@ -28,4 +28,4 @@ class Pool {
 std::shared_ptr<Pool> make_thread_pool(Engine& engine, std::string_view system,
                                        std::size_t connections);
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

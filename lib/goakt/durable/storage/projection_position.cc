@@ -8,7 +8,7 @@
 #include <limits>
 #include <utility>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 namespace {
 
@@ -68,4 +68,4 @@ Effect ProjectionPosition::reminder() const {
           .schedule = json.dump()};
 }
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

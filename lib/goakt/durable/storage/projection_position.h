@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 // How far a projection has followed the feed. Plain value.
 //
@@ -47,4 +47,4 @@ struct GOAKT_API ProjectionPosition {
   Effect reminder() const;
 };
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

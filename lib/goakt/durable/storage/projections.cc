@@ -4,7 +4,7 @@
 #include <chrono>
 #include <limits>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 namespace {
 
@@ -119,4 +119,4 @@ std::vector<ProjectionMonitor::Observed> ProjectionMonitor::observed() const {
   return observed_;
 }
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

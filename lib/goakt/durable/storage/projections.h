@@ -19,7 +19,7 @@
 
 // Projections as nodes and operators see them: through the database, so that it does not matter
 // where a projection runs, or whether it can.
-namespace goakt::state {
+namespace goakt::storage {
 
 // What the database says about a projection.
 struct GOAKT_API ProjectionStatus {
@@ -97,4 +97,4 @@ class GOAKT_API ProjectionMonitor {
   std::vector<Observed> observed_ GOAKT_GUARDED_BY(mutex_);
 };
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

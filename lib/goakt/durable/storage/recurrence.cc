@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <utility>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 namespace {
 
@@ -85,4 +85,4 @@ std::optional<Recurrence> Recurrence::decode(std::string_view text) {
   return Recurrence{Time(*time), *length};
 }
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

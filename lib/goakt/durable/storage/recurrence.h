@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 // The rule of a recurring reminder, and the time of one of its runs. Each time follows from the
 // previous one, not from when that run took place, so the runs do not drift. All times are by the
@@ -38,4 +38,4 @@ struct GOAKT_API Recurrence {
   static std::optional<Recurrence> decode(std::string_view text);
 };
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

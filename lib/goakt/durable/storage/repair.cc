@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 namespace {
 
@@ -101,4 +101,4 @@ Result<std::optional<std::int64_t>> apply_repair(Connection& database, const Rep
   return std::nullopt;
 }
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

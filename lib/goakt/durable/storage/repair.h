@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 // A change that an operator makes to the rows of one actor. It is a load and a save like those of
 // an activation, so it fences the actor, which cannot overwrite the change with what it remembers.
@@ -38,4 +38,4 @@ GOAKT_API Repair cancel_reminder(const std::string& id, const std::string& name)
 GOAKT_API Result<std::optional<std::int64_t>> apply_repair(Connection& database,
                                                            const Repair& repair);
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -7,7 +7,7 @@
 
 #include <array>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 std::string stable_id(std::string_view identity) {
   std::array<unsigned char, EVP_MAX_MD_SIZE> digest{};
@@ -23,4 +23,4 @@ std::string event_id(const EventRow& row) {
                    std::to_string(row.tag));
 }
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -2,7 +2,7 @@
 
 #include <cstddef>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 // What a transaction writes. Its duration grows with both numbers, and other actors may have to
 // wait for its end. Plain value.
@@ -23,4 +23,4 @@ struct TransactionSize {
   }
 };
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -6,7 +6,7 @@
 #include <chrono>
 #include <utility>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 std::string wake_up_kind(std::string_view id) {
   return lower_case(id.substr(0, id.find('/')));
@@ -63,4 +63,4 @@ std::vector<WakeUp> DueWakeUps::take(const Poll& poll) {
   return taken;
 }
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -13,7 +13,7 @@
 
 // When an actor is woken, and whose turn it is in a poll. The engines that have one writer at a
 // time share this code. PostgreSQL has the same rules in its functions `rewake` and `poll`.
-namespace goakt::state {
+namespace goakt::storage {
 
 // Returns the kind under which the wake-up of an actor is stored. It is in lower case.
 GOAKT_API std::string wake_up_kind(std::string_view id);
@@ -62,4 +62,4 @@ class GOAKT_API DueWakeUps {
   virtual bool postpone(const std::string& id) = 0;
 };
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

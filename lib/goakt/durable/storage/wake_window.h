@@ -8,7 +8,7 @@
 #include <deque>
 #include <set>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 // An adaptive limit on open wake-ups: as many may be open as have succeeded within the last
 // `horizon`, and a few more. Not thread-safe.
@@ -56,4 +56,4 @@ class WakeWindow {
   std::deque<TimePoint> successes_;  // when they ended
 };
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

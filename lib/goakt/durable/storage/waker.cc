@@ -9,7 +9,7 @@
 #include <string_view>
 #include <utility>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 namespace {
 
@@ -240,4 +240,4 @@ void Waker::set_missing(const std::string& id, bool is_now_missing) {
     metrics_.missing_kinds.erase(kind);
 }
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

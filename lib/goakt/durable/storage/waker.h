@@ -23,7 +23,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 // What a Waker has observed.
 struct WakerMetrics {
@@ -137,4 +137,4 @@ class GOAKT_API Waker {
   WakerMetrics metrics_ GOAKT_GUARDED_BY(mutex_);
 };
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -28,7 +28,7 @@ class Alternation {
   void on_mail() { has_had_mail_ = true; }
 
   // Returns true if the actor should take the due message that it has.
-  bool is_due_message_next(const state::Activation& activation, bool has_mail, TimePoint now) {
+  bool is_due_message_next(const storage::Activation& activation, bool has_mail, TimePoint now) {
     if (has_used_due_slice(now)) enter(Phase::mailbox, now + kMailboxSlice);
     if (phase_ == Phase::mailbox && (!has_mail || now >= slice_end_)) {
       phase_ = Phase::replies;
@@ -67,7 +67,7 @@ class Alternation {
   bool has_waited_ = false;  // in this slice
   TimePoint rest_end_ = TimePoint::min();
   TimePoint slice_end_ = TimePoint::min();
-  state::Activation::Step awaited_ = 0;
+  storage::Activation::Step awaited_ = 0;
 };
 
 }  // namespace goakt::internal

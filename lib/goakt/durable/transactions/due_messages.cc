@@ -1,6 +1,3 @@
-#include "goakt/durable/activities/activity_row.h"
-#include "goakt/durable/transactions/durability.h"
-#include "goakt/durable/transactions/durable_grains.h"
 #include "goakt/actor/grain.h"
 #include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/internal/control.h"
@@ -11,8 +8,11 @@
 #include "goakt/actor/messages.h"
 #include "goakt/actor/span.h"
 #include "goakt/base/grain_id.h"
+#include "goakt/durable/activities/activity_row.h"
 #include "goakt/durable/storage/failed_attempt.h"
 #include "goakt/durable/storage/message_body.h"
+#include "goakt/durable/transactions/durability.h"
+#include "goakt/durable/transactions/durable_grains.h"
 
 #include <algorithm>
 #include <atomic>
@@ -32,12 +32,12 @@ namespace goakt::internal {
 
 namespace {
 
-bool is_activity(const state::DueMessage& due, const state::MessageBody& body) {
+bool is_activity(const storage::DueMessage& due, const storage::MessageBody& body) {
   return !activity_of_reminder(due.reminder).empty() && body.message.type == kStoredActivityType;
 }
 
 // An event passes for a due message whose number is its negative position in the feed.
-bool is_event(const state::DueMessage& due) {
+bool is_event(const storage::DueMessage& due) {
   return due.number < 0;
 }
 
@@ -65,9 +65,9 @@ void Durability::wake(std::uint64_t origin) {
   advance();
 }
 
-void Durability::on_request_done(const state::Request& request, bool has_fetched_any) {
+void Durability::on_request_done(const storage::Request& request, bool has_fetched_any) {
   owes_messages_ = (owes_messages_ || has_fetched_any) && activation_->has_messages_left();
-  const auto* verify = std::get_if<state::Verify>(&request);
+  const auto* verify = std::get_if<storage::Verify>(&request);
   if (verify == nullptr || verify->limit == 0) return;
   for (const std::uint64_t origin : std::exchange(wake_ups_, {}))
     complete(origin, Message::make<Ack>().release());
@@ -123,17 +123,17 @@ bool Durability::has_used_due_slice() const {
 
 Envelope* Durability::begin_due_message() {
   if (!activation_->has_message()) return begin_event();
-  state::DueMessage due = activation_->take_message();
-  if (follower_ && due.reminder == state::ProjectionPosition::kReminder) {
+  storage::DueMessage due = activation_->take_message();
+  if (follower_ && due.reminder == storage::ProjectionPosition::kReminder) {
     end_step(follower_->retry(due));
     return nullptr;
   }
-  if (due.reminder == state::Expiry::kReminder || expiry_.has_passed(cell_.system->clock)) {
+  if (due.reminder == storage::Expiry::kReminder || expiry_.has_passed(cell_.system->clock)) {
     reload();  // The message stays in its row.
     return nullptr;
   }
   Result<Message> message =
-      state::decode_message_body(due.body).and_then([&](state::MessageBody body) {
+      storage::decode_message_body(due.body).and_then([&](storage::MessageBody body) {
         if (!due.reminder.empty() && activity_of_reminder(due.reminder).empty())
           begin_new_trace(*cell_.system->facade, kind_.name, body.context);
         if (!is_activity(due, body)) return read_stored(std::move(body));
@@ -141,7 +141,7 @@ Envelope* Durability::begin_due_message() {
       });
   if (message && !*message) return nullptr;
   if (!message) {
-    state::Transaction changes;
+    storage::Transaction changes;
     settle(due, &message.error(), changes);
     end_step(std::move(changes));
     return nullptr;
@@ -160,9 +160,9 @@ Envelope* Durability::begin_due_message() {
 }
 
 // Adds the effects that remove a fetched message, or that postpone it after a refusal.
-void Durability::settle(const state::DueMessage& due, const Error* refusal,
-                        state::Transaction& changes) {
-  using Op = state::Effect::Op;
+void Durability::settle(const storage::DueMessage& due, const Error* refusal,
+                        storage::Transaction& changes) {
+  using Op = storage::Effect::Op;
   if (is_event(due)) {
     if (follower_) follower_->settle(refusal, changes);
     return;
@@ -175,7 +175,7 @@ void Durability::settle(const state::DueMessage& due, const Error* refusal,
       changes.effects.push_back(std::move(*next));
     return;
   }
-  std::vector<state::Effect> effects = state::effects_of_failure(id_, due, *refusal);
+  std::vector<storage::Effect> effects = storage::effects_of_failure(id_, due, *refusal);
   reminders_.settle(due, effects.front().op, now);
   if (effects.front().op == Op::give_up)
     cell_.system->options.logger.log(
@@ -187,7 +187,7 @@ void Durability::settle(const state::DueMessage& due, const Error* refusal,
 
 // -- Projections
 
-Status Durability::follow_feed(const state::Loaded& row) {
+Status Durability::follow_feed(const storage::Loaded& row) {
   if (kind_.followed_types == nullptr) return {};
   const auto upgrade = std::bind_front(&Durability::upgrade_stored, this);
   GOAKT_TRY(follower_, FeedFollower::start({cell_, *client_, *kind_.followed_types, upgrade}, row));
@@ -195,10 +195,11 @@ Status Durability::follow_feed(const state::Loaded& row) {
 }
 
 Envelope* Durability::begin_event() {
-  state::Transaction changes;
+  storage::Transaction changes;
   if (Message event = follower_->next_event(changes)) {
-    handling_ = Handling{.due_message = state::DueMessage{.number = -follower_->position_of_event(),
-                                                          .body = follower_->identity_of_event()}};
+    handling_ =
+        Handling{.due_message = storage::DueMessage{.number = -follower_->position_of_event(),
+                                                    .body = follower_->identity_of_event()}};
     return event.release();
   }
   if (!changes.empty()) end_step(std::move(changes));
@@ -244,7 +245,7 @@ std::vector<ReminderInfo> Durability::list_reminders() const {
     return reminders_.list(clock.now());
   Reminders after = reminders_;
   if (const auto& due = handling_->due_message) {
-    after.settle(*due, state::Effect::Op::done, clock.now());
+    after.settle(*due, storage::Effect::Op::done, clock.now());
     if (const auto next = after.next_run(*due, handling_->effects, clock.now()))
       after.apply({&*next, 1}, clock);
   }

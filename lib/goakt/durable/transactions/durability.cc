@@ -1,7 +1,5 @@
 #include "goakt/durable/transactions/durability.h"
 
-#include "goakt/durable/transactions/pending_request.h"
-#include "goakt/durable/transactions/stored_reply.h"
 #include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/internal/async.h"
 #include "goakt/actor/internal/control.h"
@@ -20,6 +18,8 @@
 #include "goakt/base/limits.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/transaction_size.h"
+#include "goakt/durable/transactions/pending_request.h"
+#include "goakt/durable/transactions/stored_reply.h"
 
 #include <chrono>
 #include <type_traits>
@@ -30,7 +30,7 @@ namespace goakt::internal {
 
 namespace {
 
-using state::Effect;
+using storage::Effect;
 
 // Two owners of a name fence each other until the registry stops one. The delay lets each work.
 constexpr RetryBackoff kLoadBackoff{std::chrono::milliseconds(5), std::chrono::seconds(2)};
@@ -63,7 +63,7 @@ bool is_from_another(Cell& cell, const Envelope& message) {
 
 }  // namespace
 
-Durability::Durability(Cell& cell, const DurableKind& kind, std::shared_ptr<state::Client> client)
+Durability::Durability(Cell& cell, const DurableKind& kind, std::shared_ptr<storage::Client> client)
     : cell_(cell),
       client_(std::move(client)),
       kind_(kind),
@@ -76,7 +76,7 @@ Durability::~Durability() {
   if (!activation_) return;
   auto release = activation_->release();
   end_activation(Error(ErrorCode::state_outcome_unknown));
-  if (release) client_->submit(std::move(*release), [](Result<state::Response>) {});
+  if (release) client_->submit(std::move(*release), [](Result<storage::Response>) {});
 }
 
 // -- Start and stop
@@ -99,12 +99,12 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
     co_return unexpected(state_error(ErrorCode::state_unavailable, "the node's actors are paused"));
   // The callers should learn of an outage at once, as those of a running actor do.
   if (Status health = client_->health(); !health) co_return health;
-  PendingRequest pending(ctx, *client_, state::Load{id_});
-  Result<state::Response> response = co_await pending;
+  PendingRequest pending(ctx, *client_, storage::Load{id_});
+  Result<storage::Response> response = co_await pending;
   if (!response) co_return unexpected(std::move(response).error());
-  state::Loaded& row = response->row;
+  storage::Loaded& row = response->row;
 
-  state::Transaction expiry = expiry_.on_load(row, cell_.system->clock.now());
+  storage::Transaction expiry = expiry_.on_load(row, cell_.system->clock.now());
   if (Status restored = restore(row.state); !restored) {
     const std::string reason =
         id_ + " is stored as " + row.state.type + ": " + restored.error().message();
@@ -120,7 +120,7 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
                           grain_kind_of(cell_).indexes->entries_of(object().state_value()));
   return_stash(cell_);
   activation_.emplace(id_, row, kind_.reads == Reads::verified);
-  keys_ = state::KnownKeys(row, key_retention(), cell_.system->clock.now());
+  keys_ = storage::KnownKeys(row, key_retention(), cell_.system->clock.now());
   reminders_ = Reminders(row, cell_.system->clock.now());
   has_expired_inactive_ = expiry.state && extension_of(cell_).start->is_activation;
   if (!expiry.empty()) end_step(std::move(expiry));
@@ -129,7 +129,7 @@ Task<Status> Durability::load(ReceiveContext& ctx) {
   co_return Status();
 }
 
-Status Durability::restore(state::Value stored) {
+Status Durability::restore(storage::Value stored) {
   const WireCodec& codec = *kind_.state->codec;
   if (stored.type.empty() || stored.type == kind_.state->name) {
     encoded_ = std::move(stored.bytes);
@@ -216,11 +216,11 @@ void Durability::abort(const Error& cause) {
 void Durability::advance() {
   gate_.release(activation_->confirmed());
   if (auto request = activation_->next_request()) {
-    if (auto* const save = std::get_if<state::Save>(&*request)) {
+    if (auto* const save = std::get_if<storage::Save>(&*request)) {
       expiry_.renew(*save);
       if (follower_) follower_->renew(*save);
     }
-    const auto done = [pid = pid_of(cell_), id = ++calls_](Result<state::Response> response) {
+    const auto done = [pid = pid_of(cell_), id = ++calls_](Result<storage::Response> response) {
       post(pid, [id, response = std::move(response)](Cell& cell) mutable {
         Durability* const self = durability_of(cell);
         if (self != nullptr && self->calls_ == id) self->on_response(std::move(response));
@@ -247,13 +247,13 @@ void Durability::count_pending(std::size_t bytes) {
                                static_cast<std::ptrdiff_t>(before));
 }
 
-void Durability::on_response(Result<state::Response> response) {
+void Durability::on_response(Result<storage::Response> response) {
   if (!response) return abort(response.error());
-  if (const auto* lookup = std::get_if<state::Lookup>(&call_->request)) {
+  if (const auto* lookup = std::get_if<storage::Lookup>(&call_->request)) {
     looked_up_ = LookedUp{lookup->key, std::move(response->reply)};
     return_stash(cell_);
   }
-  const state::CallPtr call = std::exchange(call_, nullptr);
+  const storage::CallPtr call = std::exchange(call_, nullptr);
   const bool has_fetched_any = !response->messages.empty();
   if (has_fetched_any)
     reminders_.observe_clock(response->messages.front().fetched_at, cell_.system->clock.now());
@@ -324,7 +324,7 @@ void Durability::set_aside(Message message) {
 
 void Durability::await_database() {
   if (std::exchange(awaits_database_, true)) return;
-  call_at(cell_.system->clock.now() + state::Client::kPollInterval, &Durability::check_database);
+  call_at(cell_.system->clock.now() + storage::Client::kPollInterval, &Durability::check_database);
 }
 
 void Durability::check_database() {
@@ -370,7 +370,7 @@ void Durability::before_wait() {
     handling_->write = Write::changed;
     throw stray_change();
   }
-  state::Transaction changes;
+  storage::Transaction changes;
   if (const Result<Message>* reply = gate_.staged_reply(handling_->origin)) {
     handling_->has_replied = true;
     if (*reply || uses_up_key(reply->error())) store_key(*handling_, *reply, changes);
@@ -381,8 +381,8 @@ void Durability::before_wait() {
   end_step(std::move(changes));
 }
 
-Result<state::Transaction> Durability::commit(Handling& handling) {
-  state::Transaction changes{.effects = std::move(handling.effects)};
+Result<storage::Transaction> Durability::commit(Handling& handling) {
+  storage::Transaction changes{.effects = std::move(handling.effects)};
   if (handling.write != Write::none) {
     const WireCodec& codec = *kind_.state->codec;
     auto& [type, bytes] = changes.state.emplace();
@@ -402,7 +402,7 @@ Result<state::Transaction> Durability::commit(Handling& handling) {
     return unexpected(state_error(ErrorCode::state_too_large,
                                   "the changes have " + std::to_string(changes.size()) +
                                       " bytes, and the limit is " + std::to_string(limit)));
-  if (constexpr std::size_t kLimit = state::TransactionSize::kMaxEffectsOfMessage;
+  if (constexpr std::size_t kLimit = storage::TransactionSize::kMaxEffectsOfMessage;
       changes.effects.size() > kLimit)
     return unexpected(
         state_error(ErrorCode::state_too_large,
@@ -476,7 +476,7 @@ bool Durability::end_message(ReceiveContext& ctx) {
     if (activation_) activation_->verify_next_step();
   }
 
-  state::Transaction changes;
+  storage::Transaction changes;
   if (!failure && !rejection) {
     if (auto committed = commit(handling)) {
       changes = std::move(*committed);
@@ -533,7 +533,7 @@ bool Durability::end_message(ReceiveContext& ctx) {
   return true;
 }
 
-void Durability::end_step(state::Transaction changes) {
+void Durability::end_step(storage::Transaction changes) {
   if (!activation_) {  // It has ended while the handler was waiting.
     gate_.seal(0);
     return gate_.discard([](std::uint64_t) { return Error(ErrorCode::state_conflict); });
@@ -542,7 +542,7 @@ void Durability::end_step(state::Transaction changes) {
   add_step(std::move(changes));
 }
 
-void Durability::add_step(state::Transaction changes) {
+void Durability::add_step(storage::Transaction changes) {
   if (changes.state) expiry_.on_write(*changes.state, cell_.system->clock);
   reminders_.apply(changes.effects, cell_.system->clock);
   gate_.seal(activation_->add_step(std::move(changes)));
@@ -553,7 +553,7 @@ void Durability::add_step(state::Transaction changes) {
 
 // A state replaces the previous one, so only its growth counts. Nothing is refunded, because a user
 // could otherwise gain by removing the data of others.
-void Durability::charge(const Caller& caller, const state::Transaction& changes) {
+void Durability::charge(const Caller& caller, const storage::Transaction& changes) {
   const std::size_t before = stored_size_;
   if (changes.state)
     stored_size_ =
@@ -561,11 +561,12 @@ void Durability::charge(const Caller& caller, const state::Transaction& changes)
   if (changes.empty() || !caller.is_user()) return;
   const std::size_t growth = stored_size_ > before ? stored_size_ - before : 0;
   const std::size_t effects =
-      size_of_rows(changes.effects.size(), state::size_of(std::nullopt, changes.effects));
+      size_of_rows(changes.effects.size(), storage::size_of(std::nullopt, changes.effects));
   client_->user_budgets().charge(id_view(caller), static_cast<double>(growth + effects));
 }
 
-std::size_t Durability::size_of_state(std::string_view bytes, const state::Indexed& indexed) const {
+std::size_t Durability::size_of_state(std::string_view bytes,
+                                      const storage::Indexed& indexed) const {
   return size_of_rows(1 + indexed.entries.size(), bytes.size() + indexed.size());
 }
 
@@ -588,7 +589,7 @@ Envelope* Durability::begin_keyed(Message message) {
   }
   std::string key = stored_key_of(message);
   if (looked_up_ && looked_up_->key == key) {
-    if (const state::Found stored = std::exchange(looked_up_, std::nullopt)->reply) {
+    if (const storage::Found stored = std::exchange(looked_up_, std::nullopt)->reply) {
       const bool wraps = message.attributes().reports_replay && is_ask_in_mailbox(*message.get());
       replay(std::move(message), (wraps ? wrap_replay : decode_reply)(*digest, *stored));
       return nullptr;
@@ -623,7 +624,7 @@ void Durability::replay(Message message, Result<Message> result) {
 }
 
 void Durability::store_key(Handling& handling, const Result<Message>& result,
-                           state::Transaction& changes) {
+                           storage::Transaction& changes) {
   std::optional<Key> key = std::exchange(handling.key, std::nullopt);
   if (!key) return;
   keys_.add(key->text, cell_.system->clock.now());
@@ -657,13 +658,13 @@ void Durability::add_effect(Effect effect) {
   handling_->effects.push_back(std::move(effect));
 }
 
-state::MessageBody Durability::body_of(const Message& message, int max_attempts) const {
-  state::MessageBody body{value_of(message), id_, {}, max_attempts};
+storage::MessageBody Durability::body_of(const Message& message, int max_attempts) const {
+  storage::MessageBody body{value_of(message), id_, {}, max_attempts};
   if (handling_->context) body.context = handling_->context->values;
   return body;
 }
 
-state::Value value_of(const Message& message) {
+storage::Value value_of(const Message& message) {
   auto bytes = message.serialize();
   if (!bytes) throw std::move(bytes).error();
   if (auto parsed = Message::parse(message.type_name(), *bytes); !parsed)

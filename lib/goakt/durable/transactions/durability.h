@@ -1,23 +1,23 @@
 #pragma once
 
-#include "goakt/durable/activities/grain_activities.h"
-#include "goakt/durable/transactions/alternation.h"
-#include "goakt/durable/transactions/output_gate.h"
-#include "goakt/durable/transactions/reminders.h"
-#include "goakt/durable/transactions/state_audit.h"
-#include "goakt/durable/durable.h"
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/internal/output.h"
-#include "goakt/durable/projections/feed_follower.h"
 #include "goakt/actor/receive_context.h"
 #include "goakt/actor/task.h"
+#include "goakt/durable/activities/grain_activities.h"
+#include "goakt/durable/durable.h"
+#include "goakt/durable/projections/feed_follower.h"
 #include "goakt/durable/storage/activation.h"
 #include "goakt/durable/storage/client.h"
 #include "goakt/durable/storage/expiry.h"
 #include "goakt/durable/storage/known_keys.h"
 #include "goakt/durable/storage/message_body.h"
+#include "goakt/durable/transactions/alternation.h"
+#include "goakt/durable/transactions/output_gate.h"
+#include "goakt/durable/transactions/reminders.h"
+#include "goakt/durable/transactions/state_audit.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -28,12 +28,12 @@
 
 namespace goakt::internal {
 
-// Connects a durable actor to the store: runs the requests of its state::Activation, turns each
+// Connects a durable actor to the store: runs the requests of its storage::Activation, turns each
 // message into a transaction, and opens its OutputGate. It lasts as long as the grain's cell,
 // and has a new activation after each restart. For the thread that runs the actor's turn.
 class Durability final : public Transactions, public Gate, private GrainActivities::Host {
  public:
-  Durability(Cell& cell, const DurableKind& kind, std::shared_ptr<state::Client> client);
+  Durability(Cell& cell, const DurableKind& kind, std::shared_ptr<storage::Client> client);
   Durability(const Durability&) = delete;
   Durability& operator=(const Durability&) = delete;
   ~Durability() override;
@@ -89,7 +89,7 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   bool end_message(ReceiveContext& ctx) override;
 
   // Returns null unless a handler is running, and its message is a durable one.
-  const state::DueMessage* due_message() const {
+  const storage::DueMessage* due_message() const {
     return handling_ && handling_->due_message ? &*handling_->due_message : nullptr;
   }
 
@@ -106,11 +106,11 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
 
   static Durability& of_handler(DurableActor& actor);
   void write_state(bool is_erased);
-  void add_effect(state::Effect effect);
+  void add_effect(storage::Effect effect);
   // Must precede the first effect that starts an activity. Other grains pay nothing for them.
   GrainActivities& use_activities();
   // Returns what is stored of a message that the running handler sends.
-  state::MessageBody body_of(const Message& message, int max_attempts) const;
+  storage::MessageBody body_of(const Message& message, int max_attempts) const;
 
  private:
   enum class Write : std::uint8_t { none, changed, erased };
@@ -124,20 +124,20 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   // The result of a lookup, until a message with that key takes it.
   struct LookedUp {
     std::string key;
-    state::Found reply;
+    storage::Found reply;
   };
 
   // What a handler has done so far.
   struct Handling {
     ContextRef context = {};
-    std::optional<state::DueMessage> due_message = {};  // if the message is a durable one
-    std::uint64_t origin = 0;                           // of the message
-    Caller caller = {};                                 // of the message
-    std::optional<Key> key = {};                        // until it is stored
-    bool has_replied = false;                           // before a wait
-    bool has_side_effect = false;                       // a timer, or output other than its reply
+    std::optional<storage::DueMessage> due_message = {};  // if the message is a durable one
+    std::uint64_t origin = 0;                             // of the message
+    Caller caller = {};                                   // of the message
+    std::optional<Key> key = {};                          // until it is stored
+    bool has_replied = false;                             // before a wait
+    bool has_side_effect = false;                         // a timer, or output other than its reply
     Write write = Write::none;
-    std::vector<state::Effect> effects = {};
+    std::vector<storage::Effect> effects = {};
 
     bool has_changes() const { return write != Write::none || !effects.empty(); }
   };
@@ -150,44 +150,44 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   // Fails while the database is down, or does not serve the request of this actor.
   Status health() const { return client_->health(call_); }
 
-  Status restore(state::Value stored);
+  Status restore(storage::Value stored);
   void on_unreadable_state(std::string reason);
   // Returns an empty message if the grain leaves for a newer member, which is no failed attempt.
-  Result<Message> read_stored(state::MessageBody body);
-  Result<Message> upgrade_stored(const state::Value& stored);
-  void on_request_done(const state::Request& request, bool has_fetched_any);
+  Result<Message> read_stored(storage::MessageBody body);
+  Result<Message> upgrade_stored(const storage::Value& stored);
+  void on_request_done(const storage::Request& request, bool has_fetched_any);
   void pass_on_wake_ups();
-  Status follow_feed(const state::Loaded& row);
+  Status follow_feed(const storage::Loaded& row);
   Envelope* begin_event();
   void rest_after_slice();
-  void settle(const state::DueMessage& due, const Error* refusal, state::Transaction& changes);
+  void settle(const storage::DueMessage& due, const Error* refusal, storage::Transaction& changes);
   void reload();
   void deactivate_if_unused();
   Envelope* begin_keyed(Message message);
   Envelope* begin_handler(Message message, std::optional<Key> key);
   bool is_read(const Handling& handling, const Message& message) const;
-  void charge(const Caller& caller, const state::Transaction& changes);
+  void charge(const Caller& caller, const storage::Transaction& changes);
   std::size_t size_of_rows(std::size_t rows, std::size_t content) const;
-  std::size_t size_of_state(std::string_view bytes, const state::Indexed& indexed) const;
+  std::size_t size_of_state(std::string_view bytes, const storage::Indexed& indexed) const;
   void set_aside(Message message);
   void replay(Message message, Result<Message> result);
-  void store_key(Handling& handling, const Result<Message>& result, state::Transaction& changes);
+  void store_key(Handling& handling, const Result<Message>& result, storage::Transaction& changes);
   Duration key_retention() const;
-  Result<state::Transaction> commit(Handling& handling);
+  Result<storage::Transaction> commit(Handling& handling);
   void roll_back();
   bool has_stray_change() const;
   void log_stray_change() const;
   Status audit(Handling& handling, const MessageType& message);
   void note_effect_on_release(std::uint64_t origin);
-  void end_step(state::Transaction changes);
-  void add_step(state::Transaction changes) override;
+  void end_step(storage::Transaction changes);
+  void add_step(storage::Transaction changes) override;
   bool has_room() const override;
   bool is_served() const override;
   void after_commit(Action action) override;
   void fetch_after_commit() override;
   void advance();
   void count_pending(std::size_t bytes);
-  void on_response(Result<state::Response> response);
+  void on_response(Result<storage::Response> response);
   void end_activation(const Error& cause);
   void watch_drain();
   void check_drain();
@@ -200,25 +200,25 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   Duration delay_of_load();
 
   Cell& cell_;
-  const std::shared_ptr<state::Client> client_;
+  const std::shared_ptr<storage::Client> client_;
   const DurableKind kind_;
   const std::string id_;
   OutputGate gate_;
 
-  std::optional<state::Activation> activation_;
+  std::optional<storage::Activation> activation_;
   std::string encoded_;          // the state after the last message that was accepted
   std::size_t stored_size_ = 0;  // of that state and its index entries; see charge()
   StateAudit audit_;
   std::optional<Handling> handling_;
-  state::KnownKeys keys_;
+  storage::KnownKeys keys_;
   Reminders reminders_;
-  state::Expiry expiry_;
+  storage::Expiry expiry_;
   std::shared_ptr<GrainActivities> activities_;  // null until the first one
   std::shared_ptr<FeedFollower> follower_;       // of the activation of a projection
   bool has_expired_inactive_ = false;  // The load of the activation has let the state expire.
   std::optional<LookedUp> looked_up_;
   bool awaits_database_ = false;             // check_database() will be called
-  state::CallPtr call_;                      // the request in flight
+  storage::CallPtr call_;                    // the request in flight
   std::uint64_t calls_ = 0;                  // identifies it
   std::size_t pending_bytes_ = 0;            // what the client counts for this actor
   std::optional<TimePoint> drain_deadline_;  // set while a stop waits
@@ -233,7 +233,7 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
 };
 
 // Throws if the message cannot be encoded.
-state::Value value_of(const Message& message);
+storage::Value value_of(const Message& message);
 
 // Returns null unless the actor is durable.
 inline Durability* durability_of(const Cell& cell) {

@@ -1,13 +1,13 @@
-#include "goakt/durable/activities/activity_row.h"
-#include "goakt/durable/activities/grain_activities.h"
-#include "goakt/durable/transactions/durability.h"
-#include "goakt/durable/durable.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/names.h"
 #include "goakt/base/random.h"
+#include "goakt/durable/activities/activity_row.h"
+#include "goakt/durable/activities/grain_activities.h"
+#include "goakt/durable/durable.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/recurrence.h"
+#include "goakt/durable/transactions/durability.h"
 
 #include <google/protobuf/timestamp.pb.h>
 
@@ -22,7 +22,7 @@ namespace goakt::internal {
 
 namespace {
 
-using Op = state::Effect::Op;
+using Op = storage::Effect::Op;
 
 void check_row_name(std::string_view name, std::string_view of) {
   if (!names::check_user_actor(name))
@@ -31,7 +31,7 @@ void check_row_name(std::string_view name, std::string_view of) {
 }
 
 // The metadata of one request does not apply to all runs of a recurring reminder.
-std::string body_of_runs(state::MessageBody body) {
+std::string body_of_runs(storage::MessageBody body) {
   body.context.clear();
   return encode(body);
 }
@@ -100,7 +100,7 @@ void DurableActor::add_reminder_at(std::string_view name, const google::protobuf
 void DurableActor::add_interval_reminder(std::string_view name, Duration interval,
                                          const Message& message, AttemptLimit limit) {
   Durability& durability = Durability::of_handler(*this);
-  auto first = state::Recurrence::every(interval, durability.database_time());
+  auto first = storage::Recurrence::every(interval, durability.database_time());
   if (!first) throw std::move(first).error();
   std::string body = body_of_runs(durability.body_of(message, limit.count_));
   remove_reminder(name);
@@ -112,8 +112,8 @@ void DurableActor::add_interval_reminder(std::string_view name, Duration interva
 Status DurableActor::add_cron_reminder(std::string_view name, std::string_view expression,
                                        Zone zone, const Message& message, AttemptLimit limit) {
   Durability& durability = Durability::of_handler(*this);
-  GOAKT_TRY(const state::Recurrence first,
-            state::Recurrence::of_cron(expression, zone, durability.database_time()));
+  GOAKT_TRY(const storage::Recurrence first,
+            storage::Recurrence::of_cron(expression, zone, durability.database_time()));
   std::string body = body_of_runs(durability.body_of(message, limit.count_));
   remove_reminder(name);
   durability.add_effect({Op::remind_at, std::string(name), first.planned.time_since_epoch().count(),
@@ -138,7 +138,7 @@ void DurableActor::remove_reminder(std::string_view name) {
 void DurableActor::add_activity(std::string_view name, std::string_view kind,
                                 const Message& request) {
   Durability& durability = Durability::of_handler(*this);
-  state::MessageBody body = durability.body_of(request, 0);
+  storage::MessageBody body = durability.body_of(request, 0);
   body.message = new_activity(kind, std::move(body.message));
   remove_activity(name);
   durability.use_activities();
@@ -152,7 +152,7 @@ void DurableActor::remove_activity(std::string_view name) {
 }
 
 std::string_view DurableActor::ended_activity() const {
-  const state::DueMessage* const due = durability_ ? durability_->due_message() : nullptr;
+  const storage::DueMessage* const due = durability_ ? durability_->due_message() : nullptr;
   return due != nullptr ? activity_of_reminder(due->reminder) : std::string_view();
 }
 

@@ -1,16 +1,16 @@
 #include "goakt/durable/transactions/durable_grains.h"
 
-#include "goakt/durable/transactions/durability.h"
-#include "goakt/durable/transactions/lone_attempts.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
-#include "goakt/durable/projections/projection.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/text.h"
+#include "goakt/durable/projections/projection.h"
 #include "goakt/durable/storage/client.h"
+#include "goakt/durable/transactions/durability.h"
+#include "goakt/durable/transactions/lone_attempts.h"
 
 #include <functional>
 #include <string>
@@ -22,14 +22,14 @@ namespace {
 
 // Runs a request and its response in turns of two guardians, so that the seed decides what happens
 // before, between and after them.
-class SeededPool final : public state::Pool {
+class SeededPool final : public storage::Pool {
  public:
-  SeededPool(System& system, state::Engine& engine)
+  SeededPool(System& system, storage::Engine& engine)
       : requests_(pid_of(*system.root)),
         responses_(pid_of(*system.system_guardian)),
         connection_(engine.connect(system.facade->name())) {}
 
-  void run(std::function<void(state::Connection&)> request, std::function<void()> done) override {
+  void run(std::function<void(storage::Connection&)> request, std::function<void()> done) override {
     post(requests_, [this, request = std::move(request), done = std::move(done)](Cell&) {
       request(*connection_);
       post(responses_, [done](Cell&) { done(); });
@@ -39,20 +39,20 @@ class SeededPool final : public state::Pool {
  private:
   const Pid requests_;
   const Pid responses_;
-  const std::unique_ptr<state::Connection> connection_;
+  const std::unique_ptr<storage::Connection> connection_;
 };
 
-std::shared_ptr<state::Client> make_state_client(System& system) {
-  state::Options options = system.options.state;
+std::shared_ptr<storage::Client> make_state_client(System& system) {
+  storage::Options options = system.options.state;
   if (!options.pool) {
     if (!options.engine) return nullptr;
     if (system.dispatcher.seeded()) {
       options.pool = std::make_shared<SeededPool>(system, *options.engine);
     } else {
       const std::string name(system.facade->name());
-      options.pool = state::make_thread_pool(*options.engine, name, options.connections);
+      options.pool = storage::make_thread_pool(*options.engine, name, options.connections);
       options.index_pool =
-          state::make_thread_pool(*options.engine, name, state::IndexRequests::kConnections);
+          storage::make_thread_pool(*options.engine, name, storage::IndexRequests::kConnections);
     }
   }
   const auto timers = [&system](Duration delay, std::function<void()> task) {
@@ -69,11 +69,11 @@ std::shared_ptr<state::Client> make_state_client(System& system) {
       system.timers.after(delay, in_turn);
   };
   const auto attempts = std::make_shared<LoneAttempts>(system, workers);
-  return std::make_shared<state::Client>(
-      std::move(options), state::Client::Host{system.clock, system.options.logger, timers},
-      state::Waker::Host{system.clock, system.options.logger, workers,
-                         std::bind_front(&LoneAttempts::wake, attempts),
-                         [&system] { return system.running() && !system.pause.has_begun(); }});
+  return std::make_shared<storage::Client>(
+      std::move(options), storage::Client::Host{system.clock, system.options.logger, timers},
+      storage::Waker::Host{system.clock, system.options.logger, workers,
+                           std::bind_front(&LoneAttempts::wake, attempts),
+                           [&system] { return system.running() && !system.pause.has_begun(); }});
 }
 
 }  // namespace
@@ -107,7 +107,7 @@ Status DurableGrains::admit(std::string_view name, const DurableKind& kind,
   // Polling delivers stored reminders to grains that are not active. It starts after a delay, so
   // that the program can register its other kinds first. A cluster member starts it after its join.
   if (!system_.ports.grains)
-    system_.timers.after(state::Client::kPollInterval, [this] { client_->start_polling(); });
+    system_.timers.after(storage::Client::kPollInterval, [this] { client_->start_polling(); });
   return {};
 }
 

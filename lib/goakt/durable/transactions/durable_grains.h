@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-namespace goakt::state {
+namespace goakt::storage {
 class Client;
 }
 
@@ -25,7 +25,7 @@ class DurableGrains final : public DurabilityHooks {
   explicit DurableGrains(System& system) : system_(system) {}
 
   // Null before the start, and if SystemOptions::state has no engine.
-  state::Client* client() const { return client_.get(); }
+  storage::Client* client() const { return client_.get(); }
 
   // The last state that neither this node nor a newer member could read.
   struct Unreadable {
@@ -47,7 +47,7 @@ class DurableGrains final : public DurabilityHooks {
 
  private:
   System& system_;
-  std::shared_ptr<state::Client> client_;  // constant after the start
+  std::shared_ptr<storage::Client> client_;  // constant after the start
 };
 
 }  // namespace goakt::internal

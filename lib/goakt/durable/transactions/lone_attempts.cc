@@ -1,16 +1,16 @@
 #include "goakt/durable/transactions/lone_attempts.h"
 
-#include "goakt/durable/transactions/durability.h"
-#include "goakt/durable/transactions/state_access.h"
 #include "goakt/actor/grains/grain_admission.h"
 #include "goakt/actor/grains/grains.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
-#include "goakt/actor/quarantine/screening.h"
 #include "goakt/actor/ports/remote.h"
+#include "goakt/actor/quarantine/screening.h"
 #include "goakt/base/limits.h"
 #include "goakt/durable/storage/client.h"
+#include "goakt/durable/transactions/durability.h"
+#include "goakt/durable/transactions/state_access.h"
 
 #include <chrono>
 #include <cstddef>
@@ -46,7 +46,7 @@ bool is_projection(const System& system, const GrainId& id) {
 
 }  // namespace
 
-void LoneAttempts::wake(const state::WakeUp& wake_up, Callback<void> done) {
+void LoneAttempts::wake(const storage::WakeUp& wake_up, Callback<void> done) {
   const GrainId id(wake_up.id);
   const bool is_repeated = wake_up.is_repeated || is_projection(system_, id);
   if (!is_repeated || !quarantine_of(system_).is_kept()) return send(id, std::move(done));
@@ -75,7 +75,7 @@ void LoneAttempts::send(const GrainId& id, Callback<void> done) {
   if (!system_.running()) return done(fail(ErrorCode::system_shutting_down));
   const Ref receiver = id.kind() == kOutboxKind ? Ref(id.name()) : Ref(id);
   RemoteAccess(*system_.facade)
-      .ask_async(receiver, Message::make<WakeUp>(), {}, state::kWakeInterval,
+      .ask_async(receiver, Message::make<WakeUp>(), {}, storage::kWakeInterval,
                  [done = std::move(done)](Result<Message> reply) {
                    done(std::move(reply).map([](const Message&) {}));
                  });

@@ -27,8 +27,8 @@ class LoneAttempts {
   // `workers` must not run tasks after the end of this object.
   LoneAttempts(System& system, Executor workers) : system_(system), workers_(std::move(workers)) {}
 
-  // See state::Waker::Host::wake. A wake-up that joins a short line counts as done.
-  void wake(const state::WakeUp& wake_up, Callback<void> done);
+  // See storage::Waker::Host::wake. A wake-up that joins a short line counts as done.
+  void wake(const storage::WakeUp& wake_up, Callback<void> done);
 
  private:
   void send(const GrainId& id, Callback<void> done);

@@ -1,5 +1,3 @@
-#include "goakt/durable/transactions/durability.h"
-#include "goakt/durable/transactions/durable_grains.h"
 #include "goakt/actor/grains/grain_admission.h"
 #include "goakt/actor/grains/grain_lifecycle.h"
 #include "goakt/actor/grains/newer_member.h"
@@ -8,6 +6,8 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/message/context.h"
 #include "goakt/durable/storage/message_body.h"
+#include "goakt/durable/transactions/durability.h"
+#include "goakt/durable/transactions/durable_grains.h"
 
 #include <string>
 #include <utility>
@@ -33,7 +33,7 @@ void Durability::on_unreadable_state(std::string reason) {
       .last_unreadable.set({system.clock.now(), id_, std::move(reason)});
 }
 
-Result<Message> Durability::read_stored(state::MessageBody body) {
+Result<Message> Durability::read_stored(storage::MessageBody body) {
   const auto& [type, bytes] = body.message;
   Result<Message> message = Message::parse(type, bytes);
   if (message ? is_for_newer_member(cell_, *message) : has_newer_member(cell_, type)) {
@@ -50,7 +50,7 @@ Result<Message> Durability::read_stored(state::MessageBody body) {
   return std::move(*message).with_context(make_context(std::move(body.context)));
 }
 
-Result<Message> Durability::upgrade_stored(const state::Value& stored) {
+Result<Message> Durability::upgrade_stored(const storage::Value& stored) {
   try {
     GOAKT_TRY(Message upgraded, object().convert_message(stored.type, stored.bytes));
     if (!upgraded)

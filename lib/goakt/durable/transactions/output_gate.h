@@ -2,11 +2,11 @@
 
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/output.h"
+#include "goakt/actor/message/envelope.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/ref.h"
 #include "goakt/actor/span.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <cstdint>
 #include <deque>

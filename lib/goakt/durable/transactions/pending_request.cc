@@ -8,10 +8,11 @@
 
 namespace goakt::internal {
 
-PendingRequest::PendingRequest(ReceiveContext& ctx, state::Client& client, state::Request request) {
+PendingRequest::PendingRequest(ReceiveContext& ctx, storage::Client& client,
+                               storage::Request request) {
   const std::uint64_t origin = open(ctx, "a request to the database");
   if (origin == 0) return;
-  call_ = client.submit(std::move(request), [origin](Result<state::Response> response) {
+  call_ = client.submit(std::move(request), [origin](Result<storage::Response> response) {
     if (response)
       complete(origin, Message::of(*std::move(response)).release());
     else

@@ -10,17 +10,17 @@ namespace goakt::internal {
 // A request to the database, for a coroutine handler that awaits its response.
 class PendingRequest : public PendingReply {
  public:
-  PendingRequest(ReceiveContext& ctx, state::Client& client, state::Request request);
+  PendingRequest(ReceiveContext& ctx, storage::Client& client, storage::Request request);
   ~PendingRequest();
 
   bool await_ready() const noexcept { return ready(); }
 
   void await_suspend(std::coroutine_handle<> waiting) { suspend(waiting); }
 
-  Result<state::Response> await_resume() { return reply_as<state::Response>(take()); }
+  Result<storage::Response> await_resume() { return reply_as<storage::Response>(take()); }
 
  private:
-  state::CallPtr call_;
+  storage::CallPtr call_;
 };
 
 }  // namespace goakt::internal

@@ -22,32 +22,32 @@ bool is_internal_reminder(std::string_view name) {
 
 }  // namespace
 
-Reminders::Reminders(const state::Loaded& row, TimePoint now) {
+Reminders::Reminders(const storage::Loaded& row, TimePoint now) {
   observe_clock(row.now, now);
   is_complete_ =
-      !at_limit(Limit::listed_reminders, row.reminders.size() > state::kMaxLoadedReminders);
-  for (const state::StoredReminder& stored : row.reminders)
+      !at_limit(Limit::listed_reminders, row.reminders.size() > storage::kMaxLoadedReminders);
+  for (const storage::StoredReminder& stored : row.reminders)
     add(stored.name, {stored.due, stored.schedule, stored.is_dead_letter});
 }
 
 void Reminders::add(const std::string& name, Entry entry) {
   if (!is_complete_ || is_internal_reminder(name)) return;
   entries_.insert_or_assign(name, std::move(entry));
-  is_complete_ = !at_limit(Limit::listed_reminders, entries_.size() > state::kMaxLoadedReminders);
+  is_complete_ = !at_limit(Limit::listed_reminders, entries_.size() > storage::kMaxLoadedReminders);
   if (!is_complete_) entries_.clear();
 }
 
-void Reminders::settle(const state::DueMessage& message, state::Effect::Op how, TimePoint now) {
+void Reminders::settle(const storage::DueMessage& message, storage::Effect::Op how, TimePoint now) {
   const auto found = entries_.find(message.reminder);
   if (found == entries_.end()) return;
-  if (how == state::Effect::Op::done) return static_cast<void>(entries_.erase(found));
-  found->second.due = database_time(now) + state::retry_delay(message.attempts);
-  found->second.is_dead_letter = how == state::Effect::Op::give_up;
+  if (how == storage::Effect::Op::done) return static_cast<void>(entries_.erase(found));
+  found->second.due = database_time(now) + storage::retry_delay(message.attempts);
+  found->second.is_dead_letter = how == storage::Effect::Op::give_up;
 }
 
-void Reminders::apply(std::span<const state::Effect> effects, const Clock& clock) {
-  using Op = state::Effect::Op;
-  for (const state::Effect& effect : effects) {
+void Reminders::apply(std::span<const storage::Effect> effects, const Clock& clock) {
+  using Op = storage::Effect::Op;
+  for (const storage::Effect& effect : effects) {
     if (effect.op == Op::remind || effect.op == Op::remind_at) {
       const WallTime from = effect.op == Op::remind ? database_time(clock.now()) : WallTime();
       add(effect.key,
@@ -61,22 +61,22 @@ void Reminders::apply(std::span<const state::Effect> effects, const Clock& clock
   }
 }
 
-std::optional<state::Effect> Reminders::next_run(const state::DueMessage& message,
-                                                 std::span<const state::Effect> effects,
-                                                 TimePoint now) const {
-  const auto ends_it = [&](const state::Effect& effect) { return forgets(effect, message); };
-  const auto run = state::Recurrence::decode(message.schedule);
+std::optional<storage::Effect> Reminders::next_run(const storage::DueMessage& message,
+                                                   std::span<const storage::Effect> effects,
+                                                   TimePoint now) const {
+  const auto ends_it = [&](const storage::Effect& effect) { return forgets(effect, message); };
+  const auto run = storage::Recurrence::decode(message.schedule);
   if (!run || std::ranges::any_of(effects, ends_it)) return std::nullopt;
   const auto next = run->next(database_time(now));
   if (!next) return std::nullopt;
-  return state::Effect{state::Effect::Op::remind_at, message.reminder,
-                       next->planned.time_since_epoch().count(), message.body, next->encode()};
+  return storage::Effect{storage::Effect::Op::remind_at, message.reminder,
+                         next->planned.time_since_epoch().count(), message.body, next->encode()};
 }
 
 std::vector<ReminderInfo> Reminders::list(TimePoint now) const {
   if (!is_complete_)
     throw Error(ErrorCode::invalid_argument, "reminders() cannot list more than " +
-                                                 std::to_string(state::kMaxLoadedReminders) +
+                                                 std::to_string(storage::kMaxLoadedReminders) +
                                                  " reminders; keep their names in the state");
   std::vector<ReminderInfo> all;
   for (const auto& [name, entry] : entries_) {
@@ -85,7 +85,7 @@ std::vector<ReminderInfo> Reminders::list(TimePoint now) const {
     info.is_dead_letter = entry.is_dead_letter;
     if (!entry.is_dead_letter)
       info.due_in = std::max<Duration>(entry.due - database_time(now), Duration::zero());
-    if (auto rule = state::Recurrence::decode(entry.schedule)) {
+    if (auto rule = storage::Recurrence::decode(entry.schedule)) {
       info.interval = rule->interval;
       info.cron = std::move(rule->cron);
     }

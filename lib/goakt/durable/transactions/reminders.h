@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/durable/durable.h"
 #include "goakt/base/clock.h"
+#include "goakt/durable/durable.h"
 #include "goakt/durable/storage/engine.h"
 
 #include <functional>
@@ -18,7 +18,7 @@ namespace goakt::internal {
 class Reminders {
  public:
   Reminders() = default;
-  Reminders(const state::Loaded& row, TimePoint now);
+  Reminders(const storage::Loaded& row, TimePoint now);
 
   // A response that has arrived by `now` shows that time of the database.
   void observe_clock(WallTime database, TimePoint now) {
@@ -29,17 +29,17 @@ class Reminders {
   WallTime database_time(TimePoint now) const { return epoch_ + now.time_since_epoch(); }
 
   // Notes the effect `done`, `fail` or `give_up` for a message. Call it before apply().
-  void settle(const state::DueMessage& message, state::Effect::Op how, TimePoint now);
+  void settle(const storage::DueMessage& message, storage::Effect::Op how, TimePoint now);
   // Notes the effects that add and remove reminders.
-  void apply(std::span<const state::Effect> effects, const Clock& clock);
+  void apply(std::span<const storage::Effect> effects, const Clock& clock);
 
   // Returns the effect that stores the next run of a recurring reminder, unless the effects of the
   // handler that has accepted it cancel or replace it.
-  std::optional<state::Effect> next_run(const state::DueMessage& message,
-                                        std::span<const state::Effect> effects,
-                                        TimePoint now) const;
+  std::optional<storage::Effect> next_run(const storage::DueMessage& message,
+                                          std::span<const storage::Effect> effects,
+                                          TimePoint now) const;
 
-  // Throws if the actor has had more than state::kMaxLoadedReminders.
+  // Throws if the actor has had more than storage::kMaxLoadedReminders.
   std::vector<ReminderInfo> list(TimePoint now) const;
 
  private:

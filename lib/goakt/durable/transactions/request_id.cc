@@ -1,7 +1,7 @@
-#include "goakt/durable/transactions/durability.h"
 #include "goakt/actor/receive_context.h"
 #include "goakt/base/uuid.h"
 #include "goakt/durable/storage/stable_id.h"
+#include "goakt/durable/transactions/durability.h"
 
 #include <string>
 
@@ -13,14 +13,14 @@ std::string ReceiveContext::request_id() const {
       cell.has(internal::kGrain) ? grain().text() : std::string(cell.name());
   const internal::Durability* const durability = internal::durability_of(cell);
   // After a restore from a backup, a number may belong to another message.
-  if (const state::DueMessage* const due = durability ? durability->due_message() : nullptr)
-    return state::stable_id(receiver + "\nmessage\n" + std::to_string(due->number) + "\n" +
-                            due->body);
+  if (const storage::DueMessage* const due = durability ? durability->due_message() : nullptr)
+    return storage::stable_id(receiver + "\nmessage\n" + std::to_string(due->number) + "\n" +
+                              due->body);
   if (const MessageContext* const sent = envelope_ ? envelope_->context : nullptr;
       sent != nullptr && !sent->idempotency_key.empty())
-    return state::stable_id(receiver + "\nkey\n" + sent->idempotency_key + "\n" +
-                            sent->caller.id());
-  return state::stable_id(Uuid::random().to_string());
+    return storage::stable_id(receiver + "\nkey\n" + sent->idempotency_key + "\n" +
+                              sent->caller.id());
+  return storage::stable_id(Uuid::random().to_string());
 }
 
 }  // namespace goakt

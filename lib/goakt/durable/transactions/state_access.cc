@@ -1,22 +1,22 @@
 #include "goakt/durable/transactions/state_access.h"
 
-#include "goakt/durable/transactions/durability.h"
-#include "goakt/durable/transactions/durable_grains.h"
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/durable/storage/client.h"
+#include "goakt/durable/transactions/durability.h"
+#include "goakt/durable/transactions/durable_grains.h"
 
 #include <string>
 
 namespace goakt {
 
-state::Client* state_client(const ActorSystem& system) {
+storage::Client* state_client(const ActorSystem& system) {
   const auto& hooks = *internal::System::of(system).hooks.durability;
   return static_cast<const internal::DurableGrains&>(hooks).client();
 }
 
 void wake_durable(ActorSystem& system, std::string_view id) {
-  if (state::Client* const client = state_client(system)) client->waker().wake(std::string(id));
+  if (storage::Client* const client = state_client(system)) client->waker().wake(std::string(id));
 }
 
 std::optional<UnreadableState> recent_unreadable_state(const ActorSystem& system, Duration period) {

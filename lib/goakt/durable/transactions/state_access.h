@@ -14,12 +14,12 @@ namespace goakt {
 
 class ActorSystem;
 
-namespace state {
+namespace storage {
 class Client;
 }
 
 // Returns null if the system has no engine.
-GOAKT_API state::Client* state_client(const ActorSystem& system);
+GOAKT_API storage::Client* state_client(const ActorSystem& system);
 
 // Makes the grain with the id KIND/NAME fetch its due messages, and activates it if necessary.
 GOAKT_API void wake_durable(ActorSystem& system, std::string_view id);

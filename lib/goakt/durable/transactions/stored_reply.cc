@@ -1,12 +1,12 @@
 #include "goakt/durable/transactions/stored_reply.h"
 
+#include "goakt/actor/message/context.h"
+#include "goakt/actor/message/deterministic_bytes.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/formats/msgpack.h"
 #include "goakt/base/hash.h"
-#include "goakt/base/text.h"
-#include "goakt/actor/message/context.h"
-#include "goakt/actor/message/deterministic_bytes.h"
 #include "goakt/base/problem/problem.h"
+#include "goakt/base/text.h"
 
 #include <algorithm>
 #include <utility>

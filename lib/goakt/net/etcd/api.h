@@ -1,9 +1,9 @@
 #pragma once
 
-#include "goakt/net/etcd/types.h"
 #include "goakt/base/async/executor.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
+#include "goakt/net/etcd/types.h"
 
 #include <chrono>
 #include <cstddef>

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "goakt/net/etcd/api.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
+#include "goakt/net/etcd/api.h"
 
 #include <chrono>
 #include <memory>

@@ -1,11 +1,11 @@
 #include "goakt/net/nats/client.h"
 
-#include "goakt/net/http/client/failover.h"
-#include "goakt/net/nats/internal/handles.h"
 #include "goakt/base/backoff.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
+#include "goakt/net/http/client/failover.h"
+#include "goakt/net/nats/internal/handles.h"
 
 #include <algorithm>
 #include <cstdint>

@@ -1,7 +1,7 @@
 #include "goakt/net/nats/key_value.h"
 
-#include "goakt/net/nats/internal/handles.h"
 #include "goakt/base/mutex.h"
+#include "goakt/net/nats/internal/handles.h"
 
 #include <algorithm>
 #include <map>

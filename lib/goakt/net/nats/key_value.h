@@ -1,8 +1,8 @@
 #pragma once
 
-#include "goakt/net/nats/client.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
+#include "goakt/net/nats/client.h"
 
 #include <chrono>
 #include <cstdint>

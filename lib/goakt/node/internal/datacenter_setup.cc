@@ -1,13 +1,13 @@
 #include "goakt/node/internal/datacenter_setup.h"
 
 #include "goakt/actor/ports/remote.h"
+#include "goakt/cluster/datacenter/actor_finder.h"
+#include "goakt/cluster/datacenter/datacenter_placer.h"
+#include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/config/etcd.h"
 #include "goakt/config/keys.h"
-#include "goakt/cluster/datacenter/actor_finder.h"
-#include "goakt/cluster/datacenter/datacenter_placer.h"
-#include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/node/internal/providers.h"
 
 #include <algorithm>
@@ -37,7 +37,7 @@ datacenter::DatacentersOptions datacenter_options(const config::Settings& settin
           .log = std::move(log)};
 }
 
-datacenter::Members datacenter_members(const manage::LocalNode& node) {
+datacenter::Members datacenter_members(const operations::LocalNode& node) {
   const cluster::Membership& membership = node.cluster()->members;
   datacenter::Members members{{node.remoting_address()}};
   // The losing side of a split must leave the record to the other one.
@@ -61,8 +61,8 @@ std::string datacenter_id(const config::Settings& settings) {
 }
 
 std::shared_ptr<datacenter::Datacenters> set_up_datacenters(
-    const manage::LocalNode& node, const config::Settings& settings,
-    std::shared_ptr<remoting::Client> client,
+    const operations::LocalNode& node, const config::Settings& settings,
+    std::shared_ptr<remote::Client> client,
     std::unique_ptr<controlplane::ControlPlane> control_plane, std::shared_ptr<Placer> local,
     const Logger& log) {
   datacenter::DatacenterPlacer::Options placer{std::move(local)};
@@ -84,9 +84,9 @@ std::shared_ptr<datacenter::Datacenters> set_up_datacenters(
   return datacenters;
 }
 
-void start_datacenters(const manage::LocalNode& node,
+void start_datacenters(const operations::LocalNode& node,
                        const std::shared_ptr<datacenter::Datacenters>& datacenters,
-                       observe::EventLog& events) {
+                       telemetry::EventLog& events) {
   node.cluster()->members.on_change([datacenters] { datacenters->members_changed(); });
   const auto add_event = [&events](const std::string& id, std::string_view state) {
     events.add("dc.changed", id, std::string(state));

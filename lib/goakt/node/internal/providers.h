@@ -2,9 +2,9 @@
 
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
-#include "goakt/config/settings.h"
 #include "goakt/cluster/datacenter/controlplane/control_plane.h"
 #include "goakt/cluster/discovery/provider.h"
+#include "goakt/config/settings.h"
 #include "goakt/plugin/adapters.h"
 
 #include <memory>

@@ -2,11 +2,11 @@
 
 #include "goakt/base/mutex.h"
 #include "goakt/base/text.h"
+#include "goakt/cluster/dmap/io/map_service.h"
 #include "goakt/cluster/store/io/etcd_store.h"
 #include "goakt/cluster/store/io/map_store.h"
 #include "goakt/config/etcd.h"
 #include "goakt/config/remoting.h"
-#include "goakt/cluster/dmap/io/map_service.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/split_brain.h"
 
@@ -144,7 +144,7 @@ Result<SharedStore> SharedStore::open(const config::Settings& settings, const Re
     };
   }
   if (kind == "etcd") {
-    shared.store = std::make_shared<manage::MeteredStore>(etcd);
+    shared.store = std::make_shared<operations::MeteredStore>(etcd);
     shared.session_ttl = settings.duration("cluster.etcd.ttl");
   }
   if (kind != "map") return shared;
@@ -157,7 +157,7 @@ Result<SharedStore> SharedStore::open(const config::Settings& settings, const Re
   options.read_timeout = settings.duration("cluster.read-timeout");
   options.write_timeout = settings.duration("cluster.write-timeout");
   options.goakt_version = config::goakt_version(settings);
-  shared.store = std::make_shared<manage::MeteredStore>(
+  shared.store = std::make_shared<operations::MeteredStore>(
       std::make_shared<cluster::MapStore>(shared.map, options));
   shared.session_ttl =
       std::max<Duration>(kMapSession, kTimeoutsPerMapSession * shared.resolver->options().timeout);

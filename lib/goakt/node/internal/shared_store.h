@@ -24,7 +24,7 @@ namespace goakt::node {
 // The store that the members of a cluster share, as cluster.store says.
 struct SharedStore {
   // Null if the members share none: each has its own names.
-  std::shared_ptr<manage::MeteredStore> store = nullptr;
+  std::shared_ptr<operations::MeteredStore> store = nullptr;
   // This node's part of the distributed map. Null for other stores. Stop it before `store` is
   // destroyed.
   std::shared_ptr<dmap::MapService> map = nullptr;

@@ -1,7 +1,7 @@
 #include "goakt/node/internal/split_brain.h"
 
-#include "goakt/actor/ports/move.h"
 #include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/ports/move.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 
@@ -51,7 +51,7 @@ cluster::SplitBrainOptions split_brain_options(const config::Settings& settings,
 }
 
 std::function<void(const cluster::SplitBrainStatus&)> obey_resolver(ActorSystem& system,
-                                                                    observe::AddEvent add_event,
+                                                                    telemetry::AddEvent add_event,
                                                                     Logger log,
                                                                     cluster::NameOf name_of) {
   return [&system, add_event = std::move(add_event), is_paused = std::make_shared<bool>(false),

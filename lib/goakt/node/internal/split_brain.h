@@ -37,7 +37,7 @@ cluster::SplitBrainOptions split_brain_options(const config::Settings& settings,
 // Returns the function that reports the decisions of the resolver, and stops the actors of a side
 // that has lost. `system` must exist until the resolver has been left.
 std::function<void(const cluster::SplitBrainStatus&)> obey_resolver(ActorSystem& system,
-                                                                    observe::AddEvent add_event,
+                                                                    telemetry::AddEvent add_event,
                                                                     Logger log,
                                                                     cluster::NameOf name_of);
 

@@ -5,8 +5,8 @@
 #include "goakt/base/text.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/base/uuid.h"
-#include "goakt/node/operations/operations.h"
 #include "goakt/node/operations/lookup.h"
+#include "goakt/node/operations/operations.h"
 #include "goakt/node/operations/spawner.h"
 
 #include <google/protobuf/wrappers.pb.h>
@@ -18,7 +18,7 @@
 #include <thread>
 #include <vector>
 
-namespace goakt::manage {
+namespace goakt::operations {
 
 namespace {
 
@@ -43,7 +43,7 @@ class Sink final : public Actor {
 // Tells the senders when to stop: after a common number of messages, or at a point in time.
 class MessageQuota {
  public:
-  MessageQuota(const BenchRequest& request, maintenance::Operation& operation)
+  MessageQuota(const BenchRequest& request, operations::Operation& operation)
       : operation_(operation), timed_(request.time.has_value()), left_(request.messages) {
     if (timed_) end_ = SteadyClock::now() + *request.time;
     if (!timed_) operation.set_total(request.messages);
@@ -62,7 +62,7 @@ class MessageQuota {
   }
 
  private:
-  maintenance::Operation& operation_;
+  operations::Operation& operation_;
   const bool timed_;
   std::atomic<std::uint64_t> left_;
   SteadyClock::time_point end_;
@@ -82,7 +82,7 @@ Message message_of(std::size_t size) {
 }
 
 BenchResult send_tells(const Pid& to, const BenchRequest& request, MessageQuota& quota,
-                       maintenance::Operation& operation) {
+                       operations::Operation& operation) {
   BenchResult result;
   while (const std::uint64_t count = quota.take(64)) {
     while (to.mailbox_depth() > request.in_flight && !operation.is_cancelled())
@@ -100,7 +100,7 @@ BenchResult send_tells(const Pid& to, const BenchRequest& request, MessageQuota&
 }
 
 BenchResult send_asks(const Pid& to, const BenchRequest& request, MessageQuota& quota,
-                      maintenance::Operation& operation) {
+                      operations::Operation& operation) {
   BenchResult result;
   std::uint64_t unreported = 0;
   while (quota.take(1) != 0) {
@@ -126,7 +126,7 @@ BenchResult send_asks(const Pid& to, const BenchRequest& request, MessageQuota& 
 
 BenchResult spawn_many(const LocalNode& node, const Spawner& spawner, const std::string& prefix,
                        const BenchRequest& request, MessageQuota& quota,
-                       maintenance::Operation& operation) {
+                       operations::Operation& operation) {
   BenchResult result;
   std::vector<Pid> spawned;
   while (quota.take(1) != 0) {
@@ -225,7 +225,7 @@ Result<Message> bench_message(const Kind* kind, std::size_t size) {
 }
 
 Status run_bench(const LocalNode& node, const Spawner& spawner, const BenchRequest& options,
-                 maintenance::Operation& operation) {
+                 operations::Operation& operation) {
   using Type = BenchRequest::Type;
   BenchRequest request = options;
   if (!request.message)
@@ -286,4 +286,4 @@ Status run_bench(const LocalNode& node, const Spawner& spawner, const BenchReque
   return {};
 }
 
-}  // namespace goakt::manage
+}  // namespace goakt::operations

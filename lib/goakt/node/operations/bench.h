@@ -1,8 +1,8 @@
 #pragma once
 
+#include "goakt/actor/message/envelope.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <chrono>
 #include <cstddef>
@@ -15,11 +15,11 @@ namespace goakt {
 struct Kind;
 }
 
-namespace goakt::maintenance {
+namespace goakt::operations {
 class Operation;
 }
 
-namespace goakt::manage {
+namespace goakt::operations {
 
 class LocalNode;
 class Spawner;
@@ -50,6 +50,6 @@ struct BenchRequest {
 // all messages.
 [[nodiscard]] GOAKT_API Status run_bench(const LocalNode& node, const Spawner& spawner,
                                          const BenchRequest& request,
-                                         maintenance::Operation& operation);
+                                         operations::Operation& operation);
 
-}  // namespace goakt::manage
+}  // namespace goakt::operations

@@ -19,7 +19,7 @@
 #include <string>
 #include <utility>
 
-namespace goakt::maintenance {
+namespace goakt::operations {
 
 using cluster::NodeState;
 
@@ -266,7 +266,7 @@ Status Drainer::drain(Operation& operation, const DrainRequest& request) {
   };
   std::uint64_t tells = 0;
   const auto finish = [&]() -> Status {
-    if (!operation.is_cancelled()) refs::drain_endpoints(parts_.system);
+    if (!operation.is_cancelled()) stream_refs::drain_endpoints(parts_.system);
     tells = deliver_tells(operation, parts_, time_after(began, request.limits.deadline));
     if (tells == 0) return {};
     return unexpected(
@@ -445,4 +445,4 @@ bool Drainer::hurry() {
   return true;
 }
 
-}  // namespace goakt::maintenance
+}  // namespace goakt::operations

@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-namespace goakt::maintenance {
+namespace goakt::operations {
 
 // Who takes a node out of service, and why.
 struct Cause {
@@ -115,4 +115,4 @@ class GOAKT_API Drainer {
   bool is_hurried_ GOAKT_GUARDED_BY(mutex_) = false;
 };
 
-}  // namespace goakt::maintenance
+}  // namespace goakt::operations

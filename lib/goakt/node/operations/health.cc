@@ -1,18 +1,18 @@
 #include "goakt/node/operations/health.h"
 
-#include "goakt/durable/transactions/state_access.h"
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
-#include "goakt/node/operations/maintenance.h"
-#include "goakt/node/operations/local_node.h"
-#include "goakt/plugin/application.h"
 #include "goakt/durable/storage/client.h"
+#include "goakt/durable/transactions/state_access.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/maintenance.h"
+#include "goakt/plugin/application.h"
 
 #include <algorithm>
 #include <chrono>
 
-namespace goakt::manage {
+namespace goakt::operations {
 
 bool Health::is_alive() const {
   if (has_failed()) return false;
@@ -49,7 +49,7 @@ std::vector<Check> Health::readiness() const {
   else if (node_.is_paused())
     checks.push_back({"names", false, Problem::no_quorum,
                       "the actor registry does not respond; the actors of this node are paused"});
-  if (const state::Client* const database = state_client(node_.system())) {
+  if (const storage::Client* const database = state_client(node_.system())) {
     const Status health = database->readiness();
     checks.push_back({"state-store", health.has_value(), Problem::state_unavailable,
                       health ? "" : health.error().message()});
@@ -77,4 +77,4 @@ bool Health::is_ready() const {
   return std::ranges::all_of(readiness(), &Check::ok);
 }
 
-}  // namespace goakt::manage
+}  // namespace goakt::operations

@@ -12,7 +12,7 @@ namespace goakt::plugin {
 class Application;
 }
 
-namespace goakt::manage {
+namespace goakt::operations {
 
 class LocalNode;
 
@@ -79,4 +79,4 @@ class GOAKT_API Health {
   const plugin::Application& application_;
 };
 
-}  // namespace goakt::manage
+}  // namespace goakt::operations

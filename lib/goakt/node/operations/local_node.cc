@@ -7,10 +7,10 @@
 #include <algorithm>
 #include <utility>
 
-namespace goakt::manage {
+namespace goakt::operations {
 
 LocalNode::LocalNode(ActorSystem& system, const Kinds& kinds, std::string id,
-                     const cluster::NodeNames& names, WallTime birthdate, remoting::Client* client)
+                     const cluster::NodeNames& names, WallTime birthdate, remote::Client* client)
     : system_(system),
       kinds_(kinds),
       id_(std::move(id)),
@@ -58,4 +58,4 @@ bool LocalNode::is_paused(std::string_view remoting_address) const {
   });
 }
 
-}  // namespace goakt::manage
+}  // namespace goakt::operations

@@ -32,15 +32,15 @@ namespace goakt::dmap {
 class MapService;
 }
 
-namespace goakt::maintenance {
+namespace goakt::operations {
 class Maintenance;
 }
 
-namespace goakt::remoting {
+namespace goakt::remote {
 class Client;
 }
 
-namespace goakt::manage {
+namespace goakt::operations {
 
 class MeteredStore;
 
@@ -49,7 +49,7 @@ struct Registry {
   MeteredStore& store;
   cluster::ActorDirectory& directory;
   cluster::RelocationService& relocator;
-  maintenance::Maintenance& maintenance;
+  operations::Maintenance& maintenance;
   dmap::MapService* map;  // null if the store is etcd
   // How many actors this node has stopped because another node had their name.
   const std::atomic<std::uint64_t>& stopped_duplicates;
@@ -70,7 +70,7 @@ class GOAKT_API LocalNode {
  public:
   // `client` is null if remoting is disabled.
   LocalNode(ActorSystem& system, const Kinds& kinds, std::string id,
-            const cluster::NodeNames& names, WallTime birthdate, remoting::Client* client);
+            const cluster::NodeNames& names, WallTime birthdate, remote::Client* client);
 
   // Makes all parts of the cluster visible at once. Call it once, when the node has joined.
   void set_cluster(const Cluster& joined);
@@ -95,7 +95,7 @@ class GOAKT_API LocalNode {
   Duration ask_timeout() const;
 
   // Null if remoting is disabled, which it never is in a cluster.
-  remoting::Client* client() const { return client_; }
+  remote::Client* client() const { return client_; }
 
   // HOST:PORT, by which a member can also be identified. Empty if remoting is disabled.
   std::string remoting_address() const;
@@ -119,17 +119,17 @@ class GOAKT_API LocalNode {
   const std::string id_;
   const cluster::NodeNames& names_;
   const WallTime birthdate_;
-  remoting::Client* const client_;
+  remote::Client* const client_;
   std::optional<Cluster> cluster_;
   std::atomic<bool> has_joined_{false};
 };
 
 // What operators set while the node runs. Thread-safe.
 struct Attributes {
-  observe::LogLevelControl log_level;
+  telemetry::LogLevelControl log_level;
   std::atomic<int> weight{100};  // the relative share of actors in weighted placement
   // Detects concurrent changes. Incremented after each change of the above, and of the state.
   std::atomic<std::uint64_t> version{1};
 };
 
-}  // namespace goakt::manage
+}  // namespace goakt::operations

@@ -12,7 +12,7 @@
 #include <functional>
 #include <utility>
 
-namespace goakt::manage {
+namespace goakt::operations {
 
 namespace {
 
@@ -66,4 +66,4 @@ Result<Pid> find_on_any_node(const LocalNode& node, std::string_view name) {
   return unexpected(child.error().clone());
 }
 
-}  // namespace goakt::manage
+}  // namespace goakt::operations

@@ -11,7 +11,7 @@
 
 // Finds the actors that operators name. All functions except the first block while a name is being
 // resolved, and can fail with the errors of the store of names.
-namespace goakt::manage {
+namespace goakt::operations {
 
 // Finds an actor of this node, system actors too: see find_actor(). Errors: actor_not_found,
 // ambiguous_name.
@@ -38,4 +38,4 @@ inline bool runs_nowhere(const Error& lookup) {
 // NAME, or PARENT/NAME. Errors: those of find_here().
 [[nodiscard]] GOAKT_API Result<Pid> find_on_any_node(const LocalNode& node, std::string_view name);
 
-}  // namespace goakt::manage
+}  // namespace goakt::operations

@@ -3,7 +3,7 @@
 #include <chrono>
 #include <utility>
 
-namespace goakt::maintenance {
+namespace goakt::operations {
 
 namespace {
 
@@ -47,4 +47,4 @@ void Maintenance::shut_down() {
   strand_->close();
 }
 
-}  // namespace goakt::maintenance
+}  // namespace goakt::operations

@@ -10,7 +10,7 @@
 
 #include <memory>
 
-namespace goakt::maintenance {
+namespace goakt::operations {
 
 // The parts with which operators take a member out of service and decide where actors run. A
 // coroutine on the bulk executor keeps the rules current and resumes rebalances. Thread-safe,
@@ -45,4 +45,4 @@ class GOAKT_API Maintenance {
   Rebalancer rebalancer_;
 };
 
-}  // namespace goakt::maintenance
+}  // namespace goakt::operations

@@ -2,7 +2,7 @@
 
 #include <chrono>
 
-namespace goakt::manage {
+namespace goakt::operations {
 
 template <class T>
 Callback<T> MeteredStore::metered(Call call, Callback<T> done) const {
@@ -82,4 +82,4 @@ std::unique_ptr<cluster::StoreWatch> MeteredStore::watch(
   return store_->watch(std::move(prefix), changes, std::move(on_change));
 }
 
-}  // namespace goakt::manage
+}  // namespace goakt::operations

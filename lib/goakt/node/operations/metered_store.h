@@ -1,9 +1,9 @@
 #pragma once
 
 #include "goakt/base/export.h"
+#include "goakt/base/metrics/exposition.h"
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/store/store.h"
-#include "goakt/base/metrics/exposition.h"
 
 #include <array>
 #include <cstddef>
@@ -16,7 +16,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::manage {
+namespace goakt::operations {
 
 // Passes all calls to another store, and counts their durations and errors. Thread-safe.
 class GOAKT_API MeteredStore final : public cluster::Store {
@@ -25,7 +25,7 @@ class GOAKT_API MeteredStore final : public cluster::Store {
   struct Calls {
     std::string_view operation;
     std::uint64_t errors = 0;
-    observe::Buckets seconds = observe::Buckets::of_requests();
+    metrics::Buckets seconds = metrics::Buckets::of_requests();
   };
 
   using AllCalls = std::array<Calls, 4>;
@@ -79,4 +79,4 @@ class GOAKT_API MeteredStore final : public cluster::Store {
   const std::shared_ptr<cluster::Store> store_;
 };
 
-}  // namespace goakt::manage
+}  // namespace goakt::operations

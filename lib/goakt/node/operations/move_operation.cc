@@ -8,7 +8,7 @@
 #include <set>
 #include <utility>
 
-namespace goakt::maintenance {
+namespace goakt::operations {
 
 namespace {
 
@@ -177,7 +177,7 @@ Status report_interrupted(Operation& operation, const cluster::PlacementService&
 
 Status run_moves(Operation& operation, cluster::PlacementService& placement, const MoveWork& work) {
   operation.set_phase("planning");
-  MoveProgress progress(std::min(work.limits.concurrency, remoting::MoveRequest::kMaxNames),
+  MoveProgress progress(std::min(work.limits.concurrency, remote::MoveRequest::kMaxNames),
                         std::bind_front(&cluster::PlacementService::name_of, &placement));
   const OperationStatus status = operation.status();
   MoveJournal journal(
@@ -223,4 +223,4 @@ Result<OperationPtr> recover_moves(const std::string& id, Operations& operations
                           });
 }
 
-}  // namespace goakt::maintenance
+}  // namespace goakt::operations

@@ -14,7 +14,7 @@ namespace goakt::cluster {
 class PlacementService;
 }
 
-namespace goakt::maintenance {
+namespace goakt::operations {
 
 struct MoveLimits {
   // The number of actors that move, and therefore pause, at the same time.
@@ -53,4 +53,4 @@ struct MoveWork {
                                                            Operations& operations,
                                                            cluster::PlacementService& placement);
 
-}  // namespace goakt::maintenance
+}  // namespace goakt::operations

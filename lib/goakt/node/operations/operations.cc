@@ -10,7 +10,7 @@
 #include <exception>
 #include <thread>
 
-namespace goakt::maintenance {
+namespace goakt::operations {
 
 namespace {
 
@@ -346,4 +346,4 @@ std::vector<Operations::Count> Operations::counts() const {
   return counts_;
 }
 
-}  // namespace goakt::maintenance
+}  // namespace goakt::operations

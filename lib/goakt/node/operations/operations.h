@@ -3,8 +3,8 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
-#include "goakt/base/result.h"
 #include "goakt/base/problem/problem.h"
+#include "goakt/base/result.h"
 
 #include <atomic>
 #include <chrono>
@@ -17,7 +17,7 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::maintenance {
+namespace goakt::operations {
 
 enum class OperationState : std::uint8_t {
   pending,
@@ -236,4 +236,4 @@ class GOAKT_API Operations {
   bool stopping_ GOAKT_GUARDED_BY(mutex_) = false;
 };
 
-}  // namespace goakt::maintenance
+}  // namespace goakt::operations

@@ -28,11 +28,11 @@ namespace goakt::dmap {
 class MapService;
 }
 
-namespace goakt::remoting {
+namespace goakt::remote {
 class Client;
 }
 
-namespace goakt::maintenance {
+namespace goakt::operations {
 
 class Operations;
 
@@ -46,12 +46,12 @@ struct Parts {
   cluster::PlacementService& placement;  // must be open
   cluster::SharedRules& rules;
   cluster::ActorMover& mover;
-  remoting::Client& client;
+  remote::Client& client;
   const dmap::MapService* map;  // null if the store is etcd
   Operations& operations;
   Executor bulk;
   Logger log;
-  // See remoting::Service::tells_for_former_actors.
+  // See remote::Service::tells_for_former_actors.
   std::function<std::uint64_t()> tells_for_former_actors;
   // Gets the name of each new state of this node, such as "draining".
   std::function<void(std::string state)> on_state;
@@ -59,4 +59,4 @@ struct Parts {
   std::function<void()> on_leave;
 };
 
-}  // namespace goakt::maintenance
+}  // namespace goakt::operations

@@ -2,6 +2,7 @@
 
 #include "goakt/base/async/pending_call.h"
 #include "goakt/base/formats/json.h"
+#include "goakt/cluster/dmap/io/map_service.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/placement/io/known_members.h"
 #include "goakt/cluster/placement/io/placement_service.h"
@@ -9,7 +10,6 @@
 #include "goakt/cluster/placement/survey.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/config/reload.h"
-#include "goakt/cluster/dmap/io/map_service.h"
 #include "goakt/node/operations/move_operation.h"
 #include "goakt/remote/client.h"
 
@@ -19,7 +19,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::maintenance {
+namespace goakt::operations {
 
 using cluster::MemberHealth;
 using cluster::PlacementRules;
@@ -46,7 +46,7 @@ Status check_map_settled(const dmap::MapService* map) {
 }
 
 // Returns the number of grains that have moved. Errors: those of remoting, and request_canceled.
-Result<std::uint64_t> await_hand_over(const Operation& operation, remoting::Client& client,
+Result<std::uint64_t> await_hand_over(const Operation& operation, remote::Client& client,
                                       const cluster::MemberStatus& from,
                                       const wire::HandOverGrains& batch) {
   auto moved = client.call(from.remoting, batch, cluster::kHandOverTimeout).start();
@@ -322,4 +322,4 @@ void Rebalancer::stop() {
   if (last && *last) parts_.operations.abort(**last);
 }
 
-}  // namespace goakt::maintenance
+}  // namespace goakt::operations

@@ -16,7 +16,7 @@
 #include <optional>
 #include <string>
 
-namespace goakt::maintenance {
+namespace goakt::operations {
 
 // Runs rebalances, one at a time in the whole cluster (cluster::RebalanceClaim). If the member that
 // runs one fails or stops working, another one continues with a new operation
@@ -90,4 +90,4 @@ class GOAKT_API Rebalancer {
   bool is_stopped_ = false;
 };
 
-}  // namespace goakt::maintenance
+}  // namespace goakt::operations

@@ -1,12 +1,12 @@
 #pragma once
 
-#include "goakt/base/result.h"
 #include "goakt/base/problem/problem.h"
+#include "goakt/base/result.h"
 
 #include <string>
 #include <utility>
 
-namespace goakt::maintenance {
+namespace goakt::operations {
 
 // Why an operator's request was not executed. Unlike an Error, whose codes are GoAkt's, it can be
 // any problem of the admin API. Plain value.
@@ -30,4 +30,4 @@ inline tl::unexpected<Refusal> refuse(Problem problem, std::string detail, std::
   return tl::unexpected(Refusal(problem, std::move(detail), std::move(hint)));
 }
 
-}  // namespace goakt::maintenance
+}  // namespace goakt::operations

@@ -11,7 +11,7 @@
 #include <cstddef>
 #include <utility>
 
-namespace goakt::maintenance {
+namespace goakt::operations {
 
 namespace {
 
@@ -80,7 +80,7 @@ Status hand_over_schedule(const Parts& parts, const std::string& reference,
   const TimePoint began = SystemClock::instance().now();
   GOAKT_TRY(ScheduleSnapshot snapshot, schedules.take(reference));
   Status adopted =
-      parts.client.call(address, remoting::AdoptSchedule{snapshot}, kAdoptionTimeout).get();
+      parts.client.call(address, remote::AdoptSchedule{snapshot}, kAdoptionTimeout).get();
   if (adopted || is_outcome_unknown(adopted.error())) return adopted;
   if (!snapshot.info.paused) snapshot.info.due_in -= SystemClock::instance().now() - began;
   if (const Status kept = schedules.adopt(snapshot); !kept)
@@ -185,4 +185,4 @@ void log_ending_schedules(const std::vector<ScheduleMove>& moves, const Logger& 
   }
 }
 
-}  // namespace goakt::maintenance
+}  // namespace goakt::operations

@@ -3,9 +3,9 @@
 #include "goakt/base/export.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/base/log.h"
+#include "goakt/base/problem/problem.h"
 #include "goakt/cluster/placement/move_plan.h"
 #include "goakt/node/operations/parts.h"
-#include "goakt/base/problem/problem.h"
 
 #include <functional>
 #include <optional>
@@ -14,7 +14,7 @@
 
 // Hands the schedules that operators have created over to other members
 // (docs/design/056-schedules-in-drains.md).
-namespace goakt::maintenance {
+namespace goakt::operations {
 
 // What becomes of one schedule of this node.
 struct ScheduleMove {
@@ -51,4 +51,4 @@ GOAKT_API void describe_schedule_moves(std::vector<ScheduleMove> moves, Json& do
 // Logs the schedules that have not moved, for a node that stops.
 void log_ending_schedules(const std::vector<ScheduleMove>& moves, const Logger& log);
 
-}  // namespace goakt::maintenance
+}  // namespace goakt::operations

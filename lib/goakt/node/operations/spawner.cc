@@ -1,14 +1,14 @@
 #include "goakt/node/operations/spawner.h"
 
-#include "goakt/actor/quarantine/construction.h"
 #include "goakt/actor/ports/prepared_spawn.h"
+#include "goakt/actor/quarantine/construction.h"
 #include "goakt/base/address.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/names.h"
 #include "goakt/base/type_names.h"
+#include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/cluster/placement/io/actor_placer.h"
 #include "goakt/cluster/store/actor_record.h"
-#include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/node/operations/lookup.h"
 #include "goakt/plugin/hosting.h"
 #include "goakt/remote/actor_calls.h"
@@ -17,7 +17,7 @@
 
 #include <thread>
 
-namespace goakt::manage {
+namespace goakt::operations {
 
 namespace {
 
@@ -156,7 +156,7 @@ Result<Pid> Spawner::accept_existing(const SpawnRequest& request, const Pid& exi
       return node_.client()->call(wire::node_of(address), std::move(query), kPeerTimeout).get();
     };
     text += " on " + node_.name_of(address.host_port());
-    auto known = ask(remoting::GetKind{request.name});
+    auto known = ask(remote::GetKind{request.name});
     if (!known && is_no_response(known.error()))
       return unexpected(Error(ErrorCode::unreachable,
                               text + ", which does not respond: " + known.error().message())
@@ -167,7 +167,7 @@ Result<Pid> Spawner::accept_existing(const SpawnRequest& request, const Pid& exi
     kind = std::move(known).value_or("");  // not known while the actor starts
     is_singleton =
         request.singleton &&
-        ask(remoting::IsInState{request.name, remoting::RemoteState::singleton}).value_or(false);
+        ask(remote::IsInState{request.name, remote::RemoteState::singleton}).value_or(false);
   }
   const bool is_same_kind = names::is_same_type(kind, request.kind);
   if (is_same_kind && (request.singleton ? is_singleton : request.if_absent)) return existing;
@@ -175,4 +175,4 @@ Result<Pid> Spawner::accept_existing(const SpawnRequest& request, const Pid& exi
               is_same_kind || kind.empty() ? text : text + " and is of kind " + kind);
 }
 
-}  // namespace goakt::manage
+}  // namespace goakt::operations

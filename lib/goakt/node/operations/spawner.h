@@ -12,7 +12,7 @@ namespace goakt::cluster {
 class ActorPlacer;
 }
 
-namespace goakt::manage {
+namespace goakt::operations {
 
 // An operator's request to spawn an actor.
 struct SpawnRequest {
@@ -57,4 +57,4 @@ class GOAKT_API Spawner {
   cluster::ActorPlacer& placer_;
 };
 
-}  // namespace goakt::manage
+}  // namespace goakt::operations

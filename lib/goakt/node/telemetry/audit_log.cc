@@ -2,7 +2,7 @@
 
 #include <utility>
 
-namespace goakt::observe {
+namespace goakt::telemetry {
 
 namespace {
 
@@ -61,4 +61,4 @@ AuditLog::Destination AuditLog::destination() const {
   return destination_;
 }
 
-}  // namespace goakt::observe
+}  // namespace goakt::telemetry

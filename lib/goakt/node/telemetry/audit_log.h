@@ -9,7 +9,7 @@
 #include <memory>
 #include <string>
 
-namespace goakt::observe {
+namespace goakt::telemetry {
 
 // The record of everything that changes a node, whichever way it came: through the admin API, from
 // another node, or as a signal. Its lines go to admin.audit-file, or to the log of the node if no
@@ -45,4 +45,4 @@ class GOAKT_API AuditLog {
   Destination destination_ GOAKT_GUARDED_BY(mutex_);
 };
 
-}  // namespace goakt::observe
+}  // namespace goakt::telemetry

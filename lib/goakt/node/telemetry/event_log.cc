@@ -7,7 +7,7 @@
 #include <charconv>
 #include <utility>
 
-namespace goakt::observe {
+namespace goakt::telemetry {
 
 namespace {
 
@@ -178,4 +178,4 @@ std::optional<std::uint64_t> EventLog::parse_id(std::string_view text) const {
   return id;
 }
 
-}  // namespace goakt::observe
+}  // namespace goakt::telemetry

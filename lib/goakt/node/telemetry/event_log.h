@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::observe {
+namespace goakt::telemetry {
 
 // An event of a node, as the admin API shows it.
 struct EventRecord {
@@ -80,4 +80,4 @@ class GOAKT_API EventLog {
   bool is_polling_ GOAKT_GUARDED_BY(mutex_) = false;  // one waiting reader polls the queue for all
 };
 
-}  // namespace goakt::observe
+}  // namespace goakt::telemetry

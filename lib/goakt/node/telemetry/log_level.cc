@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <utility>
 
-namespace goakt::observe {
+namespace goakt::telemetry {
 
 class LogLevelControl::Levels {
  public:
@@ -69,4 +69,4 @@ void LogLevelControl::configure(LogLevel level) {
   levels_->configure(level);
 }
 
-}  // namespace goakt::observe
+}  // namespace goakt::telemetry

@@ -8,7 +8,7 @@
 #include <memory>
 #include <optional>
 
-namespace goakt::observe {
+namespace goakt::telemetry {
 
 // The log level of a node: the configured one, or an override that an operator has set, for a
 // limited time or until the next reload. Thread-safe.
@@ -30,4 +30,4 @@ class GOAKT_API LogLevelControl {
   const std::shared_ptr<Levels> levels_;  // shared with the timers, which cannot be cancelled
 };
 
-}  // namespace goakt::observe
+}  // namespace goakt::telemetry

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-namespace goakt::observe {
+namespace goakt::telemetry {
 
 void LogRing::write(const LogRecord& record) noexcept {
   try {
@@ -45,4 +45,4 @@ std::uint64_t LogRing::last_id() const {
   return last_id_;
 }
 
-}  // namespace goakt::observe
+}  // namespace goakt::telemetry

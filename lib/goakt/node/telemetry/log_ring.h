@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-namespace goakt::observe {
+namespace goakt::telemetry {
 
 // A log line, formatted as JSON.
 struct LogLine {
@@ -56,4 +56,4 @@ class GOAKT_API LogRing final : public LogSink {
   std::uint64_t last_id_ GOAKT_GUARDED_BY(mutex_) = 0;
 };
 
-}  // namespace goakt::observe
+}  // namespace goakt::telemetry

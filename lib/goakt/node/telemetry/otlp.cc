@@ -7,7 +7,7 @@
 
 // The field numbers are those of opentelemetry/proto/trace/v1/trace.proto. Generated classes would
 // register these types, and so conflict with an application that links OpenTelemetry's library.
-namespace goakt::observe {
+namespace goakt::telemetry {
 
 namespace {
 
@@ -31,7 +31,7 @@ class Fields {
   }
 
   Fields& text(unsigned field, std::string_view value) {
-    return bytes(field, valid_text(value, kMaxOtlpText));
+    return bytes(field, metrics::valid_text(value, kMaxOtlpText));
   }
 
   Fields& message(unsigned field, const Fields& value) { return bytes(field, value.bytes_); }
@@ -86,4 +86,4 @@ std::string encode_otlp(const Resource& resource, std::span<const SpanRecord> sp
       .encoded();
 }
 
-}  // namespace goakt::observe
+}  // namespace goakt::telemetry

@@ -23,7 +23,7 @@
 #include <unistd.h>
 #include <vector>
 
-namespace goakt::observe {
+namespace goakt::telemetry {
 
 namespace {
 
@@ -170,4 +170,4 @@ std::string thread_stacks() {
   return out;
 }
 
-}  // namespace goakt::observe
+}  // namespace goakt::telemetry

@@ -4,7 +4,7 @@
 
 #include <string>
 
-namespace goakt::observe {
+namespace goakt::telemetry {
 
 // Returns the stacks of all threads of the process. For each thread: its id, name and state, then
 // its frames as "#2 libgoakt.so+0x1a2b name".
@@ -13,4 +13,4 @@ namespace goakt::observe {
 // the signal is listed without frames. Thread-safe; concurrent calls wait for each other.
 GOAKT_API std::string thread_stacks();
 
-}  // namespace goakt::observe
+}  // namespace goakt::telemetry

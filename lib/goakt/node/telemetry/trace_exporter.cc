@@ -8,7 +8,7 @@
 #include <iterator>
 #include <utility>
 
-namespace goakt::observe {
+namespace goakt::telemetry {
 
 namespace {
 
@@ -110,4 +110,4 @@ TraceExporter::Outcome TraceExporter::send(std::span<const SpanRecord> batch) {
                                                             : Outcome::rejected;
 }
 
-}  // namespace goakt::observe
+}  // namespace goakt::telemetry

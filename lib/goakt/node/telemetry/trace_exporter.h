@@ -1,10 +1,10 @@
 #pragma once
 
 #include "goakt/actor/span.h"
-#include "goakt/net/http/client/client.h"
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
+#include "goakt/net/http/client/client.h"
 #include "goakt/node/telemetry/otlp.h"
 
 #include <atomic>
@@ -17,7 +17,7 @@
 #include <thread>
 #include <vector>
 
-namespace goakt::observe {
+namespace goakt::telemetry {
 
 // Where a collector accepts spans.
 struct GOAKT_API Collector {
@@ -76,4 +76,4 @@ class GOAKT_API TraceExporter final : public Tracer {
   std::thread thread_;
 };
 
-}  // namespace goakt::observe
+}  // namespace goakt::telemetry

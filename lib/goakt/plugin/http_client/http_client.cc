@@ -1,10 +1,10 @@
 #include "goakt/plugin/http_client/http_client.h"
 
-#include "goakt/durable/activities/activity.h"
-#include "goakt/durable/activities/error_marks.h"
+#include "goakt/actor/message/trace_parent.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/text.h"
-#include "goakt/actor/message/trace_parent.h"
+#include "goakt/durable/activities/activity.h"
+#include "goakt/durable/activities/error_marks.h"
 #include "goakt/plugin/http_client/internal/transfer.h"
 #include "goakt/plugin/http_client/transfers.h"
 #include "goakt/plugin/schema/message_json.h"
@@ -32,20 +32,20 @@ void add_trace_headers(HttpHeaders& headers, const MessageContext* context) {
   if (!parent || !add_default_header(headers, TraceParent::kHeader, parent->to_string())) return;
   // The state comes from a caller, whose mistake must not fail the request.
   const std::string* const state = context->find(TraceParent::kStateHeader);
-  if (state != nullptr && outbound::is_header_value(*state))
+  if (state != nullptr && http_client::is_header_value(*state))
     add_default_header(headers, TraceParent::kStateHeader, *state);
 }
 
 Task<Result<HttpResponse>> exchange_with_server(ActivityContext& ctx, HttpRequest request) {
-  const auto transfers = std::dynamic_pointer_cast<outbound::Transfers>(
-      ctx.system().extension(outbound::Transfers::kId));
+  const auto transfers = std::dynamic_pointer_cast<http_client::Transfers>(
+      ctx.system().extension(http_client::Transfers::kId));
   if (!transfers)
     co_return unexpected(final_error(
         Error(ErrorCode::invalid_argument,
               "only a node sends HTTP requests; in a test, replace the activity with a stub")));
   add_trace_headers(request.headers, ctx.context().get());
   // The end of the attempt ends the wait, and with it the ticket.
-  outbound::Transfers::Ticket ticket;
+  http_client::Transfers::Ticket ticket;
   const auto begin = [&](Callback<HttpResponse> done) {
     ticket = transfers->start(std::move(request), std::move(done));
   };
@@ -85,8 +85,8 @@ Task<Status> HttpClient::exchange_json(ActivityContext& ctx, const HttpRequest& 
   GOAKT_CO_TRY(const HttpResponse response, co_await exchange_with_server(ctx, request));
   Status status = read_json_response(response, reply);
   if (status) co_return status;
-  Error error = std::move(status).error().while_doing(outbound::label_of(request));
-  co_return unexpected(outbound::mark_if_accepted(std::move(error), request.method, response));
+  Error error = std::move(status).error().while_doing(http_client::label_of(request));
+  co_return unexpected(http_client::mark_if_accepted(std::move(error), request.method, response));
 }
 
 }  // namespace goakt

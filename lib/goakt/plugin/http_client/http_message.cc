@@ -1,7 +1,7 @@
 #include "goakt/plugin/http_client/http_message.h"
 
-#include "goakt/durable/activities/activity.h"
 #include "goakt/base/text.h"
+#include "goakt/durable/activities/activity.h"
 
 namespace goakt {
 

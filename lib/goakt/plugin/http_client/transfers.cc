@@ -6,7 +6,7 @@
 
 #include <utility>
 
-namespace goakt::outbound {
+namespace goakt::http_client {
 
 Transfers::Transfers(TransferOptions options) : options_(std::move(options)) {}
 
@@ -37,4 +37,4 @@ void Transfers::Abort::operator()(Transfer* transfer) const {
   loop->dispose(std::unique_ptr<Transfer>(transfer));
 }
 
-}  // namespace goakt::outbound
+}  // namespace goakt::http_client

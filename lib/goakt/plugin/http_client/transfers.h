@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-namespace goakt::outbound {
+namespace goakt::http_client {
 
 class Transfer;
 class TransferLoop;
@@ -51,4 +51,4 @@ class Transfers final : public Extension {
   std::unique_ptr<TransferLoop> loop_ GOAKT_GUARDED_BY(mutex_);
 };
 
-}  // namespace goakt::outbound
+}  // namespace goakt::http_client

@@ -1,9 +1,9 @@
 #include "goakt/plugin/schema/message_json.h"
 
+#include "goakt/actor/message/type.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/base/text.h"
-#include "goakt/actor/message/type.h"
 #include "goakt/plugin/kinds.h"
 #include "goakt/plugin/schema/internal/json_mapping.h"
 #include "goakt/plugin/schema/internal/validation.h"

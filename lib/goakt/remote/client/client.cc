@@ -5,11 +5,11 @@
 #include "goakt/base/async/pending_call.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/names.h"
-#include "goakt/remote/client/internal/node_list.h"
+#include "goakt/base/problem/ask_outcome.h"
 #include "goakt/net/loop.h"
 #include "goakt/net/tls.h"
-#include "goakt/base/problem/ask_outcome.h"
 #include "goakt/remote/client.h"
+#include "goakt/remote/client/internal/node_list.h"
 #include "goakt/remote/client_call.h"
 #include "goakt/remote/socket_dialer.h"
 
@@ -20,8 +20,8 @@
 namespace goakt {
 
 using internal::NodeList;
-using remoting::ClientAttempt;
-using remoting::ClientCall;
+using remote::ClientAttempt;
+using remote::ClientCall;
 
 namespace {
 
@@ -29,12 +29,12 @@ constexpr Duration kPauseBeforeRepeat = std::chrono::milliseconds(100);
 
 // Reports every failure as `unreachable`, which an established connection never does. So that code
 // means that a request has not been sent.
-class ClientDialer final : public remoting::Dialer {
+class ClientDialer final : public remote::Dialer {
  public:
-  ClientDialer(const net::LoopGroup& loops, remoting::SocketDialerOptions options)
+  ClientDialer(const net::LoopGroup& loops, remote::SocketDialerOptions options)
       : sockets_(loops, std::move(options)) {}
 
-  using Dialed = Result<std::unique_ptr<remoting::Transport>>;
+  using Dialed = Result<std::unique_ptr<remote::Transport>>;
 
   void dial(const std::string& host, std::uint16_t port,
             net::Function<void(Dialed)> done) override {
@@ -45,7 +45,7 @@ class ClientDialer final : public remoting::Dialer {
   }
 
  private:
-  remoting::SocketDialer sockets_;
+  remote::SocketDialer sockets_;
 };
 
 // A handle leaves the call without a receiver, which check_call() refuses.
@@ -76,7 +76,7 @@ class Client::Core {
  public:
   // The system has no actors; remoting needs its timers.
   Core(std::unique_ptr<ActorSystem> system, const std::vector<HostPort>& addresses,
-       remoting::SocketDialerOptions dialer, const ClientOptions& options)
+       remote::SocketDialerOptions dialer, const ClientOptions& options)
       : nodes(addresses),
         timeout(options.timeout),
         token_(options.token),
@@ -121,7 +121,7 @@ class Client::Core {
   // Calls `done` on the client's thread.
   void attempt(const NodeList::Node& node, const ClientCall& call, Duration limit,
                std::function<void(ClientAttempt)> done) {
-    remoting::attempt_call(
+    remote::attempt_call(
         *remoting_, node.address, call, limit,
         [this, done = std::move(done)](ClientAttempt result) {
           post([done, result = std::move(result)]() mutable { done(std::move(result)); });
@@ -153,7 +153,7 @@ class Client::Core {
   std::unique_ptr<ActorSystem> system_;
   net::LoopGroup loops_{net::ReactorOptions{.name = "goakt-client"}};
   const net::Loop calls_ = loops_.make();
-  std::optional<remoting::Client> remoting_;
+  std::optional<remote::Client> remoting_;
   std::atomic<bool> is_closed_ = false;
 };
 
@@ -264,7 +264,7 @@ Result<std::unique_ptr<Client>> Client::create(const ClientOptions& options) {
     return fail(ErrorCode::invalid_timeout);
   if (options.tls_ca.empty() && !(options.tls_cert.empty() && options.tls_key.empty()))
     return fail(ErrorCode::invalid_tls_configuration, "tls_cert and tls_key require tls_ca");
-  remoting::SocketDialerOptions dialer{.timeout = options.connect_timeout};
+  remote::SocketDialerOptions dialer{.timeout = options.connect_timeout};
   if (!options.tls_ca.empty()) {
     const net::TlsOptions tls{
         .certificate = options.tls_cert, .key = options.tls_key, .authorities = options.tls_ca};

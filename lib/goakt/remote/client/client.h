@@ -2,11 +2,11 @@
 
 #include "goakt/actor/grain.h"
 #include "goakt/actor/handlers.h"
+#include "goakt/actor/message/envelope.h"
 #include "goakt/actor/ref.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <chrono>
 #include <concepts>

@@ -2,8 +2,8 @@
 
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/remote/duplex/frame.h"
 #include "goakt/net/compression/compression.h"
+#include "goakt/remote/duplex/frame.h"
 #include "goakt/remote/wire/buffer.h"
 #include "goakt/remote/wire/frame.h"
 #include "goakt/remote/wire/remote_error.h"

@@ -1,9 +1,9 @@
 #pragma once
 
 #include "goakt/base/export.h"
+#include "goakt/net/bytes.h"
 #include "goakt/remote/duplex/frame.h"
 #include "goakt/remote/duplex/hello.h"
-#include "goakt/net/bytes.h"
 #include "goakt/remote/wire/buffer.h"
 
 #include <cstddef>

@@ -8,7 +8,7 @@
 
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -109,4 +109,4 @@ std::size_t Acceptor::begin(net::Compression codec, std::string_view rest) {
   return codec == net::Compression::none ? session_->on_data(rest) : 0;
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // Opens the session of an accepted connection, in the protocol that its first byte selects, and
 // then passes all events to it. A duplex session begins after the handshake.
@@ -65,4 +65,4 @@ class Acceptor final : public net::ConnectionHandler,
   bool is_idle_ = false;
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <limits>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -130,4 +130,4 @@ Singleton read_singleton(const internalpb::SingletonSpec& from) {
   return singleton;
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -15,7 +15,7 @@
 #include <utility>
 
 // Converts the options of an actor to and from the messages of the protocol.
-namespace goakt::remoting {
+namespace goakt::remote {
 
 void write_passivation(const Passivation& passivation, internalpb::PassivationStrategy& to);
 // Returns nullopt if the message has no strategy; the node's default applies then.
@@ -43,7 +43,7 @@ Status write_options(const SpawnOptions& options, const std::optional<Singleton>
     if (singleton) write_singleton(*singleton, *to.mutable_singleton());
   if (options.delivery) {
     if constexpr (requires { to.mutable_reliable_delivery(); })
-      delivery::write_delivery(*options.delivery, *to.mutable_reliable_delivery());
+      reliable::write_delivery(*options.delivery, *to.mutable_reliable_delivery());
     else
       return fail(ErrorCode::invalid_argument, "the option delivery does not apply to children");
   }
@@ -66,4 +66,4 @@ Status write_options(const SpawnOptions& options, const std::optional<Singleton>
   return {};
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -15,7 +15,7 @@
 #include <string>
 #include <string_view>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // A RemoteTellRequest with tells that the peer has returned. They have one receiver, and the peer
 // responds when they are in its mailbox. The name is not longer, so every tell fits into the frame.
@@ -91,4 +91,4 @@ class Backlog {
   TimePoint sampled_at_;
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -6,7 +6,7 @@
 #include <functional>
 #include <memory>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // Calls `method` at that time on the thread of the owner's transport, if the owner still exists.
 template <class Owner, class Method>
@@ -17,4 +17,4 @@ void call_at(const RemoteAccess& runtime, TimePoint time, Owner& owner, Method m
   });
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

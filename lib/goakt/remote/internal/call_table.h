@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // The open calls of a duplex connection, by their correlations. The low bits of a correlation are
 // the index of its entry, and numbers whose entry is taken are skipped, so a call needs neither an
@@ -105,4 +105,4 @@ class CallTable {
   std::size_t size_ = 0;
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

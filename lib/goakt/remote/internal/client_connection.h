@@ -2,24 +2,25 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
-#include "goakt/remote/duplex/message.h"
 #include "goakt/net/bytes.h"
 #include "goakt/net/function.h"
 #include "goakt/net/link_connection.h"
+#include "goakt/remote/duplex/message.h"
 #include "goakt/remote/internal/outgoing_ask.h"
 
 #include <cstdint>
 #include <memory>
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // What a connection carries. The values are its lane in the duplex protocol.
 enum class Traffic : std::uint8_t { requests = 0, tells = 1, asks = 2 };
 
 // The client side of one connection. With either protocol, asks and responses are views as in the
-// duplex protocol. Tells and other requests are protobuf messages, for which a frame (remote/wire/frame.h)
-// holds the type, the metadata and the body; neither protocol has to convert these.
+// duplex protocol. Tells and other requests are protobuf messages, for which a frame
+// (remote/wire/frame.h) holds the type, the metadata and the body; neither protocol has to convert
+// these.
 //
 // Call all methods except post() and is_duplex() on the transport's thread. retire() waits for the
 // requests in flight, unless the connection carries tells.
@@ -60,4 +61,4 @@ class ClientConnection : public net::LinkConnection,
   net::Function<void(const Error&)> on_failure_;
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -9,7 +9,7 @@
 #include <string>
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -136,4 +136,4 @@ Status check_client_payload(std::string_view payload) {
   return deny("send control messages");
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

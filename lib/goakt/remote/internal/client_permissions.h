@@ -10,7 +10,7 @@
 
 // What a peer may do that is authenticated as a client, not as a node
 // (docs/operations/security.md).
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // Returns the handlers for the connections of clients. They pass the requests that goakt::Client
 // and GoAkt's client need to `all`, and have none for the others.
@@ -26,4 +26,4 @@ Status check_client_headers(std::span<const wire::Header> headers);
 // Error: permission_denied, unless the payload is a message of an application.
 Status check_client_payload(std::string_view payload);
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -8,7 +8,7 @@
 #include <chrono>
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -94,4 +94,4 @@ void Connector::on_legacy_failure() {
   protocol_.compare_exchange_strong(legacy, protocols_.protocol);
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -10,7 +10,7 @@
 #include <memory>
 #include <string>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // Opens connections to one peer, and remembers which protocol it speaks.
 // Thread-safe.
@@ -52,4 +52,4 @@ class Connector final : public std::enable_shared_from_this<Connector> {
   std::atomic<TimePoint> next_probe_{TimePoint::max()};
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

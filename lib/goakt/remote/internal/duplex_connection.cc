@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -246,4 +246,4 @@ void DuplexConnection::end(const Error& why) {
     complete(correlation, unexpected(why.clone()));
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

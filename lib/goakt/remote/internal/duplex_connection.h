@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/actor/ports/remote.h"
-#include "goakt/remote/duplex/channel.h"
 #include "goakt/net/alarm.h"
+#include "goakt/remote/duplex/channel.h"
 #include "goakt/remote/internal/call_table.h"
 #include "goakt/remote/internal/client_connection.h"
 #include "goakt/remote/internal/duplex_stream.h"
@@ -15,7 +15,7 @@
 #include <variant>
 #include <vector>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // The client side of a duplex connection, on which any number of requests are in flight.
 //
@@ -111,4 +111,4 @@ class DuplexConnection final : public ClientConnection, private duplex::Receiver
   net::Alarm alarm_;
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -15,7 +15,7 @@
 #include <string>
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -347,4 +347,4 @@ void DuplexSession::close() {
   transport_->close();
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -2,8 +2,8 @@
 
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/mutex.h"
-#include "goakt/remote/duplex/channel.h"
 #include "goakt/net/connection.h"
+#include "goakt/remote/duplex/channel.h"
 #include "goakt/remote/internal/duplex_stream.h"
 #include "goakt/remote/internal/handlers/connection_handles.h"
 #include "goakt/remote/internal/local_node.h"
@@ -17,7 +17,7 @@
 #include <string>
 #include <vector>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // The server side of a duplex connection after the handshake. It delivers asks itself, and passes
 // other messages to the handler of their type. Asks and requests run concurrently; tells are
@@ -127,4 +127,4 @@ class DuplexSession final : public net::ConnectionHandler,
   bool is_send_due_ GOAKT_GUARDED_BY(mutex_) = false;  // send_responses() will be called
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

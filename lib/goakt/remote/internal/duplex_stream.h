@@ -11,7 +11,7 @@
 #include <utility>
 
 // What both sides of a duplex connection do with their transport, on its thread.
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // Returns the parameters that this node offers in a handshake.
 inline duplex::Hello own_hello(const Transport& transport, std::uint8_t lane) {
@@ -73,4 +73,4 @@ class DuplexOutput {
   std::array<std::shared_ptr<wire::Buffer>, 4> kept_;
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

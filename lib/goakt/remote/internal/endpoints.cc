@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 Endpoints::Endpoints(const RemoteAccess& runtime, std::shared_ptr<Dialer> dialer,
                      ClientOptions options)
@@ -88,4 +88,4 @@ void Endpoints::close(Duration timeout) {
   for (const auto& endpoint : all()) endpoint->close(limit);
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

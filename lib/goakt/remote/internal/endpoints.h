@@ -12,7 +12,7 @@
 #include <string>
 #include <vector>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 class RemoteEndpoint;
 
@@ -48,4 +48,4 @@ class Endpoints final : public std::enable_shared_from_this<Endpoints> {
   bool is_closed_ GOAKT_GUARDED_BY(mutex_) = false;
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

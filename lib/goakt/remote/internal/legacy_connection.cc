@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -147,4 +147,4 @@ void LegacyConnection::end(const Error& why) {
     respond(request.on_response, unexpected(why.clone()));
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -14,7 +14,7 @@
 #include <memory>
 #include <string_view>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // The client side of a legacy connection: sends request frames and matches the responses to them by
 // their order. Any error closes the connection, because after it the order is lost.
@@ -66,4 +66,4 @@ class LegacyConnection final : public ClientConnection {
   net::Alarm alarm_;  // may have been set for an earlier request
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 Link::Link(const RemoteAccess& runtime, Traffic traffic, std::shared_ptr<Connector> connector,
            std::shared_ptr<Link> legacy)
@@ -124,4 +124,4 @@ void Link::add_stats(ClientStats& sums) const {
   sums.failed_requests += failed_requests_;
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

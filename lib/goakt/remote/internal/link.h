@@ -15,7 +15,7 @@
 #include <memory>
 #include <variant>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // A request, an ask, or a task that needs the connection.
 struct LinkWork {
@@ -98,4 +98,4 @@ class Link final : public net::Link<ClientConnection, LinkWork, net::Threads::an
   std::atomic<bool> is_lost_{false};  // nothing has been sent since a connection was lost
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -1,15 +1,15 @@
 #include "goakt/remote/internal/local_node.h"
 
 #include "goakt/actor/grains/grain_directory.h"
+#include "goakt/actor/message/context.h"
 #include "goakt/base/address.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/base/text.h"
-#include "goakt/actor/message/context.h"
 
 #include <map>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -143,4 +143,4 @@ RequestResult<ContextRef> LocalNode::context_of(std::span<const wire::Header> he
   return make_context(std::move(values), *std::move(attributes));
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -19,7 +19,7 @@
 #include <string>
 #include <string_view>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // The result of a request, or the error that is sent as its response.
 template <class T>
@@ -123,4 +123,4 @@ void reinstate_blocking(const Pid& pid);
 // Returns true while other nodes must not start top-level actors here.
 bool is_cordoned(const LocalNode& node);
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -5,7 +5,7 @@
 
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 Status Outbox::add(std::string_view sender, std::string_view receiver,
                    const wire::OutgoingPayload& payload, std::span<const wire::Header> headers,
@@ -67,4 +67,4 @@ std::shared_ptr<TellFrame> Outbox::take() {
   return frame;
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

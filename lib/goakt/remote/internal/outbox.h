@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // A RemoteTellRequest frame. It is kept until the peer has acknowledged it, because its messages
 // become dead letters if that does not happen.
@@ -92,4 +92,4 @@ class Outbox {
   std::size_t full_bytes_ = 0;
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

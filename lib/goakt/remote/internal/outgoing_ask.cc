@@ -12,7 +12,7 @@
 #include <string>
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -112,4 +112,4 @@ void OutgoingAsk::give_back(const RemoteAccess& runtime) {
   RemoteAccess::answer(origin_, unexpected(errors::actor_not_found(receiver())));
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

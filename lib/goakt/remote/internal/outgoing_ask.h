@@ -1,13 +1,13 @@
 #pragma once
 
+#include "goakt/actor/message/envelope.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/address.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
-#include "goakt/remote/duplex/message.h"
-#include "goakt/actor/message/envelope.h"
 #include "goakt/net/bytes.h"
 #include "goakt/remote/client.h"
+#include "goakt/remote/duplex/message.h"
 #include "goakt/remote/wire/buffer.h"
 #include "goakt/remote/wire/serializers.h"
 
@@ -15,7 +15,7 @@
 #include <cstdint>
 #include <string_view>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // An ask for an actor on another node, from its encoding on the caller's thread until its reply. It
 // has one allocation, and is moved through the link into the table of a connection. End it with one
@@ -68,4 +68,4 @@ class OutgoingAsk {
   Message kept_;  // for on_missing_
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -9,7 +9,7 @@
 #include <utility>
 #include <variant>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -68,4 +68,4 @@ Result<Message> decode(const wire::Serializers& serializers, std::string_view pa
   return runtime_message(std::get<wire::Sentinel>(std::move(incoming)));
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -1,13 +1,13 @@
 #pragma once
 
-#include "goakt/base/result.h"
 #include "goakt/actor/message/envelope.h"
+#include "goakt/base/result.h"
 #include "goakt/remote/wire/payload.h"
 #include "goakt/remote/wire/serializers.h"
 
 #include <string_view>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // The header of a Terminated that has Terminated::moved_to, for which GoAkt's format has no room.
 inline constexpr std::string_view kMovedToHeader = "Goaktd-Moved-To";
@@ -29,4 +29,4 @@ inline wire::UnknownTypes unknown_types(bool is_from_goaktd) {
   return is_from_goaktd ? wire::UnknownTypes::keep : wire::UnknownTypes::refuse;
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -1,7 +1,7 @@
 #include "goakt/remote/internal/remote_endpoint.h"
 
-#include "goakt/actor/ports/directory.h"
 #include "goakt/actor/messages.h"
+#include "goakt/actor/ports/directory.h"
 #include "goakt/actor/system_options.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
@@ -19,7 +19,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -317,4 +317,4 @@ void RemoteEndpoint::close(TimePoint deadline) {
     link->close(ErrorCode::remoting_disabled);
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

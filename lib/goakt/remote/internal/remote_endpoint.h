@@ -25,7 +25,7 @@ namespace google::protobuf {
 class MessageLite;
 }
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // The outbound side of remoting for one peer. Tells, asks and other requests have a link each. An
 // ask waits until the earlier tells for its actor are in the mailbox. The messages of death watch
@@ -102,4 +102,4 @@ class RemoteEndpoint final : public RemoteRoute {
   const std::shared_ptr<SystemMessages> system_messages_;
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

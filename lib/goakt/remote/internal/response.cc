@@ -7,7 +7,7 @@
 
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 Result<duplex::Message> response_in_frame(std::string_view frame) {
   GOAKT_TRY(const wire::Frame parts, wire::parse_frame(frame, wire::FrameKind::response));
@@ -42,4 +42,4 @@ Status read_response(const Result<duplex::Message>& received,
   return {};
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -10,7 +10,7 @@ class MessageLite;
 }
 
 // With either protocol, a response is a duplex::Message.
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // Returns the response in a frame of the legacy protocol, with views into it. Errors: those of
 // wire::parse_frame.
@@ -38,4 +38,4 @@ bool reports_missing_actor(const duplex::Message& response);
 [[nodiscard]] Status read_response(const Result<duplex::Message>& received,
                                    google::protobuf::MessageLite& response);
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

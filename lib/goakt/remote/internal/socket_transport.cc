@@ -2,7 +2,7 @@
 
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -45,4 +45,4 @@ std::unique_ptr<Transport> socket_transport(net::Connection connection,
   return std::make_unique<SocketTransport>(std::move(connection), compression);
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

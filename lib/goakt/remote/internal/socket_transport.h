@@ -5,10 +5,10 @@
 
 #include <memory>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // Returns a transport that uses the connection.
 std::unique_ptr<Transport> socket_transport(net::Connection connection,
                                             net::Compression compression);
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -13,7 +13,7 @@
 #include <internal/goaktd.pb.h>
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -221,4 +221,4 @@ void SystemMessages::close(TimePoint deadline) {
   give_up(std::move(left), Error(ErrorCode::system_shutting_down));
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

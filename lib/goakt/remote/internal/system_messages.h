@@ -2,9 +2,9 @@
 
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/mutex.h"
-#include "goakt/remote/duplex/message.h"
 #include "goakt/net/alarm.h"
 #include "goakt/remote/client.h"
+#include "goakt/remote/duplex/message.h"
 #include "goakt/remote/internal/client_connection.h"
 #include "goakt/remote/internal/link.h"
 #include "goakt/remote/internal/tell_sender.h"
@@ -18,7 +18,7 @@
 #include <string>
 #include <string_view>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // Delivers watch, unwatch and Terminated to one goaktd, once and in order. They are numbered, and
 // one batch at a time is sent until the peer has responded. A message is given up at its expiry,
@@ -95,4 +95,4 @@ class SystemMessages final : public std::enable_shared_from_this<SystemMessages>
   bool is_closed_ GOAKT_GUARDED_BY(mutex_) = false;
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // Keeps requests behind the earlier tells for the same actor, which take another connection. The
 // tells for a peer are numbered from 1 and finish in that order. One that the peer returns counts
@@ -156,4 +156,4 @@ class TellOrder {
   Load behind_backlogs_ = {};
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -12,7 +12,7 @@
 #include <thread>
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -434,4 +434,4 @@ void TellSender::close() {
   link_->close(ErrorCode::remoting_disabled);
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

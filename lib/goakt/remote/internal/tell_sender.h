@@ -3,8 +3,8 @@
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/address.h"
 #include "goakt/base/mutex.h"
-#include "goakt/remote/duplex/message.h"
 #include "goakt/remote/client.h"
+#include "goakt/remote/duplex/message.h"
 #include "goakt/remote/internal/backlog.h"
 #include "goakt/remote/internal/client_connection.h"
 #include "goakt/remote/internal/connector.h"
@@ -25,7 +25,7 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // Sends the tells for one peer over one link, in their order. Up to
 // ClientOptions::max_frames_in_flight frames are in flight. A frame that is not acknowledged is not
@@ -128,4 +128,4 @@ class TellSender final : public std::enable_shared_from_this<TellSender> {
   bool is_draining_ GOAKT_GUARDED_BY(mutex_) = false;
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -3,7 +3,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 TellSource TellStreams::open(std::uint64_t id, std::uint64_t attempt) {
   const std::shared_ptr<TellStream> shared = find_or_add(id);
@@ -46,4 +46,4 @@ std::shared_ptr<TellStream> TellStreams::find_or_add(std::uint64_t id) {
   return stream;
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

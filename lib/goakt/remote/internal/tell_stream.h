@@ -11,7 +11,7 @@
 #include <string>
 #include <unordered_map>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // The tells that one goaktd sends to this node, over one connection after the other.
 struct TellStream {
@@ -52,4 +52,4 @@ class TellStreams {
   std::size_t purge_size_ GOAKT_GUARDED_BY(mutex_) = 0;
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

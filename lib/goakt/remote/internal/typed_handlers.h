@@ -11,7 +11,7 @@
 #include <utility>
 
 // Registration of handlers for requests that are generated protobuf classes.
-namespace goakt::remoting {
+namespace goakt::remote {
 
 template <class Response>
 void send_result(Responder& responder, const RequestResult<Response>& result) {
@@ -121,7 +121,7 @@ RequestResult<Pid> named_actor(const LocalNode& node, const Query& query, const 
   return find_named(node, query.name(), checks);
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote
 
 // GOAKT_REQUEST_TRY(auto x, expression) declares x with the value of a RequestResult, or returns
 // its error.

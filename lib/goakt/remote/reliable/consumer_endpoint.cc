@@ -1,19 +1,19 @@
 #include "goakt/remote/reliable/consumer_endpoint.h"
 
-#include "goakt/durable/transactions/stored_reply.h"
+#include "goakt/actor/message/context.h"
 #include "goakt/base/backoff.h"
 #include "goakt/base/handler_error.h"
 #include "goakt/base/hash.h"
 #include "goakt/base/uuid.h"
-#include "goakt/actor/message/context.h"
 #include "goakt/durable/storage/engine.h"
+#include "goakt/durable/transactions/stored_reply.h"
 #include "goakt/remote/wire/serializers.h"
 
 #include <chrono>
 #include <utility>
 #include <variant>
 
-namespace goakt::delivery {
+namespace goakt::reliable {
 
 namespace {
 
@@ -171,7 +171,7 @@ void ConsumerEndpoint::on_result(ReceiveContext& ctx, Result<Message> result) {
   if (is_stored || error.is(ErrorCode::idempotency_mismatch) ||
       (limit != 0 && current_->attempts >= limit))
     return give_up(error);
-  const Duration delay = state::retry_delay(current_->failures++);
+  const Duration delay = storage::retry_delay(current_->failures++);
   current_->due = now() + delay;
   ctx.schedule_once(Proceed(), delay, "attempt");
 }
@@ -195,4 +195,4 @@ void ConsumerEndpoint::confirm() {
   if (phase_ != Phase::running) core_->flush();
 }
 
-}  // namespace goakt::delivery
+}  // namespace goakt::reliable

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-namespace goakt::delivery {
+namespace goakt::reliable {
 
 // The endpoint of an actor that gets the messages of a flow. Its controller asks the actor with one
 // message at a time, and without a timeout, because a local ask cannot be lost.
@@ -51,4 +51,4 @@ class ConsumerEndpoint final : public Endpoint, private Consumer::Output {
   unsigned searches_in_vain_ = 0;  // since the last command of the producer
 };
 
-}  // namespace goakt::delivery
+}  // namespace goakt::reliable

@@ -10,7 +10,7 @@
 #include <chrono>
 #include <utility>
 
-namespace goakt::delivery {
+namespace goakt::reliable {
 
 namespace {
 
@@ -207,4 +207,4 @@ void Endpoint::report_failure(const Error& error) {
   runtime_.publish(notice);
 }
 
-}  // namespace goakt::delivery
+}  // namespace goakt::reliable

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/actor/ports/endpoint.h"
-#include "goakt/actor/receive_context.h"
 #include "goakt/actor/ports/remote.h"
+#include "goakt/actor/receive_context.h"
 #include "goakt/base/mutex.h"
 #include "goakt/remote/reliable/finder.h"
 #include "goakt/remote/reliable/flows.h"
@@ -19,7 +19,7 @@
 #include <unordered_map>
 #include <unordered_set>
 
-namespace goakt::delivery {
+namespace goakt::reliable {
 
 // Makes a controller look for a peer. A producer gets the registration that it is to verify.
 struct Search {
@@ -125,4 +125,4 @@ class Endpoint : public internal::FlowEndpoint, public std::enable_shared_from_t
   TimePoint heard_at_;                                   // from any peer
 };
 
-}  // namespace goakt::delivery
+}  // namespace goakt::reliable

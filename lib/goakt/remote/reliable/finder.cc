@@ -1,16 +1,16 @@
 #include "goakt/remote/reliable/finder.h"
 
 #include "goakt/actor/ports/directory.h"
-#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/uuid.h"
 #include "goakt/remote/reliable/endpoint.h"
+#include "goakt/stream/runtime/wakeup.h"
 
 #include <functional>
 #include <memory>
 #include <utility>
 
-namespace goakt::delivery {
+namespace goakt::reliable {
 
 namespace {
 
@@ -139,4 +139,4 @@ Task<Result<Peer>> verify_consumer(ReceiveContext& ctx, const Endpoint& self, Pi
   co_return std::move(peer);
 }
 
-}  // namespace goakt::delivery
+}  // namespace goakt::reliable

@@ -11,7 +11,7 @@
 // How controllers find each other: on their own node, at a configured one, or through the records
 // of the cluster. These coroutines run in the controller of `self`, which meanwhile handles other
 // messages.
-namespace goakt::delivery {
+namespace goakt::reliable {
 
 class Endpoint;
 
@@ -32,4 +32,4 @@ Task<Result<Peer>> find_peer(ReceiveContext& ctx, const Endpoint& self, std::str
 // As find_peer(), for the consumer whose controller claims to be one of this producer.
 Task<Result<Peer>> verify_consumer(ReceiveContext& ctx, const Endpoint& self, Pid controller);
 
-}  // namespace goakt::delivery
+}  // namespace goakt::reliable

@@ -6,7 +6,7 @@
 
 #include <utility>
 
-namespace goakt::delivery {
+namespace goakt::reliable {
 
 Flows& Flows::of(const ActorSystem& system) {
   return static_cast<Flows&>(internal::flow_hooks_of(system));
@@ -79,4 +79,4 @@ void Flows::remove(const Endpoint& endpoint) {
   endpoints_.erase(endpoint.name());
 }
 
-}  // namespace goakt::delivery
+}  // namespace goakt::reliable

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/actor/ports/endpoint.h"
 #include "goakt/actor/pid.h"
+#include "goakt/actor/ports/endpoint.h"
 #include "goakt/actor/spawn_options.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
@@ -16,7 +16,7 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::delivery {
+namespace goakt::reliable {
 
 class Endpoint;
 class Network;
@@ -72,4 +72,4 @@ class GOAKT_API Flows final : public internal::FlowHooks {
   std::map<std::string, std::shared_ptr<Endpoint>, std::less<>> endpoints_ GOAKT_GUARDED_BY(mutex_);
 };
 
-}  // namespace goakt::delivery
+}  // namespace goakt::reliable

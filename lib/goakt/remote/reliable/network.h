@@ -14,7 +14,7 @@ namespace goakt::wire {
 class Serializers;
 }
 
-namespace goakt::delivery {
+namespace goakt::reliable {
 
 // The two ends of a flow, numbered as on the wire.
 enum class Side : std::uint8_t { producer = 1, consumer = 2 };
@@ -33,4 +33,4 @@ class Network {
                                   std::function<void(Result<Address>)> done) const = 0;
 };
 
-}  // namespace goakt::delivery
+}  // namespace goakt::reliable

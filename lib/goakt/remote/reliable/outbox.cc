@@ -1,15 +1,15 @@
 #include "goakt/remote/reliable/outbox.h"
 
-#include "goakt/actor/ports/move.h"
-#include "goakt/durable/transactions/pending_request.h"
-#include "goakt/durable/transactions/state_access.h"
-#include "goakt/durable/durable.h"
 #include "goakt/actor/ports/endpoint.h"
+#include "goakt/actor/ports/move.h"
 #include "goakt/base/assert.h"
 #include "goakt/base/limits.h"
+#include "goakt/durable/durable.h"
 #include "goakt/durable/storage/client.h"
 #include "goakt/durable/storage/failed_attempt.h"
 #include "goakt/durable/storage/message_body.h"
+#include "goakt/durable/transactions/pending_request.h"
+#include "goakt/durable/transactions/state_access.h"
 
 #include <algorithm>
 #include <chrono>
@@ -33,7 +33,7 @@ namespace goakt {
 // A fetch returns the oldest messages, including the taken ones, which it therefore skips.
 class Outbox::Relay {
  public:
-  Relay(state::Client& database, std::string_view name)
+  Relay(storage::Client& database, std::string_view name)
       : database_(database), id_(std::string(internal::kOutboxKind).append("/").append(name)) {}
 
   void wake() { may_have_messages_ = true; }
@@ -61,12 +61,12 @@ class Outbox::Relay {
   Task<Status> produce_next(ReceiveContext& ctx);
   void forget_queued();
 
-  state::Client& database_;
+  storage::Client& database_;
   const std::string id_;
-  std::optional<state::Loaded> row_;  // with the version of the last save; none after an error
+  std::optional<storage::Loaded> row_;  // with the version of the last save; none after an error
   std::unordered_map<std::string, std::int64_t> taken_;  // the numbers, by id
-  std::deque<state::DueMessage> queued_;
-  std::vector<state::Effect> settled_;
+  std::deque<storage::DueMessage> queued_;
+  std::vector<storage::Effect> settled_;
   bool may_have_messages_ = true;
   bool was_fetch_full_ = false;
   bool is_synchronizing_ = false;
@@ -76,7 +76,7 @@ class Outbox::Relay {
 // The flow may still have had messages of an earlier outbox, which this one produces again.
 void Outbox::Relay::confirm(const std::string& id) {
   if (const auto taken = taken_.find(id); taken != taken_.end())
-    settled_.push_back({state::Effect::Op::done, {}, taken->second});
+    settled_.push_back({storage::Effect::Op::done, {}, taken->second});
 }
 
 Task<> Outbox::Relay::proceed(ReceiveContext& ctx) {
@@ -119,8 +119,8 @@ Task<Status> Outbox::Relay::synchronize(ReceiveContext& ctx) {
 
 Task<Status> Outbox::Relay::load(ReceiveContext& ctx) {
   GOAKT_CO_CHECK(database_.health());
-  internal::PendingRequest pending(ctx, database_, state::Load{id_});
-  GOAKT_CO_TRY(state::Response response, co_await pending);
+  internal::PendingRequest pending(ctx, database_, storage::Load{id_});
+  GOAKT_CO_TRY(storage::Response response, co_await pending);
   row_ = std::move(response.row);
   co_return Status();
 }
@@ -130,7 +130,7 @@ Task<Status> Outbox::Relay::save(ReceiveContext& ctx) {
   const std::size_t count = settled_.size();
   internal::PendingRequest pending(
       ctx, database_,
-      state::Save{id_, row_->token, ++row_->version, std::nullopt, settled_, row_->created});
+      storage::Save{id_, row_->token, ++row_->version, std::nullopt, settled_, row_->created});
   GOAKT_CO_CHECK(co_await pending);
   for (std::size_t i = 0; i < count; ++i) taken_.erase(std::to_string(settled_[i].number));
   settled_.erase(settled_.begin(), settled_.begin() + static_cast<std::ptrdiff_t>(count));
@@ -142,15 +142,15 @@ Task<Status> Outbox::Relay::fetch(ReceiveContext& ctx) {
   const std::size_t limit = std::min(taken_.size() + kFetched, kMaxTaken);
   may_have_messages_ = false;
   internal::PendingRequest pending(
-      ctx, database_, state::Verify{id_, row_->token, row_->version, limit, row_->created});
-  GOAKT_CO_TRY(state::Response response, co_await pending);
+      ctx, database_, storage::Verify{id_, row_->token, row_->version, limit, row_->created});
+  GOAKT_CO_TRY(storage::Response response, co_await pending);
   std::size_t bytes = 0;
-  for (state::DueMessage& message : response.messages) {
+  for (storage::DueMessage& message : response.messages) {
     bytes += message.body.size();
     if (taken_.emplace(std::to_string(message.number), message.number).second)
       queued_.push_back(std::move(message));
   }
-  was_fetch_full_ = response.messages.size() >= limit || bytes >= state::kMaxFetchedBytes;
+  was_fetch_full_ = response.messages.size() >= limit || bytes >= storage::kMaxFetchedBytes;
   // If the taken messages fill a fetch, only a save makes room.
   if (was_fetch_full_ && !at_limit(Limit::outbox_messages, queued_.empty()))
     may_have_messages_ = true;
@@ -158,10 +158,10 @@ Task<Status> Outbox::Relay::fetch(ReceiveContext& ctx) {
 }
 
 Task<Status> Outbox::Relay::produce_next(ReceiveContext& ctx) {
-  const state::DueMessage due = std::move(queued_.front());
+  const storage::DueMessage due = std::move(queued_.front());
   queued_.pop_front();
   const std::string id = std::to_string(due.number);
-  Result<state::MessageBody> body = state::decode_message_body(due.body);
+  Result<storage::MessageBody> body = storage::decode_message_body(due.body);
   Status produced;
   if (body) {
     Message message = Message::make<UnknownMessage>(std::move(body->message.type),
@@ -175,7 +175,7 @@ Task<Status> Outbox::Relay::produce_next(ReceiveContext& ctx) {
   const Error& error = produced.error();
   if (error.is(ErrorCode::state_unreadable) || error.is(ErrorCode::invalid_message)) {
     settled_.push_back(
-        {state::Effect::Op::give_up, state::short_utf8(error.message()), due.number});
+        {storage::Effect::Op::give_up, storage::short_utf8(error.message()), due.number});
     co_return Status();
   }
   taken_.erase(id);
@@ -184,7 +184,7 @@ Task<Status> Outbox::Relay::produce_next(ReceiveContext& ctx) {
 }
 
 void Outbox::Relay::forget_queued() {
-  for (const state::DueMessage& message : std::exchange(queued_, {}))
+  for (const storage::DueMessage& message : std::exchange(queued_, {}))
     taken_.erase(std::to_string(message.number));
 }
 
@@ -193,7 +193,7 @@ Outbox::Outbox() = default;
 Outbox::~Outbox() = default;
 
 Status Outbox::pre_start(Context& context) {
-  state::Client* const database = state_client(context.system());
+  storage::Client* const database = state_client(context.system());
   if (database == nullptr)
     return fail(ErrorCode::invalid_argument, "an outbox needs an engine in SystemOptions::state");
   const internal::FlowEndpoint* const flow = internal::flow_endpoint_of(context.self());

@@ -9,7 +9,7 @@
 #include <utility>
 #include <variant>
 
-namespace goakt::delivery {
+namespace goakt::reliable {
 
 namespace {
 
@@ -167,7 +167,7 @@ void ProducerEndpoint::dismissed(std::string_view worker, const Error& reason) {
   dismissed_.emplace_back(worker);
 }
 
-}  // namespace goakt::delivery
+}  // namespace goakt::reliable
 
 namespace goakt {
 
@@ -176,7 +176,7 @@ Task<Status> ReceiveContext::produce_message(Message message, std::string id) {
   if (endpoint == nullptr || endpoint->delivery().role == Delivery::Role::consumer)
     co_return unexpected(Error(ErrorCode::invalid_argument, self_.name() + " is not a producer")
                              .with_hint("spawn it with Delivery::to or Delivery::to_workers"));
-  auto& producer = static_cast<delivery::ProducerEndpoint&>(*endpoint);
+  auto& producer = static_cast<reliable::ProducerEndpoint&>(*endpoint);
   GOAKT_CO_TRY(std::string frame, producer.encode(message));
   std::optional<Status> outcome = producer.try_produce(id, frame, Waker());
   while (!outcome) {

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/remote/reliable/core/producer.h"
 #include "goakt/remote/reliable/endpoint.h"
+#include "goakt/stream/runtime/wakeup.h"
 
 #include <cstdint>
 #include <optional>
@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::delivery {
+namespace goakt::reliable {
 
 // The endpoint of an actor that calls ReceiveContext::produce.
 class ProducerEndpoint final : public Endpoint, private Producer::Output {
@@ -55,4 +55,4 @@ class ProducerEndpoint final : public Endpoint, private Producer::Output {
   std::vector<std::string> dismissed_;
 };
 
-}  // namespace goakt::delivery
+}  // namespace goakt::reliable

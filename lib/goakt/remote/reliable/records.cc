@@ -12,7 +12,7 @@
 #include <internal/delivery.pb.h>
 #include <utility>
 
-namespace goakt::delivery {
+namespace goakt::reliable {
 
 namespace {
 
@@ -101,4 +101,4 @@ std::optional<std::string> endpoint_in(const std::string& options_of_controller)
   return record.reliable_companion().endpoint_name();
 }
 
-}  // namespace goakt::delivery
+}  // namespace goakt::reliable

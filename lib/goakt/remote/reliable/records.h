@@ -13,7 +13,7 @@ class ReliableDeliveryConfig;
 }
 
 // Endpoints and controllers as GoAkt describes them in records and requests.
-namespace goakt::delivery {
+namespace goakt::reliable {
 
 inline Side side_of(const Delivery& delivery) {
   return delivery.role == Delivery::Role::consumer ? Side::consumer : Side::producer;
@@ -34,4 +34,4 @@ std::optional<Delivery> delivery_in(const std::string& options);
 std::string options_of_controller(Side side, std::string endpoint, std::string incarnation);
 std::optional<std::string> endpoint_in(const std::string& options_of_controller);
 
-}  // namespace goakt::delivery
+}  // namespace goakt::reliable

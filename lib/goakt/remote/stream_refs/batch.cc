@@ -11,7 +11,7 @@
 #include <utility>
 #include <variant>
 
-namespace goakt::refs {
+namespace goakt::stream_refs {
 
 namespace {
 
@@ -88,4 +88,4 @@ Status decode_batch(const wire::Serializers& serializers, const wire::StreamBatc
   return {};
 }
 
-}  // namespace goakt::refs
+}  // namespace goakt::stream_refs

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/base/result.h"
 #include "goakt/actor/message/envelope.h"
+#include "goakt/base/result.h"
 #include "goakt/remote/wire/serializers.h"
 #include "goakt/remote/wire/stream_messages.h"
 
@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-namespace goakt::refs {
+namespace goakt::stream_refs {
 
 using Elements = std::vector<Message>;
 
@@ -58,4 +58,4 @@ std::size_t weight_of(const Message& element, const wire::Serializers* serialize
 Status decode_batch(const wire::Serializers& serializers, const wire::StreamBatch& batch,
                     Elements& elements);
 
-}  // namespace goakt::refs
+}  // namespace goakt::stream_refs

@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-namespace goakt::refs {
+namespace goakt::stream_refs {
 
 namespace {
 
@@ -174,4 +174,4 @@ void Reader::on_outcome(Status outcome) {
   buffer_.batches.close(std::move(outcome));
 }
 
-}  // namespace goakt::refs
+}  // namespace goakt::stream_refs

@@ -1,15 +1,15 @@
 #pragma once
 
-#include "goakt/stream/channel.h"
 #include "goakt/remote/stream_refs/batch.h"
 #include "goakt/remote/stream_refs/stream_end.h"
+#include "goakt/stream/channel.h"
 
 #include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <optional>
 
-namespace goakt::refs {
+namespace goakt::stream_refs {
 
 // The end that receives a stream for its consumer, which is another actor. It demands a limited
 // number of messages beyond those that the consumer has taken.
@@ -57,4 +57,4 @@ class Reader final : public StreamEnd {
   std::size_t largest_ = 0;
 };
 
-}  // namespace goakt::refs
+}  // namespace goakt::stream_refs

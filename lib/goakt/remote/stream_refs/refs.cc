@@ -1,20 +1,20 @@
 #include "goakt/remote/stream_refs/refs.h"
 
 #include "goakt/actor/ports/remote.h"
-#include "goakt/stream/runtime/stream_actor.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/random.h"
 #include "goakt/base/text.h"
 #include "goakt/remote/client.h"
 #include "goakt/remote/client_remote_nodes.h"
-#include "goakt/stream/buffers.h"
-#include "goakt/stream/channel.h"
 #include "goakt/remote/stream_refs/drain.h"
 #include "goakt/remote/stream_refs/reader.h"
 #include "goakt/remote/stream_refs/writer.h"
+#include "goakt/remote/wire/stream_messages.h"
+#include "goakt/stream/buffers.h"
+#include "goakt/stream/channel.h"
+#include "goakt/stream/runtime/stream_actor.h"
 #include "goakt/stream/sinks.h"
 #include "goakt/stream/sources.h"
-#include "goakt/remote/wire/stream_messages.h"
 
 #include <cstdint>
 #include <memory>
@@ -24,7 +24,7 @@
 
 // Spawns the ends of streams, and connects them with the actors that use them.
 
-namespace goakt::refs {
+namespace goakt::stream_refs {
 
 namespace {
 
@@ -99,7 +99,7 @@ Result<Pid> spawn_source(ActorSystem& system, Stream<Message> source) {
 Stream<Elements> chunked(const ActorSystem& system, Stream<Message> source) {
   return internal::batched(
       std::move(source), Batch::kMaxBytes, Duration::zero(),
-      [client = remoting::ClientRemoteNodes::client_of(system)](const Message& element) {
+      [client = remote::ClientRemoteNodes::client_of(system)](const Message& element) {
         return weight_of(element, client ? &client->serializers() : nullptr);
       });
 }
@@ -129,11 +129,11 @@ void drain_endpoints(ActorSystem& system) {
   } while (cursor != 0);
 }
 
-}  // namespace goakt::refs
+}  // namespace goakt::stream_refs
 
 namespace goakt::internal {
 
-using namespace refs;
+using namespace stream_refs;
 
 Result<StreamRef> offer_stream(ActorSystem& system, Stream<Message> source,
                                const MessageType* type) {

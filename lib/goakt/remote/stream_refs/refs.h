@@ -1,9 +1,9 @@
 #pragma once
 
+#include "goakt/actor/message/envelope.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/envelope.h"
 #include "goakt/remote/stream_refs/stream_ref.h"
 #include "goakt/stream/stream.h"
 #include "goakt/stream/transforms.h"

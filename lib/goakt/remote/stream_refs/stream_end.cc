@@ -12,7 +12,7 @@
 #include <string_view>
 #include <utility>
 
-namespace goakt::refs {
+namespace goakt::stream_refs {
 
 namespace {
 
@@ -116,7 +116,7 @@ void StreamEnd::look_up() {
     if (!endpoint) return close(unexpected(no_endpoint(ref)));
     return open(endpoint, self_.name());
   }
-  client_ = remoting::ClientRemoteNodes::client_of(runtime.system());
+  client_ = remote::ClientRemoteNodes::client_of(runtime.system());
   if (!client_) return close(fail(ErrorCode::remoting_disabled));
   client_
       ->call({ref.host, static_cast<std::uint16_t>(ref.port)}, wire::FindActor{ref.name},
@@ -159,7 +159,7 @@ void StreamEnd::open(const Pid& peer, std::string stream) {
     is_peer_goaktd_ = true;
   } else {
     remote_ = RemoteAccess::pin(peer);
-    client_ = remoting::ClientRemoteNodes::client_of(*self_.system());
+    client_ = remote::ClientRemoteNodes::client_of(*self_.system());
     if (!remote_ || !client_) return close(fail(ErrorCode::remoting_disabled));
     const HostPort node = wire::node_of(remote_->address);
     lost_connections_ = client_->lost_connections(node.host, node.port);
@@ -206,7 +206,7 @@ void StreamEnd::probe() {
   ticks_ = 0;
   client_
       ->call(wire::node_of(remote_->address),
-             remoting::GetMetric{std::string(remote_->address.qualified_name())}, kPeerTimeout)
+             remote::GetMetric{std::string(remote_->address.qualified_name())}, kPeerTimeout)
       .then(
           [self = self_, name = std::string(remote_->address.name())](Result<ActorMetric> metric) {
             static_cast<void>(self.tell(Probed{check_silent_peer(name, metric)}));
@@ -266,4 +266,4 @@ void StreamEnd::report(Status outcome) {
   if (!std::exchange(has_outcome_, true)) on_outcome(std::move(outcome));
 }
 
-}  // namespace goakt::refs
+}  // namespace goakt::stream_refs

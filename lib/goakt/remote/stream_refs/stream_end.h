@@ -1,12 +1,12 @@
 #pragma once
 
-#include "goakt/stream/runtime/stream_metrics.h"
+#include "goakt/actor/message/remote_actor.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/address.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/remote_actor.h"
 #include "goakt/remote/stream_refs/stream_ref.h"
 #include "goakt/remote/wire/stream_messages.h"
+#include "goakt/stream/runtime/stream_metrics.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -14,11 +14,11 @@
 #include <optional>
 #include <string>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 class Client;
 }
 
-namespace goakt::refs {
+namespace goakt::stream_refs {
 
 // One of the two actors that carry a stream: what the Writer and the Reader have in common. Either
 // is the endpoint, which a reference names, and the other subscribes to it.
@@ -85,7 +85,7 @@ class StreamEnd : public Actor {
   const Pid& peer() const { return peer_; }
 
   // Null if the peer is on this node.
-  const remoting::Client* client() const { return client_.get(); }
+  const remote::Client* client() const { return client_.get(); }
 
   // If a reference has lost its type on a way through GoAkt, its subscriber learns this from the
   // first message of the endpoint.
@@ -126,8 +126,8 @@ class StreamEnd : public Actor {
   Pid peer_;
   // These are set if the peer is on another node. The first keeps its handle valid.
   std::shared_ptr<const RemoteActor> remote_;
-  std::shared_ptr<remoting::Client> client_;
+  std::shared_ptr<remote::Client> client_;
   std::uint64_t lost_connections_ = 0;  // before the stream was opened
 };
 
-}  // namespace goakt::refs
+}  // namespace goakt::stream_refs

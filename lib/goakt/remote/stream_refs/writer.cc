@@ -7,7 +7,7 @@
 #include <exception>
 #include <utility>
 
-namespace goakt::refs {
+namespace goakt::stream_refs {
 
 namespace {
 
@@ -125,4 +125,4 @@ void Writer::on_outcome(Status outcome) {
   waker_.wake();
 }
 
-}  // namespace goakt::refs
+}  // namespace goakt::stream_refs

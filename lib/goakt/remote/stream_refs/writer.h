@@ -1,15 +1,15 @@
 #pragma once
 
-#include "goakt/stream/runtime/wakeup.h"
-#include "goakt/stream/channel.h"
 #include "goakt/remote/stream_refs/batch.h"
 #include "goakt/remote/stream_refs/stream_end.h"
+#include "goakt/stream/channel.h"
+#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/stream/stream.h"
 
 #include <cstdint>
 #include <optional>
 
-namespace goakt::refs {
+namespace goakt::stream_refs {
 
 // The end that runs a source, and sends its elements as far as the reader's demand goes. A batch
 // leaves as soon as the source has to wait; while there is no demand, the next one fills up.
@@ -41,4 +41,4 @@ class Writer final : public StreamEnd {
   Waker waker_;  // of run()
 };
 
-}  // namespace goakt::refs
+}  // namespace goakt::stream_refs

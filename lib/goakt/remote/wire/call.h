@@ -76,7 +76,7 @@ struct OpenCall final : AnyCall {
 template <class Request>
 class Call;
 
-// Sends requests to nodes: remoting::Client over the network, and the simulators in memory.
+// Sends requests to nodes: remote::Client over the network, and the simulators in memory.
 // Thread-safe.
 //
 // Errors of all calls: those of the node, converted by from_remote(), among them address_not_found

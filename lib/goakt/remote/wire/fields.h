@@ -122,7 +122,8 @@ void write_value(ValueWriter& out, const T& value) {
         T::fields);
     out.end_map();
   } else {
-    static_assert(kAlwaysFalse<T>, "this type cannot be serialized: see goakt/remote/wire/fields.h");
+    static_assert(kAlwaysFalse<T>,
+                  "this type cannot be serialized: see goakt/remote/wire/fields.h");
   }
 }
 
@@ -262,7 +263,8 @@ bool read_value(const Value& from, T& to) {
     };
     return std::apply([&](const auto&... f) { return (take(f) && ...); }, T::fields);
   } else {
-    static_assert(kAlwaysFalse<T>, "this type cannot be serialized: see goakt/remote/wire/fields.h");
+    static_assert(kAlwaysFalse<T>,
+                  "this type cannot be serialized: see goakt/remote/wire/fields.h");
   }
 }
 

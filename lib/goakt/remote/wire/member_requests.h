@@ -158,7 +158,7 @@ struct GOAKT_API ShareCrashes {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Passes the ids of grains to state::EventWatchers::notify of a goaktd, and gets its result.
+// Passes the ids of grains to storage::EventWatchers::notify of a goaktd, and gets its result.
 struct GOAKT_API AnnounceEvents {
   using Response = bool;
   std::vector<std::string> ids;

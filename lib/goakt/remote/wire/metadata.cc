@@ -1,7 +1,7 @@
 #include "goakt/remote/wire/metadata.h"
 
-#include "goakt/base/text.h"
 #include "goakt/actor/message/context.h"
+#include "goakt/base/text.h"
 #include "goakt/remote/wire/big_endian.h"
 
 #include <algorithm>

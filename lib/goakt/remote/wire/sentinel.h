@@ -1,9 +1,9 @@
 #pragma once
 
+#include "goakt/actor/message/envelope.h"
 #include "goakt/base/address.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/envelope.h"
 #include "goakt/remote/wire/delivery_commands.h"
 #include "goakt/remote/wire/payload.h"
 

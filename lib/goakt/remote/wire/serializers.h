@@ -1,9 +1,9 @@
 #pragma once
 
-#include "goakt/base/export.h"
-#include "goakt/base/result.h"
 #include "goakt/actor/message/envelope.h"
 #include "goakt/actor/message/type.h"
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
 #include "goakt/remote/wire/payload.h"
 #include "goakt/remote/wire/payload_type.h"
 #include "goakt/remote/wire/sentinel.h"

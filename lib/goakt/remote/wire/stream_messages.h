@@ -1,8 +1,8 @@
 #pragma once
 
+#include "goakt/actor/message/envelope.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/actor/message/envelope.h"
 #include "goakt/remote/wire/fields.h"
 #include "goakt/remote/wire/payload_type.h"
 

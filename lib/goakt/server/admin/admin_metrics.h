@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/server/admin/rest.h"
 #include "goakt/base/async/quota.h"
+#include "goakt/server/admin/rest.h"
 #include "goakt/server/common/request_metrics.h"
 
 #include <atomic>
@@ -29,7 +29,7 @@ class AdminMetrics {
   // Refused requests that have no entry in the audit log, because there were too many.
   std::atomic<std::uint64_t> unaudited_refusals = 0;
   // Writes the metrics of the layers above the admin API. Set it before the first request.
-  std::function<void(observe::Exposition&)> write_others;
+  std::function<void(metrics::Exposition&)> write_others;
 
   // A permit to occupy a server thread for long. Released when the last copy is destroyed. Null if
   // the limit is reached.

@@ -1,15 +1,15 @@
 #pragma once
 
-#include "goakt/server/admin/rest.h"
 #include "goakt/base/result.h"
+#include "goakt/server/admin/rest.h"
 
 #include <string>
 
-namespace goakt::maintenance {
+namespace goakt::operations {
 class Operation;
 }
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
@@ -23,8 +23,9 @@ struct BundleOptions {
 // Collects diagnostic data of the node in a tar.zst archive: the responses of its read-only routes,
 // without the contents of messages and with secrets masked, and the stacks of all threads. Reports
 // progress to the operation. Returns an empty text if the operation was cancelled.
-[[nodiscard]] Result<std::string> make_bundle(maintenance::Operation& operation,
-                                              const Router& router, const manage::LocalNode& node,
+[[nodiscard]] Result<std::string> make_bundle(operations::Operation& operation,
+                                              const Router& router,
+                                              const operations::LocalNode& node,
                                               const BundleOptions& options = {});
 
 }  // namespace goakt::admin

@@ -9,9 +9,9 @@
 // The admin API is written in the terms of rest/, so it uses them without a prefix.
 namespace goakt::admin {
 
-using namespace rest;
+using namespace server;
 // These would be ambiguous with goakt::Router, or hidden by an overload in this namespace.
-using rest::problem;
-using rest::Router;
+using server::problem;
+using server::Router;
 
 }  // namespace goakt::admin

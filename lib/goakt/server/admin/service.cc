@@ -1,16 +1,16 @@
 #include "goakt/server/admin/service.h"
 
+#include "goakt/config/settings.h"
+#include "goakt/net/reactor.h"
+#include "goakt/net/tls.h"
+#include "goakt/node/node.h"
+#include "goakt/node/remoting.h"
 #include "goakt/server/admin/forwarding/forwarded_requests.h"
 #include "goakt/server/admin/pipeline/identity_provider.h"
 #include "goakt/server/admin/pipeline/request_pipeline.h"
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/admin/routes/routes.h"
 #include "goakt/server/admin/settings_check.h"
-#include "goakt/config/settings.h"
-#include "goakt/net/reactor.h"
-#include "goakt/net/tls.h"
-#include "goakt/node/node.h"
-#include "goakt/node/remoting.h"
 #include "goakt/server/common/auth/request_guard.h"
 #include "goakt/server/common/listen_address.h"
 #include "goakt/server/common/tls.h"
@@ -102,7 +102,8 @@ Status Service::serve(net::ServerSocket listener, const config::Settings& settin
   // stop() waits for the workers in any case, so their responses can as well be sent.
   options.limits.stop = std::chrono::hours(24);
   options.admit = [this, names = settings.list("admin.names")](
-                      const httpd::Request& head, Request& request) -> std::optional<Response> {
+                      const http::server::Request& head,
+                      Request& request) -> std::optional<Response> {
     const bool is_unix = request.listener == ListenerKind::socket;
     if (const auto refusal = check_head(head, is_unix, tls_ != nullptr, names))
       return refusal->to_response(request);

@@ -1,8 +1,8 @@
 #pragma once
 
+#include "goakt/base/result.h"
 #include "goakt/server/admin/admin_metrics.h"
 #include "goakt/server/admin/rest.h"
-#include "goakt/base/result.h"
 #include "goakt/server/common/server.h"
 
 #include <functional>
@@ -48,7 +48,7 @@ class Service {
                                                                node::Node& node);
 
   // Adds to /metrics what `write` writes. Call it before open().
-  void add_metrics(std::function<void(observe::Exposition&)> write) {
+  void add_metrics(std::function<void(metrics::Exposition&)> write) {
     admin_metrics_.write_others = std::move(write);
   }
 

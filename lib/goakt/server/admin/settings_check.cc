@@ -1,8 +1,8 @@
 #include "goakt/server/admin/settings_check.h"
 
+#include "goakt/base/host_port.h"
 #include "goakt/server/admin/pipeline/identity_provider.h"
 #include "goakt/server/admin/rest.h"
-#include "goakt/base/host_port.h"
 #include "goakt/server/common/auth/access.h"
 #include "goakt/server/common/auth/cors.h"
 #include "goakt/server/common/auth/tokens.h"
@@ -72,7 +72,7 @@ class Checks {
   // Returns true if that issuer is configured.
   bool check_issuer(const IssuerSettings& names) {
     if (settings_.text(names.jwks).empty()) return false;
-    if (const Status valid = rest::Issuer::check(settings_, names); !valid)
+    if (const Status valid = server::Issuer::check(settings_, names); !valid)
       report(names.jwks, valid.error().message());
     return true;
   }

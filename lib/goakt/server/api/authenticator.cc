@@ -1,8 +1,8 @@
 #include "goakt/server/api/authenticator.h"
 
+#include "goakt/base/metrics/exposition.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/operations/health.h"
-#include "goakt/base/metrics/exposition.h"
 #include "goakt/server/common/auth/cors.h"
 #include "goakt/server/common/auth/request_guard.h"
 
@@ -11,8 +11,8 @@
 
 namespace goakt::api {
 
-using rest::problem;
-using rest::ProblemDetails;
+using server::problem;
+using server::ProblemDetails;
 
 namespace {
 
@@ -23,7 +23,7 @@ RateLimit rate_limit_of(const config::Settings& settings, std::string_view key) 
 
 // A browser's EventSource cannot set headers (RFC 6750, section 2.3). No later step sees the token
 // in the query, so none can log it or pass it on.
-rest::OrProblem<void> move_token_from_query(rest::Request& request) {
+server::OrProblem<void> move_token_from_query(server::Request& request) {
   const auto found = request.query.find("access_token");
   if (found == request.query.end()) return {};
   const std::string token = std::move(request.query.extract(found).mapped());
@@ -35,7 +35,7 @@ rest::OrProblem<void> move_token_from_query(rest::Request& request) {
 
 }  // namespace
 
-Authenticator::Authenticator(const config::Settings& settings, const manage::Health& health,
+Authenticator::Authenticator(const config::Settings& settings, const operations::Health& health,
                              Logger log)
     : health_(health),
       log_(std::move(log)),
@@ -47,13 +47,13 @@ Authenticator::Authenticator(const config::Settings& settings, const manage::Hea
       user_places_(static_cast<std::size_t>(settings.number("api.jwt.max-open"))) {}
 
 Result<std::unique_ptr<Authenticator>> Authenticator::open(const config::Settings& settings,
-                                                           manage::Health& health, Logger log) {
+                                                           operations::Health& health, Logger log) {
   std::unique_ptr<Authenticator> self(new Authenticator(settings, health, log));
-  GOAKT_TRY(self->access_, rest::Access::open(settings));
+  GOAKT_TRY(self->access_, server::Access::open(settings));
   if (!settings.text("api.jwt.jwks").empty()) {
     const auto note = [&health](const std::string& error) { health.api_jwks_error.set(error); };
     GOAKT_TRY(self->issuer_,
-              rest::Issuer::open(settings, rest::kEndUserIssuer, std::move(log), note));
+              server::Issuer::open(settings, server::kEndUserIssuer, std::move(log), note));
   }
   self->set_loopback(self->trusts_loopback(settings));
   return self;
@@ -90,37 +90,37 @@ Result<std::function<void()>> Authenticator::prepare_reload(const config::Settin
   };
 }
 
-std::optional<rest::Response> Authenticator::apply_cors(const httpd::Request& head,
-                                                        rest::Request& request) const {
+std::optional<server::Response> Authenticator::apply_cors(const http::server::Request& head,
+                                                          server::Request& request) const {
   const std::string_view origin = head.header("origin");
   if (origin.empty()) return std::nullopt;
-  if (rest::allows_origin(origins_.get(), origin)) request.allowed_origin = origin;
-  if (!rest::is_preflight(head)) return std::nullopt;
-  return rest::preflight_response(head, request);
+  if (server::allows_origin(origins_.get(), origin)) request.allowed_origin = origin;
+  if (!server::is_preflight(head)) return std::nullopt;
+  return server::preflight_response(head, request);
 }
 
-std::string Authenticator::allowed_origin(const httpd::InvalidRequest& invalid) const {
+std::string Authenticator::allowed_origin(const http::server::InvalidRequest& invalid) const {
   const std::vector<std::string> patterns = origins_.get();
   if (!invalid.origin.empty())
-    return rest::allows_origin(patterns, invalid.origin) ? invalid.origin : "";
+    return server::allows_origin(patterns, invalid.origin) ? invalid.origin : "";
   // Origin may be in the part of the head that was not read. The response tells only the limit.
   const bool is_cut = invalid.status == 414 || invalid.status == 431;
   return is_cut && !patterns.empty() ? "*" : "";
 }
 
-bool Authenticator::has_new_token(const rest::Request& request) const {
+bool Authenticator::has_new_token(const server::Request& request) const {
   const std::string_view token = request.headers.contains("authorization")
-                                     ? rest::bearer_token(request.header("authorization"))
+                                     ? server::bearer_token(request.header("authorization"))
                                      : request.query_value("access_token");
   return issuer_->is_new(token);
 }
 
-rest::OrProblem<rest::Grant> Authenticator::admit(const httpd::Request& head,
-                                                  rest::Request& request) {
+server::OrProblem<server::Grant> Authenticator::admit(const http::server::Request& head,
+                                                      server::Request& request) {
   if (auto moved = move_token_from_query(request); !moved) return problem(std::move(moved).error());
   auto credential = identify(head, request);
   if (!credential) return problem(std::move(credential).error());
-  if (credential->grant.role == rest::Role::viewer)
+  if (credential->grant.role == server::Role::viewer)
     return problem(Problem::forbidden, "this needs the role caller, the caller has viewer");
   request.identity = std::move(credential->identity);
   request.validity = std::move(credential->validity);
@@ -128,7 +128,7 @@ rest::OrProblem<rest::Grant> Authenticator::admit(const httpd::Request& head,
   return std::move(credential->grant);
 }
 
-rest::OrProblem<void> Authenticator::apply_limits(rest::Request& request) {
+server::OrProblem<void> Authenticator::apply_limits(server::Request& request) {
   const bool is_user = request.identity.is_user();
   const std::string_view id = goakt::internal::id_view(request.identity);
   const Duration wait = (is_user ? user_rate_ : service_rate_).take(id, false);
@@ -142,7 +142,7 @@ rest::OrProblem<void> Authenticator::apply_limits(rest::Request& request) {
       refuse(request, "api.jwt.max-open", "this caller has too many open calls and streams"));
 }
 
-ProblemDetails Authenticator::refuse(const rest::Request& request, std::string_view setting,
+ProblemDetails Authenticator::refuse(const server::Request& request, std::string_view setting,
                                      std::string detail) {
   constexpr std::size_t kMaxText = 256;
   if (warnings_.take(request.identity.id(), false) == Duration::zero())
@@ -155,28 +155,29 @@ ProblemDetails Authenticator::refuse(const rest::Request& request, std::string_v
       .with_hint(std::string(setting) + " sets the limit");
 }
 
-rest::OrProblem<rest::Credential> Authenticator::identify(const httpd::Request& head,
-                                                          const rest::Request& request) const {
+server::OrProblem<server::Credential> Authenticator::identify(
+    const http::server::Request& head, const server::Request& request) const {
   const std::string_view authorization = request.header("authorization");
   auto credential = access_->credential_of(request);
-  const std::string_view token = rest::bearer_token(authorization);
-  if (!credential && issuer_ && rest::has_form_of_jwt(token)) return issuer_->authenticate(token);
+  const std::string_view token = server::bearer_token(authorization);
+  if (!credential && issuer_ && server::has_form_of_jwt(token)) return issuer_->authenticate(token);
   // Credentials decide if there are any, so that a limited token is limited on loopback, too.
-  if (!credential && authorization.empty() && request.listener == rest::ListenerKind::loopback)
+  if (!credential && authorization.empty() && request.listener == server::ListenerKind::loopback)
     if (const auto warrant = loopback_.get())
-      credential = rest::Credential{rest::Grant{rest::Role::caller}, Caller(), {warrant}};
-  if (!credential || credential->grant.role == rest::Role::none)
-    return problem(rest::missing_credentials(request).with_hint(
+      credential = server::Credential{server::Grant{server::Role::caller}, Caller(), {warrant}};
+  if (!credential || credential->grant.role == server::Role::none)
+    return problem(server::missing_credentials(request).with_hint(
         issuer_ ? "send Authorization: Bearer TOKEN"
                 : "send Authorization: Bearer TOKEN, with a token of the role "
                   "caller; see goaktd token new"));
   // A web page can use the address and the certificate of a browser, but it has no token.
   if (authorization.empty())
-    if (auto refusal = rest::check_site(head, is_tls_, names_)) return problem(*std::move(refusal));
+    if (auto refusal = server::check_site(head, is_tls_, names_))
+      return problem(*std::move(refusal));
   return *std::move(credential);
 }
 
-void Authenticator::write_metrics(observe::Exposition& out) const {
+void Authenticator::write_metrics(metrics::Exposition& out) const {
   out.gauge("goakt_api_jwks_keys", "Keys with which this node verifies the tokens of end users.",
             issuer_ ? static_cast<double>(issuer_->keys()) : 0);
   out.counter(

@@ -1,11 +1,11 @@
 #pragma once
 
-#include "goakt/server/api/user_quota.h"
 #include "goakt/base/async/rate_limit.h"
 #include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/net/http/server/message.h"
+#include "goakt/server/api/user_quota.h"
 #include "goakt/server/common/auth/access.h"
 #include "goakt/server/common/jwt/issuer.h"
 #include "goakt/server/common/message.h"
@@ -18,11 +18,11 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::manage {
+namespace goakt::operations {
 class Health;
 }
 
-namespace goakt::observe {
+namespace goakt::telemetry {
 class Exposition;
 }
 
@@ -32,46 +32,47 @@ namespace goakt::api {
 // What the caller may reach is decided afterwards. Thread-safe, and never waits.
 class Authenticator {
  public:
-  // `health` must outlive it. Errors: those of rest::Access and rest::Issuer.
+  // `health` must outlive it. Errors: those of server::Access and server::Issuer.
   [[nodiscard]] static Result<std::unique_ptr<Authenticator>> open(const config::Settings& settings,
-                                                                   manage::Health& health,
+                                                                   operations::Health& health,
                                                                    Logger log);
 
   // Reads and checks a new configuration and its files. The returned function applies them.
   [[nodiscard]] Result<std::function<void()>> prepare_reload(const config::Settings& fresh);
 
   // Sets the request's `allowed_origin`. Returns the response if the request is a preflight.
-  std::optional<rest::Response> apply_cors(const httpd::Request& head,
-                                           rest::Request& request) const;
+  std::optional<server::Response> apply_cors(const http::server::Request& head,
+                                             server::Request& request) const;
 
   // Returns the origin of the pages that may read the refusal of an invalid request, if any.
-  std::string allowed_origin(const httpd::InvalidRequest& invalid) const;
+  std::string allowed_origin(const http::server::InvalidRequest& invalid) const;
 
   bool has_end_users() const { return issuer_ != nullptr; }
 
   // Returns true if admit() may have to check a signature. Anybody can make it do so, with a token
   // that is forged. Requires has_end_users().
-  bool has_new_token(const rest::Request& request) const;
+  bool has_new_token(const server::Request& request) const;
 
   // Sets the request's `identity` and `validity`, removes a token from its query, and counts
   // it against the caller's limits.
-  rest::OrProblem<rest::Grant> admit(const httpd::Request& head, rest::Request& request);
+  server::OrProblem<server::Grant> admit(const http::server::Request& head,
+                                         server::Request& request);
 
-  void write_metrics(observe::Exposition& out) const;
+  void write_metrics(metrics::Exposition& out) const;
 
  private:
-  Authenticator(const config::Settings& settings, const manage::Health& health, Logger log);
+  Authenticator(const config::Settings& settings, const operations::Health& health, Logger log);
 
-  rest::OrProblem<rest::Credential> identify(const httpd::Request& head,
-                                             const rest::Request& request) const;
+  server::OrProblem<server::Credential> identify(const http::server::Request& head,
+                                                 const server::Request& request) const;
   bool trusts_loopback(const config::Settings& settings) const;
   void set_loopback(bool is_trusted);
-  rest::OrProblem<void> apply_limits(rest::Request& request);
+  server::OrProblem<void> apply_limits(server::Request& request);
   // Logs who has reached the limit of that setting, and returns the problem.
-  rest::ProblemDetails refuse(const rest::Request& request, std::string_view setting,
-                              std::string detail);
+  server::ProblemDetails refuse(const server::Request& request, std::string_view setting,
+                                std::string detail);
 
-  const manage::Health& health_;
+  const operations::Health& health_;
   const Logger log_;
   const std::vector<std::string> names_;
   const bool is_tls_;
@@ -83,8 +84,8 @@ class Authenticator {
   UserQuota user_places_;
   // One line in two seconds for each caller, so that one of them cannot hide the others.
   RateLimit warnings_{0.5, 0.5, SystemClock::instance()};
-  std::unique_ptr<rest::Access> access_;
-  std::unique_ptr<rest::Issuer> issuer_;  // null without api.jwt.jwks
+  std::unique_ptr<server::Access> access_;
+  std::unique_ptr<server::Issuer> issuer_;  // null without api.jwt.jwks
 };
 
 }  // namespace goakt::api

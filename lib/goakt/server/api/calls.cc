@@ -1,19 +1,19 @@
 #include "goakt/server/api/calls.h"
 
+#include "goakt/actor/message/exposure.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/names.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/operations/local_node.h"
-#include "goakt/actor/message/exposure.h"
 #include "goakt/plugin/kinds.h"
+#include "goakt/plugin/schema/message_json.h"
 #include "goakt/server/common/gateway/ask_problem.h"
 #include "goakt/server/common/gateway/call.h"
 #include "goakt/server/common/gateway/converter.h"
 #include "goakt/server/common/gateway/streamed_reply.h"
 #include "goakt/server/common/object_writer.h"
 #include "goakt/server/common/query.h"
-#include "goakt/plugin/schema/message_json.h"
 
 #include <algorithm>
 #include <functional>
@@ -24,9 +24,9 @@
 
 namespace goakt::api {
 
-using rest::MessageBody;
-using rest::problem;
-using rest::ProblemDetails;
+using server::MessageBody;
+using server::problem;
+using server::ProblemDetails;
 
 namespace {
 
@@ -69,7 +69,7 @@ ProblemDetails too_many_calls() {
 }
 
 void begin_span(Exchange& exchange, const ActorSystem& system) {
-  const rest::Request& request = exchange.request;
+  const server::Request& request = exchange.request;
   exchange.span = Span::of_request(system, "POST", request.header(TraceParent::kHeader),
                                    request.header(TraceParent::kStateHeader));
   if (!exchange.span.is_recording()) return;
@@ -79,26 +79,26 @@ void begin_span(Exchange& exchange, const ActorSystem& system) {
   exchange.span.set("url.path", request.path);
 }
 
-rest::OrProblem<Ref> receiver_of(const rest::Request& request) {
+server::OrProblem<Ref> receiver_of(const server::Request& request) {
   const std::string_view kind = request.param("kind");
   const std::string_view name = request.param("name");
   Ref to = kind.empty() ? Ref(name) : Ref(GrainId(kind, name));
   const Status valid =
       to.grain() != nullptr ? to.grain()->validate() : names::check_user_actor(name);
-  if (!valid) return rest::disclosed_problem(valid.error());
+  if (!valid) return server::disclosed_problem(valid.error());
   return to;
 }
 
-rest::Response json_reply(std::string json, std::string_view type, MessageBody::Format format) {
-  if (format == MessageBody::Format::wrapped_json) json = rest::wrapped_json(type, json);
-  rest::Response response;
+server::Response json_reply(std::string json, std::string_view type, MessageBody::Format format) {
+  if (format == MessageBody::Format::wrapped_json) json = server::wrapped_json(type, json);
+  server::Response response;
   response.body = std::move(json += '\n');
   return response;
 }
 
 // Server-sent events are text, so the bytes of protobuf are in base64.
-rest::ElementFormat element_format(MessageBody::Format of_request) {
-  using Shape = rest::ElementFormat::Shape;
+server::ElementFormat element_format(MessageBody::Format of_request) {
+  using Shape = server::ElementFormat::Shape;
   const Shape shape = of_request == MessageBody::Format::protobuf    ? Shape::raw
                       : of_request == MessageBody::Format::bare_json ? Shape::bare
                                                                      : Shape::wrapped;
@@ -107,34 +107,34 @@ rest::ElementFormat element_format(MessageBody::Format of_request) {
 
 // A response has the format of its request.
 void respond_with(const Message& reply, const MessageBody& asked, Exchange& exchange,
-                  const manage::LocalNode& node) {
+                  const operations::LocalNode& node) {
   const std::string_view type = reply.type_name();
   const auto refuse = [&] {
     exchange.respond(problem(Problem::actor_error, "the message was handled, but its reply " +
                                                        std::string(type) +
                                                        " is not a valid protobuf message"));
   };
-  if (rest::has_stream(reply))
-    return exchange.respond(rest::respond_with_stream(
+  if (server::has_stream(reply))
+    return exchange.respond(server::respond_with_stream(
         reply, exchange.request, exchange.counters().streams, element_format(asked.format),
-        rest::Converter(node, asked.types), node.system()));
-  if (!rest::is_protobuf(reply)) return refuse();
+        server::Converter(node, asked.types), node.system()));
+  if (!server::is_protobuf(reply)) return refuse();
   if (asked.format == MessageBody::Format::protobuf) {
     auto bytes = reply.serialize();
     if (!bytes) return refuse();
-    rest::Response response;
-    response.content_type.assign(rest::kProtobufType).append("; type=").append(type);
+    server::Response response;
+    response.content_type.assign(server::kProtobufType).append("; type=").append(type);
     response.body = *std::move(bytes);
     return exchange.respond(std::move(response));
   }
-  const rest::Converter converter(node, asked.types);
-  const rest::JsonStyle style{schema::Defaults::printed};
+  const server::Converter converter(node, asked.types);
+  const server::JsonStyle style{schema::Defaults::printed};
   if (auto json = converter.print_here(reply, style))
     return exchange.respond(json_reply(*std::move(json), type, asked.format));
   converter.print_elsewhere(
       reply, style,
       [waiting = std::make_shared<Exchange>(std::move(exchange)), name = std::string(type),
-       format = asked.format](rest::OrProblem<std::string> json) {
+       format = asked.format](server::OrProblem<std::string> json) {
         if (json) return waiting->respond(json_reply(*std::move(json), name, format));
         // Any other status would promise that the message has not been applied.
         waiting->respond(problem(Problem::node_timeout,
@@ -145,24 +145,24 @@ void respond_with(const Message& reply, const MessageBody& asked, Exchange& exch
 }  // namespace
 
 // A request until its response.
-struct Calls::Call final : rest::MessageCall {
-  Call(Exchange&& of_call, const manage::LocalNode& here)
+struct Calls::Call final : server::MessageCall {
+  Call(Exchange&& of_call, const operations::LocalNode& here)
       : node(here),
         exchange(std::move(of_call)),
         in_flight(std::in_place, exchange.counters(), exchange.request.body.size()) {}
 
-  void finish(rest::OrProblem<Message> reply) override {
+  void finish(server::OrProblem<Message> reply) override {
     in_flight.reset();  // First, because the client's next call may need the place.
     exchange.is_replayed = is_replayed;
     if (!reply) return exchange.respond(problem(std::move(reply).error()));
-    if (!wants_reply) rest::discard_stream(*reply, node.system());
-    if (!wants_reply || reply->is<Ack>()) return exchange.respond(rest::no_content());
+    if (!wants_reply) server::discard_stream(*reply, node.system());
+    if (!wants_reply || reply->is<Ack>()) return exchange.respond(server::no_content());
     respond_with(*reply, body, exchange, node);
   }
 
   // Applies `exposes` and `authorize`, as far as check_access() has not done so.
   Status check(const Kind* kind) const {
-    const rest::Request& request = exchange.request;
+    const server::Request& request = exchange.request;
     if (to.grain() == nullptr || kind == nullptr)
       GOAKT_CHECK(goakt::internal::check_caller(exposure_of(kind), request.identity,
                                                 request.param("name")));
@@ -177,13 +177,13 @@ struct Calls::Call final : rest::MessageCall {
     return kind == nullptr ? to.grain() != nullptr : !schema::check_handled(body.type, kind);
   }
 
-  const manage::LocalNode& node;
+  const operations::LocalNode& node;
   Exchange exchange;
   std::optional<InFlight> in_flight;
   const bool wants_reply = !exchange.request.route->path.ends_with("/messages");
 };
 
-Calls::Calls(const manage::LocalNode& node, const schema::CurrentTypes& types,
+Calls::Calls(const operations::LocalNode& node, const schema::CurrentTypes& types,
              const config::Settings& settings)
     : node_(node),
       types_(types),
@@ -192,9 +192,9 @@ Calls::Calls(const manage::LocalNode& node, const schema::CurrentTypes& types,
       max_body_(static_cast<std::size_t>(settings.number("api.max-body"))),
       max_user_body_(
           std::min(max_body_, static_cast<std::size_t>(settings.number("api.jwt.max-body")))),
-      remote_kinds_(std::make_shared<rest::KindCache>(node)) {}
+      remote_kinds_(std::make_shared<server::KindCache>(node)) {}
 
-std::size_t Calls::max_body_of(const rest::Request& request) const {
+std::size_t Calls::max_body_of(const server::Request& request) const {
   return request.identity.is_user() ? max_user_body_ : max_body_;
 }
 
@@ -215,15 +215,15 @@ void Calls::start(Exchange&& exchange) {
   auto call = std::make_unique<Call>(std::move(exchange), node_);
   if (at_limit(Limit::api_calls, !call->in_flight->fits(max_calls_)))
     return call->finish(problem(too_many_calls()));
-  const rest::Request& request = call->exchange.request;
+  const server::Request& request = call->exchange.request;
   auto to = receiver_of(request);
   if (!to) return call->finish(problem(std::move(to).error()));
   const auto timeout =
-      rest::header_milliseconds(request, "request-timeout", 0, 1, kMaxTimeout.count());
+      server::header_milliseconds(request, "request-timeout", 0, 1, kMaxTimeout.count());
   if (!timeout) return call->finish(problem(timeout.error()));
-  auto key = rest::CallKey::of(request);
+  auto key = server::CallKey::of(request);
   if (!key) return call->finish(problem(std::move(key).error()));
-  if (const auto age = rest::max_age_of(request); !age) return call->finish(problem(age.error()));
+  if (const auto age = server::max_age_of(request); !age) return call->finish(problem(age.error()));
   call->to = *std::move(to);
   call->key = *std::move(key);
   call->deadline = runtime_.clock().now() +
@@ -239,7 +239,7 @@ void Calls::read_body(std::unique_ptr<Call> call) {
   if (!body) return call->finish(problem(std::move(body).error()));
   call->body = *std::move(body);
   call->body.context = call->exchange.span.context();
-  auto kind = rest::local_kind_of(call->to, node_);
+  auto kind = server::local_kind_of(call->to, node_);
   // A cached kind must not admit an end user: the name may have passed to an actor of GoAkt (Go),
   // which does not check the call again.
   if (!kind && !call->exchange.request.identity.is_user()) {
@@ -257,8 +257,8 @@ void Calls::send_after_lookup(std::unique_ptr<Call> call) {
   const TimePoint deadline = call->deadline;
   const net::Loop loop = call->exchange.responder().loop();
   const auto waiting = std::make_shared<std::unique_ptr<Call>>(std::move(call));
-  const auto resume = std::make_shared<std::function<void(Result<rest::FoundActor>)>>(
-      [this, waiting, loop](Result<rest::FoundActor> found) {
+  const auto resume = std::make_shared<std::function<void(Result<server::FoundActor>)>>(
+      [this, waiting, loop](Result<server::FoundActor> found) {
         loop.post([this, waiting, found = std::move(found)] {
           if (*waiting) send_to_found(std::move(*waiting), found);
         });
@@ -268,10 +268,10 @@ void Calls::send_after_lookup(std::unique_ptr<Call> call) {
     if (const auto pending = weak.lock()) (*pending)(fail(ErrorCode::request_timeout));
   });
   remote_kinds_->read(name,
-                      [resume](Result<rest::FoundActor> found) { (*resume)(std::move(found)); });
+                      [resume](Result<server::FoundActor> found) { (*resume)(std::move(found)); });
 }
 
-void Calls::send_to_found(std::unique_ptr<Call> call, const Result<rest::FoundActor>& found) {
+void Calls::send_to_found(std::unique_ptr<Call> call, const Result<server::FoundActor>& found) {
   if (!found)
     return call->finish(
         problem(Problem::cluster_unavailable, "looking up the actor: " + found.error().message()));
@@ -295,15 +295,15 @@ void Calls::send(std::unique_ptr<Call> call, const Kind* kind) {
   const bool is_converted = call->body.converted.has_value();
   if (const Status allowed = is_converted ? Status() : call->check(kind); !allowed) {
     if (call->may_be_new(kind) &&
-        rest::Converter(node_, call->body.types).can_parse_elsewhere(call->body))
+        server::Converter(node_, call->body.types).can_parse_elsewhere(call->body))
       return send_after_conversion(std::move(call), kind);
-    return call->finish(problem(rest::problem_of_ask(allowed.error()).disclosed()));
+    return call->finish(problem(server::problem_of_ask(allowed.error()).disclosed()));
   }
   // Only the id of a grain determines its kind, and only if this node has that kind.
   call->is_access_unchecked = kind == nullptr || call->to.grain() == nullptr || is_converted;
   auto prepared = call->prepare(kind, node_.system());
   if (!prepared &&
-      rest::Converter(node_, call->body.types).may_parse_elsewhere(call->body, prepared.error()))
+      server::Converter(node_, call->body.types).may_parse_elsewhere(call->body, prepared.error()))
     return send_after_conversion(std::move(call), kind);
   if (!prepared) return call->finish(problem(std::move(prepared).error()));
   std::string().swap(call->exchange.request.body);
@@ -318,21 +318,21 @@ void Calls::send(std::unique_ptr<Call> call, const Kind* kind) {
 void Calls::send_after_conversion(std::unique_ptr<Call> call, const Kind* kind) {
   const Call& unparsed = *call;
   const auto waiting = std::make_shared<std::unique_ptr<Call>>(std::move(call));
-  const auto resume = [this, waiting, kind](rest::OrProblem<MessageBody::Converted> converted) {
+  const auto resume = [this, waiting, kind](server::OrProblem<MessageBody::Converted> converted) {
     if (!converted) return (*waiting)->finish(problem(std::move(converted).error()));
     (*waiting)->body.converted = *std::move(converted);
     send_with_kind(std::move(*waiting), kind);
   };
-  rest::Converter(node_, unparsed.body.types)
+  server::Converter(node_, unparsed.body.types)
       .parse_elsewhere(
           unparsed.body, unparsed.kind_name(kind), unparsed.deadline - runtime_.clock().now(),
           [resume, loop = unparsed.exchange.responder().loop()](
-              rest::OrProblem<MessageBody::Converted> converted) {
+              server::OrProblem<MessageBody::Converted> converted) {
             loop.post(
                 [resume, result = std::move(converted)]() mutable { resume(std::move(result)); });
           },
-          rest::Applicant{unparsed.key.owner,
-                          std::string(unparsed.exchange.request.param("name"))});
+          server::Applicant{unparsed.key.owner,
+                            std::string(unparsed.exchange.request.param("name"))});
 }
 
 }  // namespace goakt::api

@@ -7,14 +7,14 @@
 
 namespace goakt::api {
 
-Exchange::Exchange(rest::Request&& received, httpd::Responder responder,
+Exchange::Exchange(server::Request&& received, http::server::Responder responder,
                    std::shared_ptr<Counters> counters)
     : request(std::move(received)),
       responder_(std::move(responder)),
       counters_(std::move(counters)) {}
 
-void Exchange::respond(rest::HandlerResult result) {
-  rest::Response response = rest::response_of(std::move(result), request);
+void Exchange::respond(server::HandlerResult result) {
+  server::Response response = server::response_of(std::move(result), request);
   if (is_replayed) response.set_header("Idempotency-Replayed", "true");
   counters_->requests.count(request.route_path(), response.status,
                             SystemClock::instance().now() - begin_);
@@ -24,7 +24,7 @@ void Exchange::respond(rest::HandlerResult result) {
     if (response.status >= 500) span.set_error("HTTP status " + std::to_string(response.status));
     span.end();
   }
-  rest::send_response(std::move(response), request, responder_);
+  server::send_response(std::move(response), request, responder_);
 }
 
 }  // namespace goakt::api

@@ -18,7 +18,7 @@ struct Counters {
   explicit Counters(std::size_t max_streams) : streams(Limit::api_streams, max_streams) {}
 
   Quota streams;  // of events and of replies
-  rest::RequestMetrics requests;
+  server::RequestMetrics requests;
   std::atomic<std::size_t> calls = 0;       // in flight
   std::atomic<std::size_t> call_bytes = 0;  // of their bodies or messages
 };
@@ -26,21 +26,21 @@ struct Counters {
 // A request that occupies no thread, and the duty to answer it once. Move-only, for any thread.
 class Exchange {
  public:
-  Exchange(rest::Request&& received, httpd::Responder responder,
+  Exchange(server::Request&& received, http::server::Responder responder,
            std::shared_ptr<Counters> counters);
 
-  void respond(rest::HandlerResult result);
+  void respond(server::HandlerResult result);
 
   Counters& counters() const { return *counters_; }
 
-  const httpd::Responder& responder() const { return responder_; }
+  const http::server::Responder& responder() const { return responder_; }
 
-  rest::Request request;
+  server::Request request;
   Span span;                 // ends with the response
   bool is_replayed = false;  // the response repeats that of an earlier call with the same key
 
  private:
-  httpd::Responder responder_;
+  http::server::Responder responder_;
   std::shared_ptr<Counters> counters_;
   TimePoint begin_ = SystemClock::instance().now();
 };

@@ -1,8 +1,8 @@
 #include "goakt/server/api/guard.h"
 
+#include "goakt/actor/message/exposure.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/node/operations/local_node.h"
-#include "goakt/actor/message/exposure.h"
 #include "goakt/plugin/kinds.h"
 #include "goakt/server/common/gateway/ask_problem.h"
 #include "goakt/server/common/gateway/converter.h"
@@ -14,45 +14,46 @@
 
 namespace goakt::api {
 
-using rest::problem;
+using server::problem;
 
 namespace {
 
 // Returns null if this node has no such kind of grain.
-const Kind* kind_of_grain(const GrainId& grain, const manage::LocalNode& node) {
+const Kind* kind_of_grain(const GrainId& grain, const operations::LocalNode& node) {
   const Kind* const kind = node.kinds().find(goakt::internal::GrainIdParts(grain).kind);
   return kind != nullptr && kind->grain ? kind : nullptr;
 }
 
-rest::OrProblem<void> check_call(const GrainId& grain, const Caller& caller,
-                                 const manage::LocalNode& node) {
+server::OrProblem<void> check_call(const GrainId& grain, const Caller& caller,
+                                   const operations::LocalNode& node) {
   const Kind* const kind = kind_of_grain(grain, node);
   const Status allowed = goakt::internal::check_caller(exposure_of(kind), caller, grain.name());
   // The member that converts the body of a call also checks its caller.
-  if (allowed || (kind == nullptr && rest::has_newer_member(node))) return {};
-  return problem(rest::problem_of_ask(allowed.error()).disclosed());
+  if (allowed || (kind == nullptr && server::has_newer_member(node))) return {};
+  return problem(server::problem_of_ask(allowed.error()).disclosed());
 }
 
-rest::OrProblem<void> check_read(const GrainId& grain, const Caller& caller,
-                                 const manage::LocalNode& node) {
+server::OrProblem<void> check_read(const GrainId& grain, const Caller& caller,
+                                   const operations::LocalNode& node) {
   const Kind* const kind = kind_of_grain(grain, node);
   const Status allowed = goakt::internal::check_reader(exposure_of(kind), caller, grain.name());
   if (allowed) return {};  // The feed applies check_has_kind().
-  if (kind == nullptr && rest::has_newer_member(node))
+  if (kind == nullptr && server::has_newer_member(node))
     return check_has_kind(node, grain.to_string());
-  return problem(rest::problem_of_ask(allowed.error()).disclosed());
+  return problem(server::problem_of_ask(allowed.error()).disclosed());
 }
 
-rest::OrProblem<void> check_grain(const GrainId& grain, const rest::Request& request,
-                                  const manage::LocalNode& node) {
+server::OrProblem<void> check_grain(const GrainId& grain, const server::Request& request,
+                                    const operations::LocalNode& node) {
   // A kind with an encoded slash would be unknown here, and name another grain later.
-  if (const Status valid = grain.validate(); !valid) return rest::disclosed_problem(valid.error());
+  if (const Status valid = grain.validate(); !valid)
+    return server::disclosed_problem(valid.error());
   return request.is_safe() ? check_read(grain, request.identity, node)
                            : check_call(grain, request.identity, node);
 }
 
 // The kind of a named actor takes a lookup, which an end user must not cause in vain.
-rest::OrProblem<void> check_any_actor(const Caller& caller, const manage::LocalNode& node) {
+server::OrProblem<void> check_any_actor(const Caller& caller, const operations::LocalNode& node) {
   const auto is_open = [&](const Kind* kind) {
     return !kind->grain && goakt::internal::is_open_to(kind->exposure, caller);
   };
@@ -60,9 +61,10 @@ rest::OrProblem<void> check_any_actor(const Caller& caller, const manage::LocalN
   return problem(Problem::forbidden, "no kind of actor with a name is open to end users");
 }
 
-rest::OrProblem<void> check_query(const rest::Request& request, const manage::LocalNode& node) {
+server::OrProblem<void> check_query(const server::Request& request,
+                                    const operations::LocalNode& node) {
   if (may_query(request.identity, node.kinds().find(request.param("kind")))) return {};
-  return problem(rest::ProblemDetails(Problem::forbidden, "the caller may not query this kind")
+  return problem(server::ProblemDetails(Problem::forbidden, "the caller may not query this kind")
                      .with_hint("end users cannot run queries; for others, the function authorize "
                                 "of the kind must admit the empty name"));
 }
@@ -73,8 +75,9 @@ bool may_query(const Caller& caller, const Kind* kind) {
   return !caller.is_user() && goakt::internal::check_reader(exposure_of(kind), caller, "");
 }
 
-rest::OrProblem<void> check_access(const rest::Request& request, const manage::LocalNode& node) {
-  const rest::Grant grant{request.role, request.kinds};
+server::OrProblem<void> check_access(const server::Request& request,
+                                     const operations::LocalNode& node) {
+  const server::Grant grant{request.role, request.kinds};
   if (request.params.contains("kind") || request.params.contains("name")) {
     if (!grant.allows(request.param("kind")))
       return problem(Problem::forbidden,
@@ -90,19 +93,21 @@ rest::OrProblem<void> check_access(const rest::Request& request, const manage::L
   return check_grain(GrainId(request.query_value("actor")), request, node);
 }
 
-rest::OrProblem<void> check_has_kind(const manage::LocalNode& node, std::string_view grain_id) {
+server::OrProblem<void> check_has_kind(const operations::LocalNode& node,
+                                       std::string_view grain_id) {
   const GrainId grain(grain_id);
   if (kind_of_grain(grain, node) != nullptr) return {};
   const Problem code =
-      rest::has_newer_member(node) ? Problem::cluster_unavailable : Problem::kind_not_found;
+      server::has_newer_member(node) ? Problem::cluster_unavailable : Problem::kind_not_found;
   return problem(
-      rest::ProblemDetails(code, "this node lacks the kind \"" + grain.kind() +
-                                     "\", so it cannot tell who may read its events")
+      server::ProblemDetails(code, "this node lacks the kind \"" + grain.kind() +
+                                       "\", so it cannot tell who may read its events")
           .with_hint("use a node that has the kind; to read the feed without it, list the other "
                      "kinds in the parameter kind"));
 }
 
-rest::EventFilter event_filter_of(const rest::Request& request, const manage::LocalNode& node) {
+server::EventFilter event_filter_of(const server::Request& request,
+                                    const operations::LocalNode& node) {
   if (request.params.contains("kind") || request.has_query("actor")) return {};
   return [&node, caller = request.identity](std::string_view id) {
     const GrainId grain(id);

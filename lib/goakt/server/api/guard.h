@@ -10,7 +10,7 @@ namespace goakt {
 struct Kind;
 }
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
@@ -22,11 +22,13 @@ namespace goakt::api {
 //
 // Requires: the request has its route and is authenticated. Problems: forbidden, invalid_argument;
 // cluster_unavailable if only a newer member can decide.
-rest::OrProblem<void> check_access(const rest::Request& request, const manage::LocalNode& node);
+server::OrProblem<void> check_access(const server::Request& request,
+                                     const operations::LocalNode& node);
 
 // A node serves only the events of kinds that it has, because it cannot know what `authorize` of
 // another kind would say. Problems: cluster_unavailable during an update, otherwise kind_not_found.
-rest::OrProblem<void> check_has_kind(const manage::LocalNode& node, std::string_view grain_id);
+server::OrProblem<void> check_has_kind(const operations::LocalNode& node,
+                                       std::string_view grain_id);
 
 // Returns true if the caller is no end user, and `authorize` admits it to the kind as a whole, for
 // which the empty name stands. A count or a cursor tells about grains that a page would omit.
@@ -34,6 +36,7 @@ bool may_query(const Caller& caller, const Kind* kind);
 
 // Returns what removes the events that `authorize` keeps from the caller from a response. It is
 // empty if check_access() has decided already, and refers to the node.
-rest::EventFilter event_filter_of(const rest::Request& request, const manage::LocalNode& node);
+server::EventFilter event_filter_of(const server::Request& request,
+                                    const operations::LocalNode& node);
 
 }  // namespace goakt::api

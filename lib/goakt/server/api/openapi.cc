@@ -1,12 +1,12 @@
 #include "goakt/server/api/openapi.h"
 
+#include "goakt/actor/message/exposure.h"
 #include "goakt/durable/durable.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/plugin/kinds.h"
 #include "goakt/server/api/guard.h"
 #include "goakt/server/api/json_schema.h"
 #include "goakt/server/api/query_operation.h"
-#include "goakt/node/operations/local_node.h"
-#include "goakt/actor/message/exposure.h"
-#include "goakt/plugin/kinds.h"
 
 #include <algorithm>
 #include <optional>
@@ -229,7 +229,7 @@ void add_typed_calls(Json& paths, const Kind& kind, const schema::MessageTypes& 
   }
 }
 
-void add_query(Json& paths, const Kind& kind, const manage::LocalNode& node,
+void add_query(Json& paths, const Kind& kind, const operations::LocalNode& node,
                const schema::MessageTypes& types, JsonSchemas& schemas) {
   const auto fields = indexed_fields(node.system(), kind.name);
   if (fields.empty()) return;
@@ -240,9 +240,9 @@ void add_query(Json& paths, const Kind& kind, const manage::LocalNode& node,
 
 }  // namespace
 
-Json openapi_document(const manage::LocalNode& node, const schema::MessageTypes& types,
-                      const rest::Request& request) {
-  const rest::Grant grant{request.role, request.kinds};
+Json openapi_document(const operations::LocalNode& node, const schema::MessageTypes& types,
+                      const server::Request& request) {
+  const server::Grant grant{request.role, request.kinds};
   Json document = json_constant(kDocument);
   document["info"].set("version", GOAKT_VERSION);
   Json& paths = document["paths"];

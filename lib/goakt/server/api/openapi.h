@@ -1,10 +1,10 @@
 #pragma once
 
 #include "goakt/base/formats/json.h"
-#include "goakt/server/common/message.h"
 #include "goakt/plugin/schema/message_types.h"
+#include "goakt/server/common/message.h"
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
@@ -12,7 +12,7 @@ namespace goakt::api {
 
 // Returns the OpenAPI document of the API, with an operation for each message of each kind of grain
 // that the caller of the request may send, and for each kind that it may query.
-Json openapi_document(const manage::LocalNode& node, const schema::MessageTypes& types,
-                      const rest::Request& request);
+Json openapi_document(const operations::LocalNode& node, const schema::MessageTypes& types,
+                      const server::Request& request);
 
 }  // namespace goakt::api

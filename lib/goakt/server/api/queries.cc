@@ -1,7 +1,7 @@
 #include "goakt/server/api/queries.h"
 
-#include "goakt/node/operations/local_node.h"
 #include "goakt/actor/message/exposure.h"
+#include "goakt/node/operations/local_node.h"
 #include "goakt/plugin/kinds.h"
 #include "goakt/server/common/gateway/grain_query.h"
 
@@ -13,12 +13,12 @@
 
 namespace goakt::api {
 
-using rest::problem;
-using rest::ProblemDetails;
+using server::problem;
+using server::ProblemDetails;
 
 struct Queries::Open {
   Exchange exchange;
-  rest::QueryParameters parameters;
+  server::QueryParameters parameters;
   Quota::Share place;
 };
 
@@ -27,7 +27,7 @@ template <class T, class Print>
 Callback<T> Queries::respond_later(std::shared_ptr<Open> query, Print print) {
   return [workers = workers_, query = std::move(query), print](Result<T> found) {
     workers->submit([query, print, result = std::move(found)]() mutable {
-      rest::HandlerResult response = print(*query, std::move(result));
+      server::HandlerResult response = print(*query, std::move(result));
       query->place.reset();  // First, because the client's next query may need it.
       query->exchange.respond(std::move(response));
     });
@@ -36,8 +36,8 @@ Callback<T> Queries::respond_later(std::shared_ptr<Open> query, Print print) {
 
 void Queries::start(Exchange&& exchange) {
   if (auto known = check_kind(exchange.request); !known)
-    return exchange.respond(problem(rest::query_refusal(node_, std::move(known).error())));
-  auto parameters = rest::read_query_parameters(exchange.request, rest::kApiQuerySyntax);
+    return exchange.respond(problem(server::query_refusal(node_, std::move(known).error())));
+  auto parameters = server::read_query_parameters(exchange.request, server::kApiQuerySyntax);
   if (!parameters) return exchange.respond(problem(std::move(parameters).error()));
   Quota::Share place = open_.take();
   if (!place)
@@ -46,7 +46,7 @@ void Queries::start(Exchange&& exchange) {
       std::make_shared<Open>(Open{std::move(exchange), *std::move(parameters), std::move(place)});
   const std::string kind(open->exchange.request.param("kind"));
   const auto count = [this](const Open&, const Result<std::int64_t>& found) {
-    return rest::respond_with_count(node_, found);
+    return server::respond_with_count(node_, found);
   };
   if (open->parameters.counts)
     count_grains(node_.system(), kind, open->parameters.query,
@@ -57,7 +57,7 @@ void Queries::start(Exchange&& exchange) {
 }
 
 // A query needs no condition, so without this check services could read the states of every kind.
-rest::OrProblem<void> Queries::check_kind(const rest::Request& request) const {
+server::OrProblem<void> Queries::check_kind(const server::Request& request) const {
   const std::string name(request.param("kind"));
   if (node_.kinds().find(name) == nullptr)
     return problem(Problem::kind_not_found, "this node has no kind \"" + name + "\"");
@@ -66,9 +66,9 @@ rest::OrProblem<void> Queries::check_kind(const rest::Request& request) const {
                      .with_hint("only a durable class that declares indexes can be queried"));
 }
 
-rest::HandlerResult Queries::print_page(const Open& query, Result<StoredPage> page) const {
-  const rest::Request& request = query.exchange.request;
-  const rest::QueryParameters& parameters = query.parameters;
+server::HandlerResult Queries::print_page(const Open& query, Result<StoredPage> page) const {
+  const server::Request& request = query.exchange.request;
+  const server::QueryParameters& parameters = query.parameters;
   const std::string_view kind = request.param("kind");
   const auto* const exposure = exposure_of(node_.kinds().find(kind));
   const auto describe = [&](const StoredPage::Item& grain) -> std::optional<Json> {
@@ -78,8 +78,8 @@ rest::HandlerResult Queries::print_page(const Open& query, Result<StoredPage> pa
     if (parameters.with_states()) item.set("version", grain.version).set("type", grain.state.type);
     return item;
   };
-  return rest::respond_with_page(node_, types_, std::move(page), parameters,
-                                 {describe, schema::Defaults::printed});
+  return server::respond_with_page(node_, types_, std::move(page), parameters,
+                                   {describe, schema::Defaults::printed});
 }
 
 }  // namespace goakt::api

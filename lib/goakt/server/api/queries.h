@@ -1,15 +1,15 @@
 #pragma once
 
-#include "goakt/durable/query/query_access.h"
-#include "goakt/server/api/exchange.h"
 #include "goakt/base/async/quota.h"
-#include "goakt/server/common/worker_pool.h"
+#include "goakt/durable/query/query_access.h"
 #include "goakt/plugin/schema/message_types.h"
+#include "goakt/server/api/exchange.h"
+#include "goakt/server/common/worker_pool.h"
 
 #include <cstddef>
 #include <memory>
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
@@ -22,7 +22,7 @@ class Queries {
   static constexpr std::size_t kThreads = 8;
   static constexpr std::size_t kMaxOpen = 512;  // queries that have not been answered
 
-  Queries(const manage::LocalNode& node, const schema::CurrentTypes& types)
+  Queries(const operations::LocalNode& node, const schema::CurrentTypes& types)
       : node_(node), types_(types) {}
 
   ~Queries() { workers_->shutdown(); }
@@ -36,14 +36,15 @@ class Queries {
 
   template <class T, class Print>
   Callback<T> respond_later(std::shared_ptr<Open> query, Print print);
-  rest::OrProblem<void> check_kind(const rest::Request& request) const;
-  rest::HandlerResult print_page(const Open& query, Result<StoredPage> page) const;
+  server::OrProblem<void> check_kind(const server::Request& request) const;
+  server::HandlerResult print_page(const Open& query, Result<StoredPage> page) const;
 
-  const manage::LocalNode& node_;
+  const operations::LocalNode& node_;
   const schema::CurrentTypes& types_;
   Quota open_{Limit::api_queries, kMaxOpen};
   // Shared, because a result can arrive after the server has stopped.
-  const std::shared_ptr<rest::WorkerPool> workers_ = std::make_shared<rest::WorkerPool>(kThreads);
+  const std::shared_ptr<server::WorkerPool> workers_ =
+      std::make_shared<server::WorkerPool>(kThreads);
 };
 
 }  // namespace goakt::api

@@ -44,13 +44,13 @@ void add_conditions(Json& parameters, const IndexedField& indexed, JsonSchemas& 
   // In a URL, bytes are percent-encoded like any text.
   const Json value =
       field.type() == Field::TYPE_BYTES ? Json().set("type", "string") : schemas.of_value(field);
-  parameters.push_back(url_parameter(rest::equality_parameter(indexed.path), value));
-  for (const auto& [suffix, comparison] : rest::kComparisonSuffixes)
+  parameters.push_back(url_parameter(server::equality_parameter(indexed.path), value));
+  for (const auto& [suffix, comparison] : server::kComparisonSuffixes)
     if (comparison != Comparison::eq && field.type() != Field::TYPE_BOOL)
       parameters.push_back(url_parameter(indexed.path + std::string(suffix), value));
   const bool is_nested = indexed.path.find('.') != std::string::npos;
   if (field.has_presence() || field.is_repeated() || is_nested)
-    parameters.push_back(url_parameter(indexed.path + std::string(rest::kUnsetSuffix),
+    parameters.push_back(url_parameter(indexed.path + std::string(server::kUnsetSuffix),
                                        Json().set("type", "boolean")));
 }
 

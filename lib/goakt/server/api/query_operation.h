@@ -1,8 +1,8 @@
 #pragma once
 
+#include "goakt/base/formats/json.h"
 #include "goakt/durable/query/query_access.h"
 #include "goakt/server/api/json_schema.h"
-#include "goakt/base/formats/json.h"
 
 #include <span>
 #include <string>

@@ -1,12 +1,12 @@
 #include "goakt/server/api/service.h"
 
-#include "goakt/server/api/guard.h"
-#include "goakt/server/api/openapi.h"
+#include "goakt/base/metrics/exposition.h"
 #include "goakt/base/uuid.h"
 #include "goakt/net/listener.h"
 #include "goakt/net/tls.h"
 #include "goakt/node/node.h"
-#include "goakt/base/metrics/exposition.h"
+#include "goakt/server/api/guard.h"
+#include "goakt/server/api/openapi.h"
 #include "goakt/server/common/auth/request_guard.h"
 #include "goakt/server/common/listen_address.h"
 #include "goakt/server/common/router.h"
@@ -19,14 +19,14 @@
 
 namespace goakt::api {
 
-using rest::problem;
-using rest::ProblemDetails;
-using rest::Role;
+using server::problem;
+using server::ProblemDetails;
+using server::Role;
 
 namespace {
 
-rest::HttpServer::Options server_options(const config::Settings& settings) {
-  rest::HttpServer::Options options;
+server::HttpServer::Options server_options(const config::Settings& settings) {
+  server::HttpServer::Options options;
   // Only the readiness and the OpenAPI document need a worker.
   options.threads = 1;
   options.limits.connections = static_cast<std::size_t>(settings.number("api.max-connections"));
@@ -46,12 +46,13 @@ std::size_t max_streams(const config::Settings& settings) {
 
 // An outsider must not join the trace of another request, force its own to be recorded, pass values
 // to the services that activities call, or pose as another request in the log.
-void treat_as_outsider(const httpd::Request& head, rest::Request& request, const Logger& log) {
+void treat_as_outsider(const http::server::Request& head, server::Request& request,
+                       const Logger& log) {
   std::erase_if(request.headers, [](const auto& header) {
     return header.first == TraceParent::kHeader || header.first == TraceParent::kStateHeader;
   });
   if (head.count("x-request-id") != 0) request.request_id = make_ulid();
-  request.outsider = rest::Outsider{log, request.request_id};
+  request.outsider = server::Outsider{log, request.request_id};
 }
 
 // Anybody may learn that the node does not serve now.
@@ -59,9 +60,9 @@ tl::unexpected<ProblemDetails> not_serving(Problem code, std::string detail) {
   return problem(ProblemDetails(code, std::move(detail)).disclosed());
 }
 
-rest::Response healthy_response() {
-  rest::Response response;
-  response.content_type = rest::kTextType;
+server::Response healthy_response() {
+  server::Response response;
+  response.content_type = server::kTextType;
   response.body = "ok\n";
   return response;
 }
@@ -90,12 +91,12 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
   std::unique_ptr<Service> service(new Service(settings, node));
   GOAKT_TRY(service->authenticator_, Authenticator::open(settings, node.health(), service->log_));
   if (!settings.text("admin.tls.cert").empty()) {
-    GOAKT_TRY(service->tls_, rest::open_tls(settings));
+    GOAKT_TRY(service->tls_, server::open_tls(settings));
   }
-  GOAKT_TRY(const net::Endpoint at, rest::parse_listen_address(settings.text("api.listen")));
+  GOAKT_TRY(const net::Endpoint at, server::parse_listen_address(settings.text("api.listen")));
   auto socket = net::ServerSocket::tcp(at);
   if (!socket) return unexpected(std::move(socket).error().while_doing("api.listen"));
-  rest::HttpServer::Options options = server_options(settings);
+  server::HttpServer::Options options = server_options(settings);
   options.reactor = node.reactor();
   options.tls = service->tls_;
   Service* const self = service.get();
@@ -104,8 +105,8 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
   options.allowed_origin = std::bind_front(&Authenticator::allowed_origin, authenticator);
   if (authenticator->has_end_users())
     options.is_costly = std::bind_front(&Authenticator::has_new_token, authenticator);
-  GOAKT_TRY(service->server_, rest::HttpServer::start(*std::move(socket), std::move(options),
-                                                      std::bind_front(&Service::handle, self)));
+  GOAKT_TRY(service->server_, server::HttpServer::start(*std::move(socket), std::move(options),
+                                                        std::bind_front(&Service::handle, self)));
   node.reloader().set_hook(
       "api", [self](const config::Settings& fresh) { return self->prepare_reload(fresh); });
   return service;
@@ -120,7 +121,7 @@ Result<config::PreparedReload> Service::prepare_reload(const config::Settings& f
   // The admin API reports that TLS cannot be turned on or off without a restart.
   std::shared_ptr<net::TlsContext> certificates;
   if (tls_ && !fresh.text("admin.tls.cert").empty()) {
-    GOAKT_TRY(certificates, rest::open_tls(fresh));
+    GOAKT_TRY(certificates, server::open_tls(fresh));
   }
   GOAKT_TRY(auto apply_access, authenticator_->prepare_reload(fresh));
   return config::PreparedReload{{}, [this, certificates, apply_access] {
@@ -132,7 +133,7 @@ Result<config::PreparedReload> Service::prepare_reload(const config::Settings& f
 template <class Start>
 void Service::add_async(std::string_view method, std::string_view path, Start start) {
   router_.add_async(method, path, Role::caller,
-                    [this, start](rest::Request&& request, httpd::Responder responder) {
+                    [this, start](server::Request&& request, http::server::Responder responder) {
                       Exchange exchange(std::move(request), std::move(responder), counters_);
                       if (const auto open = check_is_open(); !open)
                         return exchange.respond(problem(open.error()));
@@ -147,33 +148,34 @@ void Service::add_routes() {
   for (const char* const events : {"/v1/state/events", "/v1/grains/{kind}/{name}/events"})
     add_async("GET", events, std::bind_front(&Service::read_feed, this));
   add_async("GET", "/v1/grains/{kind}", std::bind_front(&Queries::start, &queries_));
-  router_.add("GET", "/v1/openapi.json", Role::caller, [this](const rest::Request& request) {
-    rest::Response response;
+  router_.add("GET", "/v1/openapi.json", Role::caller, [this](const server::Request& request) {
+    server::Response response;
     response.body = openapi_document(node_.local(), *node_.types().get(), request).dump(2) + "\n";
     return response;
   });
   router_.add("GET", "/readyz", Role::none,
-              [this](const rest::Request&) { return check_readiness(); });
+              [this](const server::Request&) { return check_readiness(); });
   // It also succeeds while the node starts or stops, and does not wait for the worker.
   router_.add_async(
-      "GET", "/livez", Role::none, [this](rest::Request&& request, httpd::Responder responder) {
+      "GET", "/livez", Role::none,
+      [this](server::Request&& request, http::server::Responder responder) {
         Exchange exchange(std::move(request), std::move(responder), counters_);
         if (!node_.health().has_failed()) return exchange.respond(healthy_response());
         exchange.respond(not_serving(Problem::stopping, "the actor system has failed"));
       });
 }
 
-std::optional<rest::Response> Service::admit(const httpd::Request& head,
-                                             rest::Request& request) const {
-  std::optional<rest::Response> response = authenticator_->apply_cors(head, request);
+std::optional<server::Response> Service::admit(const http::server::Request& head,
+                                               server::Request& request) const {
+  std::optional<server::Response> response = authenticator_->apply_cors(head, request);
   if (!response)
     if (const auto refusal = find_refusal(head, request)) response = refusal->to_response(request);
   if (response) counters_->requests.count(request.route_path(), response->status, {});
   return response;
 }
 
-std::optional<ProblemDetails> Service::find_refusal(const httpd::Request& head,
-                                                    rest::Request& request) const {
+std::optional<ProblemDetails> Service::find_refusal(const http::server::Request& head,
+                                                    server::Request& request) const {
   // This port has one role. Whether the caller has it is checked below, if the route needs it.
   request.role = Role::caller;
   auto refusal = router_.match(request);
@@ -191,20 +193,20 @@ std::optional<ProblemDetails> Service::find_refusal(const httpd::Request& head,
   }
   if (refusal && refusal->code() == Problem::not_found)
     return std::move(*refusal).with_hint("GET /v1/openapi.json lists the resources of this port");
-  return refusal ? refusal : rest::check_body(head);
+  return refusal ? refusal : server::check_body(head);
 }
 
-rest::OrProblem<void> Service::check_is_open() const {
+server::OrProblem<void> Service::check_is_open() const {
   const Phase phase = phase_;
   if (phase == Phase::starting) return not_serving(Problem::starting, "the node is starting");
   if (phase == Phase::stopping) return not_serving(Problem::stopping, "the node is stopping");
   return {};
 }
 
-rest::Response Service::handle(const rest::Request& request) {
+server::Response Service::handle(const server::Request& request) {
   const TimePoint begin = SystemClock::instance().now();
   const auto open = check_is_open();
-  rest::Response response = open ? rest::run_route(request) : open.error().to_response(request);
+  server::Response response = open ? server::run_route(request) : open.error().to_response(request);
   counters_->requests.count(request.route_path(), response.status,
                             SystemClock::instance().now() - begin);
   return response;
@@ -220,24 +222,24 @@ void Service::read_feed(Exchange&& exchange) {
           Problem::invalid_argument,
           "\"" + name +
               "\" is not a parameter; use actor, kind, after, last, limit, follow or maxAge"));
-  const rest::Request request = exchange.request;
+  const server::Request request = exchange.request;
   feed_.serve(
       request,
-      [exchange = std::move(exchange)](rest::HandlerResult result) mutable {
+      [exchange = std::move(exchange)](server::HandlerResult result) mutable {
         exchange.respond(std::move(result));
       },
       event_filter_of(request, node_.local()));
 }
 
 // The details are left to the admin API, because anybody can ask.
-rest::HandlerResult Service::check_readiness() const {
-  for (const manage::Check& check : node_.health().readiness())
+server::HandlerResult Service::check_readiness() const {
+  for (const operations::Check& check : node_.health().readiness())
     if (!check.ok)
       return not_serving(check.problem, "the check \"" + std::string(check.name) + "\" fails");
   return healthy_response();
 }
 
-void Service::write_metrics(observe::Exposition& out) const {
+void Service::write_metrics(metrics::Exposition& out) const {
   out.gauge("goakt_api_calls_in_flight", "Calls of applications that have no response yet.",
             static_cast<double>(counters_->calls));
   out.gauge("goakt_api_connections", "Open connections of applications.",

@@ -1,10 +1,10 @@
 #pragma once
 
+#include "goakt/base/result.h"
 #include "goakt/server/api/authenticator.h"
 #include "goakt/server/api/calls.h"
 #include "goakt/server/api/exchange.h"
 #include "goakt/server/api/queries.h"
-#include "goakt/base/result.h"
 #include "goakt/server/common/gateway/feed.h"
 #include "goakt/server/common/router.h"
 #include "goakt/server/common/server.h"
@@ -21,7 +21,7 @@ namespace goakt::config {
 struct PreparedReload;
 }
 
-namespace goakt::observe {
+namespace goakt::telemetry {
 class Exposition;
 }
 
@@ -51,7 +51,7 @@ class Service {
 
   std::string url() const { return server_->url(); }
 
-  void write_metrics(observe::Exposition& out) const;
+  void write_metrics(metrics::Exposition& out) const;
 
  private:
   enum class Phase : std::uint8_t { starting, open, stopping };
@@ -66,13 +66,14 @@ class Service {
   void add_async(std::string_view method, std::string_view path, Start start);
 
   // These run on the loops of the connections, or on the worker of the server.
-  std::optional<rest::Response> admit(const httpd::Request& head, rest::Request& request) const;
-  std::optional<rest::ProblemDetails> find_refusal(const httpd::Request& head,
-                                                   rest::Request& request) const;
-  rest::OrProblem<void> check_is_open() const;
-  rest::Response handle(const rest::Request& request);
+  std::optional<server::Response> admit(const http::server::Request& head,
+                                        server::Request& request) const;
+  std::optional<server::ProblemDetails> find_refusal(const http::server::Request& head,
+                                                     server::Request& request) const;
+  server::OrProblem<void> check_is_open() const;
+  server::Response handle(const server::Request& request);
   void read_feed(Exchange&& exchange);
-  rest::HandlerResult check_readiness() const;
+  server::HandlerResult check_readiness() const;
 
   node::Node& node_;
   const Logger log_;
@@ -82,9 +83,9 @@ class Service {
   const std::shared_ptr<Counters> counters_;
   Calls calls_;
   Queries queries_;
-  rest::Feed feed_;
-  rest::Router router_;
-  std::unique_ptr<rest::HttpServer> server_;
+  server::Feed feed_;
+  server::Router router_;
+  std::unique_ptr<server::HttpServer> server_;
 };
 
 }  // namespace goakt::api

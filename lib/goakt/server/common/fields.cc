@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
@@ -143,4 +143,4 @@ std::vector<FieldError> Fields::finish() {
   return std::move(errors_);
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -11,7 +11,7 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // An invalid member of a request.
 struct FieldError {
@@ -63,4 +63,4 @@ class Fields {
 // "name,metrics.mailbox". Missing members are omitted.
 void select_fields(Json& json, std::string_view paths);
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

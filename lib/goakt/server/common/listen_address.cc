@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
@@ -69,4 +69,4 @@ Result<net::ServerSocket> listen_on_path(const std::string& path) {
   return net::ServerSocket::unix_socket(path);
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

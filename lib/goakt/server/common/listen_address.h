@@ -6,7 +6,7 @@
 
 #include <string>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // Parses the TCP address of a listener: "127.0.0.1:4258", "[::1]:4258" or "localhost:4258". Error:
 // invalid_argument, for example for a host name.
@@ -19,4 +19,4 @@ std::string default_socket_path();
 // Creates the unix socket, and its directory if necessary.
 [[nodiscard]] Result<net::ServerSocket> listen_on_path(const std::string& path);
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

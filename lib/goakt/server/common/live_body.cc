@@ -1,12 +1,12 @@
 #include "goakt/server/common/live_body.h"
 
 #include "goakt/base/mutex.h"
-#include "goakt/net/http/server/responder.h"
 #include "goakt/net/bytes.h"
+#include "goakt/net/http/server/responder.h"
 
 #include <optional>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
@@ -24,7 +24,7 @@ struct SharedTextOwner {
 // The callbacks of the stream refer to it weakly, because it owns the stream.
 class LiveBody::State : public std::enable_shared_from_this<State> {
  public:
-  State(ObjectWriter writer, httpd::Stream stream)
+  State(ObjectWriter writer, http::server::Stream stream)
       : format(writer.format()), writer_(std::move(writer)), stream_(std::move(stream)) {}
 
   void watch(std::function<void()> changed) {
@@ -124,7 +124,7 @@ class LiveBody::State : public std::enable_shared_from_this<State> {
 
   mutable Mutex mutex_;
   std::optional<ObjectWriter> writer_ GOAKT_GUARDED_BY(mutex_);  // empty after the end
-  httpd::Stream stream_ GOAKT_GUARDED_BY(mutex_);
+  http::server::Stream stream_ GOAKT_GUARDED_BY(mutex_);
   std::function<void()> changed_ GOAKT_GUARDED_BY(mutex_);
   // The bytes that may still wait in the connection.
   std::size_t unconfirmed_ GOAKT_GUARDED_BY(mutex_) = 0;
@@ -136,7 +136,7 @@ Response LiveBody::respond(ObjectWriter writer, std::function<void(LiveBody)> be
   response.content_type = writer.content_type();
   response.place = writer.take_place();
   response.subscribe = [writer = std::move(writer),
-                        begin = std::move(begin)](httpd::Stream stream) mutable {
+                        begin = std::move(begin)](http::server::Stream stream) mutable {
     const auto state = std::make_shared<State>(std::move(writer), std::move(stream));
     begin(LiveBody(state));
     state->tick();
@@ -188,4 +188,4 @@ void LiveBody::end(std::string_view reason, const ProblemDetails* problem) {
   state_->end(reason, problem);
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

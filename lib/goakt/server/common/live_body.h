@@ -11,7 +11,7 @@
 #include <string_view>
 #include <utility>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // Encoded objects that the bodies of many clients share.
 using SharedText = std::shared_ptr<const std::string>;
@@ -39,7 +39,7 @@ class LiveBody {
   // must not block. Earlier changes are not reported, so check both afterwards.
   void watch(std::function<void()> changed);
 
-  // See httpd::Stream::extend_write_timeout.
+  // See http::server::Stream::extend_write_timeout.
   void extend_write_timeout(Duration timeout);
 
   // Returns false if the body has ended, for example because the client has gone.
@@ -65,4 +65,4 @@ class LiveBody {
   std::shared_ptr<State> state_;
 };
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

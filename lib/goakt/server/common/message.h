@@ -1,8 +1,8 @@
 #pragma once
 
+#include "goakt/actor/message/caller.h"
 #include "goakt/base/log.h"
 #include "goakt/net/http/server/responder.h"
-#include "goakt/actor/message/caller.h"
 #include "goakt/server/common/auth/credential.h"
 #include "goakt/server/common/auth/role.h"
 
@@ -17,7 +17,7 @@
 #include <vector>
 
 // HTTP requests and responses as handlers see them, independent of the HTTP library.
-namespace goakt::rest {
+namespace goakt::server {
 
 struct Route;
 
@@ -122,7 +122,7 @@ struct Response {
   std::vector<std::pair<std::string, std::string>> headers;
   std::shared_ptr<BodyStream> stream;  // if set, replaces `body`
   // Also replaces `body`. It gets the stream after the head. Only LiveBody sets it.
-  std::function<void(httpd::Stream)> subscribe = {};
+  std::function<void(http::server::Stream)> subscribe = {};
   std::shared_ptr<void> place = {};  // of that stream among those of the port
 
   bool is_stream() const { return stream != nullptr || subscribe != nullptr; }
@@ -132,4 +132,4 @@ struct Response {
   }
 };
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

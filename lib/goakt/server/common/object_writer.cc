@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
@@ -105,4 +105,4 @@ Duration ObjectWriter::time_left() const {
   return std::max<Duration>(left, std::chrono::milliseconds(1));
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

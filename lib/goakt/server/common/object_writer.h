@@ -13,7 +13,7 @@
 #include <string_view>
 #include <utility>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // Returns true if the request has `follow` or accepts server-sent events.
 bool wants_to_follow(const Request& request);
@@ -89,4 +89,4 @@ class ObjectWriter {
   Quota::Share share_;
 };
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
@@ -187,4 +187,4 @@ ProblemDetails missing_credentials(const Request& request) {
   return {Problem::unauthenticated, "credentials are missing or invalid"};
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/base/error.h"
-#include "goakt/base/result.h"
 #include "goakt/base/problem/problem.h"
+#include "goakt/base/result.h"
 #include "goakt/server/common/fields.h"
 #include "goakt/server/common/message.h"
 
@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // Why a request failed, as a problem document (RFC 9457). The code, one of base/problem/problem.h,
 // decides the HTTP status and the exit code of goaktctl; the detail describes the case.
@@ -100,4 +100,4 @@ inline tl::unexpected<ProblemDetails> disclosed_problem(const Error& error) {
   return problem(ProblemDetails::from_error(error).disclosed());
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -3,7 +3,7 @@
 #include <charconv>
 #include <string>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
@@ -44,4 +44,4 @@ bool query_flag(const Request& request, std::string_view key) {
   return text == "true" || text == "1" || (text.empty() && request.has_query(key));
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

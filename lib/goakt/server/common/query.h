@@ -7,7 +7,7 @@
 #include <optional>
 #include <string_view>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // Returns nothing unless the whole text is a decimal integer.
 std::optional<std::int64_t> parse_integer(std::string_view text);
@@ -22,4 +22,4 @@ OrProblem<std::int64_t> header_milliseconds(const Request& request, std::string_
 // Returns true for "key", "key=true" and "key=1".
 bool query_flag(const Request& request, std::string_view key);
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -9,7 +9,7 @@
 #include <optional>
 #include <span>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
@@ -237,4 +237,4 @@ Response response_of(HandlerResult result, const Request& request) {
   return result ? *std::move(result) : result.error().to_response(request);
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

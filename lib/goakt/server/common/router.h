@@ -13,7 +13,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // The result of a handler.
 using HandlerResult = OrProblem<Response>;
@@ -21,7 +21,7 @@ using HandlerResult = OrProblem<Response>;
 using Handler = std::function<HandlerResult(const Request&)>;
 // Runs on the event loop of the connection, and must not block. It responds with send_response(),
 // at any time and on any thread.
-using AsyncHandler = std::function<void(Request&&, httpd::Responder)>;
+using AsyncHandler = std::function<void(Request&&, http::server::Responder)>;
 
 // A change that has been checked but not made: `run` makes it, the other members describe it in the
 // response to a dry run.
@@ -143,4 +143,4 @@ bool percent_decode(std::string_view text, std::string& out);
 // Encodes a text as one segment of a path: "a/b" to "a%2Fb".
 std::string percent_encode(std::string_view text);
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

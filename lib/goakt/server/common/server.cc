@@ -10,7 +10,7 @@
 #include <exception>
 #include <future>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
@@ -62,8 +62,8 @@ void read_query(std::string_view text, Request& request) {
   }
 }
 
-httpd::Response to_httpd(Response& response, Request& request) {
-  httpd::Response out{.status = response.status};
+http::server::Response to_httpd(Response& response, Request& request) {
+  http::server::Response out{.status = response.status};
   // They are moved, because the client's next request may need them at once.
   if (request.place) out.shares.push_back(std::move(request.place));
   if (response.place) out.shares.push_back(std::move(response.place));
@@ -79,7 +79,7 @@ httpd::Response to_httpd(Response& response, Request& request) {
   return out;
 }
 
-ProblemDetails problem_of_invalid(const httpd::InvalidRequest& invalid,
+ProblemDetails problem_of_invalid(const http::server::InvalidRequest& invalid,
                                   const HttpServer::Options& options) {
   if (invalid.status == 400)
     return {Problem::invalid_argument, "invalid HTTP request: " + invalid.reason};
@@ -92,7 +92,7 @@ ProblemDetails problem_of_invalid(const httpd::InvalidRequest& invalid,
 }
 
 // Blocks until the client can take more, or has gone.
-void write_and_wait(httpd::Stream& stream, std::string text) {
+void write_and_wait(http::server::Stream& stream, std::string text) {
   std::promise<void> ready;
   const std::future<void> done = ready.get_future();
   stream.write(std::move(text), [ready = std::move(ready)]() mutable { ready.set_value(); });
@@ -101,7 +101,7 @@ void write_and_wait(httpd::Stream& stream, std::string text) {
 
 }  // namespace
 
-void send_response(Response response, Request& request, httpd::Responder& responder) {
+void send_response(Response response, Request& request, http::server::Responder& responder) {
   if (response.subscribe) return response.subscribe(responder.stream(to_httpd(response, request)));
   responder.send(to_httpd(response, request));
 }
@@ -114,7 +114,7 @@ HttpServer::HttpServer(ListenerKind kind, Options options, Handle handle)
 
 Result<std::unique_ptr<HttpServer>> HttpServer::start(net::ServerSocket socket, Options options,
                                                       Handle handle) {
-  httpd::ServerOptions served{
+  http::server::ServerOptions served{
       .reactor = options.reactor, .limits = options.limits, .tls = options.tls};
   const ListenerKind kind = socket.is_unix()                   ? ListenerKind::socket
                             : is_loopback(socket.local().ip()) ? ListenerKind::loopback
@@ -122,11 +122,14 @@ Result<std::unique_ptr<HttpServer>> HttpServer::start(net::ServerSocket socket, 
   std::unique_ptr<HttpServer> self(new HttpServer(kind, std::move(options), std::move(handle)));
   served.reject = std::bind_front(&HttpServer::reject, self.get());
   if (self->options_.is_costly)
-    served.is_costly = [self = self.get()](const httpd::Request& head) {
+    served.is_costly = [self = self.get()](const http::server::Request& head) {
       return self->options_.is_costly(self->request_of(head));
     };
-  const auto admit = [self = self.get()](const httpd::Request& head) { return self->admit(head); };
-  GOAKT_TRY(self->server_, httpd::Server::start(std::move(socket), std::move(served), admit));
+  const auto admit = [self = self.get()](const http::server::Request& head) {
+    return self->admit(head);
+  };
+  GOAKT_TRY(self->server_,
+            http::server::Server::start(std::move(socket), std::move(served), admit));
   return self;
 }
 
@@ -140,13 +143,13 @@ void HttpServer::stop() {
   pool_.shutdown();
 }
 
-httpd::Server::Admission HttpServer::admit(const httpd::Request& head) {
+http::server::Server::Admission HttpServer::admit(const http::server::Request& head) {
   Request request = request_of(head);
   std::optional<Response> refusal = options_.admit ? options_.admit(head, request) : std::nullopt;
-  if (refusal) return tl::unexpected<httpd::Response>(to_httpd(*refusal, request));
+  if (refusal) return tl::unexpected<http::server::Response>(to_httpd(*refusal, request));
   const std::size_t max_body = request.max_body;
-  auto handler = [this, request = std::move(request)](httpd::Request&& received,
-                                                      httpd::Responder responder) mutable {
+  auto handler = [this, request = std::move(request)](http::server::Request&& received,
+                                                      http::server::Responder responder) mutable {
     request.body = std::move(received.body);
     if (const Route* const route = request.route; route != nullptr && route->start)
       return route->start(std::move(request), std::move(responder));
@@ -158,10 +161,10 @@ httpd::Server::Admission HttpServer::admit(const httpd::Request& head) {
     pool_.submit([this, admitted = std::move(request), responder = std::move(responder),
                   share = std::move(share)]() mutable { serve(admitted, responder); });
   };
-  return httpd::Server::Admitted{std::move(handler), max_body};
+  return http::server::Server::Admitted{std::move(handler), max_body};
 }
 
-httpd::Response HttpServer::reject(const httpd::InvalidRequest& invalid) const {
+http::server::Response HttpServer::reject(const http::server::InvalidRequest& invalid) const {
   Request request;
   request.request_id = make_ulid();
   if (options_.allowed_origin) request.allowed_origin = options_.allowed_origin(invalid);
@@ -170,17 +173,17 @@ httpd::Response HttpServer::reject(const httpd::InvalidRequest& invalid) const {
   return to_httpd(response, request);
 }
 
-void HttpServer::serve(Request& request, httpd::Responder& responder) const {
+void HttpServer::serve(Request& request, http::server::Responder& responder) const {
   Response response = answer(request);
   if (!response.stream) return send_response(std::move(response), request, responder);
-  httpd::Stream stream = responder.stream(to_httpd(response, request));
+  http::server::Stream stream = responder.stream(to_httpd(response, request));
   if (request.method != "HEAD") send_body(*response.stream, request.validity, stream);
   // Released first, because the client's next request may need its place among the streams.
   response.stream.reset();
   stream.end();
 }
 
-Request HttpServer::request_of(const httpd::Request& received) const {
+Request HttpServer::request_of(const http::server::Request& received) const {
   Request request;
   request.method = received.method;
   request.path = received.path();
@@ -210,7 +213,7 @@ Response HttpServer::answer(Request& request) const {
 }
 
 void HttpServer::send_body(BodyStream& body, const Validity& validity,
-                           httpd::Stream& stream) const {
+                           http::server::Stream& stream) const {
   while (!is_stopping_ && !stream.is_canceled()) {
     BodyStream::Chunk chunk = body.next();
     // A stream that another node produces does not end by itself when the credentials do.
@@ -221,4 +224,4 @@ void HttpServer::send_body(BodyStream& body, const Validity& validity,
   if (is_stopping_) stream.write(body.closing_text());
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -11,7 +11,7 @@
 #include <optional>
 #include <string>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // A listener of either port. Asynchronous routes start on the loops of their connections. All other
 // requests go to `handle`, which may block and is called by several workers at the same time. A
@@ -19,26 +19,26 @@ namespace goakt::rest {
 class HttpServer {
  public:
   struct Options {
-    std::shared_ptr<net::Reactor> reactor = {};  // see httpd::ServerOptions
+    std::shared_ptr<net::Reactor> reactor = {};  // see http::server::ServerOptions
     Role role = Role::none;                      // of every caller, before credentials are checked
     std::size_t threads = 64;                    // workers
     // The bytes of the requests that have a thread or wait for one. Further ones get status 429.
     std::size_t max_request_bytes = Quota::kRequestBytes;
-    httpd::Limits limits = {};
+    http::server::Limits limits = {};
     std::string body_hint = {};                 // for a body that exceeds the limits
     std::shared_ptr<net::TlsContext> tls = {};  // null for plain HTTP
     // Gets each request before its body, and returns the response if it refuses the request. Its
     // changes to the request reach the handler. It runs on an event loop and must not block.
-    std::function<std::optional<Response>(const httpd::Request& head, Request&)> admit = {};
-    std::function<bool(const Request&)> is_costly = {};  // see httpd::ServerOptions
+    std::function<std::optional<Response>(const http::server::Request& head, Request&)> admit = {};
+    std::function<bool(const Request&)> is_costly = {};  // see http::server::ServerOptions
     // Returns the origin of the web pages that may read the response to a request that cannot be
     // read, or an empty text.
-    std::function<std::string(const httpd::InvalidRequest&)> allowed_origin = {};
+    std::function<std::string(const http::server::InvalidRequest&)> allowed_origin = {};
   };
 
   using Handle = std::function<Response(Request&)>;
 
-  // Errors: those of httpd::Server::start().
+  // Errors: those of http::server::Server::start().
   [[nodiscard]] static Result<std::unique_ptr<HttpServer>> start(net::ServerSocket socket,
                                                                  Options options, Handle handle);
   ~HttpServer();
@@ -58,12 +58,12 @@ class HttpServer {
  private:
   HttpServer(ListenerKind kind, Options options, Handle handle);
 
-  httpd::Server::Admission admit(const httpd::Request& head);
-  void serve(Request& request, httpd::Responder& responder) const;
-  httpd::Response reject(const httpd::InvalidRequest& invalid) const;
-  Request request_of(const httpd::Request& received) const;
+  http::server::Server::Admission admit(const http::server::Request& head);
+  void serve(Request& request, http::server::Responder& responder) const;
+  http::server::Response reject(const http::server::InvalidRequest& invalid) const;
+  Request request_of(const http::server::Request& received) const;
   Response answer(Request& request) const;
-  void send_body(BodyStream& body, const Validity& validity, httpd::Stream& stream) const;
+  void send_body(BodyStream& body, const Validity& validity, http::server::Stream& stream) const;
 
   const ListenerKind kind_;
   const Options options_;
@@ -72,11 +72,11 @@ class HttpServer {
   // A request stays in the pool after its client has gone, so connections do not limit it.
   Quota in_pool_{Limit::admin_requests, options_.max_request_bytes};
   WorkerPool pool_;
-  std::unique_ptr<httpd::Server> server_;
+  std::unique_ptr<http::server::Server> server_;
 };
 
 // Sends the response of an asynchronous route, which has no BodyStream, and takes the request's
 // `place`. Never blocks.
-void send_response(Response response, Request& request, httpd::Responder& responder);
+void send_response(Response response, Request& request, http::server::Responder& responder);
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <string_view>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // What the requests of a route are about, which decides the node that handles them. The query
 // parameters `node` and `nodes` choose other nodes for any route.
@@ -38,4 +38,4 @@ struct Target {
   static constexpr Target operation() { return {Kind::operation}; }
 };
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

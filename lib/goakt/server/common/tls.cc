@@ -3,7 +3,7 @@
 #include "goakt/config/settings.h"
 #include "goakt/net/tls.h"
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
@@ -50,4 +50,4 @@ Result<std::shared_ptr<net::TlsContext>> open_tls(const config::Settings& settin
   return net::TlsContext::server(tls_options(settings));
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -17,7 +17,7 @@ class TlsContext;
 
 // TLS of the admin API, as configured by admin.tls.*. Clients without a certificate are accepted
 // and have no role.
-namespace goakt::rest {
+namespace goakt::server {
 
 // Returns the settings whose files cannot be used, each with the reason.
 std::vector<std::pair<std::string, std::string>> tls_problems(const config::Settings& settings);
@@ -29,4 +29,4 @@ std::vector<std::pair<std::string, std::string>> tls_warnings(const config::Sett
 // Loads the certificates. Error: invalid_tls_configuration, with the first problem.
 [[nodiscard]] Result<std::shared_ptr<net::TlsContext>> open_tls(const config::Settings& settings);
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

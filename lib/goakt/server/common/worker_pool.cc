@@ -4,7 +4,7 @@
 
 #include <thread>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 WorkerPool::~WorkerPool() {
   shutdown();
@@ -58,4 +58,4 @@ std::size_t WorkerPool::threads() const {
   return threads_;
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -6,7 +6,7 @@
 #include <chrono>
 #include <deque>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // Runs tasks on threads that are started when needed, up to a limit, and end after two idle
 // seconds. An idle node therefore has none. If all threads are busy, tasks wait in order.
@@ -40,4 +40,4 @@ class WorkerPool {
   bool stopping_ GOAKT_GUARDED_BY(mutex_) = false;
 };
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

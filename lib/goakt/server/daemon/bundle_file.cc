@@ -1,7 +1,7 @@
 #include "goakt/server/daemon/bundle_file.h"
 
-#include "goakt/server/admin/debug_bundle.h"
 #include "goakt/base/replace_file.h"
+#include "goakt/server/admin/debug_bundle.h"
 #include "goakt/server/daemon/data_directory.h"
 
 #include <ctime>
@@ -20,8 +20,8 @@ std::string time_stamp() {
   return {text, size};
 }
 
-Status make_file(maintenance::Operation& operation, const manage::LocalNode& node,
-                 const rest::Router& router, const std::string& directory,
+Status make_file(operations::Operation& operation, const operations::LocalNode& node,
+                 const server::Router& router, const std::string& directory,
                  const std::string& path) {
   GOAKT_CHECK(prepare_data_directory(directory));
   GOAKT_TRY(const std::string bytes, admin::make_bundle(operation, router, node));
@@ -31,11 +31,11 @@ Status make_file(maintenance::Operation& operation, const manage::LocalNode& nod
 
 }  // namespace
 
-Status write_bundle(const manage::LocalNode& node, maintenance::Operations& operations,
-                    const rest::Router& router, const std::string& directory, const Logger& log) {
-  maintenance::OperationRequest spec{"debug.bundle", node.name(), "signal", ""};
+Status write_bundle(const operations::LocalNode& node, operations::Operations& operations,
+                    const server::Router& router, const std::string& directory, const Logger& log) {
+  operations::OperationRequest spec{"debug.bundle", node.name(), "signal", ""};
   auto operation = operations.start(
-      std::move(spec), [&node, &router, directory, log](maintenance::Operation& running) -> Status {
+      std::move(spec), [&node, &router, directory, log](operations::Operation& running) -> Status {
         const std::string path =
             directory + "/debug-" + time_stamp() + "-" + running.id() + ".tar.zst";
         Status made = make_file(running, node, router, directory, path);

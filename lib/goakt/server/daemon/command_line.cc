@@ -3,10 +3,10 @@
 #include "goakt/base/text.h"
 #include "goakt/config/file.h"
 #include "goakt/config/keys.h"
-#include "goakt/server/daemon/exit_codes.h"
 #include "goakt/node/settings_check.h"
 #include "goakt/plugin/application.h"
 #include "goakt/server/common/listen_address.h"
+#include "goakt/server/daemon/exit_codes.h"
 
 #include <CLI/CLI.hpp>
 
@@ -76,7 +76,7 @@ void add_dev_cluster(int number, CommandLine& line) {
 // machine uses. Those that the user has configured take precedence.
 void add_dev_node(int number, CommandLine& line) {
   const std::string name = "dev-" + std::to_string(number);
-  const auto folder = std::filesystem::path(rest::default_socket_path()).parent_path();
+  const auto folder = std::filesystem::path(server::default_socket_path()).parent_path();
   line.is_dev = true;
   line.presets = {
       {"node.name", "n" + std::to_string(number)},

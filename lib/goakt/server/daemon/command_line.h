@@ -1,8 +1,8 @@
 #pragma once
 
-#include "goakt/server/admin/settings_check.h"
 #include "goakt/config/settings.h"
 #include "goakt/plugin/kinds.h"
+#include "goakt/server/admin/settings_check.h"
 
 #include <optional>
 #include <string>

@@ -2,6 +2,9 @@
 
 #include "goakt/base/text.h"
 #include "goakt/config/documents.h"
+#include "goakt/node/settings_check.h"
+#include "goakt/node/state_engine.h"
+#include "goakt/plugin/schema/message_types.h"
 #include "goakt/server/daemon/data_directory.h"
 #include "goakt/server/daemon/documents.h"
 #include "goakt/server/daemon/error_report.h"
@@ -9,9 +12,6 @@
 #include "goakt/server/daemon/initial_actors.h"
 #include "goakt/server/daemon/node_log.h"
 #include "goakt/server/daemon/registration.h"
-#include "goakt/node/settings_check.h"
-#include "goakt/node/state_engine.h"
-#include "goakt/plugin/schema/message_types.h"
 
 #include <algorithm>
 #include <csignal>

@@ -5,9 +5,9 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/cluster/timing.h"
+#include "goakt/node/crash_keeper.h"
 #include "goakt/server/daemon/crash_line.h"
 #include "goakt/server/daemon/exit_codes.h"
-#include "goakt/node/crash_keeper.h"
 
 #include <climits>
 

@@ -1,12 +1,18 @@
 #include "goakt/server/daemon/daemon.h"
 
-#include "goakt/server/admin/service.h"
-#include "goakt/server/admin/settings_check.h"
-#include "goakt/server/api/service.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/config/data_directory.h"
 #include "goakt/config/settings.h"
+#include "goakt/node/crash_keeper.h"
+#include "goakt/node/node.h"
+#include "goakt/node/operations/maintenance.h"
+#include "goakt/node/telemetry/audit_log.h"
+#include "goakt/plugin/application.h"
+#include "goakt/plugin/schema/message_types.h"
+#include "goakt/server/admin/service.h"
+#include "goakt/server/admin/settings_check.h"
+#include "goakt/server/api/service.h"
 #include "goakt/server/daemon/bundle_file.h"
 #include "goakt/server/daemon/command_line.h"
 #include "goakt/server/daemon/config_commands.h"
@@ -22,12 +28,6 @@
 #include "goakt/server/daemon/service_manager.h"
 #include "goakt/server/daemon/signals.h"
 #include "goakt/server/daemon/token_commands.h"
-#include "goakt/node/operations/maintenance.h"
-#include "goakt/node/crash_keeper.h"
-#include "goakt/node/node.h"
-#include "goakt/node/telemetry/audit_log.h"
-#include "goakt/plugin/application.h"
-#include "goakt/plugin/schema/message_types.h"
 
 #include <google/protobuf/stubs/logging.h>
 
@@ -92,8 +92,8 @@ struct Running {
 };
 
 // Returns null if the node cannot be drained.
-maintenance::Drainer* drainer_of(const node::Node& node) {
-  const manage::Registry* const registry = node.local().registry();
+operations::Drainer* drainer_of(const node::Node& node) {
+  const operations::Registry* const registry = node.local().registry();
   return registry != nullptr ? &registry->maintenance.drainer() : nullptr;
 }
 
@@ -124,7 +124,7 @@ StopCause serve(const Running& running, admin::Service& admin) {
     interval = std::min(interval.value_or(QuorumLoss::kInterval), QuorumLoss::kInterval);
   for (;;) {
     if (running.node.health().has_failed()) return StopCause::failure;
-    maintenance::Drainer* const drainer = drainer_of(running.node);
+    operations::Drainer* const drainer = drainer_of(running.node);
     if (drainer != nullptr && drainer->has_decided_to_leave()) return StopCause::leave;
     if (quorum_loss && quorum_loss->update(running.node.local().cluster()->members.has_quorum(),
                                            SystemClock::instance().now()))
@@ -182,7 +182,7 @@ std::optional<Status> stop_node(const Running& running, StopRequest& request) {
     const int signal = running.signals.wait(kStopInterval);
     if (signal == SIGQUIT) running.log.write_stacks();
     if (ends_node(signal) && request.is_hurried(SystemClock::instance().now())) {
-      maintenance::Drainer* const drainer = drainer_of(running.node);
+      operations::Drainer* const drainer = drainer_of(running.node);
       if (drainer != nullptr && drainer->hurry()) {
         request = StopRequest(SystemClock::instance().now());
         continue;
@@ -227,7 +227,7 @@ std::optional<Status> stop_node(const Running& running, StopRequest& request) {
 // Runs the start hooks and spawns `actors`. Uses another thread, so that this one can handle
 // signals. If the node should not become ready, stops it and returns the exit code.
 std::optional<int> start_actors(const Running& running,
-                                const std::vector<manage::SpawnRequest>& actors) {
+                                const std::vector<operations::SpawnRequest>& actors) {
   Status started;
   std::atomic<bool> done = false;
   std::thread starter([&] {
@@ -331,7 +331,7 @@ void raise_open_file_limit() {
 }
 
 int run_node(const CommandLine& line, const config::Settings& settings, Kinds kinds,
-             const std::vector<manage::SpawnRequest>& actors,
+             const std::vector<operations::SpawnRequest>& actors,
              std::shared_ptr<const schema::MessageTypes> types, Clock::time_point begin) {
   raise_open_file_limit();
   const Signals signals;
@@ -410,7 +410,7 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
     exit_uncleanly(kNotClean, running, "a reload hook has not returned");
   log->logger.info("goaktd stopped");
   if (cause == StopCause::quorum_lost) return kQuorumLost;
-  const maintenance::Drainer* const drainer = drainer_of(**node);
+  const operations::Drainer* const drainer = drainer_of(**node);
   return drainer != nullptr && drainer->is_drain_incomplete() ? kNotDrained : kOk;
 }
 

@@ -1,11 +1,11 @@
 #include "goakt/server/daemon/initial_actors.h"
 
-#include "goakt/server/admin/resources/spawn_body.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/members/node_meta.h"
 #include "goakt/config/actors.h"
 #include "goakt/node/operations/lookup.h"
 #include "goakt/plugin/application.h"
+#include "goakt/server/admin/resources/spawn_body.h"
 
 #include <algorithm>
 #include <chrono>
@@ -17,7 +17,7 @@ namespace goakt::daemon {
 
 namespace {
 
-using manage::SpawnRequest;
+using operations::SpawnRequest;
 
 // The message begins with the key, so that report_error() adds its location.
 Error actor_error(const SpawnRequest& actor, const std::string& why) {
@@ -133,11 +133,11 @@ InitialActors read_initial_actors(const config::Settings& settings, const Kinds&
   for (const std::string& request : config::spawn_requests(settings.text("actors"))) {
     const auto json = Json::parse(request);
     if (!json) continue;  // spawn_requests() returns valid JSON.
-    rest::Fields fields(*json);
+    server::Fields fields(*json);
     SpawnRequest actor = admin::read_actor(fields, kinds);
     // A start hook, or another member of the cluster, may have started the actor already.
     actor.if_absent = true;
-    for (const rest::FieldError& wrong : fields.finish())
+    for (const server::FieldError& wrong : fields.finish())
       actors.errors.push_back(actor_error(actor, wrong.pointer.substr(1) + " " + wrong.detail));
     if (kinds.find(actor.kind) == nullptr) actors.errors.push_back(unknown_kind(actor, kinds));
     if (grain_options_of(actor, kinds) != nullptr)

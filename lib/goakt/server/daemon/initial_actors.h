@@ -14,7 +14,7 @@
 namespace goakt::daemon {
 
 struct InitialActors {
-  std::vector<manage::SpawnRequest> requests;
+  std::vector<operations::SpawnRequest> requests;
   std::vector<Error> errors;  // unknown kinds and invalid options
 };
 
@@ -27,7 +27,7 @@ InitialActors read_initial_actors(const config::Settings& settings, const Kinds&
 // that of the first hook or actor that failed, and names it. If the node stops meanwhile, the next
 // step fails.
 [[nodiscard]] Status start_initial_actors(node::Node& node,
-                                          const std::vector<manage::SpawnRequest>& actors,
+                                          const std::vector<operations::SpawnRequest>& actors,
                                           const Logger& log);
 
 }  // namespace goakt::daemon

@@ -22,7 +22,7 @@ Result<NodeLog> NodeLog::open(const config::Settings& settings) {
   if (!output) return unexpected(std::move(output).error().while_doing("log.file"));
   LogOptions levels;
   levels.level = parse_log_level(settings.text("log.level")).value_or(LogLevel::info);
-  auto lines = std::make_shared<observe::LogRing>(*output);
+  auto lines = std::make_shared<telemetry::LogRing>(*output);
   NodeLog log{*std::move(output), lines, Logger(lines, levels), options.format};
   log.set_levels(settings, settings);
   return log;
@@ -44,7 +44,7 @@ void NodeLog::write_stacks() const {
   LogOptions options;
   options.lines_per_site_and_second = 0;  // No limit: there may be many threads.
   const Logger all = Logger(lines, options).named("stacks");
-  const std::string text = observe::thread_stacks();
+  const std::string text = telemetry::thread_stacks();
   for (std::size_t begin = 0; begin < text.size();) {
     const auto end = std::min(text.find("\n\n", begin), text.size());
     const std::string_view stack = std::string_view(text).substr(begin, end - begin);

@@ -15,7 +15,7 @@ bool on_terminal();
 // The log of a node: its output, and its most recent lines in memory for the admin API.
 struct NodeLog {
   std::shared_ptr<LogOutput> output;
-  std::shared_ptr<observe::LogRing> lines;
+  std::shared_ptr<telemetry::LogRing> lines;
   Logger logger;
   LogFormat format = LogFormat::json;
 

@@ -1,7 +1,7 @@
 #include "goakt/server/daemon/registration.h"
 
-#include "goakt/server/daemon/plugin_loader.h"
 #include "goakt/plugin/plugin.h"
+#include "goakt/server/daemon/plugin_loader.h"
 
 #include <set>
 #include <string>

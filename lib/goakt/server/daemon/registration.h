@@ -1,8 +1,8 @@
 #pragma once
 
+#include "goakt/plugin/kinds.h"
 #include "goakt/server/daemon/command_line.h"
 #include "goakt/server/daemon/daemon.h"
-#include "goakt/plugin/kinds.h"
 
 namespace goakt::daemon {
 

@@ -28,8 +28,8 @@ int usage_error(const char* text) {
 int make(const CommandLine& line, const config::Settings& settings, TokenFile& file) {
   if (line.role.empty() || line.name.empty())
     return usage_error("token new requires --role viewer|operator|admin|caller and --name NAME");
-  const auto grant = rest::Grant::parse(line.role);
-  if (!grant || grant->role == rest::Role::none)
+  const auto grant = server::Grant::parse(line.role);
+  if (!grant || grant->role == server::Role::none)
     return usage_error("--role must be one of viewer|operator|admin|caller|caller=KIND+KIND");
   const auto secret = file.add(*grant, line.name);
   if (!secret) return report(secret.error(), settings);
@@ -43,7 +43,7 @@ int make(const CommandLine& line, const config::Settings& settings, TokenFile& f
 int list(const config::Settings& settings, const TokenFile& file) {
   const auto tokens = file.list();
   if (!tokens) return report(tokens.error(), settings);
-  for (const rest::Token& token : *tokens) {
+  for (const server::Token& token : *tokens) {
     std::printf("%-8s  %s  sha256:%s\n", token.grant.text().c_str(), token.name.c_str(),
                 hex_encode(token.sha256).substr(0, 12).c_str());
   }

@@ -46,13 +46,13 @@ Result<std::string> make_secret() {
 
 }  // namespace
 
-Result<std::vector<rest::Token>> TokenFile::list() const {
+Result<std::vector<server::Token>> TokenFile::list() const {
   GOAKT_TRY(const std::string content, content_of(path_));
-  if (content.empty()) return std::vector<rest::Token>();
-  return rest::read_tokens(path_);
+  if (content.empty()) return std::vector<server::Token>();
+  return server::read_tokens(path_);
 }
 
-Result<std::string> TokenFile::add(const rest::Grant& grant, const std::string& name) {
+Result<std::string> TokenFile::add(const server::Grant& grant, const std::string& name) {
   if (!is_valid_name(name)) {
     return fail(ErrorCode::invalid_id, "\"" + name + "\" is not a valid token name: use 1 to " +
                                            std::to_string(kMaxNameLength) +
@@ -60,7 +60,7 @@ Result<std::string> TokenFile::add(const rest::Grant& grant, const std::string& 
   }
   const FileLock lock(path_);
   GOAKT_TRY(const auto tokens, list());
-  for (const rest::Token& token : tokens) {
+  for (const server::Token& token : tokens) {
     if (token.name != name) continue;
     return unexpected(
         Error(ErrorCode::invalid_id, "a token named " + name + " exists in " + path_)
@@ -69,7 +69,7 @@ Result<std::string> TokenFile::add(const rest::Grant& grant, const std::string& 
   GOAKT_TRY(std::string secret, make_secret());
   GOAKT_TRY(std::string content, content_of(path_));
   if (!content.empty() && !content.ends_with('\n')) content += '\n';
-  content += rest::token_line({grant, name, rest::sha256(secret)}) + "\n";
+  content += server::token_line({grant, name, server::sha256(secret)}) + "\n";
   GOAKT_CHECK(replace_file(path_, content));
   return secret;
 }
@@ -81,7 +81,7 @@ Status TokenFile::revoke(const std::string& name) {
   for (std::size_t begin = 0; begin < content.size();) {
     const auto end = std::min(content.find('\n', begin), content.size() - 1) + 1;
     const std::string line = content.substr(begin, end - begin);
-    const auto token = rest::parse_token(line.substr(0, line.find_last_not_of("\r\n") + 1));
+    const auto token = server::parse_token(line.substr(0, line.find_last_not_of("\r\n") + 1));
     if (!token || token->name != name) kept += line;
     begin = end;
   }

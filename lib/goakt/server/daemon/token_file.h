@@ -16,10 +16,10 @@ class TokenFile {
   explicit TokenFile(std::string path) : path_(std::move(path)) {}
 
   // Returns an empty list if the file does not exist.
-  [[nodiscard]] Result<std::vector<rest::Token>> list() const;
+  [[nodiscard]] Result<std::vector<server::Token>> list() const;
   // Creates a token, adds its digest to the file and returns its secret, which is not stored.
   // Creates the file if it does not exist. Error: invalid_id if the name is invalid or taken.
-  [[nodiscard]] Result<std::string> add(const rest::Grant& grant, const std::string& name);
+  [[nodiscard]] Result<std::string> add(const server::Grant& grant, const std::string& name);
   // Error: invalid_id if there is no token of that name.
   [[nodiscard]] Status revoke(const std::string& name);
 

@@ -5,8 +5,8 @@
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/receive_access.h"
 #include "goakt/actor/internal/system.h"
-#include "goakt/stream/runtime/stream_table.h"
 #include "goakt/base/limits.h"
+#include "goakt/stream/runtime/stream_table.h"
 
 namespace goakt {
 

@@ -1,8 +1,8 @@
 #pragma once
 
+#include "goakt/actor/message/envelope.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
-#include "goakt/actor/message/envelope.h"
 
 #include <atomic>
 #include <cstdint>

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/actor/internal/hooks.h"
-#include "goakt/stream/runtime/stream_metrics.h"
 #include "goakt/base/mutex.h"
+#include "goakt/stream/runtime/stream_metrics.h"
 
 #include <functional>
 #include <map>

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "goakt/net/etcd/watch_cursor.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
+#include "goakt/net/etcd/watch_cursor.h"
 
 #include <functional>
 #include <map>

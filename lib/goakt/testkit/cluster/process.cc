@@ -1,6 +1,5 @@
 #include "goakt/testkit/cluster/process.h"
 
-#include "goakt/durable/transactions/state_access.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/async/executor.h"
@@ -10,6 +9,8 @@
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/cluster/timing.h"
+#include "goakt/durable/storage/client.h"
+#include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/cluster_services.h"
 #include "goakt/node/remoting.h"
 #include "goakt/node/system_options.h"
@@ -18,7 +19,6 @@
 #include "goakt/remote/client.h"
 #include "goakt/remote/client_remote_nodes.h"
 #include "goakt/remote/service.h"
-#include "goakt/durable/storage/client.h"
 #include "goakt/remote/stream_refs/drain.h"
 
 #include <algorithm>
@@ -129,7 +129,7 @@ Status Process::create_system() {
   options.host = host_of(machine_);
   options.port = kRemotingPort;
   options.extensions = application_->extensions();
-  remote_nodes_ = std::make_shared<remoting::ClientRemoteNodes>();
+  remote_nodes_ = std::make_shared<remote::ClientRemoteNodes>();
   options.extensions.insert(options.extensions.begin(), remote_nodes_);
   options.state.engine = site_.servers.engine();
   options.state.pool = site_.servers.connect_database(machine_, to_servers_);
@@ -162,13 +162,13 @@ Status Process::create_system() {
 void Process::open_remoting() {
   sockets_ = std::make_shared<Sockets>(site_.world, site_.listeners, machine_,
                                        settings_.duration("remoting.dial-timeout"));
-  remoting::ClientOptions client = node::client_options(settings_);
+  remote::ClientOptions client = node::client_options(settings_);
   client.serializers = kinds_.serializers();
-  client_ = std::make_shared<remoting::Client>(kit_->system(), sockets_, client);
+  client_ = std::make_shared<remote::Client>(kit_->system(), sockets_, client);
   remote_nodes_->use(client_);
-  remoting::ServiceOptions options = services_->service_options();
+  remote::ServiceOptions options = services_->service_options();
   options.client = client_;
-  service_ = std::make_unique<remoting::Service>(kit_->system(), std::move(options));
+  service_ = std::make_unique<remote::Service>(kit_->system(), std::move(options));
   sockets_->listen(address_of(machine_),
                    [this](auto transport) { service_->accept(std::move(transport)); });
 }
@@ -239,7 +239,7 @@ void Process::halt() {
 // -- End
 
 Status Process::prepare_stop() {
-  if (state::Client* const client = state_client(kit_->system())) client->waker().retire();
+  if (storage::Client* const client = state_client(kit_->system())) client->waker().retire();
   services_->relocator()->stop();
   return application_->stop(HookTime::before_drain, kit_->system());
 }
@@ -262,7 +262,7 @@ void Process::drain() {
     placement.evacuate_some_grains(settings_.duration("shutdown.actor-grace"));
     wait(cluster::kEvacuationInterval);
   }
-  refs::drain_endpoints(kit_->system());
+  stream_refs::drain_endpoints(kit_->system());
   enter(cluster::NodeState::leaving);
   wait(cluster::kForwardingQuietPeriod);
   site_.world.run_until(

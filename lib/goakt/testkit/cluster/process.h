@@ -28,11 +28,11 @@ namespace goakt::plugin {
 class Application;
 }
 
-namespace goakt::remoting {
+namespace goakt::remote {
 class Client;
 class ClientRemoteNodes;
 class Service;
-}  // namespace goakt::remoting
+}  // namespace goakt::remote
 
 namespace goakt::testkit {
 
@@ -126,12 +126,12 @@ class GOAKT_API Process {
   config::Settings settings_;
   std::unique_ptr<plugin::Application> application_;
   std::shared_ptr<Members> members_;
-  std::shared_ptr<remoting::ClientRemoteNodes> remote_nodes_;
+  std::shared_ptr<remote::ClientRemoteNodes> remote_nodes_;
   std::unique_ptr<TestKit> kit_;
   // These use the system of the kit.
   std::shared_ptr<Sockets> sockets_;
-  std::shared_ptr<remoting::Client> client_;
-  std::unique_ptr<remoting::Service> service_;
+  std::shared_ptr<remote::Client> client_;
+  std::unique_ptr<remote::Service> service_;
   std::unique_ptr<node::ClusterServices> services_;
 };
 

@@ -86,7 +86,7 @@ class Servers::EtcdClient final : public etcd::Api {
   const std::shared_ptr<Channel> channel_;
 };
 
-class Servers::DatabasePool final : public state::Pool {
+class Servers::DatabasePool final : public storage::Pool {
  public:
   DatabasePool(Servers& servers, Machine from, std::shared_ptr<Channel> channel)
       : world_(servers.world_),
@@ -94,7 +94,7 @@ class Servers::DatabasePool final : public state::Pool {
         connection_(servers.engine_->connect()),
         channel_(std::move(channel)) {}
 
-  void run(std::function<void(state::Connection&)> request, std::function<void()> done) override {
+  void run(std::function<void(storage::Connection&)> request, std::function<void()> done) override {
     if (is_closed_) return;
     World::Task serve = [this, request = std::move(request), done = std::move(done)] {
       request(*connection_);
@@ -113,13 +113,13 @@ class Servers::DatabasePool final : public state::Pool {
  private:
   World& world_;
   const Machine from_;
-  const std::unique_ptr<state::Connection> connection_;
+  const std::unique_ptr<storage::Connection> connection_;
   const std::shared_ptr<Channel> channel_;
   bool is_closed_ = false;
 };
 
 Servers::Servers(World& world, const std::shared_ptr<FakeClock>& clock)
-    : world_(world), clock_(*clock), etcd_(*clock), engine_(state::open_memory(clock)) {
+    : world_(world), clock_(*clock), etcd_(*clock), engine_(storage::open_memory(clock)) {
   etcd_.on_event = [this](const etcd::Event& event) {
     for (const auto& weak : watchers_)
       if (const auto watcher = weak.lock()) (*watcher)(event);
@@ -131,8 +131,8 @@ std::shared_ptr<cluster::Store> Servers::connect_store(std::shared_ptr<Channel> 
       std::make_unique<EtcdClient>(*this, std::move(channel)), "", clock_);
 }
 
-std::shared_ptr<state::Pool> Servers::connect_database(Machine from,
-                                                       std::shared_ptr<Channel> channel) {
+std::shared_ptr<storage::Pool> Servers::connect_database(Machine from,
+                                                         std::shared_ptr<Channel> channel) {
   return std::make_shared<DatabasePool>(*this, from, std::move(channel));
 }
 

@@ -22,11 +22,11 @@ class Servers {
   Servers(const Servers&) = delete;
   Servers& operator=(const Servers&) = delete;
 
-  const std::shared_ptr<state::Engine>& engine() const { return engine_; }
+  const std::shared_ptr<storage::Engine>& engine() const { return engine_; }
 
   // The results must not outlive this object.
   std::shared_ptr<cluster::Store> connect_store(std::shared_ptr<Channel> channel);
-  std::shared_ptr<state::Pool> connect_database(Machine from, std::shared_ptr<Channel> channel);
+  std::shared_ptr<storage::Pool> connect_database(Machine from, std::shared_ptr<Channel> channel);
 
  private:
   class EtcdClient;
@@ -38,7 +38,7 @@ class Servers {
   const Clock& clock_;
   EtcdModel etcd_;
   std::vector<std::weak_ptr<Watcher>> watchers_;
-  const std::shared_ptr<state::Engine> engine_;
+  const std::shared_ptr<storage::Engine> engine_;
 };
 
 }  // namespace goakt::testkit

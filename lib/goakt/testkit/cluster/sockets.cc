@@ -88,7 +88,7 @@ class Sockets::End : public std::enable_shared_from_this<End> {
   bool is_broken_ = false;  // the reset has not reached this end yet
 };
 
-class Sockets::Stream final : public remoting::Transport {
+class Sockets::Stream final : public remote::Transport {
  public:
   explicit Stream(std::shared_ptr<End> end) : end_(std::move(end)) {}
 
@@ -141,7 +141,7 @@ bool Sockets::post(Duration delay, World::Task task) {
 }
 
 void Sockets::dial(const std::string& host, std::uint16_t port,
-                   net::Function<void(Result<std::unique_ptr<remoting::Transport>>)> done) {
+                   net::Function<void(Result<std::unique_ptr<remote::Transport>>)> done) {
   auto connect = [this, address = join_host_port(host, port), done = std::move(done)]() mutable {
     const auto found = listeners_.find(address);
     if (found == listeners_.end() ||

@@ -13,11 +13,11 @@
 namespace goakt::testkit {
 
 // The connections of one process. Their bytes travel through the channels of a World.
-class Sockets final : public remoting::Dialer, public std::enable_shared_from_this<Sockets> {
+class Sockets final : public remote::Dialer, public std::enable_shared_from_this<Sockets> {
  public:
   // The processes that accept connections, by HOST:PORT.
   using Listeners = std::map<std::string, Sockets*>;
-  using Accept = std::function<void(std::unique_ptr<remoting::Transport>)>;
+  using Accept = std::function<void(std::unique_ptr<remote::Transport>)>;
 
   // `world` and `listeners` must outlive it.
   Sockets(World& world, Listeners& listeners, Machine machine, Duration dial_timeout)
@@ -29,7 +29,7 @@ class Sockets final : public remoting::Dialer, public std::enable_shared_from_th
   void close();
 
   void dial(const std::string& host, std::uint16_t port,
-            net::Function<void(Result<std::unique_ptr<remoting::Transport>>)> done) override;
+            net::Function<void(Result<std::unique_ptr<remote::Transport>>)> done) override;
 
  private:
   class End;

@@ -17,8 +17,8 @@
 namespace replicator_test {
 
 using namespace goakt;
-using namespace goakt::data;
-using namespace goakt::data::core;
+using namespace goakt::crdt;
+using namespace goakt::crdt::core;
 using namespace std::chrono_literals;
 using Quorum = Replicator::Quorum;
 

@@ -14,7 +14,7 @@
 
 namespace values_test {
 
-using namespace goakt::data;
+using namespace goakt::crdt;
 using namespace std::string_literals;
 using Words = std::vector<std::string>;
 

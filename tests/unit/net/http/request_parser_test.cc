@@ -4,7 +4,7 @@
 
 namespace request_parser_test {
 
-using namespace goakt::httpd::internal;
+using namespace goakt::http::server::internal;
 
 namespace {
 

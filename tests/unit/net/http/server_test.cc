@@ -21,7 +21,7 @@
 namespace httpd_server_test {
 
 using namespace goakt;
-using namespace goakt::httpd;
+using namespace goakt::http::server;
 using namespace std::chrono_literals;
 using net::RawSocket;
 
@@ -271,7 +271,7 @@ TEST_CASE("the value of a header cannot add headers") {
 TEST_CASE("a stream is sent in chunks, without them for HTTP/1.0, and not at all for HEAD") {
   Served served;
   const auto produce = [&] {
-    httpd::Stream stream = served.take().stream({.body = "a"});
+    http::server::Stream stream = served.take().stream({.body = "a"});
     stream.write("");
     stream.write("bc");
     stream.end();
@@ -293,7 +293,7 @@ TEST_CASE("a stream that is destroyed before its end closes the connection") {
   Served served;
   const RawSocket client = served.connect(ask("/later"));
   {
-    const httpd::Stream stream = served.take().stream({.body = "a"});
+    const http::server::Stream stream = served.take().stream({.body = "a"});
     CHECK(read_through(client, "1\r\na\r\n").ends_with("a\r\n"));
   }
   CHECK(read_rest(client).empty());
@@ -306,7 +306,7 @@ TEST_CASE("the writer of a stream waits for a slow client, and learns that it ha
   Responder responder = served.take();
   const net::Loop loop = responder.loop();
   Signal canceled;
-  httpd::Stream stream = responder.stream({});
+  http::server::Stream stream = responder.stream({});
   stream.wait(1h, canceled.callback());
   Signal ready;
   stream.write(std::string(kSize, 'x'), ready.callback());
@@ -327,7 +327,7 @@ TEST_CASE("the writer of a stream waits for a slow client, and learns that it ha
 TEST_CASE("the wait of a stream ends after its delay") {
   Served served;
   const RawSocket client = served.connect(ask("/later"));
-  httpd::Stream stream = served.take().stream({});
+  http::server::Stream stream = served.take().stream({});
   Signal elapsed;
   stream.wait(1ms, elapsed.callback());
   CHECK(elapsed.wait());
@@ -470,7 +470,7 @@ TEST_CASE("a server that stops cancels its streams and sends their last pieces")
   Served served;
   const RawSocket client = served.connect(ask("/later"));
   Signal canceled;
-  httpd::Stream stream = served.take().stream({});
+  http::server::Stream stream = served.take().stream({});
   stream.wait(1h, canceled.callback());
   read_head(client);
   const std::jthread stopper([&] { served.server->stop(); });
@@ -486,7 +486,7 @@ TEST_CASE("a server stops without a response that takes too long, and its Respon
   Responder responder = served.take();
   served.server.reset();
   CHECK(read_rest(client).empty());
-  httpd::Stream stream = responder.stream({});
+  http::server::Stream stream = responder.stream({});
   CHECK(stream.is_canceled());
   stream.write("nobody reads this");
 }

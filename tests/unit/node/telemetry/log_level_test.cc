@@ -15,7 +15,7 @@ using namespace std::chrono_literals;
 TEST_CASE("an override of the log level ends at its own time, not at that of an earlier one") {
   FakeClock clock;
   ManualExecutor timers(clock);
-  observe::LogLevelControl control(Logger(), LogLevel::info, timers.executor());
+  telemetry::LogLevelControl control(Logger(), LogLevel::info, timers.executor());
   const auto level_after = [&](Duration time) {
     clock.advance(time);
     timers.run_due();

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-namespace goakt::observe {
+namespace goakt::telemetry {
 
 TEST_CASE("the URL of a collector gets the path of traces") {
   CHECK(Collector::parse("http://127.0.0.1:4318")->path == "/v1/traces");
@@ -22,4 +22,4 @@ TEST_CASE("spans for a collector that is down take bounded memory") {
   CHECK(exporter.exported() == 0);
 }
 
-}  // namespace goakt::observe
+}  // namespace goakt::telemetry

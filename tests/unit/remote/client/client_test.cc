@@ -80,14 +80,14 @@ struct TestNode {
     REQUIRE(system->start());
     REQUIRE(system->register_grain<Sum>());
     REQUIRE(system->spawn<Sum>("named"));
-    remoting::ServiceOptions options{.client_kinds = {"sum"}};
-    options.identify_token = [](std::string_view header) -> remoting::TokenHolder {
+    remote::ServiceOptions options{.client_kinds = {"sum"}};
+    options.identify_token = [](std::string_view header) -> remote::TokenHolder {
       if (header == "Bearer of-viewer") return {"token:viewer", false};
       if (header == "Bearer of-operator") return {"token:operator", true};
       return {};
     };
-    service = std::make_shared<remoting::Service>(*system, std::move(options));
-    server.emplace(must(remoting::Server::open(loops, service, {})));
+    service = std::make_shared<remote::Service>(*system, std::move(options));
+    server.emplace(must(remote::Server::open(loops, service, {})));
     address = server->local().to_string();
   }
 
@@ -97,9 +97,9 @@ struct TestNode {
   }
 
   std::unique_ptr<ActorSystem> system;
-  std::shared_ptr<remoting::Service> service;
+  std::shared_ptr<remote::Service> service;
   net::LoopGroup loops;
-  std::optional<remoting::Server> server;
+  std::optional<remote::Server> server;
   std::string address;
 };
 

@@ -13,8 +13,8 @@ namespace flow_test {
 
 using namespace goakt;
 using namespace std::chrono_literals;
-using delivery::Consumer;
-using delivery::Producer;
+using reliable::Consumer;
+using reliable::Producer;
 using wire::DeliveryCommand;
 using Texts = std::vector<std::string>;
 

@@ -1,8 +1,8 @@
 #include "goakt/server/common/auth/access.h"
 
+#include "goakt/base/text.h"
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/admin/settings_check.h"
-#include "goakt/base/text.h"
 #include "tests/unit/server/admin/running_node.h"
 
 #include <fstream>

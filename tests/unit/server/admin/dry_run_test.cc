@@ -27,7 +27,7 @@ bool is_plan(const http::Response& response) {
 std::string state_of_node(node::Node& node) {
   std::string text;
   for (const char* name : {"a", "b", "idle"}) {
-    const auto pid = manage::find_here(node.local(), name);
+    const auto pid = operations::find_here(node.local(), name);
     if (!pid) continue;
     const auto facts = inspect(*pid);
     text += std::string(name) + " " + pid->incarnation_id() + " restarts " +
@@ -195,10 +195,10 @@ TEST_CASE("dryRun can be in the query or in the body, and misspellings are rejec
     CHECK_MESSAGE(status_of(client, of("DELETE", std::string("/v1/actors/a?") + query)) == 400,
                   query);
   CHECK(status_of(client, post("/v1/actors/a/restart", R"({"dryRun":"yes"})")) == 400);
-  CHECK(manage::find_here(running.node().local(), "a"));
-  CHECK(!manage::find_here(running.node().local(), "c"));
+  CHECK(operations::find_here(running.node().local(), "a"));
+  CHECK(!operations::find_here(running.node().local(), "c"));
   CHECK(status_of(client, of("DELETE", "/v1/actors/a?dryRun=false")) == 204);
-  CHECK(!manage::find_here(running.node().local(), "a"));
+  CHECK(!operations::find_here(running.node().local(), "a"));
 }
 
 TEST_CASE("an idempotency key of a dry run can be used for the change itself") {

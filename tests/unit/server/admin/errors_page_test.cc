@@ -55,7 +55,7 @@ TEST_CASE("the page of errors has the status and outcome of each error of a call
     if (outcome == AskOutcome::refused || outcome == AskOutcome::undelivered)
       CHECK(handled == "no");
     if (is_success_without_reply(error)) continue;
-    const Problem problem = rest::problem_of_ask(error).code();
+    const Problem problem = server::problem_of_ask(error).code();
     CHECK((*row)[1] == status_and_code(problem));
     CHECK((*row)[2] == std::to_string(exit_code(problem)));
   }

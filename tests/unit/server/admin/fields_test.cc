@@ -65,7 +65,7 @@ TEST_CASE("errors of the runtime are mapped to problem codes") {
 
 TEST_CASE("an end user does not learn the address of the database") {
   const ProblemDetails down(Problem::state_unavailable, "db.internal:5432 refuses connections");
-  rest::Request request;
+  server::Request request;
   request.identity = Caller::service("billing");
   CHECK(down.to_response(request).body.find("db.internal") != std::string::npos);
   request.outsider.emplace();

@@ -1,6 +1,6 @@
+#include "goakt/base/formats/json.h"
 #include "goakt/server/admin/admin_metrics.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/base/formats/json.h"
 #include "tests/unit/server/admin/running_node.h"
 
 #include <array>

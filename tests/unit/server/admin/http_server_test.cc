@@ -37,7 +37,7 @@ Response echo(Request& request) {
   return response;
 }
 
-ServerPtr serve(HttpServer::Handle handle = echo, httpd::Limits limits = {},
+ServerPtr serve(HttpServer::Handle handle = echo, http::server::Limits limits = {},
                 std::size_t threads = 64) {
   HttpServer::Options options;
   options.role = Role::viewer;
@@ -137,7 +137,7 @@ TEST_CASE("idle connections hold no thread and do not keep others waiting") {
 }
 
 TEST_CASE("a connection that stays idle too long is closed") {
-  httpd::Limits limits;
+  http::server::Limits limits;
   limits.idle = 1s;
   const ServerPtr server = serve(echo, limits);
   const RawClient silent(server);
@@ -145,7 +145,7 @@ TEST_CASE("a connection that stays idle too long is closed") {
 }
 
 TEST_CASE("clients that do not finish their requests keep nobody out") {
-  httpd::Limits limits;
+  http::server::Limits limits;
   limits.connections = 4;
   const ServerPtr server = serve(echo, limits, 1);
   for (const char* part :
@@ -161,7 +161,7 @@ TEST_CASE("clients that do not finish their requests keep nobody out") {
 }
 
 TEST_CASE("a request that is not finished in time is closed") {
-  httpd::Limits limits;
+  http::server::Limits limits;
   limits.request = 1s;
   const ServerPtr server = serve(echo, limits);
   const RawClient slow(server);
@@ -238,7 +238,7 @@ TEST_CASE("pipelined requests get their responses in order") {
 }
 
 TEST_CASE("invalid HTTP, oversized requests and other media types result in problem documents") {
-  httpd::Limits limits;
+  http::server::Limits limits;
   limits.body = 1000;
   const ServerPtr server = serve(echo, limits);
   {
@@ -367,9 +367,9 @@ struct LiveServer {
 
   Response respond(Request& request) {
     request.validity.warrant = warrant;
-    return rest::LiveBody::respond(
-        *rest::ObjectWriter::open(request, streams),
-        [this](rest::LiveBody made) { begun.set_value(std::move(made)); });
+    return server::LiveBody::respond(
+        *server::ObjectWriter::open(request, streams),
+        [this](server::LiveBody made) { begun.set_value(std::move(made)); });
   }
 
   void await_change() const {
@@ -379,10 +379,10 @@ struct LiveServer {
   Quota streams{Limit::admin_streams, 1};
   std::shared_ptr<const void> warrant = std::make_shared<int>();
   const std::shared_ptr<std::atomic<int>> changes = std::make_shared<std::atomic<int>>(0);
-  std::promise<rest::LiveBody> begun;
+  std::promise<server::LiveBody> begun;
   ServerPtr server = serve([this](Request& request) { return respond(request); }, {.write = 1h});
   RawClient client{server};
-  std::optional<rest::LiveBody> body;
+  std::optional<server::LiveBody> body;
 };
 
 TEST_CASE("a live body has no room until its client has read") {

@@ -17,11 +17,11 @@ namespace {
 const std::initializer_list<std::pair<std::string, std::string>> kRemoting{
     {"remoting.enabled", "true"}, {"remoting.port", "0"}};
 
-remoting::AdminResponse forward(Running& from, Running& to, remoting::AdminRequest request) {
+remote::AdminResponse forward(Running& from, Running& to, remote::AdminRequest request) {
   if (request.max_response == 0) request.max_response = 1 << 20;
   request.caller = "socket";
   const node::Remoting& remote = *to.node().remoting();
-  remoting::Client& client = from.node().remoting()->client();
+  remote::Client& client = from.node().remoting()->client();
   auto response =
       client.call({remote.host(), remote.port()}, request, std::chrono::seconds(30)).get();
   REQUIRE(response);
@@ -72,7 +72,7 @@ TEST_CASE("a node declines the changes of peers that it does not trust, also tho
   Running here{kRemoting};
   Running there{kRemoting};
   there.spawn("a");
-  const remoting::AdminRequest stop{.method = "DELETE", .path = "/v1/actors/a", .role = "admin"};
+  const remote::AdminRequest stop{.method = "DELETE", .path = "/v1/actors/a", .role = "admin"};
   const auto untrusted = forward(here, there, stop);
   CHECK(untrusted.status == 403);
   CHECK(untrusted.is_declined);
@@ -89,7 +89,7 @@ TEST_CASE("a forwarded request goes no further") {
       {"remoting.enabled", "true"}, {"remoting.port", "0"}, {"remoting.trust-loopback", "true"}};
   here.spawn("a");
   const std::string back = here.node().local().id();
-  const auto status = [&](remoting::AdminRequest request) {
+  const auto status = [&](remote::AdminRequest request) {
     request.role = "admin";
     return forward(here, there, std::move(request)).status;
   };

@@ -43,8 +43,8 @@ TEST_CASE("an actor is spawned, read, asked and stopped on a node without an adm
   CHECK(spawned.status == 201);
   CHECK(contains(spawned.body, R"("actorKind":"test.quiet")"));
   CHECK(contains(spawned.body, R"("node":")" + f.there.node().local().id() + '"'));
-  REQUIRE(manage::find_here(f.there.node().local(), "a"));
-  CHECK_FALSE(manage::find_here(f.here.node().local(), "a"));
+  REQUIRE(operations::find_here(f.there.node().local(), "a"));
+  CHECK_FALSE(operations::find_here(f.here.node().local(), "a"));
   const auto document = f.about("GET", "/v1/actors/a");
   CHECK(document.status == 200);
   CHECK(contains(document.body, R"("state":"running")"));
@@ -56,7 +56,7 @@ TEST_CASE("an actor is spawned, read, asked and stopped on a node without an adm
   CHECK(f.about("POST", "/v1/actors/a/messages", R"({"message":"hi"})").status == 202);
   CHECK(f.about("POST", "/v1/actors/a/restart").status == 200);
   CHECK(f.about("DELETE", "/v1/actors/a").status == 204);
-  CHECK_FALSE(manage::find_here(f.there.node().local(), "a"));
+  CHECK_FALSE(operations::find_here(f.there.node().local(), "a"));
   const auto gone = f.about("GET", "/v1/actors/a");
   CHECK(gone.status == 404);
   CHECK(contains(gone.body, R"("code":"actor-not-found")"));
@@ -92,17 +92,17 @@ TEST_CASE("a dry run changes nothing on another node") {
     CHECK(plan.status == 200);
     CHECK(contains(plan.body, R"("kind":"Plan")"));
   }
-  const auto a = manage::find_here(f.there.node().local(), "a");
+  const auto a = operations::find_here(f.there.node().local(), "a");
   REQUIRE(a);
   CHECK(a->restart_count() == 0);
   CHECK(a->processed_count() == 0);
-  CHECK_FALSE(manage::find_here(f.there.node().local(), "b"));
+  CHECK_FALSE(operations::find_here(f.there.node().local(), "b"));
 }
 
 TEST_CASE("actors of another node are listed page by page, parents before their children") {
   Fixture f;
   for (const char* name : {"a", "b", "c"}) f.there.spawn(name);
-  manage::SpawnRequest child;
+  operations::SpawnRequest child;
   child.name = "child";
   child.kind = "test.quiet";
   child.parent = "b";

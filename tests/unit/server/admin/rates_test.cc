@@ -16,7 +16,7 @@ using namespace std::chrono_literals;
 TEST_CASE("an actor's rate covers the time since the last sample, with a minimum interval") {
   Running running;
   running.spawn("a");
-  const Pid pid = *manage::find_here(running.node().local(), "a");
+  const Pid pid = *operations::find_here(running.node().local(), "a");
   const auto handle = [&](int count) {
     for (int i = 0; i < count; ++i)
       REQUIRE(pid.ask<google::protobuf::StringValue>(google::protobuf::StringValue(), 10s));

@@ -19,7 +19,7 @@ namespace {
 using Kind = FindingKind;
 
 Observation by(const std::string& observer, const Finding& finding) {
-  return {finding.to_json(goakt::rest::Role::operate), observer};
+  return {finding.to_json(goakt::server::Role::operate), observer};
 }
 
 Finding closed_port(const std::string& member, const std::string& use) {

@@ -175,7 +175,7 @@ TEST_CASE("dead letters are listed, counted and sent again by their ids") {
   auto client = running.by_socket();
   REQUIRE(status_of(client, erase("/v1/actors/a")) == 204);
   running.spawn("b");
-  const auto pid = must(manage::find_here(running.node().local(), "b"));
+  const auto pid = must(operations::find_here(running.node().local(), "b"));
   google::protobuf::DoubleValue number;
   number.set_value(1);
   REQUIRE(pid.tell(number));
@@ -251,7 +251,7 @@ TEST_CASE("the debug bundle contains neither secrets nor messages") {
 }
 
 TEST_CASE("the stacks of all threads can be read while they work") {
-  const std::string stacks = observe::thread_stacks();
+  const std::string stacks = telemetry::thread_stacks();
   CHECK(contains(stacks, "thread "));
   CHECK(contains(stacks, "  #0 "));
   Running running;

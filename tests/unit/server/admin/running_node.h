@@ -1,10 +1,10 @@
 #pragma once
 
 #include "discovery/static/static_provider.h"
-#include "goakt/server/admin/service.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/node.h"
 #include "goakt/plugin/plugin.h"
+#include "goakt/server/admin/service.h"
 #include "tests/unit/server/admin/support.h"
 
 #include <doctest/doctest.h>
@@ -64,7 +64,7 @@ class Running {
   void stop_service() { service_.reset(); }
 
   void spawn(const std::string& name) {
-    manage::SpawnRequest spawn;
+    operations::SpawnRequest spawn;
     spawn.name = name;
     spawn.kind = "test.quiet";
     REQUIRE(node_->spawner().spawn(spawn));

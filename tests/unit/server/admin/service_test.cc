@@ -67,7 +67,7 @@ TEST_CASE("no route fails in itself, whatever method, body and cursor it gets") 
 TEST_CASE("pages cover every actor once and end") {
   Running running;
   for (int i = 0; i < 250; ++i) {
-    manage::SpawnRequest spawn;
+    operations::SpawnRequest spawn;
     spawn.name = "actor-" + std::to_string(i);
     spawn.kind = "test.quiet";
     REQUIRE(running.node().spawner().spawn(spawn));

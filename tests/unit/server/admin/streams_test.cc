@@ -80,8 +80,8 @@ TEST_CASE("a reader is told how many events it has missed") {
   SubscribeOptions options;
   options.capacity = 4;
   auto source = std::make_shared<Subscriber>(options);
-  observe::EventLog log(source, "aa");
-  for (std::size_t i = 0; i < observe::EventLog::kKept + 10; ++i) log.add({0, {}, "x", "", ""});
+  telemetry::EventLog log(source, "aa");
+  for (std::size_t i = 0; i < telemetry::EventLog::kKept + 10; ++i) log.add({0, {}, "x", "", ""});
   const auto tail = log.after(3, 5, 0ms);
   CHECK(tail.missed == 7);
   REQUIRE(tail.events.size() == 5);

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/server/admin/rest.h"
 #include "goakt/net/http/client/client.h"
+#include "goakt/server/admin/rest.h"
 #include "goakt/server/common/auth/request_guard.h"
 #include "goakt/server/common/listen_address.h"
 #include "goakt/server/common/server.h"
@@ -51,7 +51,8 @@ using ServerPtr = std::unique_ptr<HttpServer>;
 
 inline ServerPtr serve_on(net::ServerSocket socket, HttpServer::Options options,
                           HttpServer::Handle handle) {
-  options.admit = [is_tls = options.tls != nullptr](const httpd::Request& head, Request& request) {
+  options.admit = [is_tls = options.tls != nullptr](const http::server::Request& head,
+                                                    Request& request) {
     const auto refusal = check_head(head, request.listener == ListenerKind::socket, is_tls, {});
     return refusal ? std::optional(refusal->to_response(request)) : std::nullopt;
   };

@@ -1,7 +1,7 @@
 #include "goakt/server/common/tls.h"
 
-#include "goakt/server/admin/rest.h"
 #include "goakt/node/remoting.h"
+#include "goakt/server/admin/rest.h"
 #include "goakt/server/common/auth/tokens.h"
 #include "tests/unit/server/admin/running_node.h"
 

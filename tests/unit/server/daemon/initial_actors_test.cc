@@ -110,7 +110,7 @@ TEST_CASE("start hooks run before the actors of the list start, both in order") 
   CHECK(order.empty());
   CHECK(started.start() == "ready");
   CHECK(order == "first second");
-  CHECK(manage::find_here(started.node->local(), "vault/a/b"));
+  CHECK(operations::find_here(started.node->local(), "vault/a/b"));
   CHECK(started.node->system().num_actors() == 3);
 }
 
@@ -141,8 +141,8 @@ TEST_CASE("the first actor that does not start is reported, and later ones are n
   CAPTURE(why);
   CHECK(why.starts_with("actors: b: cannot be started: "));
   CHECK(why.find("the ledger is locked") != std::string::npos);
-  CHECK(manage::find_here(failing.node->local(), "a"));
-  CHECK(!manage::find_here(failing.node->local(), "c"));
+  CHECK(operations::find_here(failing.node->local(), "a"));
+  CHECK(!operations::find_here(failing.node->local(), "c"));
 
   CHECK(Started(R"({"name": "a", "kind": "test.idle", "parent": "p"},
                    {"name": "p", "kind": "test.idle"})")

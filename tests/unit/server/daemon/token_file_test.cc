@@ -59,7 +59,7 @@ TEST_CASE("the digest of a new token is stored in a file that only its owner can
   TokenFile file(folder.at("tokens"));
   REQUIRE(file.list());
   CHECK(file.list()->empty());
-  const auto secret = file.add({rest::Role::operate}, "ci");
+  const auto secret = file.add({server::Role::operate}, "ci");
   REQUIRE(secret);
   CHECK(secret->starts_with("goakt_"));
   CHECK(secret->size() == 49);
@@ -68,10 +68,10 @@ TEST_CASE("the digest of a new token is stored in a file that only its owner can
   const auto tokens = file.list();
   REQUIRE(tokens);
   REQUIRE(tokens->size() == 1);
-  CHECK(tokens->front().grant.role == rest::Role::operate);
+  CHECK(tokens->front().grant.role == server::Role::operate);
   CHECK(tokens->front().name == "ci");
-  CHECK(tokens->front().sha256 == rest::sha256(*secret));
-  const auto other = file.add({rest::Role::viewer}, "eyes");
+  CHECK(tokens->front().sha256 == server::sha256(*secret));
+  const auto other = file.add({server::Role::viewer}, "eyes");
   REQUIRE(other);
   CHECK(*other != *secret);
   CHECK(folder.files() == 1);
@@ -80,16 +80,16 @@ TEST_CASE("the digest of a new token is stored in a file that only its owner can
 TEST_CASE("existing and invalid names are rejected, and so is a file with an invalid line") {
   const Folder folder;
   TokenFile file(folder.at("tokens"));
-  REQUIRE(file.add({rest::Role::viewer}, "ci"));
+  REQUIRE(file.add({server::Role::viewer}, "ci"));
   for (const std::string name : {"ci", "", "a:b", "a b", "line\nfeed"}) {
     CAPTURE(name);
-    const auto added = file.add({rest::Role::viewer}, name);
+    const auto added = file.add({server::Role::viewer}, name);
     REQUIRE(!added);
     CHECK(added.error().is(ErrorCode::invalid_id));
   }
-  CHECK(!file.add({rest::Role::viewer}, std::string(65, 'x')));
+  CHECK(!file.add({server::Role::viewer}, std::string(65, 'x')));
   std::ofstream(folder.at("tokens")) << "nonsense\n";
-  const auto added = file.add({rest::Role::viewer}, "other");
+  const auto added = file.add({server::Role::viewer}, "other");
   REQUIRE(!added);
   CHECK(added.error().message().find("tokens:1 is not a token") != std::string::npos);
 }
@@ -97,10 +97,10 @@ TEST_CASE("existing and invalid names are rejected, and so is a file with an inv
 TEST_CASE("revoking a token preserves comments and the other tokens") {
   const Folder folder;
   TokenFile file(folder.at("tokens"));
-  REQUIRE(file.add({rest::Role::viewer}, "a"));
+  REQUIRE(file.add({server::Role::viewer}, "a"));
   const std::string first = content(folder.at("tokens"));
   std::ofstream(folder.at("tokens"), std::ios::app) << "\n# for the shop";
-  REQUIRE(file.add({rest::Role::admin}, "b"));
+  REQUIRE(file.add({server::Role::admin}, "b"));
   REQUIRE(file.revoke("b"));
   CHECK(content(folder.at("tokens")) == first + "\n# for the shop\n");
   const Status again = file.revoke("b");
@@ -116,7 +116,7 @@ TEST_CASE("tokens that are created concurrently are all stored") {
   const auto add = [&](const std::string& prefix) {
     TokenFile file(folder.at("tokens"));
     for (int i = 0; i < 20; ++i)
-      CHECK(file.add({rest::Role::viewer}, prefix + std::to_string(i)).has_value());
+      CHECK(file.add({server::Role::viewer}, prefix + std::to_string(i)).has_value());
   };
   std::thread other(add, "x");
   add("y");

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/actor/internal/cell/inbox.h"
-#include "goakt/base/thread_role.h"
 #include "goakt/actor/message/envelope.h"
+#include "goakt/base/thread_role.h"
 
 #include <atomic>
 #include <cstddef>

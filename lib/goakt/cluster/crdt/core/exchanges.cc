@@ -9,7 +9,7 @@
 #include <algorithm>
 #include <fmt/format.h>
 
-namespace goakt::data::core {
+namespace goakt::crdt::core {
 
 namespace {
 
@@ -182,4 +182,4 @@ void Replicator::batch_answered(Link& link, bool has_reply) {
   if (link.has_more) link.next_batch = clock_.now();
 }
 
-}  // namespace goakt::data::core
+}  // namespace goakt::crdt::core

@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 #include <utility>
 
-namespace goakt::data::core {
+namespace goakt::crdt::core {
 
 namespace {
 
@@ -89,4 +89,4 @@ bool note(Result<bool> result, Status& first) {
   return false;
 }
 
-}  // namespace goakt::data::core
+}  // namespace goakt::crdt::core

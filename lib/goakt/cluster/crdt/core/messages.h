@@ -8,7 +8,7 @@
 #include <string>
 
 // Between the content of a store and the parts of GoAkt's messages.
-namespace goakt::data::core {
+namespace goakt::crdt::core {
 
 void write_key(const std::string& id, Type type, internalpb::CRDTKey& out);
 void write_tombstone(const std::string& id, const Tombstone& tombstone, const std::string& sender,
@@ -43,4 +43,4 @@ Status apply_state(Store& store, const internalpb::CRDTFullState& state);
 // Keeps the first error in `first`. Returns true if `result` is true.
 bool note(Result<bool> result, Status& first);
 
-}  // namespace goakt::data::core
+}  // namespace goakt::crdt::core

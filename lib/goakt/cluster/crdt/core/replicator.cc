@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <unordered_map>
 
-namespace goakt::data::core {
+namespace goakt::crdt::core {
 
 namespace {
 
@@ -288,4 +288,4 @@ Status Replicator::answer_digest(const std::string& sender, const internalpb::CR
   return status;
 }
 
-}  // namespace goakt::data::core
+}  // namespace goakt::crdt::core

@@ -30,7 +30,7 @@ class CRDTReadResponse;
 }  // namespace internalpb
 
 // The protocol that keeps the stores of all nodes equal (docs/protocols/replicated-data.md).
-namespace goakt::data::core {
+namespace goakt::crdt::core {
 
 inline constexpr std::string_view kTopic = "goakt.crdt.deltas";
 
@@ -232,4 +232,4 @@ class Replicator {
   std::map<std::string, Link> links_;
 };
 
-}  // namespace goakt::data::core
+}  // namespace goakt::crdt::core

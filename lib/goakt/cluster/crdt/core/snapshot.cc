@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <cstddef>
 
-namespace goakt::data::core {
+namespace goakt::crdt::core {
 
 namespace {
 
@@ -41,4 +41,4 @@ Status restore_snapshot(Store& store, std::string_view bytes) {
   return apply_state(store, snapshot.state());
 }
 
-}  // namespace goakt::data::core
+}  // namespace goakt::crdt::core

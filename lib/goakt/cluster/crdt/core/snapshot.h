@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace goakt::data::core {
+namespace goakt::crdt::core {
 
 // Returns the values and tombstones of the store. Thread-safe.
 std::string encode_snapshot(Store& store);
@@ -15,4 +15,4 @@ std::string encode_snapshot(Store& store);
 // Otherwise the error is that of the first key that the store refused, and the others are restored.
 Status restore_snapshot(Store& store, std::string_view bytes);
 
-}  // namespace goakt::data::core
+}  // namespace goakt::crdt::core

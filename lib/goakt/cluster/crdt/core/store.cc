@@ -9,7 +9,7 @@
 #include <set>
 #include <utility>
 
-namespace goakt::data::core {
+namespace goakt::crdt::core {
 
 // What a store shares with its entries.
 struct StoreState {
@@ -283,4 +283,4 @@ void Store::prune() {
   });
 }
 
-}  // namespace goakt::data::core
+}  // namespace goakt::crdt::core

@@ -19,7 +19,7 @@
 
 // One node's copy of the replicated data. Each key has a lock of its own, so applications read and
 // update it on their threads, and the replicator only learns which keys have changed.
-namespace goakt::data::core {
+namespace goakt::crdt::core {
 
 inline constexpr std::size_t kMaxKeyLength = 255;
 
@@ -143,4 +143,4 @@ class Store {
   TimePoint next_pruning_ GOAKT_GUARDED_BY(mutex_);
 };
 
-}  // namespace goakt::data::core
+}  // namespace goakt::crdt::core

@@ -1,16 +1,16 @@
 #include "goakt/cluster/crdt/io/replication.h"
 
 #include "goakt/actor/actor.h"
-#include "goakt/actor/receive_context.h"
 #include "goakt/actor/ports/remote.h"
+#include "goakt/actor/receive_context.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/names.h"
-#include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/crdt/core/replicator.h"
 #include "goakt/cluster/crdt/io/replicator_finder.h"
 #include "goakt/cluster/crdt/replica.h"
+#include "goakt/cluster/members/io/membership.h"
 #include "goakt/remote/client.h"
 #include "goakt/remote/wire/member_requests.h"
 
@@ -19,7 +19,7 @@
 #include <internal/crdt.pb.h>
 #include <utility>
 
-namespace goakt::data {
+namespace goakt::crdt {
 
 namespace {
 
@@ -83,7 +83,7 @@ class ReplicatorActor final : public Actor {
   struct Due {};
 
   ReplicatorActor(Replica& replica, const core::ReplicatorOptions& options,
-                  std::weak_ptr<remoting::Client> client)
+                  std::weak_ptr<remote::Client> client)
       : replica_(replica),
         options_(options),
         client_(std::move(client)),
@@ -202,7 +202,7 @@ class ReplicatorActor final : public Actor {
     core_.set_datacenters(replicators);
   }
 
-  void ask_for_actors(remoting::Client& client, const ReplicatorFinder::Node& node) {
+  void ask_for_actors(remote::Client& client, const ReplicatorFinder::Node& node) {
     const auto answer = [runtime = replica_.runtime, self = self_,
                          node](Result<std::vector<Address>> all) {
       static_cast<void>(runtime.tell(self, Message::of(Found{node, std::move(all)}), self));
@@ -284,7 +284,7 @@ class ReplicatorActor final : public Actor {
 
   Replica& replica_;
   const core::ReplicatorOptions options_;
-  const std::weak_ptr<remoting::Client> client_;
+  const std::weak_ptr<remote::Client> client_;
   core::Replicator core_;
   Pid self_;
   std::weak_ptr<const cluster::MemberList> members_;
@@ -313,7 +313,7 @@ void configure_store(ActorSystem& system, const config::Settings& settings) {
 }
 
 void start_replicator(ActorSystem& system, const config::Settings& settings,
-                      std::weak_ptr<remoting::Client> client) {
+                      std::weak_ptr<remote::Client> client) {
   Replica& replica = Replica::of(system);
   replica.is_disabled = !settings.flag("replication.enabled");
   if (replica.is_disabled) return;
@@ -353,4 +353,4 @@ void replicate_with(ActorSystem& system, OtherDatacenters datacenters) {
   Replica::of(system).send_to_replicator(Message::of(std::move(datacenters)));
 }
 
-}  // namespace goakt::data
+}  // namespace goakt::crdt

@@ -17,13 +17,13 @@ namespace goakt::cluster {
 class MemberList;
 }
 
-namespace goakt::remoting {
+namespace goakt::remote {
 class Client;
 }
 
 // Connects the replicated data of an actor system to its cluster, through the system actor
 // GoAktReplicator. That stops after the application's actors, and sends their last updates.
-namespace goakt::data {
+namespace goakt::crdt {
 
 // Returns HOST:PORT of the members of each other datacenter, by its id. Must not block.
 using OtherDatacenters = std::function<std::map<std::string, std::vector<std::string>>()>;
@@ -33,7 +33,7 @@ void configure_store(ActorSystem& system, const config::Settings& settings);
 
 // Call it when the system runs, and before it joins: other members expect the replicator then.
 void start_replicator(ActorSystem& system, const config::Settings& settings,
-                      std::weak_ptr<remoting::Client> client);
+                      std::weak_ptr<remote::Client> client);
 
 // Call it when the node has joined. The replicator follows the members from then on.
 void replicate_with(ActorSystem& system, const std::shared_ptr<cluster::MemberList>& members);
@@ -44,4 +44,4 @@ void replicate_with(ActorSystem& system, OtherDatacenters datacenters);
 // rolling update could otherwise stop the last node that has it.
 void await_data(ActorSystem& system);
 
-}  // namespace goakt::data
+}  // namespace goakt::crdt

@@ -7,7 +7,7 @@
 #include <chrono>
 #include <utility>
 
-namespace goakt::data::internal {
+namespace goakt::crdt::internal {
 
 namespace {
 
@@ -58,4 +58,4 @@ TimePoint ReplicatorFinder::next_due() const {
   return next;
 }
 
-}  // namespace goakt::data::internal
+}  // namespace goakt::crdt::internal

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-namespace goakt::data::internal {
+namespace goakt::crdt::internal {
 
 // Knows the replicators of the nodes that do not announce theirs: members that run GoAkt (Go), and
 // the nodes of other datacenters. It has them asked for their system actors, because GoAkt logs an
@@ -45,4 +45,4 @@ class ReplicatorFinder {
   std::map<Node, Known> nodes_;
 };
 
-}  // namespace goakt::data::internal
+}  // namespace goakt::crdt::internal

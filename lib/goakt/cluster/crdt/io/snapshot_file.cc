@@ -11,7 +11,7 @@
 #include <sstream>
 #include <utility>
 
-namespace goakt::data {
+namespace goakt::crdt {
 
 namespace {
 
@@ -60,4 +60,4 @@ void SnapshotFile::save() {
     replica_.report("the snapshot is not saved: " + saved.error().message(), 2 * interval_);
 }
 
-}  // namespace goakt::data
+}  // namespace goakt::crdt

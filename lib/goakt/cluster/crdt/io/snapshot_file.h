@@ -10,7 +10,7 @@ namespace goakt {
 class ActorSystem;
 }
 
-namespace goakt::data {
+namespace goakt::crdt {
 
 namespace internal {
 class Replica;
@@ -39,4 +39,4 @@ class SnapshotFile {
   TaskThread thread_{"goakt-snapshot", ThreadRole::shared};
 };
 
-}  // namespace goakt::data
+}  // namespace goakt::crdt

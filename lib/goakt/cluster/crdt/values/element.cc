@@ -1,8 +1,8 @@
 #include "goakt/cluster/crdt/values/element.h"
 
+#include "goakt/actor/message/deterministic_bytes.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/base/text.h"
-#include "goakt/actor/message/deterministic_bytes.h"
 #include "goakt/remote/wire/big_endian.h"
 #include "goakt/remote/wire/payload.h"
 
@@ -12,7 +12,7 @@
 #include <algorithm>
 #include <variant>
 
-namespace goakt::data {
+namespace goakt::crdt {
 
 namespace {
 
@@ -94,4 +94,4 @@ Json Element::to_json(const PrintMessage& print) const {
   return {{"type", named->type_name}, {"bytes", base64_encode(named->body)}};
 }
 
-}  // namespace goakt::data
+}  // namespace goakt::crdt

@@ -22,7 +22,7 @@ namespace goakt {
 class Json;
 }
 
-namespace goakt::data {
+namespace goakt::crdt {
 
 // Go's type `int`, which GoAkt tells apart from `int64`. Use it only for values that are shared
 // with Go code that writes `int`.
@@ -101,4 +101,4 @@ class GOAKT_API Element {
   std::string frame_;
 };
 
-}  // namespace goakt::data
+}  // namespace goakt::crdt

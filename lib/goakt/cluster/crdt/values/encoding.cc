@@ -6,7 +6,7 @@
 #include <fmt/format.h>
 #include <internal/crdt.pb.h>
 
-namespace goakt::data {
+namespace goakt::crdt {
 
 namespace {
 
@@ -226,4 +226,4 @@ Result<Value> Value::decode(const internalpb::CRDTData& data, std::size_t max_by
   return decode_value(data, max_bytes, 0);
 }
 
-}  // namespace goakt::data
+}  // namespace goakt::crdt

@@ -3,7 +3,7 @@
 #include "goakt/base/assert.h"
 #include "goakt/base/uuid.h"
 
-namespace goakt::data {
+namespace goakt::crdt {
 
 AnyType::AnyType(Value value, Type type) : value_(std::move(value)) {
   GOAKT_ASSERT(value_.type() == type);
@@ -26,4 +26,4 @@ Writer& AnyType::own_writer() {
   return own_;
 }
 
-}  // namespace goakt::data
+}  // namespace goakt::crdt

@@ -17,7 +17,7 @@
 //
 // Elements and keys have one of the types that Element::of() accepts. Those of other types, which
 // another node may have written, are kept and counted by size(), but are not returned.
-namespace goakt::data {
+namespace goakt::crdt {
 
 // What the seven types have in common.
 class GOAKT_API AnyType {
@@ -248,4 +248,4 @@ class Map : public Typed<Map<K, V>, Type::map> {
   bool empty() const { return size() == 0; }
 };
 
-}  // namespace goakt::data
+}  // namespace goakt::crdt

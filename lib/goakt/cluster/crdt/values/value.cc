@@ -1,17 +1,17 @@
 #include "goakt/cluster/crdt/values/value.h"
 
+#include "goakt/actor/message/deterministic_bytes.h"
 #include "goakt/base/assert.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/base/hash.h"
 #include "goakt/cluster/crdt/values/internal/state.h"
-#include "goakt/actor/message/deterministic_bytes.h"
 
 #include <algorithm>
 #include <atomic>
 #include <internal/crdt.pb.h>
 #include <limits>
 
-namespace goakt::data {
+namespace goakt::crdt {
 
 using internal::Counts;
 using internal::Dotted;
@@ -267,4 +267,4 @@ Json Value::to_json(const PrintMessage& print) const {
   return items;
 }
 
-}  // namespace goakt::data
+}  // namespace goakt::crdt

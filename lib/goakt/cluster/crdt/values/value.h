@@ -17,7 +17,7 @@ namespace internalpb {
 class CRDTData;
 }
 
-namespace goakt::data {
+namespace goakt::crdt {
 
 namespace internal {
 struct State;
@@ -158,4 +158,4 @@ class GOAKT_API Value {
   Shared* shared_;
 };
 
-}  // namespace goakt::data
+}  // namespace goakt::crdt

@@ -63,7 +63,7 @@ std::vector<std::string> fit_into(std::size_t bytes, std::vector<std::string> re
 
 }  // namespace
 
-void hand_over_to_go_members(const MemberList& membership, remoting::Client& client, Store& store,
+void hand_over_to_go_members(const MemberList& membership, remote::Client& client, Store& store,
                              const Logger& log) {
   const NodeMeta* self = nullptr;
   std::vector<const NodeMeta*> successors;

@@ -28,14 +28,14 @@ std::string find_dissenter(const MemberList& membership, const MemberStates& sta
 
 void DatabaseAgreement::open(std::weak_ptr<const MemberList> membership,
                              std::shared_ptr<MemberStates> states,
-                             std::weak_ptr<remoting::Client> client) {
+                             std::weak_ptr<remote::Client> client) {
   MutexLock lock(mutex_);
   membership_ = std::move(membership);
   states_ = std::move(states);
   client_ = std::move(client);
 }
 
-Status DatabaseAgreement::admit(state::Connection& connection) {
+Status DatabaseAgreement::admit(storage::Connection& connection) {
   MutexLock lock(mutex_);
   if (!refusal_.empty()) return fail(ErrorCode::state_unavailable, refusal_);
   const auto membership = membership_.lock();

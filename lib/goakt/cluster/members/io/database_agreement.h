@@ -14,11 +14,11 @@ class MemberList;
 class MemberStates;
 }  // namespace goakt::cluster
 
-namespace goakt::remoting {
+namespace goakt::remote {
 class Client;
 }
 
-namespace goakt::state {
+namespace goakt::storage {
 class Connection;
 }
 
@@ -36,12 +36,12 @@ class DatabaseAgreement {
 
   // Call it when the node has joined the cluster.
   void open(std::weak_ptr<const MemberList> membership, std::shared_ptr<MemberStates> states,
-            std::weak_ptr<remoting::Client> client);
+            std::weak_ptr<remote::Client> client);
 
-  // For state::Options::admit. It fails until all other goaktd have acknowledged the announcement,
-  // or one has announced the same database; until then, each call waits for their responses.
-  // Errors: state_unavailable.
-  Status admit(state::Connection& connection);
+  // For storage::Options::admit. It fails until all other goaktd have acknowledged the
+  // announcement, or one has announced the same database; until then, each call waits for their
+  // responses. Errors: state_unavailable.
+  Status admit(storage::Connection& connection);
 
  private:
   Status confirm(const MemberList& membership) GOAKT_REQUIRES(mutex_);
@@ -54,7 +54,7 @@ class DatabaseAgreement {
   Mutex mutex_;
   std::weak_ptr<const MemberList> membership_ GOAKT_GUARDED_BY(mutex_);
   std::shared_ptr<MemberStates> states_ GOAKT_GUARDED_BY(mutex_);
-  std::weak_ptr<remoting::Client> client_ GOAKT_GUARDED_BY(mutex_);
+  std::weak_ptr<remote::Client> client_ GOAKT_GUARDED_BY(mutex_);
   std::string announced_ GOAKT_GUARDED_BY(mutex_);
   bool is_confirmed_ GOAKT_GUARDED_BY(mutex_) = false;
   std::string refusal_ GOAKT_GUARDED_BY(mutex_);

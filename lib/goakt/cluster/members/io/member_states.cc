@@ -28,7 +28,7 @@ std::optional<MemberStatus> read_status(const std::string& encoded) {
 }
 
 wire::Call<wire::ExchangeStatus> exchange_with(const MemberInfo& member, const MemberStatus& ours,
-                                               remoting::Client& client) {
+                                               remote::Client& client) {
   return client.call(HostPort{member.node->host, member.node->remoting_port},
                      wire::ExchangeStatus{ours.encode()}, kStatusExchangeTimeout);
 }
@@ -156,7 +156,7 @@ std::vector<const MemberInfo*> MemberStates::find_uninformed(const std::vector<M
 }
 
 void MemberStates::begin_announcing(const std::vector<MemberInfo>& members,
-                                    remoting::Client& client) {
+                                    remote::Client& client) {
   const MemberStatus ours = outgoing();
   for (const MemberInfo* member : find_uninformed(members, ours.sequence))
     exchange_with(*member, ours, client)
@@ -167,7 +167,7 @@ void MemberStates::begin_announcing(const std::vector<MemberInfo>& members,
 }
 
 std::vector<std::string> MemberStates::announce(const std::vector<MemberInfo>& members,
-                                                remoting::Client& client) {
+                                                remote::Client& client) {
   const MemberStatus ours = outgoing();
   const std::vector<const MemberInfo*> uninformed = find_uninformed(members, ours.sequence);
   // The timeouts of the client are timers of the actor system, which never fire after it has

@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 class Client;
 }
 
@@ -52,10 +52,9 @@ class GOAKT_API MemberStates : public std::enable_shared_from_this<MemberStates>
   // Exchanges statuses with the members that have not acknowledged the current one of this node,
   // and forgets those that are absent. Blocks for a second at most.
   // Returns the ids of the members that have not responded.
-  std::vector<std::string> announce(const std::vector<MemberInfo>& members,
-                                    remoting::Client& client);
+  std::vector<std::string> announce(const std::vector<MemberInfo>& members, remote::Client& client);
   // The same without waiting. Call it periodically. Requires that a shared_ptr owns this object.
-  void begin_announcing(const std::vector<MemberInfo>& members, remoting::Client& client);
+  void begin_announcing(const std::vector<MemberInfo>& members, remote::Client& client);
 
  private:
   struct Other {

@@ -3,14 +3,14 @@
 #include "goakt/base/assert.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/text.h"
-#include "goakt/cluster/members/io/internal/link_service.h"
-#include "goakt/cluster/members/io/internal/resolver_link.h"
-#include "goakt/cluster/members/io/internal/seed_search.h"
-#include "goakt/cluster/timing.h"
 #include "goakt/cluster/dmap/io/map_service.h"
 #include "goakt/cluster/dmap/member_record.h"
 #include "goakt/cluster/gossip/io/addresses.h"
 #include "goakt/cluster/gossip/io/memberlist_service.h"
+#include "goakt/cluster/members/io/internal/link_service.h"
+#include "goakt/cluster/members/io/internal/resolver_link.h"
+#include "goakt/cluster/members/io/internal/seed_search.h"
+#include "goakt/cluster/timing.h"
 
 #include <algorithm>
 #include <map>

@@ -47,7 +47,7 @@ MemberInfo failed_member(const Absence& absence, const std::vector<MemberInfo>& 
 }  // namespace
 
 Roster::Roster(const Membership& membership, std::shared_ptr<MemberStates> states,
-               remoting::Client& client)
+               remote::Client& client)
     : membership_(membership), states_(std::move(states)), client_(client) {}
 
 std::vector<MemberInfo> Roster::members() {

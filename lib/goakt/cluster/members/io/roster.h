@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 class Client;
 }
 
@@ -23,7 +23,7 @@ class GOAKT_API Roster {
  public:
   // `membership` and `client` must outlive it.
   Roster(const Membership& membership, std::shared_ptr<MemberStates> states,
-         remoting::Client& client);
+         remote::Client& client);
 
   // Brings the failed members up to date, and returns all members, the oldest first. Call it after
   // each change of the membership, too. Blocks until the gossip thread responds.
@@ -40,7 +40,7 @@ class GOAKT_API Roster {
  private:
   const Membership& membership_;
   const std::shared_ptr<MemberStates> states_;
-  remoting::Client& client_;
+  remote::Client& client_;
   // Keeps the views of gossip in their order.
   Mutex observing_;
 };

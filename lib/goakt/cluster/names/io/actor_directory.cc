@@ -41,7 +41,7 @@ std::unique_ptr<RunClaimer> make_run_claimer(const RemoteAccess& runtime, Store*
 
 ActorRecord record_of(const Pid& actor, Address address, bool is_relocatable) {
   const SpawnOnOptions options = RemoteAccess::options_of(actor);
-  auto encoded = remoting::encode_options(options.actor, options.singleton);
+  auto encoded = remote::encode_options(options.actor, options.singleton);
   ActorRecord record;
   record.address = std::move(address);
   record.kind = actor.kind();
@@ -60,7 +60,7 @@ struct Questions {
 
 using QuestionsByNode = std::map<NodeAddress, Questions>;
 
-coro::Task<Result<bool>> ask_in_turn(std::shared_ptr<remoting::Client> client,
+coro::Task<Result<bool>> ask_in_turn(std::shared_ptr<remote::Client> client,
                                      std::shared_ptr<QuestionsByNode> nodes, Address actor) {
   coro::Strand& strand = coro::Strand::current();
   const TimePoint limit = strand.now() + kActorQueryTimeout;
@@ -97,7 +97,7 @@ coro::Task<Result<bool>> ask_in_turn(std::shared_ptr<remoting::Client> client,
 // What exists while the node is a member.
 class ActorDirectory::Names {
  public:
-  Names(ActorSystem& system, std::shared_ptr<remoting::Client> client,
+  Names(ActorSystem& system, std::shared_ptr<remote::Client> client,
         std::shared_ptr<Registry> registry, std::shared_ptr<OtherClusters> others, Options chosen)
       : options(std::move(chosen)),
         runs(make_run_claimer(RemoteAccess(system), options.store.get())),
@@ -152,8 +152,7 @@ class ActorDirectory::Names {
   }
 
  private:
-  ActorLocator::Environment make_locator_environment(
-      std::shared_ptr<remoting::Client> client) const {
+  ActorLocator::Environment make_locator_environment(std::shared_ptr<remote::Client> client) const {
     const RemoteAccess& runtime = resolver_->runtime();
     const auto has_actor =
         [runtime, client, nodes = std::make_shared<QuestionsByNode>(),
@@ -188,7 +187,7 @@ void ActorDirectory::set_other_clusters(std::shared_ptr<OtherClusters> others) {
   others_ = std::move(others);
 }
 
-void ActorDirectory::open(ActorSystem& system, std::shared_ptr<remoting::Client> client,
+void ActorDirectory::open(ActorSystem& system, std::shared_ptr<remote::Client> client,
                           std::shared_ptr<Registry> registry, Options options) {
   set_names(std::make_shared<Names>(system, std::move(client), std::move(registry), others_,
                                     std::move(options)));

@@ -23,7 +23,7 @@ class ActorSystem;
 class RemoteRoute;
 }  // namespace goakt
 
-namespace goakt::remoting {
+namespace goakt::remote {
 class Client;
 }
 
@@ -53,7 +53,7 @@ class GOAKT_API ActorDirectory final : public Directory {
   // Sets what discover() and handles search after this cluster. Call it before open().
   void set_other_clusters(std::shared_ptr<OtherClusters> others);
   // `system` must exist until close().
-  void open(ActorSystem& system, std::shared_ptr<remoting::Client> client,
+  void open(ActorSystem& system, std::shared_ptr<remote::Client> client,
             std::shared_ptr<Registry> registry, Options options);
   void close();
   // Returns the store of the options, or null unless the directory is open.

@@ -30,7 +30,7 @@ Error explain_store_error(Error error) {
           "at etcd.endpoints");
 }
 
-NameResolver::NameResolver(ActorSystem& system, std::shared_ptr<remoting::Client> client,
+NameResolver::NameResolver(ActorSystem& system, std::shared_ptr<remote::Client> client,
                            std::shared_ptr<Registry> registry,
                            std::shared_ptr<OtherClusters> others)
     : runtime_(system),

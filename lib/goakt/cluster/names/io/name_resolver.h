@@ -17,7 +17,7 @@
 #include <string>
 #include <string_view>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 class Client;
 }
 
@@ -51,7 +51,7 @@ class NameResolver {
   using Found = std::function<void(Result<Receiver>)>;
 
   // `system` must outlive it. `others` is null if there are no other datacenters.
-  NameResolver(ActorSystem& system, std::shared_ptr<remoting::Client> client,
+  NameResolver(ActorSystem& system, std::shared_ptr<remote::Client> client,
                std::shared_ptr<Registry> registry, std::shared_ptr<OtherClusters> others = {});
 
   const RemoteAccess& runtime() const { return runtime_; }
@@ -103,7 +103,7 @@ class NameResolver {
 
   const RemoteAccess runtime_;
   const Executor timers_;
-  const std::shared_ptr<remoting::Client> client_;
+  const std::shared_ptr<remote::Client> client_;
   const std::shared_ptr<Registry> registry_;
   const std::shared_ptr<OtherClusters> others_;
   std::array<std::atomic<std::int64_t>, 2> held_{};

@@ -1,7 +1,7 @@
 #include "goakt/cluster/placement/io/actor_mover.h"
 
-#include "goakt/actor/ports/move.h"
 #include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/ports/move.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/async/pending_call.h"
@@ -9,8 +9,8 @@
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/remote/reliable/flows.h"
 #include "goakt/remote/client.h"
+#include "goakt/remote/reliable/flows.h"
 
 #include <utility>
 
@@ -27,7 +27,7 @@ class LocalActor final : public MovableActor {
   bool is_running() const override { return actor_.is_running(); }
 
   bool carries_messages() const override {
-    const auto flow = delivery::Flows::of(*actor_.system()).status_of(actor_.name());
+    const auto flow = reliable::Flows::of(*actor_.system()).status_of(actor_.name());
     return flow && flow->role != Delivery::Role::consumer && flow->unconfirmed != 0;
   }
 

@@ -40,8 +40,8 @@ NewActor new_actor(std::string_view name, std::string_view kind, const SpawnOnOp
   return actor;
 }
 
-Result<Pid> spawn_remotely(const KnownMember& member, remoting::Client& client,
-                           const remoting::RemoteSpawn& actor) {
+Result<Pid> spawn_remotely(const KnownMember& member, remote::Client& client,
+                           const remote::RemoteSpawn& actor) {
   const HostPort node = member.address();
   // A Go node would return its running actor of that name.
   if (!member.host.is_goaktd &&
@@ -125,14 +125,14 @@ Result<Pid> ActorPlacer::spawn(std::string_view name, std::string_view kind,
     GOAKT_TRY(result, std::move(pid));
     return {};
   };
-  remoting::Client& client = *cluster->client;
+  remote::Client& client = *cluster->client;
   // All of these run on this thread, and so does the pre_start of an actor on this node.
   const auto start = [&](const KnownMember& member, const Callback<void>& done) {
     if (member.is_self) return done(keep(spawn_here_(name, kind, options)));
-    remoting::RemoteSpawn actor{.name = std::string(name),
-                                .kind = std::string(kind),
-                                .options = options.actor,
-                                .singleton = options.singleton};
+    remote::RemoteSpawn actor{.name = std::string(name),
+                              .kind = std::string(kind),
+                              .options = options.actor,
+                              .singleton = options.singleton};
     actor.options.unique = true;
     done(keep(spawn_remotely(member, client, actor)));
   };

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 class Client;
 }
 
@@ -28,7 +28,7 @@ class Store;
 // registry, only the first two are set.
 struct ClusterParts {
   std::shared_ptr<const MemberList> membership;
-  std::shared_ptr<remoting::Client> client;
+  std::shared_ptr<remote::Client> client;
   std::shared_ptr<Store> store = {};
   std::shared_ptr<Registry> registry = {};
   std::shared_ptr<ActorDirectory> directory = {};

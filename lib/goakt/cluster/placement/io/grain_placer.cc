@@ -99,7 +99,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
         runtime_(cluster.client->runtime()),
         grains_(runtime_.system()),
         store_(*cluster.store),
-        go_route_(remoting::make_go_grain_route(cluster.client)) {
+        go_route_(remote::make_go_grain_route(cluster.client)) {
     for (const KnownMember& member : known_members(*cluster.membership, cluster.states.get()))
       if (member.is_self) self_ = member.host;
     self_.status.weight = 1;  // is_allowed() checks the current weight itself.
@@ -335,8 +335,8 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     const std::string record = wire::encode_grain_like(grain, go_record);
     const std::function<void(Callback<void>)> request = [this, grain, record,
                                                          cause](Callback<void> done) {
-      remoting::request_activation(*cluster.client, grain, record, cause, kRemoteActivationTimeout,
-                                   std::move(done));
+      remote::request_activation(*cluster.client, grain, record, cause, kRemoteActivationTimeout,
+                                 std::move(done));
     };
     Status started;
     if (member.is_self) {

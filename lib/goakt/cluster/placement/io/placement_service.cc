@@ -71,7 +71,7 @@ Status stop_and_start(const std::string& name, const NodeMeta& from, const NodeM
   const auto record = entries.empty() ? std::nullopt : ActorRecord::decode(entries[0].value);
   if (!record || record->owner.node != from.remoting_address())
     return unexpected(errors::actor_not_found(name));
-  const remoting::CommandActor stop{remoting::CommandActor::Verb::stop, name};
+  const remote::CommandActor stop{remote::CommandActor::Verb::stop, name};
   if (Status stopped = cluster.client.call(from.remoting_address(), stop, kDelegationTimeout).get();
       !stopped && !stopped.error().is(ErrorCode::address_not_found))
     return stopped;
@@ -218,7 +218,7 @@ Result<std::map<std::string, std::string>> PlacementService::locate_actors() con
 
 Result<std::set<std::string>> PlacementService::find_spared(const std::vector<PlacedActor>& actors,
                                                             const std::vector<Host>& hosts,
-                                                            remoting::SpareLimits limits) const {
+                                                            remote::SpareLimits limits) const {
   const auto cluster = this->cluster();
   if (!cluster) return fail(ErrorCode::system_shutting_down);
   std::map<std::string, std::vector<std::string>> names;
@@ -228,8 +228,8 @@ Result<std::set<std::string>> PlacementService::find_spared(const std::vector<Pl
     if (!host.is_goaktd) continue;
     const std::vector<std::string>& own = names[host.id()];
     for (auto name = own.begin(); name != own.end();) {
-      remoting::FindSpared request{limits};
-      while (name != own.end() && request.names.size() < remoting::FindSpared::kMaxNames)
+      remote::FindSpared request{limits};
+      while (name != own.end() && request.names.size() < remote::FindSpared::kMaxNames)
         request.names.push_back(*name++);
       GOAKT_TRY(const auto found,
                 cluster->client.call(host.status.remoting, request, kSurveyTimeout).get());
@@ -254,7 +254,7 @@ Result<std::vector<Status>> PlacementService::try_move(const MoveBatch& batch, D
     if (std::ranges::any_of(results, &Status::has_value)) is_forwarding_ = true;
   } else if (from.goaktd) {
     constexpr std::chrono::milliseconds kStopCheckInterval{250};
-    const remoting::MoveRequest request{batch.names, batch.to, grace};
+    const remote::MoveRequest request{batch.names, batch.to, grace};
     auto moved =
         cluster->client.call(from.remoting_address(), request, grace + kDelegationTimeout).start();
     while (moved.wait_for(kStopCheckInterval) != std::future_status::ready)
@@ -286,8 +286,8 @@ bool PlacementService::accepts_actors() const {
   return states_->own().state == NodeState::active;
 }
 
-std::optional<remoting::Substitute> PlacementService::find_substitute(
-    const remoting::RedirectedActor& actor) {
+std::optional<remote::Substitute> PlacementService::find_substitute(
+    const remote::RedirectedActor& actor) {
   const auto cluster = this->cluster();
   if (!cluster) return std::nullopt;
   const std::vector<KnownMember> members = known_members(cluster->membership, states_.get());
@@ -301,10 +301,10 @@ std::optional<remoting::Substitute> PlacementService::find_substitute(
   const auto host = choose_substitute(placed, self->host, survey(), *cluster->rules.cached());
   const auto address = host ? parse_host_port(host->status.remoting.text()) : std::nullopt;
   if (!address) return std::nullopt;
-  return remoting::Substitute{*address, host->is_goaktd};
+  return remote::Substitute{*address, host->is_goaktd};
 }
 
-std::optional<Address> PlacementService::find_same(const remoting::RedirectedActor& actor) {
+std::optional<Address> PlacementService::find_same(const remote::RedirectedActor& actor) {
   const auto cluster = this->cluster();
   if (!cluster) return std::nullopt;
   const auto entries = read_actor_entries(cluster->store, actor.name);
@@ -336,7 +336,7 @@ void PlacementService::take_singletons(const std::string& report) {
   singletons_->receive(report);
 }
 
-std::vector<Status> PlacementService::move_away(const remoting::MoveRequest& request) {
+std::vector<Status> PlacementService::move_away(const remote::MoveRequest& request) {
   return move({states_->own().id, request.target, request.names}, request.grace,
               [] { return false; });
 }

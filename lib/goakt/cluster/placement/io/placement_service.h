@@ -22,7 +22,7 @@ namespace goakt {
 class Directory;
 }
 
-namespace goakt::remoting {
+namespace goakt::remote {
 class Client;
 }
 
@@ -39,12 +39,12 @@ class Store;
 //
 // Remoting needs it before the node has joined. Until open() and after close(), there are no
 // members, and calls fail with system_shutting_down. Thread-safe.
-class GOAKT_API PlacementService final : public remoting::PlacementHandler {
+class GOAKT_API PlacementService final : public remote::PlacementHandler {
  public:
   // All of these must exist until close().
   struct Cluster {
     const MemberList& membership;
-    remoting::Client& client;
+    remote::Client& client;
     Store& store;
     SharedRules& rules;
     Directory& directory;
@@ -85,7 +85,7 @@ class GOAKT_API PlacementService final : public remoting::PlacementHandler {
   // names. Blocks. Errors: those of remoting.
   [[nodiscard]] Result<std::set<std::string>> find_spared(const std::vector<PlacedActor>& actors,
                                                           const std::vector<Host>& hosts,
-                                                          remoting::SpareLimits limits) const;
+                                                          remote::SpareLimits limits) const;
   // Moves actors of any member, and returns a result for each. Those of a GoAkt (Go) node are
   // stopped and started, which loses their waiting messages. Blocks. `is_cancelled` applies to the
   // actors of this node: see MoveOptions.
@@ -111,12 +111,11 @@ class GOAKT_API PlacementService final : public remoting::PlacementHandler {
 
   std::shared_ptr<void> track_start() override { return start_token_; }
 
-  std::optional<remoting::Substitute> find_substitute(
-      const remoting::RedirectedActor& actor) override;
-  std::optional<Address> find_same(const remoting::RedirectedActor& actor) override;
+  std::optional<remote::Substitute> find_substitute(const remote::RedirectedActor& actor) override;
+  std::optional<Address> find_same(const remote::RedirectedActor& actor) override;
   void mark_singleton(const Address& actor, const std::string& spec) override;
   void take_singletons(const std::string& report) override;
-  std::vector<Status> move_away(const remoting::MoveRequest& request) override;
+  std::vector<Status> move_away(const remote::MoveRequest& request) override;
   void hand_over_grains(const wire::HandOverGrains& request,
                         std::function<void(std::uint64_t)> done) override;
 

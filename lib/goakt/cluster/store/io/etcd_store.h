@@ -1,11 +1,11 @@
 #pragma once
 
-#include "goakt/net/etcd/client.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/store/io/shared_leases.h"
 #include "goakt/cluster/store/store.h"
+#include "goakt/net/etcd/client.h"
 
 #include <cstdint>
 #include <functional>

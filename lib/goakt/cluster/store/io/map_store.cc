@@ -1,13 +1,13 @@
 #include "goakt/cluster/store/io/map_store.h"
 
 #include "goakt/base/async/strand.h"
-#include "goakt/cluster/store/keys.h"
-#include "goakt/cluster/store/owner_label.h"
-#include "goakt/cluster/store/scan.h"
 #include "goakt/cluster/dmap/entry.h"
 #include "goakt/cluster/dmap/hash.h"
 #include "goakt/cluster/dmap/io/map_service.h"
 #include "goakt/cluster/dmap/member.h"
+#include "goakt/cluster/store/keys.h"
+#include "goakt/cluster/store/owner_label.h"
+#include "goakt/cluster/store/scan.h"
 
 #include <algorithm>
 #include <charconv>

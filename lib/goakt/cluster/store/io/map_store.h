@@ -5,9 +5,9 @@
 #include "goakt/base/goakt_version.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
-#include "goakt/cluster/store/store.h"
 #include "goakt/cluster/dmap/entry_group.h"
 #include "goakt/cluster/dmap/resp.h"
+#include "goakt/cluster/store/store.h"
 
 #include <chrono>
 #include <cstddef>

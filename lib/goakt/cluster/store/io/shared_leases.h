@@ -1,9 +1,9 @@
 #pragma once
 
-#include "goakt/net/etcd/api.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
+#include "goakt/net/etcd/api.h"
 
 #include <chrono>
 #include <map>

@@ -11,7 +11,7 @@
 #include <unordered_set>
 #include <utility>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 namespace postgres {
 namespace {
@@ -501,4 +501,4 @@ std::shared_ptr<Engine> open_postgres(std::function<Result<std::string>()> url,
   return std::make_shared<postgres::ServerEngine>(std::move(url), options, std::move(schema));
 }
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

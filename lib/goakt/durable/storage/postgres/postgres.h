@@ -8,7 +8,7 @@
 #include <memory>
 #include <string>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 // Returns an engine for PostgreSQL 15 or later. Does no I/O: the first connection creates the
 // store in the schema, and the schema itself, if they do not exist. The name of the schema has at
@@ -24,4 +24,4 @@ GOAKT_API std::shared_ptr<Engine> open_postgres(std::function<Result<std::string
                                                 const EngineOptions& options = {},
                                                 std::string schema = "goakt");
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -14,7 +14,7 @@
 #include <filesystem>
 #include <utility>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 namespace sqlite {
 namespace {
@@ -481,4 +481,4 @@ Result<std::shared_ptr<Engine>> open_sqlite(const std::string& path, const Engin
   return std::make_shared<sqlite::FileEngine>(std::move(file), options, id);
 }
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

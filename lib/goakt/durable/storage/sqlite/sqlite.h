@@ -7,7 +7,7 @@
 #include <memory>
 #include <string>
 
-namespace goakt::state {
+namespace goakt::storage {
 
 // Opens the store in an SQLite file. If there is none, it is created with mode 0600; its directory
 // must exist. Several processes of one machine may share the file.
@@ -17,4 +17,4 @@ namespace goakt::state {
 GOAKT_API Result<std::shared_ptr<Engine>> open_sqlite(const std::string& path,
                                                       const EngineOptions& options = {});
 
-}  // namespace goakt::state
+}  // namespace goakt::storage

@@ -1,10 +1,10 @@
 #pragma once
 
-#include "goakt/net/etcd/types.h"
-#include "goakt/net/http/client/client.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
+#include "goakt/net/etcd/types.h"
+#include "goakt/net/http/client/client.h"
 
 #include <atomic>
 #include <chrono>

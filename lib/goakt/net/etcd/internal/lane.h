@@ -1,9 +1,9 @@
 #pragma once
 
-#include "goakt/net/etcd/internal/gateway.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/thread_role.h"
+#include "goakt/net/etcd/internal/gateway.h"
 
 #include <chrono>
 #include <cstddef>

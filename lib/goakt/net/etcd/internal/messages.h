@@ -1,8 +1,8 @@
 #pragma once
 
+#include "goakt/base/result.h"
 #include "goakt/net/etcd/types.h"
 #include "goakt/net/etcd/watch_cursor.h"
-#include "goakt/base/result.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -1,7 +1,7 @@
 #include "goakt/net/etcd/internal/watcher.h"
 
-#include "goakt/net/etcd/internal/messages.h"
 #include "goakt/base/thread_role.h"
+#include "goakt/net/etcd/internal/messages.h"
 
 #include <chrono>
 #include <utility>

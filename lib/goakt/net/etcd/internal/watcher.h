@@ -1,9 +1,9 @@
 #pragma once
 
+#include "goakt/base/mutex.h"
 #include "goakt/net/etcd/api.h"
 #include "goakt/net/etcd/internal/gateway.h"
 #include "goakt/net/etcd/watch_cursor.h"
-#include "goakt/base/mutex.h"
 
 #include <string>
 #include <thread>

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "goakt/net/http/client/address.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
+#include "goakt/net/http/client/address.h"
 
 #include <chrono>
 #include <functional>

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace goakt::httpd {
+namespace goakt::http::server {
 
 namespace {
 
@@ -52,4 +52,4 @@ void Response::add_header(std::string_view name, std::string_view value) {
   fields += "\r\n";
 }
 
-}  // namespace goakt::httpd
+}  // namespace goakt::http::server

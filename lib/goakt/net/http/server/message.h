@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::httpd {
+namespace goakt::http::server {
 
 // A request as the client sent it.
 struct Request {
@@ -60,4 +60,4 @@ struct Response {
   void add_header(std::string_view name, std::string_view value);
 };
 
-}  // namespace goakt::httpd
+}  // namespace goakt::http::server

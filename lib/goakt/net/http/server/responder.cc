@@ -4,7 +4,7 @@
 
 #include <utility>
 
-namespace goakt::httpd {
+namespace goakt::http::server {
 
 using internal::Session;
 
@@ -88,4 +88,4 @@ net::Loop Responder::loop() const {
   return session_->loop();
 }
 
-}  // namespace goakt::httpd
+}  // namespace goakt::http::server

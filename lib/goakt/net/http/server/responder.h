@@ -1,15 +1,15 @@
 #pragma once
 
 #include "goakt/base/clock.h"
-#include "goakt/net/http/server/message.h"
 #include "goakt/net/bytes.h"
 #include "goakt/net/function.h"
+#include "goakt/net/http/server/message.h"
 #include "goakt/net/loop.h"
 
 #include <memory>
 #include <string>
 
-namespace goakt::httpd {
+namespace goakt::http::server {
 
 namespace internal {
 class Session;
@@ -76,4 +76,4 @@ class Responder {
   std::shared_ptr<internal::Session> session_;
 };
 
-}  // namespace goakt::httpd
+}  // namespace goakt::http::server

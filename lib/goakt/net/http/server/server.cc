@@ -10,7 +10,7 @@
 #include <mutex>
 #include <optional>
 
-namespace goakt::httpd {
+namespace goakt::http::server {
 
 using internal::Session;
 
@@ -141,4 +141,4 @@ std::size_t Server::connections() const {
   return impl_->shared.table.size();
 }
 
-}  // namespace goakt::httpd
+}  // namespace goakt::http::server

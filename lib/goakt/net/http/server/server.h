@@ -2,9 +2,9 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
+#include "goakt/net/function.h"
 #include "goakt/net/http/server/message.h"
 #include "goakt/net/http/server/responder.h"
-#include "goakt/net/function.h"
 #include "goakt/net/server_socket.h"
 
 #include <chrono>
@@ -19,7 +19,7 @@ class Reactor;
 class TlsContext;
 }  // namespace goakt::net
 
-namespace goakt::httpd {
+namespace goakt::http::server {
 
 struct Limits {
   // At this limit, a new connection replaces the one that has waited longest for a
@@ -101,4 +101,4 @@ class Server {
   const std::unique_ptr<Impl> impl_;
 };
 
-}  // namespace goakt::httpd
+}  // namespace goakt::http::server

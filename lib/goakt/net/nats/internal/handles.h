@@ -1,8 +1,8 @@
 #pragma once
 
-#include "goakt/net/nats/client.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
+#include "goakt/net/nats/client.h"
 
 #include <memory>
 #include <nats/nats.h>

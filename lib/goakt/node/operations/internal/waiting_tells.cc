@@ -1,7 +1,7 @@
 #include "goakt/node/operations/internal/waiting_tells.h"
 
-#include "goakt/actor/ports/move.h"
 #include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/ports/move.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/clock.h"
 #include "goakt/cluster/members/io/membership.h"
@@ -10,14 +10,14 @@
 
 #include <chrono>
 
-namespace goakt::maintenance {
+namespace goakt::operations {
 
 std::uint64_t await_waiting_tells(const Parts& parts,
                                   const std::function<bool(std::uint64_t)>& keep_waiting) {
   constexpr std::chrono::milliseconds kInterval{25};
   // A tell that waits for a lookup or an acknowledgement may still reach a backlog. But this node
   // may never be without such tells, so they count only for a while after the last move or backlog.
-  const Duration flight_time = remoting::ClientOptions().tell_timeout;
+  const Duration flight_time = remote::ClientOptions().tell_timeout;
   Clock& clock = SystemClock::instance();
   ActorSystem& system = parts.system;
   const auto& directory =
@@ -30,7 +30,7 @@ std::uint64_t await_waiting_tells(const Parts& parts,
     const std::uint64_t in_mailboxes = messages_to_forward(system);
     const std::uint64_t in_routes = directory.held_messages();
     const bool is_resolving = directory.is_resolving();
-    const remoting::ClientStats sent = parts.client.stats();
+    const remote::ClientStats sent = parts.client.stats();
     const std::uint64_t waiting = at_senders + in_mailboxes + in_routes + sent.backlogged_tells;
 
     const TimePoint now = clock.now();
@@ -41,4 +41,4 @@ std::uint64_t await_waiting_tells(const Parts& parts,
   }
 }
 
-}  // namespace goakt::maintenance
+}  // namespace goakt::operations

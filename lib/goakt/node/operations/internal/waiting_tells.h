@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <functional>
 
-namespace goakt::maintenance {
+namespace goakt::operations {
 
 // Blocks until the stop of this member would lose no tell that is on its way to an actor elsewhere.
 // A tell for an actor that has moved away passes these queues:
@@ -20,4 +20,4 @@ namespace goakt::maintenance {
 std::uint64_t await_waiting_tells(const Parts& parts,
                                   const std::function<bool(std::uint64_t waiting)>& keep_waiting);
 
-}  // namespace goakt::maintenance
+}  // namespace goakt::operations

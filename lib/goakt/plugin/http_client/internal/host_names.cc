@@ -12,7 +12,7 @@
 #include <thread>
 #include <utility>
 
-namespace goakt::outbound {
+namespace goakt::http_client {
 
 namespace {
 
@@ -82,4 +82,4 @@ void HostNames::finish_lookup(const std::string& name, const Result<std::string>
   known_[name] = {*addresses, SystemClock::instance().now()};
 }
 
-}  // namespace goakt::outbound
+}  // namespace goakt::http_client

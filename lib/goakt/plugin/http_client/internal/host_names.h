@@ -9,7 +9,7 @@
 #include <set>
 #include <string>
 
-namespace goakt::outbound {
+namespace goakt::http_client {
 
 // The addresses of the host names that were recently used. A name is looked up once, however many
 // requests wait for it. Not thread-safe.
@@ -43,4 +43,4 @@ class HostNames {
   std::set<std::string> lookups_;
 };
 
-}  // namespace goakt::outbound
+}  // namespace goakt::http_client

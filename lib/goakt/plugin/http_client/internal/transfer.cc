@@ -1,15 +1,15 @@
 #include "goakt/plugin/http_client/internal/transfer.h"
 
-#include "goakt/durable/activities/activity_context.h"
 #include "goakt/base/assert.h"
 #include "goakt/base/text.h"
+#include "goakt/durable/activities/activity_context.h"
 #include "goakt/net/endpoint.h"
 
 #include <algorithm>
 #include <sys/socket.h>
 #include <utility>
 
-namespace goakt::outbound {
+namespace goakt::http_client {
 
 namespace {
 
@@ -287,4 +287,4 @@ void Transfer::fail(Error error) {
   done_(unexpected(std::move(error).while_doing(method_ + " " + server_)));
 }
 
-}  // namespace goakt::outbound
+}  // namespace goakt::http_client

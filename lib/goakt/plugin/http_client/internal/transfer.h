@@ -12,7 +12,7 @@
 #include <string>
 #include <string_view>
 
-namespace goakt::outbound {
+namespace goakt::http_client {
 
 // Returns false if the text could end its header and begin another.
 bool is_header_value(std::string_view text);
@@ -92,4 +92,4 @@ class Transfer {
   const std::unique_ptr<CURL, Cleanup> handle_{curl_easy_init()};
 };
 
-}  // namespace goakt::outbound
+}  // namespace goakt::http_client

@@ -15,7 +15,7 @@
 #include <unistd.h>
 #include <utility>
 
-namespace goakt::outbound {
+namespace goakt::http_client {
 
 namespace {
 
@@ -202,4 +202,4 @@ void TransferLoop::remove(Transfer& transfer) {
   if (of_server.empty()) admitted_.erase(transfer.server());
 }
 
-}  // namespace goakt::outbound
+}  // namespace goakt::http_client

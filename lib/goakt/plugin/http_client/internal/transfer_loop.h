@@ -13,7 +13,7 @@
 #include <unordered_set>
 #include <vector>
 
-namespace goakt::outbound {
+namespace goakt::http_client {
 
 // The thread that runs all transfers, with libcurl's multi interface. It waits in epoll, so the
 // cost of an event does not depend on the number of transfers. Its public functions are
@@ -58,4 +58,4 @@ class TransferLoop {
   std::thread thread_;
 };
 
-}  // namespace goakt::outbound
+}  // namespace goakt::http_client

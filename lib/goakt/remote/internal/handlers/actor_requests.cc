@@ -1,6 +1,6 @@
-#include "goakt/actor/ports/directory.h"
 #include "goakt/actor/extension.h"
 #include "goakt/actor/metric.h"
+#include "goakt/actor/ports/directory.h"
 #include "goakt/base/address.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/grain_id.h"
@@ -18,7 +18,7 @@
 
 // Requests about one existing actor, identified by its name or, for a child, by PARENT/NAME.
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 using namespace internalpb;
 
@@ -343,4 +343,4 @@ void add_actor_requests(Handlers& handlers, LocalNode& node) {
   add_changes(handlers, node);
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

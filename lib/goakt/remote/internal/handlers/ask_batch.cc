@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -67,4 +67,4 @@ void run_ask_batch(LocalNode& node, AskBatch batch, Responder responder) {
   (new AskBatchRunner(node, std::move(batch), std::move(responder)))->step();
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

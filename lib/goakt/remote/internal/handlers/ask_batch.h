@@ -7,7 +7,7 @@
 #include <optional>
 #include <string>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // The asks of one RemoteAskRequest of the legacy protocol.
 struct AskBatch {
@@ -23,4 +23,4 @@ struct AskBatch {
 // with the first error. Does not block: it continues on the threads on which the replies arrive.
 void run_ask_batch(LocalNode& node, AskBatch batch, Responder responder);
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -11,7 +11,7 @@
 #include <string>
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -76,4 +76,4 @@ bool answer_async_request(LocalNode& node, const GrainId& receiver, wire::AsyncR
   return answer_request_to(node, receiver, std::move(request), std::move(context));
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -1,11 +1,11 @@
 #pragma once
 
+#include "goakt/actor/message/context.h"
 #include "goakt/actor/pid.h"
 #include "goakt/base/grain_id.h"
-#include "goakt/actor/message/context.h"
 #include "goakt/remote/wire/sentinel.h"
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 class LocalNode;
 
@@ -18,4 +18,4 @@ bool answer_async_request(LocalNode& node, const Pid& receiver, wire::AsyncReque
 bool answer_async_request(LocalNode& node, const GrainId& receiver, wire::AsyncRequest request,
                           ContextRef context);
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

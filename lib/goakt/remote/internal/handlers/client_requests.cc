@@ -1,10 +1,10 @@
-#include "goakt/actor/ports/directory.h"
 #include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/message/key_refusal.h"
+#include "goakt/actor/ports/directory.h"
 #include "goakt/base/async/pending_call.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/names.h"
-#include "goakt/actor/message/key_refusal.h"
 #include "goakt/remote/internal/client_permissions.h"
 #include "goakt/remote/internal/handlers/pending_ask.h"
 #include "goakt/remote/internal/payloads.h"
@@ -15,10 +15,10 @@
 #include <string>
 #include <utility>
 
-// The requests of goakt::Client (remote/wire/internal/client.proto). This node sends their messages as its
-// own code would.
+// The requests of goakt::Client (remote/wire/internal/client.proto). This node sends their messages
+// as its own code would.
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 using goaktd::v1::ClientLookupRequest;
 using goaktd::v1::ClientMessageRequest;
@@ -255,4 +255,4 @@ void add_client_requests(Handlers& handlers, LocalNode& node) {
       });
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

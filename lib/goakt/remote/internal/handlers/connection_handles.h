@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <vector>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // The handles to which the entries in a connection's table of addresses have led. The size of that
 // table bounds it. Entry 0 stands for an address outside the table. Not thread-safe.
@@ -34,4 +34,4 @@ struct ConnectionHandles {
   HandlesByEntry senders;
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

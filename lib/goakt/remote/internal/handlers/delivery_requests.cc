@@ -1,8 +1,8 @@
+#include "goakt/remote/client.h"
+#include "goakt/remote/internal/typed_handlers.h"
 #include "goakt/remote/reliable/endpoint.h"
 #include "goakt/remote/reliable/flows.h"
 #include "goakt/remote/reliable/network.h"
-#include "goakt/remote/client.h"
-#include "goakt/remote/internal/typed_handlers.h"
 
 #include <chrono>
 #include <internal/remoting.pb.h>
@@ -12,7 +12,7 @@
 
 // Connects reliable delivery to other nodes.
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 using namespace internalpb;
 
@@ -21,7 +21,7 @@ namespace {
 struct GetController {
   using Response = Address;
   std::string endpoint;
-  delivery::Side side;
+  reliable::Side side;
 
   wire::Encoded<Address> encode(const HostPort& node) const {
     GetReliableCompanionRequest query;
@@ -35,7 +35,7 @@ struct GetController {
 };
 
 // The system keeps it for longer than the client may live.
-class FlowNetwork final : public delivery::Network {
+class FlowNetwork final : public reliable::Network {
  public:
   explicit FlowNetwork(const ServiceOptions& options)
       : serializers_(options.serializers),
@@ -52,7 +52,7 @@ class FlowNetwork final : public delivery::Network {
     return client->pid_of(address);
   }
 
-  void ask_for_controller(const HostPort& node, const std::string& endpoint, delivery::Side side,
+  void ask_for_controller(const HostPort& node, const std::string& endpoint, reliable::Side side,
                           std::function<void(Result<Address>)> done) const override {
     constexpr auto kTimeout = std::chrono::seconds(5);
     const auto client = client_.lock();
@@ -74,9 +74,9 @@ RequestResult<GetReliableCompanionResponse> find_controller(
   if (query.role() != RELIABLE_CONTROLLER_ROLE_PRODUCER &&
       query.role() != RELIABLE_CONTROLLER_ROLE_CONSUMER)
     return reject(RemoteCode::invalid_argument, "reliable controller role is not supported");
-  const auto side = static_cast<delivery::Side>(query.role());
-  if (const auto endpoint = delivery::Flows::of(node.system).find(query.endpoint_name());
-      endpoint && delivery::side_of(endpoint->delivery()) == side) {
+  const auto side = static_cast<reliable::Side>(query.role());
+  if (const auto endpoint = reliable::Flows::of(node.system).find(query.endpoint_name());
+      endpoint && reliable::side_of(endpoint->delivery()) == side) {
     GetReliableCompanionResponse response;
     response.set_address(endpoint->controller().path());
     return response;
@@ -89,7 +89,7 @@ RequestResult<GetReliableCompanionResponse> find_controller(
   else if (!actor.is_running())
     text += " is not running";
   else
-    text += std::string(" has no ") + (side == delivery::Side::producer ? "producer" : "consumer") +
+    text += std::string(" has no ") + (side == reliable::Side::producer ? "producer" : "consumer") +
             " controller for incarnation=" + actor.incarnation_id();
   return reject(RemoteCode::not_found, std::move(text));
 }
@@ -98,9 +98,9 @@ RequestResult<GetReliableCompanionResponse> find_controller(
 
 void add_delivery_requests(Handlers& handlers, LocalNode& node) {
   if (node.options.client)
-    delivery::Flows::of(node.system).connect(std::make_shared<FlowNetwork>(node.options));
+    reliable::Flows::of(node.system).connect(std::make_shared<FlowNetwork>(node.options));
   handle<GetReliableCompanionRequest>(
       handlers, [&node](const auto& q, const Request& r) { return find_controller(node, q, r); });
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -19,7 +19,7 @@
 // GoAkt's requests for grains, which Go nodes and clients send to any node. This one passes them on
 // if another has the grain.
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -175,4 +175,4 @@ void add_grain_requests(Handlers& handlers, LocalNode& node) {
   handle_grain<internalpb::RemoteActivateGrainRequest>(handlers, node, &activate_grain);
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -104,4 +104,4 @@ void IncomingAsk::fail_to_reply(const Error& why) {
                              : wire::to_remote(RemoteCode::internal_error, why));
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

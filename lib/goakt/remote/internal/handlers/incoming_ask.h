@@ -1,15 +1,15 @@
 #pragma once
 
+#include "goakt/actor/message/context.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/remote/duplex/message.h"
-#include "goakt/actor/message/context.h"
 #include "goakt/remote/internal/handlers/connection_handles.h"
 #include "goakt/remote/internal/local_node.h"
 #include "goakt/remote/wire/remote_error.h"
 
 #include <optional>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // Runs the asks that a peer sends in either protocol, one at a time. A subclass responds in its
 // protocol, and keeps the node alive while an ask is open.
@@ -51,4 +51,4 @@ class IncomingAsk : public RemoteAskHandler {
   bool is_from_goaktd_ = false;
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -1,13 +1,13 @@
 #include "goakt/remote/wire/member_requests.h"
 
-#include "goakt/actor/ports/directory.h"
-#include "goakt/durable/transactions/state_access.h"
 #include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/ports/directory.h"
 #include "goakt/actor/quarantine/quarantine.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/type_names.h"
-#include "goakt/remote/internal/typed_handlers.h"
 #include "goakt/durable/storage/client.h"
+#include "goakt/durable/transactions/state_access.h"
+#include "goakt/remote/internal/typed_handlers.h"
 
 #include <internal/cluster.pb.h>
 #include <internal/goaktd.pb.h>
@@ -18,7 +18,7 @@
 
 // Requests of other members of the cluster about this node as a whole.
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 using namespace internalpb;
 
@@ -77,7 +77,7 @@ void add_member_requests(Handlers& handlers, LocalNode& node) {
       [&node](const auto& query,
               const Request&) -> RequestResult<goaktd::v1::AnnounceEventsResponse> {
         goaktd::v1::AnnounceEventsResponse response;
-        if (state::Client* const client =
+        if (storage::Client* const client =
                 node.system.is_running() ? state_client(node.system) : nullptr)
           response.set_has_readers(
               client->watchers().notify({query.ids().begin(), query.ids().end()}));
@@ -104,4 +104,4 @@ void add_member_requests(Handlers& handlers, LocalNode& node) {
       });
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

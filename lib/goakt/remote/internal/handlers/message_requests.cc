@@ -1,8 +1,8 @@
+#include "goakt/actor/message/context.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/address.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
-#include "goakt/actor/message/context.h"
 #include "goakt/remote/internal/backlog.h"
 #include "goakt/remote/internal/handlers/ask_batch.h"
 #include "goakt/remote/internal/handlers/async_request.h"
@@ -25,7 +25,7 @@
 
 // Handlers of RemoteTellRequest and RemoteAskRequest. Each has a batch of messages.
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -341,4 +341,4 @@ void add_message_requests(Handlers& handlers, LocalNode& node) {
   });
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

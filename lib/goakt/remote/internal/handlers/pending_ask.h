@@ -8,7 +8,7 @@
 #include <memory>
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 // Responds to a request with the result of an ask. Is owned by that ask.
 class PendingAsk final : public RemoteAskHandler {
@@ -38,4 +38,4 @@ class PendingAsk final : public RemoteAskHandler {
   const Respond respond_;
 };
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

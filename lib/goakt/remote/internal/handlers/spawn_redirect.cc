@@ -10,7 +10,7 @@
 #include <string>
 #include <utility>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 using internalpb::RemoteSpawnRequest;
 using internalpb::RemoteSpawnResponse;
@@ -92,4 +92,4 @@ std::optional<Result<RemoteSpawnResponse>> redirect_spawn(const LocalNode& node,
   return spawn_at(node, other->remoting, std::move(request));
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

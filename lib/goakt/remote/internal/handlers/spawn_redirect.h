@@ -5,7 +5,7 @@
 #include <internal/remoting.pb.h>
 #include <optional>
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 class LocalNode;
 
@@ -16,4 +16,4 @@ class LocalNode;
 std::optional<Result<internalpb::RemoteSpawnResponse>> redirect_spawn(
     const LocalNode& node, internalpb::RemoteSpawnRequest request, bool needs_go);
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

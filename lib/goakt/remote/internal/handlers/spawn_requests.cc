@@ -1,7 +1,7 @@
-#include "goakt/actor/ports/move.h"
 #include "goakt/actor/extension.h"
-#include "goakt/actor/quarantine/construction.h"
+#include "goakt/actor/ports/move.h"
 #include "goakt/actor/ports/prepared_spawn.h"
+#include "goakt/actor/quarantine/construction.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/type_names.h"
@@ -20,7 +20,7 @@
 
 // Requests that spawn actors by kind.
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 using namespace internalpb;
 
@@ -89,7 +89,7 @@ RequestResult<SpawnOnOptions> read_options(const LocalNode& node, const Q& query
     if (names_go_queue(query))
       return reject(RemoteCode::failed_precondition, "only GoAkt (Go) nodes have durable queues");
     if (query.has_reliable_delivery())
-      options.delivery = delivery::read_delivery(query.reliable_delivery());
+      options.delivery = reliable::read_delivery(query.reliable_delivery());
   }
   for (const internalpb::Dependency& dependency : query.dependencies()) {
     auto made = node.system.make_dependency(dependency.type_name(), dependency.bytea());
@@ -293,4 +293,4 @@ void add_spawn_requests(Handlers& handlers, LocalNode& node) {
       });
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -20,7 +20,7 @@
 
 // The receiving side of SystemMessages.
 
-namespace goakt::remoting {
+namespace goakt::remote {
 
 namespace {
 
@@ -131,4 +131,4 @@ void add_system_requests(Handlers& handlers, LocalNode& node) {
           const auto& batch, const Request& request) { return inbox->receive(batch, request); });
 }
 
-}  // namespace goakt::remoting
+}  // namespace goakt::remote

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 #include <utility>
 
-namespace goakt::delivery {
+namespace goakt::reliable {
 
 namespace {
 
@@ -188,4 +188,4 @@ void Consumer::flush() {
     output_.send(*producer_, {wire::DeliveryAck{session_, nonce_, confirmed_}});
 }
 
-}  // namespace goakt::delivery
+}  // namespace goakt::reliable

@@ -11,7 +11,7 @@
 #include <optional>
 #include <string>
 
-namespace goakt::delivery {
+namespace goakt::reliable {
 
 // The consumer's side of a reliable flow (docs/protocols/reliable-delivery.md), without I/O. It
 // puts messages in order, joins chunks and hands out one message at a time. It holds at most one
@@ -102,4 +102,4 @@ class Consumer {
   std::map<std::int64_t, wire::SequencedMessage> early_;  // behind a gap
 };
 
-}  // namespace goakt::delivery
+}  // namespace goakt::reliable

@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 #include <utility>
 
-namespace goakt::delivery {
+namespace goakt::reliable {
 
 namespace {
 
@@ -260,4 +260,4 @@ Producer::Statistics Producer::statistics() const {
   return result;
 }
 
-}  // namespace goakt::delivery
+}  // namespace goakt::reliable

@@ -15,7 +15,7 @@
 #include <unordered_map>
 #include <vector>
 
-namespace goakt::delivery {
+namespace goakt::reliable {
 
 // The producer's side of a reliable flow (docs/protocols/reliable-delivery.md), without I/O.
 //
@@ -153,4 +153,4 @@ class Producer {
   std::optional<Error> failure_;
 };
 
-}  // namespace goakt::delivery
+}  // namespace goakt::reliable

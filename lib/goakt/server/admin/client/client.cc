@@ -1,9 +1,9 @@
 #include "goakt/server/admin/client/client.h"
 
-#include "goakt/net/http/client/failover.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/base/uuid.h"
+#include "goakt/net/http/client/failover.h"
 
 #include <algorithm>
 #include <array>

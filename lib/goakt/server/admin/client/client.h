@@ -1,8 +1,8 @@
 #pragma once
 
+#include "goakt/net/http/client/client.h"
 #include "goakt/server/admin/client/endpoints.h"
 #include "goakt/server/admin/client/problem.h"
-#include "goakt/net/http/client/client.h"
 
 #include <chrono>
 #include <functional>

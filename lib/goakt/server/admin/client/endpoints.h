@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/net/http/client/address.h"
 #include "goakt/base/result.h"
+#include "goakt/net/http/client/address.h"
 
 #include <string>
 #include <string_view>

@@ -6,7 +6,7 @@
 
 namespace goakt::admin {
 
-Findings run_checks(const manage::LocalNode& node, const manage::Health& health,
+Findings run_checks(const operations::LocalNode& node, const operations::Health& health,
                     node::Remoting& remoting) {
   MemberInspection inspection(node, health, remoting);
   inspect_readiness(inspection);
@@ -15,7 +15,8 @@ Findings run_checks(const manage::LocalNode& node, const manage::Health& health,
   return std::move(inspection).finish();
 }
 
-Findings run_standalone_checks(const manage::LocalNode& node, const manage::Health& health) {
+Findings run_standalone_checks(const operations::LocalNode& node,
+                               const operations::Health& health) {
   Inspection inspection(node, health);
   inspect_readiness(inspection);
   inspect_workload(inspection);

@@ -2,10 +2,10 @@
 
 #include "goakt/server/admin/findings/finding.h"
 
-namespace goakt::manage {
+namespace goakt::operations {
 class Health;
 class LocalNode;
-}  // namespace goakt::manage
+}  // namespace goakt::operations
 
 namespace goakt::node {
 class Remoting;
@@ -16,10 +16,10 @@ namespace goakt::admin {
 // Returns what is wrong according to this node, which must have joined a cluster. Probes the other
 // members, the store and the other datacenters, and blocks for up to four seconds. The cost does
 // not depend on the number of actors that run.
-Findings run_checks(const manage::LocalNode& node, const manage::Health& health,
+Findings run_checks(const operations::LocalNode& node, const operations::Health& health,
                     node::Remoting& remoting);
 
 // Runs those of the checks that need no cluster.
-Findings run_standalone_checks(const manage::LocalNode& node, const manage::Health& health);
+Findings run_standalone_checks(const operations::LocalNode& node, const operations::Health& health);
 
 }  // namespace goakt::admin

@@ -1,26 +1,26 @@
+#include "goakt/cluster/datacenter/datacenters.h"
+#include "goakt/cluster/datacenter/endpoint_search.h"
+#include "goakt/cluster/datacenter/selection.h"
+#include "goakt/cluster/discovery/peer_finder.h"
+#include "goakt/cluster/members/io/roster.h"
+#include "goakt/cluster/members/split_brain_resolver.h"
+#include "goakt/cluster/placement/io/relocation_service.h"
+#include "goakt/cluster/store/keys.h"
+#include "goakt/cluster/timing.h"
+#include "goakt/node/operations/health.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/maintenance.h"
+#include "goakt/node/operations/metered_store.h"
+#include "goakt/node/remoting.h"
+#include "goakt/remote/admin_request.h"
+#include "goakt/remote/client.h"
+#include "goakt/remote/wire/member_requests.h"
 #include "goakt/server/admin/findings/inspection.h"
 #include "goakt/server/admin/forwarding/member_request.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/members.h"
 #include "goakt/server/admin/resources/needs.h"
 #include "goakt/server/admin/rest.h"
-#include "goakt/cluster/members/io/roster.h"
-#include "goakt/cluster/members/split_brain_resolver.h"
-#include "goakt/cluster/placement/io/relocation_service.h"
-#include "goakt/cluster/store/keys.h"
-#include "goakt/cluster/timing.h"
-#include "goakt/cluster/datacenter/datacenters.h"
-#include "goakt/cluster/datacenter/endpoint_search.h"
-#include "goakt/cluster/datacenter/selection.h"
-#include "goakt/cluster/discovery/peer_finder.h"
-#include "goakt/node/operations/maintenance.h"
-#include "goakt/node/operations/health.h"
-#include "goakt/node/operations/local_node.h"
-#include "goakt/node/operations/metered_store.h"
-#include "goakt/node/remoting.h"
-#include "goakt/remote/admin_request.h"
-#include "goakt/remote/client.h"
-#include "goakt/remote/wire/member_requests.h"
 
 #include <algorithm>
 #include <chrono>
@@ -158,7 +158,7 @@ std::string names_by_reason(const std::vector<wire::NotRelocated>& actors) {
   return text;
 }
 
-void inspect_relocation(MemberInspection& in, const manage::Registry& registry) {
+void inspect_relocation(MemberInspection& in, const operations::Registry& registry) {
   const cluster::RelocatorStatus status = registry.relocator.status(kNamedActors);
   if (!status.error.empty())
     in.add(
@@ -186,7 +186,7 @@ void inspect_relocation(MemberInspection& in, const manage::Registry& registry) 
       .caused_by(FindingKind::cordoned);
 }
 
-void inspect_placement_rules(MemberInspection& in, const manage::Registry& registry) {
+void inspect_placement_rules(MemberInspection& in, const operations::Registry& registry) {
   auto conflicts = registry.maintenance.rules().cached()->conflicts();
   conflicts.resize(std::min(conflicts.size(), kNamedActors));
   for (const auto& conflict : conflicts)
@@ -239,12 +239,12 @@ double unix_time() {
 // Returns by how many seconds the clock of this node is at least ahead of the member's, or behind
 // it if negative. The member reads its clock between the request and the response, so a delay can
 // only shrink the result. Blocks. Returns 0 without a response.
-double least_clock_offset(const cluster::MemberInfo& member, remoting::Client& client) {
-  const remoting::AdminRequest request{.method = "GET",
-                                       .path = "/v1/version",
-                                       .caller = "clock check",
-                                       .role = std::string(role_name(Role::viewer)),
-                                       .max_response = remoting::AdminRequest::kMaxBody};
+double least_clock_offset(const cluster::MemberInfo& member, remote::Client& client) {
+  const remote::AdminRequest request{.method = "GET",
+                                     .path = "/v1/version",
+                                     .caller = "clock check",
+                                     .role = std::string(role_name(Role::viewer)),
+                                     .max_response = remote::AdminRequest::kMaxBody};
   const double sent = unix_time();
   auto pending =
       client.call(member.node->remoting_address(), request, cluster::kClockProbeTimeout).start();
@@ -278,7 +278,7 @@ void inspect_clock(MemberInspection& in) {
 
 void inspect_readiness(Inspection& in) {
   const std::string name = in.node.name();
-  for (const manage::Check& check : in.health.readiness()) {
+  for (const operations::Check& check : in.health.readiness()) {
     if (!check.ok && check.problem == Problem::application_not_ready)
       in.add(FindingKind::application, check.name, check.detail).with_error(check.cause);
     // A node that is drained or is stopping is not ready either, but on purpose.
@@ -300,7 +300,7 @@ void inspect_cluster(MemberInspection& in) {
   for (const auto check : {inspect_members, inspect_node_names, inspect_ports, inspect_resolver,
                            inspect_store, inspect_discovery, inspect_datacenters})
     check(in);
-  if (const manage::Registry* const registry = in.node.registry())
+  if (const operations::Registry* const registry = in.node.registry())
     for (const auto check : {inspect_relocation, inspect_placement_rules}) check(in, *registry);
   // It blocks, so the probes must have begun.
   inspect_clock(in);

@@ -1,10 +1,8 @@
 #include "goakt/server/admin/findings/duplicates.h"
 
-#include "goakt/actor/ports/move.h"
 #include "goakt/actor/grains/grain_access.h"
+#include "goakt/actor/ports/move.h"
 #include "goakt/actor/ports/remote.h"
-#include "goakt/server/admin/forwarding/member_request.h"
-#include "goakt/server/admin/resources/grain_json.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/errors.h"
 #include "goakt/cluster/go/go_requests.h"
@@ -14,6 +12,8 @@
 #include "goakt/node/operations/metered_store.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remote/client.h"
+#include "goakt/server/admin/forwarding/member_request.h"
+#include "goakt/server/admin/resources/grain_json.h"
 #include "goakt/server/common/query.h"
 
 #include <cstdint>
@@ -47,7 +47,7 @@ bool is_go(const cluster::MemberInfo& member) {
 
 // These two return the reason if the member does not list all of its names.
 std::optional<std::string> list_goaktd_names(Request request, const cluster::MemberInfo& member,
-                                             const Router& here, const manage::LocalNode& node,
+                                             const Router& here, const operations::LocalNode& node,
                                              const OnName& on_name) {
   request.path = "/v1/cluster/names";
   for (std::string cursor = "0"; !cursor.empty();) {
@@ -87,7 +87,7 @@ std::map<std::string, std::string> find_go_names(const std::vector<cluster::Memb
 // Adds a finding to `failures` for each member that does not list its names.
 SharedNames find_shared_names(const Request& request,
                               const std::vector<cluster::MemberInfo>& members, const Router& here,
-                              const manage::LocalNode& node, node::Remoting& remoting,
+                              const operations::LocalNode& node, node::Remoting& remoting,
                               Findings& failures) {
   std::unordered_map<std::string, const cluster::MemberInfo*> hosts;
   SharedNames shared;
@@ -106,7 +106,7 @@ SharedNames find_shared_names(const Request& request,
 
 }  // namespace
 
-HandlerResult list_running_names(const Request& request, const manage::LocalNode& node) {
+HandlerResult list_running_names(const Request& request, const operations::LocalNode& node) {
   const auto cursor = query_number(request, "cursor", 0, 0, INT64_MAX);
   if (!cursor) return problem(cursor.error());
   Json names = Json::array();
@@ -134,7 +134,7 @@ HandlerResult list_running_names(const Request& request, const manage::LocalNode
 }
 
 Findings find_duplicates(const Request& request, const std::vector<cluster::MemberInfo>& members,
-                         const Router& here, const manage::LocalNode& node,
+                         const Router& here, const operations::LocalNode& node,
                          node::Remoting& remoting) {
   Findings findings;
   if (members.size() < 2) return findings;
@@ -167,7 +167,7 @@ Findings find_duplicates(const Request& request, const std::vector<cluster::Memb
 }
 
 Findings find_unregistered(const std::vector<cluster::MemberInfo>& members,
-                           const manage::LocalNode& node, node::Remoting& remoting) {
+                           const operations::LocalNode& node, node::Remoting& remoting) {
   auto suspects = find_go_names(members, remoting);
   if (suspects.empty()) return {};
   // A store that fails is a finding of its own.

@@ -1,7 +1,7 @@
 #include "goakt/server/admin/findings/finding.h"
 
-#include "goakt/server/admin/resources/visibility.h"
 #include "goakt/base/errors.h"
+#include "goakt/server/admin/resources/visibility.h"
 
 #include <utility>
 
@@ -30,7 +30,7 @@ Finding& Finding::links_to(std::string_view type, std::string name) {
   return *this;
 }
 
-Json Finding::to_json(rest::Role role) const {
+Json Finding::to_json(server::Role role) const {
   Json json = {{"check", info().name},
                {"severity", severity_word(info().severity)},
                {"subject", subject},

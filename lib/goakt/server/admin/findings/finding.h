@@ -177,7 +177,7 @@ struct Finding {
   Finding& links_to(std::string_view type, std::string name = {});
 
   // Returns the document Finding, as that role may see it.
-  Json to_json(rest::Role role) const;
+  Json to_json(server::Role role) const;
 };
 
 using Findings = std::vector<Finding>;

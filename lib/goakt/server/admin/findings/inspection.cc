@@ -9,8 +9,9 @@
 
 namespace goakt::admin {
 
-MemberInspection::MemberInspection(const manage::LocalNode& inspected,
-                                   const manage::Health& its_health, node::Remoting& its_remoting)
+MemberInspection::MemberInspection(const operations::LocalNode& inspected,
+                                   const operations::Health& its_health,
+                                   node::Remoting& its_remoting)
     : Inspection(inspected, its_health),
       remoting(its_remoting),
       cluster(node.cluster()->members),

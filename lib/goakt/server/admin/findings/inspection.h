@@ -1,19 +1,19 @@
 #pragma once
 
-#include "goakt/server/admin/findings/finding.h"
 #include "goakt/base/async/pending_call.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/io/membership.h"
+#include "goakt/server/admin/findings/finding.h"
 
 #include <future>
 #include <string>
 #include <utility>
 #include <vector>
 
-namespace goakt::manage {
+namespace goakt::operations {
 class Health;
 class LocalNode;
-}  // namespace goakt::manage
+}  // namespace goakt::operations
 
 namespace goakt::node {
 class Remoting;
@@ -24,11 +24,11 @@ namespace goakt::admin {
 // One run of the checks of a node.
 class Inspection {
  public:
-  Inspection(const manage::LocalNode& inspected, const manage::Health& its_health)
+  Inspection(const operations::LocalNode& inspected, const operations::Health& its_health)
       : node(inspected), health(its_health) {}
 
-  const manage::LocalNode& node;
-  const manage::Health& health;
+  const operations::LocalNode& node;
+  const operations::Health& health;
 
   // These return the new finding, which is valid until the next one is added.
   Finding& add(Finding finding);
@@ -57,7 +57,7 @@ class Inspection {
 // The same for a node that has joined a cluster.
 class MemberInspection : public Inspection {
  public:
-  MemberInspection(const manage::LocalNode& inspected, const manage::Health& its_health,
+  MemberInspection(const operations::LocalNode& inspected, const operations::Health& its_health,
                    goakt::node::Remoting& its_remoting);
 
   goakt::node::Remoting& remoting;

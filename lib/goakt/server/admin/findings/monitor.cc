@@ -1,14 +1,14 @@
 #include "goakt/server/admin/findings/monitor.h"
 
-#include "goakt/server/admin/findings/checks.h"
-#include "goakt/server/admin/resources/visibility.h"
 #include "goakt/base/limits.h"
+#include "goakt/base/metrics/exposition.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/node/operations/health.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/telemetry/event_log.h"
-#include "goakt/base/metrics/exposition.h"
+#include "goakt/server/admin/findings/checks.h"
+#include "goakt/server/admin/resources/visibility.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -34,8 +34,8 @@ Findings findings_without(const Findings& findings, const Findings& others) {
 
 }  // namespace
 
-FindingMonitor::FindingMonitor(const manage::LocalNode& node, const manage::Health& health,
-                               node::Remoting* remoting, observe::EventLog& events, Logger log)
+FindingMonitor::FindingMonitor(const operations::LocalNode& node, const operations::Health& health,
+                               node::Remoting* remoting, telemetry::EventLog& events, Logger log)
     : node_(node), health_(health), remoting_(remoting), events_(events), log_(std::move(log)) {
   if (remoting_ != nullptr) thread_ = std::thread([this] { run(); });
 }
@@ -66,10 +66,10 @@ void FindingMonitor::announce(const Finding& finding, bool is_raised) {
            is_raised ? "finding raised" : "finding cleared",
            {{"check", check},
             {"severity", severity_word(finding.info().severity)},
-            {"detail", with_visible_error(finding.detail, finding.error, rest::Role::operate)}});
+            {"detail", with_visible_error(finding.detail, finding.error, server::Role::operate)}});
   events_.add({0, SystemClock::instance().wall(), is_raised ? "finding.raised" : "finding.cleared",
                finding.subject, std::string(check) + ": " + finding.detail, finding.error,
-               finding.to_json(rest::Role::viewer).dump()});
+               finding.to_json(server::Role::viewer).dump()});
 }
 
 Findings FindingMonitor::check() {
@@ -104,8 +104,8 @@ void FindingMonitor::add_refusals(Findings& found) {
   }
 }
 
-void FindingMonitor::add_metrics(observe::Exposition& out) const {
-  out.family("goakt_findings", observe::Exposition::Type::gauge,
+void FindingMonitor::add_metrics(metrics::Exposition& out) const {
+  out.family("goakt_findings", metrics::Exposition::Type::gauge,
              "Findings of this node at its last check; goaktctl cluster check describes them.");
   MutexLock lock(mutex_);
   for (const FindingInfo& kind : std::span(kFindingInfos).first(kPeriodicKinds)) {

@@ -1,19 +1,19 @@
 #pragma once
 
-#include "goakt/server/admin/findings/checks.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
+#include "goakt/server/admin/findings/checks.h"
 
 #include <cstdint>
 #include <map>
 #include <string_view>
 #include <thread>
 
-namespace goakt::observe {
+namespace goakt::telemetry {
 class EventLog;
 class Exposition;
-}  // namespace goakt::observe
+}  // namespace goakt::telemetry
 
 namespace goakt::admin {
 
@@ -22,8 +22,8 @@ namespace goakt::admin {
 class FindingMonitor {
  public:
   // The arguments must outlive it. `remoting` is null unless the node is to join a cluster.
-  FindingMonitor(const manage::LocalNode& node, const manage::Health& health,
-                 node::Remoting* remoting, observe::EventLog& events, Logger log);
+  FindingMonitor(const operations::LocalNode& node, const operations::Health& health,
+                 node::Remoting* remoting, telemetry::EventLog& events, Logger log);
   // Waits for a periodic check that is running.
   ~FindingMonitor();
   FindingMonitor(const FindingMonitor&) = delete;
@@ -36,7 +36,7 @@ class FindingMonitor {
   // Runs the checks now: see run_checks(). Finds nothing unless the node is running.
   Findings check();
   // Adds the number of findings of each kind at the last check.
-  void add_metrics(observe::Exposition& out) const;
+  void add_metrics(metrics::Exposition& out) const;
 
  private:
   // The counter of a limit, and when a check has last seen it rise.
@@ -50,10 +50,10 @@ class FindingMonitor {
   // Adds a finding for each limit at which this process has refused work recently.
   void add_refusals(Findings& found) GOAKT_REQUIRES(mutex_);
 
-  const manage::LocalNode& node_;
-  const manage::Health& health_;
+  const operations::LocalNode& node_;
+  const operations::Health& health_;
   node::Remoting* const remoting_;
-  observe::EventLog& events_;
+  telemetry::EventLog& events_;
   const Logger log_;
   mutable Mutex mutex_;
   CondVar stopping_;

@@ -1,16 +1,16 @@
-#include "goakt/durable/activities/activity_metrics.h"
-#include "goakt/durable/transactions/state_access.h"
-#include "goakt/durable/query/backfill_host.h"
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/quarantine/quarantine.h"
-#include "goakt/server/admin/findings/inspection.h"
-#include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/crdt/inspection.h"
-#include "goakt/remote/reliable/flows.h"
+#include "goakt/cluster/names/io/actor_directory.h"
+#include "goakt/durable/activities/activity_metrics.h"
+#include "goakt/durable/query/backfill_host.h"
+#include "goakt/durable/storage/client.h"
+#include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/operations/health.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/remote/client.h"
-#include "goakt/durable/storage/client.h"
+#include "goakt/remote/reliable/flows.h"
+#include "goakt/server/admin/findings/inspection.h"
 
 #include <algorithm>
 #include <chrono>
@@ -36,8 +36,8 @@ std::string first_of(const std::string& first, std::uint64_t count) {
   return count > 1 ? first + " and " + std::to_string(count - 1) + " more" : first;
 }
 
-void inspect_durable_messages(Inspection& in, const state::Client& database,
-                              const state::Backlog& backlog) {
+void inspect_durable_messages(Inspection& in, const storage::Client& database,
+                              const storage::Backlog& backlog) {
   // A failover takes less time.
   constexpr auto kToleratedDelay = std::chrono::minutes(1);
   if (backlog.failed > 0)
@@ -65,10 +65,10 @@ void inspect_durable_messages(Inspection& in, const state::Client& database,
 }
 
 void inspect_database(Inspection& in) {
-  const state::Client* const database = state_client(in.node.system());
+  const storage::Client* const database = state_client(in.node.system());
   if (database == nullptr) return;
-  const state::ClientMetrics seen = database->metrics();
-  if (const state::Backlog& backlog = seen.backlog; backlog.lost_actors > 0)
+  const storage::ClientMetrics seen = database->metrics();
+  if (const storage::Backlog& backlog = seen.backlog; backlog.lost_actors > 0)
     in.add(FindingKind::data_loss, {},
            "the database has lost committed changes of " +
                first_of(backlog.first_lost, backlog.lost_actors))
@@ -77,7 +77,7 @@ void inspect_database(Inspection& in) {
     in.add(FindingKind::state_store, {}, health.error().message()).links_to("database");
     return;
   }
-  if (const state::Blockage& blocked = seen.blockage; blocked.calls > 0)
+  if (const storage::Blockage& blocked = seen.blockage; blocked.calls > 0)
     in.add(FindingKind::state_blocked, {},
            "the database blocks the requests of " + first_of(blocked.id, blocked.calls))
         .with_error(blocked.error)
@@ -91,9 +91,10 @@ void inspect_database(Inspection& in) {
 }
 
 void inspect_projections(Inspection& in) {
-  const state::Client* const database = state_client(in.node.system());
+  const storage::Client* const database = state_client(in.node.system());
   if (database == nullptr) return;
-  for (const state::ProjectionMonitor::Observed& projection : database->projections().observed()) {
+  for (const storage::ProjectionMonitor::Observed& projection :
+       database->projections().observed()) {
     const std::string name(projection.status.kind());
     const auto* const failure = projection.status.failure();
     if (const std::string problem = projection.problem(); !problem.empty())
@@ -132,7 +133,7 @@ void inspect_indexes(Inspection& in) {
           .links_to("kind", index.kind);
 }
 
-std::string describe_wait(const delivery::FlowStatus& flow) {
+std::string describe_wait(const reliable::FlowStatus& flow) {
   const std::string peer = flow.role == Delivery::Role::work_producer ? "a worker"
                            : flow.role == Delivery::Role::producer    ? "its consumer " + flow.peer
                                                                       : "its producer " + flow.peer;
@@ -144,7 +145,7 @@ void inspect_flows(Inspection& in) {
   // A failover takes less time.
   const TimePoint long_ago = SystemClock::instance().now() - std::chrono::minutes(1);
   std::size_t failed = 0, waiting = 0;
-  for (const delivery::FlowStatus& flow : delivery::Flows::of(in.node.system()).status()) {
+  for (const reliable::FlowStatus& flow : reliable::Flows::of(in.node.system()).status()) {
     if (!flow.failure.empty()) {
       if (++failed <= kNamedActors)
         in.add(FindingKind::flow_failed, flow.endpoint,
@@ -213,7 +214,7 @@ void inspect_congestion(Inspection& in) {
 }
 
 void inspect_replication(Inspection& in) {
-  if (const std::string problem = data::replication_status(in.node.system()).problem;
+  if (const std::string problem = crdt::replication_status(in.node.system()).problem;
       !problem.empty())
     in.add(FindingKind::replication, in.node.name(), in.node.name() + ": " + problem)
         .links_to("member", in.node.name());

@@ -1,18 +1,18 @@
 #include "goakt/server/admin/forwarding/datacenter_routing.h"
 
-#include "goakt/server/admin/rest.h"
 #include "goakt/base/address.h"
 #include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/cluster/datacenter/selection.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/lookup.h"
+#include "goakt/server/admin/rest.h"
 
 #include <string_view>
 
 namespace goakt::admin {
 
 OrProblem<std::optional<std::string>> route_to_datacenter(std::string& name, const Request& request,
-                                                          const manage::LocalNode& node) {
+                                                          const operations::LocalNode& node) {
   if (node.datacenters() == nullptr) return std::nullopt;
   const auto [actor, place] = datacenter::split_name(name);
   if (actor.empty()) return std::nullopt;

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
@@ -17,6 +17,6 @@ namespace goakt::admin {
 // Without a datacenter in the name, only reads and messages leave this cluster: a repeated command
 // to stop an actor must not reach another one of the same name. Blocks during the search.
 OrProblem<std::optional<std::string>> route_to_datacenter(std::string& name, const Request& request,
-                                                          const manage::LocalNode& node);
+                                                          const operations::LocalNode& node);
 
 }  // namespace goakt::admin

@@ -1,10 +1,10 @@
 #include "goakt/server/admin/forwarding/forwarded_requests.h"
 
-#include "goakt/server/admin/pipeline/request_pipeline.h"
 #include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remote/admin_request.h"
 #include "goakt/remote/service.h"
+#include "goakt/server/admin/pipeline/request_pipeline.h"
 #include "goakt/server/common/gateway/converter.h"
 
 #include <string>
@@ -15,7 +15,7 @@ namespace goakt::admin {
 namespace {
 
 // The other node chooses the size of every field.
-std::size_t bytes_of_forwarded(const remoting::AdminRequest& request) {
+std::size_t bytes_of_forwarded(const remote::AdminRequest& request) {
   std::size_t bytes = request.method.size() + request.path.size() + request.body.size() +
                       request.caller.size() + request.role.size() + request.request_id.size();
   for (const auto* fields : {&request.query, &request.headers})
@@ -24,7 +24,7 @@ std::size_t bytes_of_forwarded(const remoting::AdminRequest& request) {
   return bytes;
 }
 
-remoting::AdminResponse to_forwarded(Response response, bool is_declined = false) {
+remote::AdminResponse to_forwarded(Response response, bool is_declined = false) {
   return {response.status,
           std::move(response.content_type),
           std::move(response.body),
@@ -32,7 +32,7 @@ remoting::AdminResponse to_forwarded(Response response, bool is_declined = false
           is_declined};
 }
 
-remoting::AdminResponse refusal_of_forwarded(const remoting::AdminRequest& forwarded) {
+remote::AdminResponse refusal_of_forwarded(const remote::AdminRequest& forwarded) {
   Request request;
   request.path = forwarded.path;
   request.request_id = forwarded.request_id;
@@ -45,7 +45,7 @@ remoting::AdminResponse refusal_of_forwarded(const remoting::AdminRequest& forwa
 
 ForwardedRequests::ForwardedRequests(node::Node& node, RequestPipeline& pipeline)
     : remoting_(*node.remoting()), node_(node.local()), pipeline_(pipeline) {
-  remoting_.set_admin_handler([this, &node](remoting::AdminRequest forwarded, auto respond) {
+  remoting_.set_admin_handler([this, &node](remote::AdminRequest forwarded, auto respond) {
     const bool converts = Converter::is_conversion(forwarded);
     Quota::Share share =
         (converts ? in_conversion_ : in_pool_).take_request(bytes_of_forwarded(forwarded));
@@ -57,7 +57,7 @@ ForwardedRequests::ForwardedRequests(node::Node& node, RequestPipeline& pipeline
                        : handle(forwarded));
     });
   });
-  remoting_.set_token_handler([&pipeline](std::string_view header) -> remoting::TokenHolder {
+  remoting_.set_token_handler([&pipeline](std::string_view header) -> remote::TokenHolder {
     const auto token = pipeline.access().token_of(header);
     if (!token) return {};
     return {"token:" + token->name, token->grant.role >= Role::operate};
@@ -69,7 +69,7 @@ ForwardedRequests::~ForwardedRequests() {
   remoting_.set_token_handler({});
 }
 
-remoting::AdminResponse ForwardedRequests::handle(remoting::AdminRequest forwarded) {
+remote::AdminResponse ForwardedRequests::handle(remote::AdminRequest forwarded) {
   Request request;
   request.method = std::move(forwarded.method);
   request.path = std::move(forwarded.path);

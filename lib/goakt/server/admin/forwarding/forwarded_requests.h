@@ -1,13 +1,13 @@
 #pragma once
 
-#include "goakt/server/admin/rest.h"
 #include "goakt/base/async/quota.h"
+#include "goakt/server/admin/rest.h"
 #include "goakt/server/common/worker_pool.h"
 
 #include <cstddef>
 #include <string>
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
@@ -16,10 +16,10 @@ class Node;
 class Remoting;
 }  // namespace goakt::node
 
-namespace goakt::remoting {
+namespace goakt::remote {
 struct AdminRequest;
 struct AdminResponse;
-}  // namespace goakt::remoting
+}  // namespace goakt::remote
 
 namespace goakt::admin {
 
@@ -41,10 +41,10 @@ class ForwardedRequests {
   ForwardedRequests& operator=(const ForwardedRequests&) = delete;
 
  private:
-  remoting::AdminResponse handle(remoting::AdminRequest forwarded);
+  remote::AdminResponse handle(remote::AdminRequest forwarded);
 
   node::Remoting& remoting_;
-  const manage::LocalNode& node_;
+  const operations::LocalNode& node_;
   RequestPipeline& pipeline_;
   Quota in_pool_{Limit::admin_requests, Quota::kRequestBytes};
   // A change may wait for an actor for a minute, which must not make this node look silent.

@@ -1,18 +1,18 @@
 #include "goakt/server/admin/forwarding/forwarder.h"
 
+#include "goakt/base/errors.h"
+#include "goakt/base/formats/json.h"
+#include "goakt/base/host_port.h"
+#include "goakt/net/endpoint.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/lookup.h"
+#include "goakt/node/operations/maintenance.h"
+#include "goakt/remote/admin_request.h"
 #include "goakt/server/admin/admin_metrics.h"
 #include "goakt/server/admin/forwarding/datacenter_routing.h"
 #include "goakt/server/admin/forwarding/member_request.h"
 #include "goakt/server/admin/forwarding/remoting_adapter.h"
 #include "goakt/server/admin/resources/members.h"
-#include "goakt/base/errors.h"
-#include "goakt/base/formats/json.h"
-#include "goakt/base/host_port.h"
-#include "goakt/node/operations/maintenance.h"
-#include "goakt/node/operations/local_node.h"
-#include "goakt/node/operations/lookup.h"
-#include "goakt/net/endpoint.h"
-#include "goakt/remote/admin_request.h"
 #include "goakt/server/common/query.h"
 
 #include <optional>
@@ -69,16 +69,16 @@ std::string top_level_name(std::string_view name) {
 }
 
 // The id of an operation says which member has it.
-OtherNode find_operation_owner(std::string_view id, const manage::LocalNode& node) {
+OtherNode find_operation_owner(std::string_view id, const operations::LocalNode& node) {
   for (const cluster::MemberInfo& member : known_members(node)) {
     if (member.self || !member.is_present() || !member.node) continue;
     std::string address = member.node->remoting_address().text();
-    if (id.starts_with("op-" + maintenance::Operations::member_tag(address))) return address;
+    if (id.starts_with("op-" + operations::Operations::member_tag(address))) return address;
   }
   return std::nullopt;
 }
 
-bool is_leaving(const manage::LocalNode& node) {
+bool is_leaving(const operations::LocalNode& node) {
   return node.registry() != nullptr &&
          node.registry()->maintenance.placement().states()->own().state ==
              cluster::NodeState::leaving;
@@ -98,7 +98,7 @@ std::optional<std::string> parse_remoting_address(std::string_view text) {
 // Refuses a request for a member that has failed, so that nobody waits for its response, and one
 // that names a member that has left.
 OrProblem<void> check_reachable(const Request& request, std::string_view remoting_address,
-                                const manage::LocalNode& node) {
+                                const operations::LocalNode& node) {
   std::optional<cluster::MemberInfo> absent;
   for (cluster::MemberInfo& member : known_members(node)) {
     if (!member.node || member.node->remoting_address().text() != remoting_address) continue;
@@ -116,7 +116,7 @@ bool reports_missing_actor(const Response& response) {
 }
 
 // Sets `request.actor` if the actor is looked up in this cluster.
-OrProblem<OtherNode> find_node_of_named_actor(Request& request, const manage::LocalNode& node) {
+OrProblem<OtherNode> find_node_of_named_actor(Request& request, const operations::LocalNode& node) {
   std::string name = named_actor(request);
   if (request.route->target.place != Target::Place::body && !is_leaving(node)) {
     const std::size_t size = name.size();
@@ -132,13 +132,13 @@ OrProblem<OtherNode> find_node_of_named_actor(Request& request, const manage::Lo
     return problem(Problem::stopping, "the node is leaving the cluster");
   const auto other = find_other_node(node, actor);
   // Any member can stop an actor that runs nowhere.
-  if (!other && (request.method != "DELETE" || !manage::runs_nowhere(other.error())))
+  if (!other && (request.method != "DELETE" || !operations::runs_nowhere(other.error())))
     return problem(other.error());
   if (node.cluster() != nullptr) request.actor = actor;
   return other.value_or(std::nullopt);
 }
 
-OrProblem<OtherNode> find_node_of_target(Request& request, const manage::LocalNode& node) {
+OrProblem<OtherNode> find_node_of_target(Request& request, const operations::LocalNode& node) {
   const Target::Kind kind = request.route->target.kind;
   if (kind == Target::Kind::operation)
     if (auto owner = find_operation_owner(request.param("id"), node)) return owner;
@@ -150,20 +150,21 @@ OrProblem<OtherNode> find_node_of_target(Request& request, const manage::LocalNo
   return *record ? OtherNode((*record)->owner.node.text()) : std::nullopt;
 }
 
-OrProblem<void> check_node_in_path(const Request& request, const manage::LocalNode& node) {
+OrProblem<void> check_node_in_path(const Request& request, const operations::LocalNode& node) {
   if (request.route->target.kind != Target::Kind::node) return {};
   return check_is_this_node(request.param("node"), node);
 }
 
 // Refuses a request that names another node than this one, or an unknown one.
-OrProblem<void> check_is_for_this_node(const Request& request, const manage::LocalNode& node) {
+OrProblem<void> check_is_for_this_node(const Request& request, const operations::LocalNode& node) {
   if (auto details = check_scope(request, node)) return problem(*std::move(details));
   return check_node_in_path(request, node);
 }
 
 // Asks the request's node where its actor is now, because this node may have cached an old address.
 // Returns a value for `target_node`.
-OrProblem<std::string> find_current_node(const Request& request, const manage::LocalNode& node) {
+OrProblem<std::string> find_current_node(const Request& request,
+                                         const operations::LocalNode& node) {
   if (request.target_node.empty()) {
     const auto other = find_other_node(node, request.actor);
     if (!other) return problem(other.error());
@@ -177,7 +178,7 @@ OrProblem<std::string> find_current_node(const Request& request, const manage::L
   return std::string(is_here ? "" : found->host_port());
 }
 
-ProblemDetails cannot_forward(const Request& request, const manage::LocalNode& node) {
+ProblemDetails cannot_forward(const Request& request, const operations::LocalNode& node) {
   // The member may have failed since the request was located.
   if (auto reachable = check_reachable(request, request.target_node, node); !reachable)
     return std::move(reachable).error();
@@ -194,7 +195,7 @@ ProblemDetails cannot_forward(const Request& request, const manage::LocalNode& n
 
 }  // namespace
 
-std::optional<std::string> find_peer(const std::string& name, const manage::LocalNode& node) {
+std::optional<std::string> find_peer(const std::string& name, const operations::LocalNode& node) {
   if (name.empty() || check_is_this_node(name, node)) return std::nullopt;
   auto address = parse_remoting_address(name);
   const auto member = find_member(node, name);
@@ -299,11 +300,11 @@ HandlerResult Forwarder::ask_target_node(const Request& request) const {
   if (!member)
     return route.by_remoting ? route.by_remoting(request) : problem(cannot_forward(request, node_));
 
-  if (request.body.size() > remoting::AdminRequest::kMaxBody)
+  if (request.body.size() > remote::AdminRequest::kMaxBody)
     return problem(ProblemDetails(Problem::body_too_large,
                                   "the body has " + std::to_string(request.body.size()) +
                                       " bytes; the limit for another node is " +
-                                      std::to_string(remoting::AdminRequest::kMaxBody))
+                                      std::to_string(remote::AdminRequest::kMaxBody))
                        .with_hint("use the admin API of that node: goaktctl --endpoint"));
   // Asks that wait for a stuck actor must not keep out the command that stops it.
   const bool is_command = !request.is_safe() && route.by_remoting;

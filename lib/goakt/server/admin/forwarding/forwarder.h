@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
@@ -15,7 +15,7 @@ class AdminMetrics;
 
 // The remoting address of another node, for its address or the id of a member. Returns nothing if
 // `name` is empty, means this node or is unknown.
-std::optional<std::string> find_peer(const std::string& name, const manage::LocalNode& node);
+std::optional<std::string> find_peer(const std::string& name, const operations::LocalNode& node);
 
 // Runs the route of a request on the node that the request is about, which follows from the query
 // parameters `node` and `nodes`, or else from the route's Target. It knows no route by name.
@@ -28,7 +28,7 @@ std::optional<std::string> find_peer(const std::string& name, const manage::Loca
 class Forwarder {
  public:
   // The references must outlive it. For `trusts_nodes`, see node::Remoting.
-  Forwarder(const manage::LocalNode& node, bool trusts_nodes, const Router& router,
+  Forwarder(const operations::LocalNode& node, bool trusts_nodes, const Router& router,
             AdminMetrics& admin_metrics)
       : node_(node), trusts_nodes_(trusts_nodes), router_(router), admin_metrics_(admin_metrics) {}
 
@@ -50,7 +50,7 @@ class Forwarder {
   HandlerResult ask_target_node(const Request& request) const;
   bool is_forwarded_whole(const Request& request) const;
 
-  const manage::LocalNode& node_;
+  const operations::LocalNode& node_;
   const bool trusts_nodes_;
   const Router& router_;
   AdminMetrics& admin_metrics_;

@@ -1,12 +1,12 @@
 #include "goakt/server/admin/forwarding/member_request.h"
 
-#include "goakt/server/admin/resources/members.h"
-#include "goakt/server/admin/resources/query_values.h"
 #include "goakt/base/errors.h"
 #include "goakt/cluster/members/io/roster.h"
-#include "goakt/node/operations/local_node.h"
 #include "goakt/net/endpoint.h"
+#include "goakt/node/operations/local_node.h"
 #include "goakt/remote/client.h"
+#include "goakt/server/admin/resources/members.h"
+#include "goakt/server/admin/resources/query_values.h"
 
 #include <algorithm>
 #include <chrono>
@@ -29,15 +29,15 @@ Duration timeout_of(const Request& request, const cluster::MemberInfo& member,
   return time_for_peer(request, read_timeout + std::chrono::milliseconds(window.value_or(0)));
 }
 
-remoting::AdminRequest forwarded(const Request& request, std::size_t max_response) {
-  remoting::AdminRequest copy{.method = request.method,
-                              .path = request.path,
-                              .query = request.query,
-                              .body = request.body,
-                              .caller = request.caller,
-                              .role = std::string(role_name(request.role)),
-                              .request_id = request.request_id,
-                              .max_response = max_response};
+remote::AdminRequest forwarded(const Request& request, std::size_t max_response) {
+  remote::AdminRequest copy{.method = request.method,
+                            .path = request.path,
+                            .query = request.query,
+                            .body = request.body,
+                            .caller = request.caller,
+                            .role = std::string(role_name(request.role)),
+                            .request_id = request.request_id,
+                            .max_response = max_response};
   // It may have been a member of the body, from which it has been removed.
   if (request.dry_run) copy.query["dryRun"] = "true";
   for (const char* const name : {"accept", "idempotency-age", "idempotency-key", "if-match"})
@@ -49,11 +49,11 @@ remoting::AdminRequest forwarded(const Request& request, std::size_t max_respons
   return copy;
 }
 
-using Pending = std::future<Result<remoting::AdminResponse>>;
+using Pending = std::future<Result<remote::AdminResponse>>;
 
 // The result is not valid if the member does not support forwarded requests.
-Pending send_to(const cluster::MemberInfo& member, const remoting::AdminRequest& request,
-                Duration timeout, const manage::LocalNode& node) {
+Pending send_to(const cluster::MemberInfo& member, const remote::AdminRequest& request,
+                Duration timeout, const operations::LocalNode& node) {
   if (!is_goaktd(member)) return {};
   return node.client()->call(member.node->remoting_address(), request, timeout).start();
 }
@@ -101,7 +101,7 @@ using Members = std::vector<cluster::MemberInfo>;
 
 // The members in a list such as "all" or "self,n2", each once.
 tl::expected<Members, ProblemDetails> listed_members(std::string_view list,
-                                                     const manage::LocalNode& node) {
+                                                     const operations::LocalNode& node) {
   Members all = node.cluster() == nullptr ? present_members(node) : known_members(node);
   std::erase_if(all, [](const auto& one) { return one.state == gossip::State::left; });
   if (list == "all") return all;
@@ -167,7 +167,7 @@ bool is_goaktd(const cluster::MemberInfo& member) {
          member.node->remoting_port != 0;
 }
 
-std::vector<cluster::MemberInfo> known_members(const manage::LocalNode& node) {
+std::vector<cluster::MemberInfo> known_members(const operations::LocalNode& node) {
   if (node.cluster() == nullptr) return {};
   auto members = node.cluster()->roster.members();
   const auto address = [](const cluster::MemberInfo& member) {
@@ -178,7 +178,7 @@ std::vector<cluster::MemberInfo> known_members(const manage::LocalNode& node) {
   return members;
 }
 
-std::vector<cluster::MemberInfo> present_members(const manage::LocalNode& node) {
+std::vector<cluster::MemberInfo> present_members(const operations::LocalNode& node) {
   if (node.cluster() == nullptr) {
     cluster::MemberInfo self;
     self.id = node.id();
@@ -191,7 +191,7 @@ std::vector<cluster::MemberInfo> present_members(const manage::LocalNode& node) 
   return members;
 }
 
-std::optional<cluster::MemberInfo> find_goaktd(const manage::LocalNode& node,
+std::optional<cluster::MemberInfo> find_goaktd(const operations::LocalNode& node,
                                                std::string_view remoting_address) {
   for (auto& member : present_members(node))
     if (is_goaktd(member) && member.node->remoting_address().text() == remoting_address)
@@ -200,19 +200,19 @@ std::optional<cluster::MemberInfo> find_goaktd(const manage::LocalNode& node,
 }
 
 MemberResponse ask_member(const Request& request, const cluster::MemberInfo& member,
-                          const manage::LocalNode& node) {
+                          const operations::LocalNode& node) {
   const Request copy = without_target(request);
-  return wait_for(send_to(member, forwarded(copy, remoting::AdminRequest::kMaxBody),
+  return wait_for(send_to(member, forwarded(copy, remote::AdminRequest::kMaxBody),
                           timeout_of(copy, member, kReadTimeout), node),
                   member, copy);
 }
 
 MemberResponses::MemberResponses(Request request, std::vector<cluster::MemberInfo> members,
-                                 const Router& here, const manage::LocalNode& node,
+                                 const Router& here, const operations::LocalNode& node,
                                  Duration read_timeout)
     : request_(without_target(std::move(request))), members_(std::move(members)) {
   const auto copy =
-      forwarded(request_, std::min(remoting::AdminRequest::kMaxBody,
+      forwarded(request_, std::min(remote::AdminRequest::kMaxBody,
                                    kMaxTotal / std::max<std::size_t>(members_.size(), 1)));
   for (const cluster::MemberInfo& member : members_)
     pending_.push_back(
@@ -231,7 +231,7 @@ Response MemberResponses::next() {
 }
 
 HandlerResult ask_listed_members(const Request& request, const Router& here,
-                                 const manage::LocalNode& node) {
+                                 const operations::LocalNode& node) {
   const auto members = listed_members(request.query_value("nodes"), node);
   if (!members) return problem(members.error());
   MemberResponses responses(request, *members, here, node);

@@ -1,10 +1,10 @@
 #pragma once
 
-#include "goakt/server/admin/rest.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/remote/admin_request.h"
+#include "goakt/server/admin/rest.h"
 
 #include <chrono>
 #include <cstddef>
@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
@@ -29,11 +29,11 @@ ProblemDetails no_response(const std::string& node, const Error& error);
 // Returns true if the member is present and is a goaktd.
 bool is_goaktd(const cluster::MemberInfo& member);
 // The members of cluster::Roster, ordered by address. Empty without a cluster.
-std::vector<cluster::MemberInfo> known_members(const manage::LocalNode& node);
+std::vector<cluster::MemberInfo> known_members(const operations::LocalNode& node);
 // Those that are present, this node included. Without a cluster, only this node.
-std::vector<cluster::MemberInfo> present_members(const manage::LocalNode& node);
+std::vector<cluster::MemberInfo> present_members(const operations::LocalNode& node);
 // The present goaktd with that remoting address, IP:PORT.
-std::optional<cluster::MemberInfo> find_goaktd(const manage::LocalNode& node,
+std::optional<cluster::MemberInfo> find_goaktd(const operations::LocalNode& node,
                                                std::string_view remoting_address);
 
 // How long another member may take to respond to a GET request, in addition to the time for which
@@ -41,12 +41,12 @@ std::optional<cluster::MemberInfo> find_goaktd(const manage::LocalNode& node,
 inline constexpr std::chrono::seconds kReadTimeout{5};
 
 struct MemberResponse : Response {
-  bool is_declined = false;  // as in remoting::AdminResponse
+  bool is_declined = false;  // as in remote::AdminResponse
 };
 
 // Sends the request to another member and waits for the response: see MemberResponses::next().
 MemberResponse ask_member(const Request& request, const cluster::MemberInfo& member,
-                          const manage::LocalNode& node);
+                          const operations::LocalNode& node);
 
 // The responses to one request, which several members handle at the same time.
 class MemberResponses {
@@ -57,7 +57,7 @@ class MemberResponses {
   // Sends the request, without the parameters that choose the node, to all `members`. `here`
   // handles that of this node, before the constructor returns. `node` must outlive this object.
   MemberResponses(Request request, std::vector<cluster::MemberInfo> members, const Router& here,
-                  const manage::LocalNode& node, Duration read_timeout = kReadTimeout);
+                  const operations::LocalNode& node, Duration read_timeout = kReadTimeout);
 
   // Waits for the response of the next member, in the order of `members`, for at most the time that
   // the request may take. If the member does not respond, the response is a problem document:
@@ -69,13 +69,13 @@ class MemberResponses {
   const std::vector<cluster::MemberInfo> members_;
   Response own_;
   // One for each member. Not valid for this node and those that run GoAkt.
-  std::vector<std::future<Result<remoting::AdminResponse>>> pending_;
+  std::vector<std::future<Result<remote::AdminResponse>>> pending_;
   std::size_t next_ = 0;
 };
 
 // Responds to a GET request with the documents of the members in its query parameter `nodes`:
 // "all", which includes those that have failed, or a list separated by commas.
 HandlerResult ask_listed_members(const Request& request, const Router& here,
-                                 const manage::LocalNode& node);
+                                 const operations::LocalNode& node);
 
 }  // namespace goakt::admin

@@ -1,13 +1,13 @@
 #include "goakt/server/admin/forwarding/peer_actor.h"
 
-#include "goakt/server/admin/forwarding/member_request.h"
-#include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/remote/actor_calls.h"
 #include "goakt/remote/wire/member_requests.h"
+#include "goakt/server/admin/forwarding/member_request.h"
+#include "goakt/server/admin/resources/actor_json.h"
 
 #include <algorithm>
 #include <optional>
@@ -16,7 +16,7 @@
 
 namespace goakt::admin {
 
-using remoting::RemoteState;
+using remote::RemoteState;
 
 namespace {
 
@@ -37,12 +37,12 @@ Result<Json> peer_actor_header(const Peer& peer, const Address& actor, const cha
   const std::string name = peer_name(actor);
   Json json;
   json.set("kind", document).set("name", actor.name()).set("address", actor.text());
-  GOAKT_TRY(const auto kind, if_known(peer.ask(remoting::GetKind{name})));
+  GOAKT_TRY(const auto kind, if_known(peer.ask(remote::GetKind{name})));
   if (kind) json.set("actorKind", *kind);
   json.set("node", peer.node_name);
   if (actor.has_parent()) json.set("parent", actor.parent_name());
   GOAKT_TRY(const std::string state, peer_state(peer, name));
-  GOAKT_TRY(const bool relocatable, peer.ask(remoting::IsInState{name, RemoteState::relocatable}));
+  GOAKT_TRY(const bool relocatable, peer.ask(remote::IsInState{name, RemoteState::relocatable}));
   json.set("state", state).set("relocatable", relocatable);
   if (names::is_reserved(actor.name())) json.set("system", true);
   return json;
@@ -65,17 +65,17 @@ std::string peer_name(const Address& actor) {
 }
 
 Result<std::string> peer_state(const Peer& peer, const std::string& name) {
-  GOAKT_TRY(const bool suspended, peer.ask(remoting::IsInState{name, RemoteState::suspended}));
+  GOAKT_TRY(const bool suspended, peer.ask(remote::IsInState{name, RemoteState::suspended}));
   if (suspended) return "suspended";
-  GOAKT_TRY(const bool stopping, peer.ask(remoting::IsInState{name, RemoteState::stopping}));
+  GOAKT_TRY(const bool stopping, peer.ask(remote::IsInState{name, RemoteState::stopping}));
   if (stopping) return "stopping";
-  GOAKT_TRY(const bool running, peer.ask(remoting::IsInState{name, RemoteState::running}));
+  GOAKT_TRY(const bool running, peer.ask(remote::IsInState{name, RemoteState::running}));
   return running ? "running" : "stopped";
 }
 
 Result<Json> peer_actor_summary(const Peer& peer, const Address& actor) {
   GOAKT_TRY(Json json, peer_actor_header(peer, actor, "ActorSummary"));
-  GOAKT_TRY(const auto metric, if_known(peer.ask(remoting::GetMetric{peer_name(actor)})));
+  GOAKT_TRY(const auto metric, if_known(peer.ask(remote::GetMetric{peer_name(actor)})));
   json.set("metrics", peer_metrics(metric));
   return json;
 }
@@ -83,19 +83,19 @@ Result<Json> peer_actor_summary(const Peer& peer, const Address& actor) {
 Result<Json> peer_actor_document(const Peer& peer, const Address& actor) {
   const std::string name = peer_name(actor);
   GOAKT_TRY(Json json, peer_actor_header(peer, actor, "Actor"));
-  GOAKT_TRY(const bool singleton, peer.ask(remoting::IsInState{name, RemoteState::singleton}));
+  GOAKT_TRY(const bool singleton, peer.ask(remote::IsInState{name, RemoteState::singleton}));
   json.set("singleton", singleton);
-  GOAKT_TRY(const auto role, if_known(peer.ask(remoting::GetRole{name})));
+  GOAKT_TRY(const auto role, if_known(peer.ask(remote::GetRole{name})));
   if (role && !role->empty()) json.set("role", *role);
-  GOAKT_TRY(const auto passivation, if_known(peer.ask(remoting::GetPassivation{name})));
+  GOAKT_TRY(const auto passivation, if_known(peer.ask(remote::GetPassivation{name})));
   if (passivation) json.set("passivation", passivation_json(*passivation));
-  GOAKT_TRY(const auto dependencies, if_known(peer.ask(remoting::GetDependencies{name})));
+  GOAKT_TRY(const auto dependencies, if_known(peer.ask(remote::GetDependencies{name})));
   if (dependencies) {
     Json ids = Json::array();
     for (const std::string& id : *dependencies) ids.push_back(id);
     json.set("dependencies", std::move(ids));
   }
-  GOAKT_TRY(const auto metric, if_known(peer.ask(remoting::GetMetric{name})));
+  GOAKT_TRY(const auto metric, if_known(peer.ask(remote::GetMetric{name})));
   Json metrics = peer_metrics(metric);
   if (metric) {
     metrics.set("reinstated", metric->reinstated).set("deadLetters", metric->dead_letters);
@@ -108,7 +108,7 @@ Result<Json> peer_actor_document(const Peer& peer, const Address& actor) {
 }
 
 Result<Json> remote_actor_document(const Request& request, const Peer& peer, const Address& actor,
-                                   const manage::LocalNode& node) {
+                                   const operations::LocalNode& node) {
   if (const auto member = find_goaktd(node, remoting_address_of(peer))) {
     Request about_actor;
     about_actor.method = "GET";
@@ -134,11 +134,11 @@ Result<Json> peer_subtree(const Peer& peer, const std::string& name, std::int64_
   Json json;
   json.set("name", name.substr(name.rfind('/') + 1));
   if (!names::is_reserved(name)) {
-    GOAKT_TRY(const auto kind, if_known(peer.ask(remoting::GetKind{name})));
+    GOAKT_TRY(const auto kind, if_known(peer.ask(remote::GetKind{name})));
     GOAKT_TRY(const std::string state, peer_state(peer, name));
     if (kind) json.set("kind", *kind);
     json.set("state", state);
-    GOAKT_TRY(const auto metric, if_known(peer.ask(remoting::GetMetric{name})));
+    GOAKT_TRY(const auto metric, if_known(peer.ask(remote::GetMetric{name})));
     if (metric) {
       json.set("processed", metric->processed).set("restarts", metric->restarts);
       json.set("failures", metric->failures);

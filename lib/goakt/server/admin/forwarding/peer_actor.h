@@ -1,19 +1,19 @@
 #pragma once
 
-#include "goakt/server/admin/rest.h"
 #include "goakt/base/address.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/result.h"
 #include "goakt/remote/wire/call.h"
+#include "goakt/server/admin/rest.h"
 
 #include <cstdint>
 #include <string>
 #include <string_view>
 #include <utility>
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
@@ -45,7 +45,7 @@ std::string peer_name(const Address& actor);
 // peer_actor_document(). `request` is the caller's.
 [[nodiscard]] Result<Json> remote_actor_document(const Request& request, const Peer& peer,
                                                  const Address& actor,
-                                                 const manage::LocalNode& node);
+                                                 const operations::LocalNode& node);
 
 struct PeerTreeShape {
   std::int64_t max_children;

@@ -1,11 +1,5 @@
 #include "goakt/server/admin/forwarding/remoting_adapter.h"
 
-#include "goakt/server/admin/forwarding/member_request.h"
-#include "goakt/server/admin/forwarding/peer_actor.h"
-#include "goakt/server/admin/resources/cursor.h"
-#include "goakt/server/admin/resources/query_values.h"
-#include "goakt/server/admin/resources/spawn_body.h"
-#include "goakt/server/admin/resources/spawn_plan.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
@@ -15,6 +9,12 @@
 #include "goakt/remote/actor_calls.h"
 #include "goakt/remote/client.h"
 #include "goakt/remote/wire/member_requests.h"
+#include "goakt/server/admin/forwarding/member_request.h"
+#include "goakt/server/admin/forwarding/peer_actor.h"
+#include "goakt/server/admin/resources/cursor.h"
+#include "goakt/server/admin/resources/query_values.h"
+#include "goakt/server/admin/resources/spawn_body.h"
+#include "goakt/server/admin/resources/spawn_plan.h"
 
 #include <algorithm>
 #include <chrono>
@@ -23,7 +23,7 @@
 
 namespace goakt::admin::remoting_adapter {
 
-using remoting::CommandActor;
+using remote::CommandActor;
 
 namespace {
 
@@ -41,8 +41,8 @@ std::string_view name_of(const Request& request) {
 }
 
 // Converts the error of a call to another node.
-tl::unexpected<ProblemDetails> call_problem(const Request& request, const manage::LocalNode& node,
-                                            const Error& error) {
+tl::unexpected<ProblemDetails> call_problem(const Request& request,
+                                            const operations::LocalNode& node, const Error& error) {
   const std::string target = node.name_of(request.target_node);
   const std::string where = " at " + target;
   if (error.is(ErrorCode::address_not_found)) {
@@ -65,18 +65,18 @@ struct Found {
   Address address;
 };
 
-Peer peer_of(const Request& request, const manage::LocalNode& node,
+Peer peer_of(const Request& request, const operations::LocalNode& node,
              Duration timeout = kCallTimeout) {
   return {*node.client(), parse_host_port(request.target_node).value_or(HostPort()),
           time_for_peer(request, timeout), node.name_of(request.target_node)};
 }
 
-Peer peer_at(const Address& actor, const manage::LocalNode& node, Duration timeout) {
+Peer peer_at(const Address& actor, const operations::LocalNode& node, Duration timeout) {
   return {*node.client(), wire::node_of(actor), timeout, node.name_of(actor.host_port())};
 }
 
 tl::expected<Found, ProblemDetails> find_actor(const Request& request,
-                                               const manage::LocalNode& node,
+                                               const operations::LocalNode& node,
                                                Duration timeout = kCallTimeout) {
   Peer peer = peer_of(request, node, timeout);
   auto address = peer.ask(wire::FindActor{std::string(name_of(request))});
@@ -93,15 +93,15 @@ tl::expected<Found, ProblemDetails> find_actor(const Request& request,
 }
 
 tl::expected<Found, ProblemDetails> find_peer_user_actor(const Request& request,
-                                                         const manage::LocalNode& node) {
+                                                         const operations::LocalNode& node) {
   const std::string_view name = name_of(request);
   if (names::is_reserved(name.substr(name.rfind('/') + 1)))
     return problem(Problem::system_actor, std::string(name) + " belongs to the runtime");
   return find_actor(request, node);
 }
 
-HandlerResult document_of(const Request& request, const Found& actor, const manage::LocalNode& node,
-                          int status = 200) {
+HandlerResult document_of(const Request& request, const Found& actor,
+                          const operations::LocalNode& node, int status = 200) {
   auto document = remote_actor_document(request, actor.peer, actor.address, node);
   if (!document) return call_problem(request, node, document.error());
   return json_response(*document, status);
@@ -129,20 +129,21 @@ Status walk(const Peer& peer, std::string_view above, bool deep, std::size_t mos
 // Returns true if the request is fulfilled by an existing actor. Checked first, because a node
 // responds to a spawn request for an existing name as if it had spawned the actor.
 tl::expected<bool, ProblemDetails> exists_already(const Request& request,
-                                                  const manage::LocalNode& node, const Peer& peer,
-                                                  const manage::SpawnRequest& spawn,
+                                                  const operations::LocalNode& node,
+                                                  const Peer& peer,
+                                                  const operations::SpawnRequest& spawn,
                                                   const std::string& full) {
   const auto there = peer.ask(wire::FindActor{full});
   if (!there && there.error().is(ErrorCode::address_not_found)) return false;
   if (!there) return call_problem(request, node, there.error());
-  const auto kind = peer.ask(remoting::GetKind{full});
+  const auto kind = peer.ask(remote::GetKind{full});
   if (spawn.if_absent && kind && names::is_same_type(*kind, spawn.kind)) return true;
   return problem(Problem::already_exists,
                  "the actor " + full + " exists" + (kind ? " and is of kind " + *kind : ""));
 }
 
 // A command for an existing actor.
-Prepared plan_command(const Request& request, const manage::LocalNode& node,
+Prepared plan_command(const Request& request, const operations::LocalNode& node,
                       const std::string& verb, CommandActor::Verb act) {
   auto actor = find_peer_user_actor(request, node);
   if (!actor) return problem(actor.error());
@@ -160,13 +161,13 @@ Prepared plan_command(const Request& request, const manage::LocalNode& node,
 }  // namespace
 
 OrProblem<Address> look_up(const std::string& actor, const Request& request,
-                           const manage::LocalNode& node) {
+                           const operations::LocalNode& node) {
   auto address = peer_of(request, node).ask(wire::FindActor{actor});
   if (!address) return call_problem(request, node, address.error());
   return *std::move(address);
 }
 
-OrProblem<Pid> find_peer_pid(const Request& request, const manage::LocalNode& node,
+OrProblem<Pid> find_peer_pid(const Request& request, const operations::LocalNode& node,
                              Duration timeout) {
   const auto actor = find_actor(request, node, timeout);
   if (!actor) return problem(actor.error());
@@ -175,7 +176,7 @@ OrProblem<Pid> find_peer_pid(const Request& request, const manage::LocalNode& no
   return *pid;
 }
 
-Prepared ping(const Request& request, const manage::LocalNode& node) {
+Prepared ping(const Request& request, const operations::LocalNode& node) {
   const auto count = ping_count(request);
   if (!count) return problem(count.error());
   return PlannedChange{
@@ -198,13 +199,13 @@ Prepared ping(const Request& request, const manage::LocalNode& node) {
       }};
 }
 
-HandlerResult get_actor(const Request& request, const manage::LocalNode& node) {
+HandlerResult get_actor(const Request& request, const operations::LocalNode& node) {
   const auto actor = find_actor(request, node);
   if (!actor) return problem(actor.error());
   return document_of(request, *actor, node);
 }
 
-HandlerResult list_actors(const Request& request, const manage::LocalNode& node) {
+HandlerResult list_actors(const Request& request, const operations::LocalNode& node) {
   for (const auto& [key, value] : request.query) {
     if (key != "state" && key != "role" && key != "filter" && key != "sort" && key != "system")
       continue;
@@ -249,7 +250,7 @@ HandlerResult list_actors(const Request& request, const manage::LocalNode& node)
   return json_response(list_json(std::move(items), std::move(next)));
 }
 
-HandlerResult get_tree(const Request& request, const manage::LocalNode& node) {
+HandlerResult get_tree(const Request& request, const operations::LocalNode& node) {
   const auto depth = query_number(request, "depth", 3, 0, 100);
   if (!depth) return problem(depth.error());
   const auto most = query_number(request, "maxChildren", 20, 1, 10'000);
@@ -282,8 +283,8 @@ HandlerResult get_tree(const Request& request, const manage::LocalNode& node) {
   return json_response(json);
 }
 
-Prepared spawn_actor(const Request& request, const manage::LocalNode& node,
-                     const manage::Spawner& spawner) {
+Prepared spawn_actor(const Request& request, const operations::LocalNode& node,
+                     const operations::Spawner& spawner) {
   auto spawn = read_spawn(request, node);
   if (!spawn) return problem(std::move(spawn).error());
   // The placer respects cordons, which GoAkt's request to spawn does not report.
@@ -305,8 +306,8 @@ Prepared spawn_actor(const Request& request, const manage::LocalNode& node,
       [&request, &node, spawn = *std::move(spawn), there = *there, full]() -> HandlerResult {
         const Peer starter = peer_of(request, node, kCommandTimeout);
         auto made = there ? starter.ask(wire::FindActor{full})
-                          : starter.ask(remoting::RemoteSpawn{spawn.name, spawn.kind, spawn.parent,
-                                                              spawn.options});
+                          : starter.ask(remote::RemoteSpawn{spawn.name, spawn.kind, spawn.parent,
+                                                            spawn.options});
         if (!made) return call_problem(request, node, made.error());
         HandlerResult reply = document_of(request, {starter, *made}, node, 201);
         if (reply) {
@@ -317,7 +318,7 @@ Prepared spawn_actor(const Request& request, const manage::LocalNode& node,
       }};
 }
 
-Prepared stop_actor(const Request& request, const manage::LocalNode& node) {
+Prepared stop_actor(const Request& request, const operations::LocalNode& node) {
   const std::string name(name_of(request));
   const auto actor = find_peer_user_actor(request, node);
   if (!actor && query_flag(request, "ifExists") && actor.error().code() == Problem::actor_not_found)
@@ -336,11 +337,11 @@ Prepared stop_actor(const Request& request, const manage::LocalNode& node) {
       }};
 }
 
-Prepared restart_actor(const Request& request, const manage::LocalNode& node) {
+Prepared restart_actor(const Request& request, const operations::LocalNode& node) {
   return plan_command(request, node, "restart", CommandActor::Verb::restart);
 }
 
-Prepared reinstate_actor(const Request& request, const manage::LocalNode& node) {
+Prepared reinstate_actor(const Request& request, const operations::LocalNode& node) {
   return plan_command(request, node, "reinstate", CommandActor::Verb::reinstate);
 }
 

@@ -1,32 +1,32 @@
 #include "goakt/actor/ports/remote.h"
-#include "goakt/server/admin/metrics/families.h"
-#include "goakt/server/admin/resources/members.h"
-#include "goakt/cluster/members/io/roster.h"
-#include "goakt/cluster/members/split_brain_resolver.h"
-#include "goakt/cluster/names/io/actor_directory.h"
-#include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/cluster/crdt/inspection.h"
 #include "goakt/cluster/discovery/peer_finder.h"
 #include "goakt/cluster/dmap/io/map_service.h"
 #include "goakt/cluster/gossip/packet.h"
+#include "goakt/cluster/members/io/roster.h"
+#include "goakt/cluster/members/split_brain_resolver.h"
+#include "goakt/cluster/names/io/actor_directory.h"
+#include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/metered_store.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remote/client.h"
+#include "goakt/server/admin/metrics/families.h"
+#include "goakt/server/admin/resources/members.h"
 
 #include <chrono>
 #include <map>
 
 namespace goakt::admin {
 
-void add_data_metrics(Exposition& out, const manage::LocalNode& node) {
-  const data::KeyCounts keys = data::count_keys(node.system());
+void add_data_metrics(Exposition& out, const operations::LocalNode& node) {
+  const crdt::KeyCounts keys = crdt::count_keys(node.system());
   out.gauge("goakt_replicated_keys", "Keys of replicated data that have a value.",
             static_cast<double>(keys.values));
   out.gauge("goakt_replicated_tombstones", "Deleted keys whose tombstones have not expired.",
             static_cast<double>(keys.tombstones));
   if (node.cluster() == nullptr) return;
-  const data::ReplicationStatus status = data::replication_status(node.system());
+  const crdt::ReplicationStatus status = crdt::replication_status(node.system());
   out.gauge("goakt_replication_peers", "Other members that replicate data.",
             static_cast<double>(status.peers));
   out.counter("goakt_replication_messages_sent_total", "Messages sent to other replicators.",
@@ -40,7 +40,7 @@ void add_data_metrics(Exposition& out, const manage::LocalNode& node) {
 
 // What this node sends to other nodes, and their connections to it.
 void add_remoting_metrics(Exposition& out, node::Remoting& link) {
-  const remoting::ClientStats sent = link.client().stats();
+  const remote::ClientStats sent = link.client().stats();
   out.counter("goakt_remoting_tells_total", "Tells to actors of other nodes.",
               static_cast<double>(sent.tells));
   out.counter("goakt_remoting_tells_failed_total",
@@ -77,7 +77,7 @@ void add_remoting_metrics(Exposition& out, node::Remoting& link) {
 }
 
 // The members of the cluster, and the state of the gossip protocol.
-void add_membership_metrics(Exposition& out, const manage::LocalNode& node,
+void add_membership_metrics(Exposition& out, const operations::LocalNode& node,
                             const cluster::Membership& cluster) {
   using gossip::State;
 
@@ -153,8 +153,8 @@ void add_discovery_metrics(Exposition& out, const discovery::PeerFinder& finder)
     out.sample({{"provider", one.provider}}, static_cast<double>(one.addresses.size()));
 }
 
-void add_registry_metrics(Exposition& out, const manage::Registry& registry) {
-  using manage::MeteredStore;
+void add_registry_metrics(Exposition& out, const operations::Registry& registry) {
+  using operations::MeteredStore;
   const MeteredStore::AllCalls all = registry.store.calls();
   out.family("goakt_store_request_seconds", MetricType::histogram,
              "Duration of requests to the actor registry, including those that have failed.");

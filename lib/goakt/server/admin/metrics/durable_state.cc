@@ -1,10 +1,10 @@
 #include "goakt/durable/activities/activity_metrics.h"
-#include "goakt/durable/transactions/state_access.h"
 #include "goakt/durable/query/backfill_host.h"
+#include "goakt/durable/storage/client.h"
+#include "goakt/durable/transactions/state_access.h"
+#include "goakt/node/operations/local_node.h"
 #include "goakt/server/admin/metrics/families.h"
 #include "goakt/server/admin/metrics/per_kind.h"
-#include "goakt/node/operations/local_node.h"
-#include "goakt/durable/storage/client.h"
 
 #include <algorithm>
 #include <chrono>
@@ -16,16 +16,16 @@ namespace goakt::admin {
 namespace {
 
 // Sorts the values of a histogram, multiplied by `unit`, into fewer buckets.
-observe::Buckets coarse(const Histogram& histogram, double unit,
+metrics::Buckets coarse(const Histogram& histogram, double unit,
                         std::initializer_list<double> bounds) {
-  observe::Buckets result{{}, histogram.count(), static_cast<double>(histogram.sum()) * unit};
+  metrics::Buckets result{{}, histogram.count(), static_cast<double>(histogram.sum()) * unit};
   for (const double bound : bounds)
     result.buckets.emplace_back(bound, histogram.at_most(static_cast<std::uint64_t>(bound / unit)));
   return result;
 }
 
 void add_projection_metrics(Exposition& out,
-                            const std::vector<state::ProjectionMonitor::Observed>& all) {
+                            const std::vector<storage::ProjectionMonitor::Observed>& all) {
   out.gauge("goakt_projections_stopped",
             "Projections that have stopped at an event, or have not advanced for a minute.",
             static_cast<double>(std::ranges::count_if(
@@ -45,10 +45,10 @@ void add_projection_metrics(Exposition& out,
 
 }  // namespace
 
-void add_state_metrics(Exposition& out, const manage::LocalNode& node) {
-  const state::Client* const database = state_client(node.system());
+void add_state_metrics(Exposition& out, const operations::LocalNode& node) {
+  const storage::Client* const database = state_client(node.system());
   if (database == nullptr) return;
-  const state::ClientMetrics seen = database->metrics();
+  const storage::ClientMetrics seen = database->metrics();
   out.gauge("goakt_state_up", "1 if the database of durable grains serves this node.",
             database->is_available() ? 1 : 0);
   out.gauge("goakt_state_blocked_requests",
@@ -83,7 +83,7 @@ void add_state_metrics(Exposition& out, const manage::LocalNode& node) {
   out.gauge("goakt_state_message_delay_seconds",
             "How long the oldest durable message or reminder of all nodes has been due.",
             std::chrono::duration<double>(seen.backlog.delay).count());
-  const state::WakerMetrics woken = database->waker().metrics();
+  const storage::WakerMetrics woken = database->waker().metrics();
   out.counter("goakt_state_wake_ups_total",
               "Receivers of due messages that the polls of this node have taken.",
               static_cast<double>(woken.polled));
@@ -114,7 +114,7 @@ void add_activity_metrics(Exposition& out, const ActorSystem& system) {
                coarse(kind.duration_ns, 1e-9, {0.005, 0.025, 0.1, 0.5, 2.5, 10, 60}));
 }
 
-void add_index_metrics(Exposition& out, const manage::LocalNode& node) {
+void add_index_metrics(Exposition& out, const operations::LocalNode& node) {
   const std::vector<IndexStatus> kinds = index_status(node.system());
   if (kinds.empty()) return;
   out.family("goakt_index_complete", MetricType::gauge,

@@ -1,16 +1,16 @@
-#include "goakt/server/admin/admin_metrics.h"
-#include "goakt/server/admin/metrics/families.h"
-#include "goakt/server/admin/routes/routes.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/resources.h"
-#include "goakt/node/operations/operations.h"
+#include "goakt/net/tls.h"
 #include "goakt/node/operations/health.h"
 #include "goakt/node/operations/local_node.h"
-#include "goakt/net/tls.h"
+#include "goakt/node/operations/operations.h"
 #include "goakt/node/remoting.h"
 #include "goakt/node/telemetry/audit_log.h"
 #include "goakt/node/telemetry/trace_exporter.h"
 #include "goakt/plugin/plugin.h"
+#include "goakt/server/admin/admin_metrics.h"
+#include "goakt/server/admin/metrics/families.h"
+#include "goakt/server/admin/routes/routes.h"
 
 #include <chrono>
 #include <cstdio>
@@ -85,7 +85,7 @@ void add_certificate_metrics(Exposition& out, const MetricSources& sources,
       out.sample({{"certificate", use}}, static_cast<double>(expiry->time_since_epoch().count()));
 }
 
-void add_process_metrics(Exposition& out, const manage::LocalNode& node) {
+void add_process_metrics(Exposition& out, const operations::LocalNode& node) {
   out.counter("process_cpu_seconds_total", "Processor time.", cpu_seconds());
   unsigned long size = 0;
   unsigned long resident = 0;
@@ -108,7 +108,7 @@ void add_process_metrics(Exposition& out, const manage::LocalNode& node) {
 }
 
 void add_application_metrics(Exposition& out, const MetricSources& sources) {
-  if (const observe::TraceExporter* const exporter = sources.trace_exporter)
+  if (const telemetry::TraceExporter* const exporter = sources.trace_exporter)
     out.family("goakt_spans_total", MetricType::counter,
                "Spans that the collector has accepted, and spans that were dropped.")
         .sample({{"result", "exported"}}, static_cast<double>(exporter->exported()))

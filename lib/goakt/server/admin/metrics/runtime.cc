@@ -1,14 +1,14 @@
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/quarantine/quarantine.h"
-#include "goakt/stream/runtime/stream_metrics.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/plugin/plugin.h"
+#include "goakt/remote/reliable/flows.h"
 #include "goakt/server/admin/metrics/families.h"
 #include "goakt/server/admin/metrics/per_kind.h"
 #include "goakt/server/admin/resources/each_actor.h"
 #include "goakt/server/admin/resources/members.h"
-#include "goakt/remote/reliable/flows.h"
-#include "goakt/node/operations/local_node.h"
-#include "goakt/plugin/plugin.h"
+#include "goakt/stream/runtime/stream_metrics.h"
 
 #include <algorithm>
 #include <chrono>
@@ -56,8 +56,8 @@ std::vector<KindMetric> kinds_of(ActorSystem& system) {
   return kinds;
 }
 
-observe::Buckets in_seconds(const PowerHistogram& ns) {
-  observe::Buckets result{{}, ns.count, static_cast<double>(ns.sum) * 1e-9};
+metrics::Buckets in_seconds(const PowerHistogram& ns) {
+  metrics::Buckets result{{}, ns.count, static_cast<double>(ns.sum) * 1e-9};
   for (const double bound : {1e-6, 1e-5, 1e-4, 1e-3, 1e-2, 0.1, 1.0, 10.0})
     result.buckets.emplace_back(bound, ns.at_most(static_cast<std::uint64_t>(bound * 1e9)));
   return result;
@@ -89,7 +89,7 @@ constexpr KindFamily kKindFamilies[] = {
 }  // namespace
 
 // Visits every actor, unless none of these families is wanted.
-void add_actor_metrics(Exposition& out, const manage::LocalNode& node) {
+void add_actor_metrics(Exposition& out, const operations::LocalNode& node) {
   constexpr std::string_view kDurations = "goakt_message_processing_seconds";
   const auto is_wanted = [&out](const KindFamily& family) { return out.wants(family.name); };
   if (!out.wants(kDurations) && std::ranges::none_of(kKindFamilies, is_wanted)) return;
@@ -102,7 +102,7 @@ void add_actor_metrics(Exposition& out, const manage::LocalNode& node) {
     if (kind.processing.count != 0) out.sample({{"kind", kind.kind}}, in_seconds(kind.processing));
 }
 
-void add_grain_metrics(Exposition& out, const manage::LocalNode& node) {
+void add_grain_metrics(Exposition& out, const operations::LocalNode& node) {
   const std::vector<GrainKindMetric> kinds = GrainAccess(node.system()).metrics();
   if (kinds.empty()) return;
   per_kind(out, kinds, "goakt_grains", MetricType::gauge, "Number of active grains.",
@@ -118,7 +118,7 @@ void add_grain_metrics(Exposition& out, const manage::LocalNode& node) {
            &GrainKindMetric::moves_to_newer);
 }
 
-void add_stream_metrics(Exposition& out, const manage::LocalNode& node) {
+void add_stream_metrics(Exposition& out, const operations::LocalNode& node) {
   const std::vector<StreamMetric> streams = stream_metrics(node.system());
   if (streams.empty()) return;
   const auto per_stream = [&](std::string_view name, std::string_view help, auto value) {
@@ -139,9 +139,9 @@ void add_stream_metrics(Exposition& out, const manage::LocalNode& node) {
       [](const StreamMetric& one) { return std::chrono::duration<double>(one.waited).count(); });
 }
 
-void add_flow_metrics(Exposition& out, const manage::LocalNode& node) {
-  using delivery::FlowStatus;
-  const std::vector<FlowStatus> flows = delivery::Flows::of(node.system()).status();
+void add_flow_metrics(Exposition& out, const operations::LocalNode& node) {
+  using reliable::FlowStatus;
+  const std::vector<FlowStatus> flows = reliable::Flows::of(node.system()).status();
   if (flows.empty()) return;
   const auto per_endpoint = [&](std::string_view name, MetricType type, std::string_view help,
                                 auto value) {
@@ -167,9 +167,9 @@ void add_flow_metrics(Exposition& out, const manage::LocalNode& node) {
 
 // The current mailbox depths of all user actors and grains. They are read one by one, because the
 // counters by kind have neither these buckets nor the maximum.
-void add_mailbox_metrics(Exposition& out, const manage::LocalNode& node) {
+void add_mailbox_metrics(Exposition& out, const operations::LocalNode& node) {
   if (!out.wants("goakt_mailbox_depth") && !out.wants("goakt_mailbox_depth_max")) return;
-  observe::Buckets depths{{0, 1, 10, 100, 1'000, 10'000, 100'000}};
+  metrics::Buckets depths{{0, 1, 10, 100, 1'000, 10'000, 100'000}};
   std::uint64_t fullest = 0;
   for_each_actor_and_grain(node.system(), false, [&](const Pid& pid) {
     const std::uint64_t depth = pid.mailbox_depth();
@@ -183,7 +183,7 @@ void add_mailbox_metrics(Exposition& out, const manage::LocalNode& node) {
             static_cast<double>(fullest));
 }
 
-void add_runtime_metrics(Exposition& out, const manage::LocalNode& node) {
+void add_runtime_metrics(Exposition& out, const operations::LocalNode& node) {
   out.gauge("goakt_uptime_seconds", "Time since the actor system started.",
             std::chrono::duration<double>(node.system().uptime()).count());
   out.family("goakt_dead_letters_total", MetricType::counter,
@@ -244,7 +244,7 @@ void add_runtime_metrics(Exposition& out, const manage::LocalNode& node) {
   out.sample({{"version", GOAKT_VERSION}, {"build", library_build_id()}, {"impl", "cpp"}}, 1);
 }
 
-void add_quarantine_metrics(Exposition& out, const manage::LocalNode& node) {
+void add_quarantine_metrics(Exposition& out, const operations::LocalNode& node) {
   double quarantined = 0, actors = 0, types = 0;
   for (const Verdict& verdict : quarantine_of(node.system()).verdicts()) {
     if (verdict.scope == Verdict::Scope::actor)

@@ -1,7 +1,7 @@
 #include "goakt/server/admin/pipeline/idempotency.h"
 
-#include "goakt/server/admin/rest.h"
 #include "goakt/base/limits.h"
+#include "goakt/server/admin/rest.h"
 #include "goakt/server/common/auth/tokens.h"
 
 #include <algorithm>

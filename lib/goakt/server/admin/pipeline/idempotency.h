@@ -1,8 +1,8 @@
 #pragma once
 
-#include "goakt/server/admin/rest.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
+#include "goakt/server/admin/rest.h"
 
 #include <functional>
 #include <list>

@@ -42,7 +42,7 @@ IdentityProvider::IdentityProvider(const config::Settings& settings)
 }
 
 Result<std::unique_ptr<IdentityProvider>> IdentityProvider::open(const config::Settings& settings,
-                                                                 manage::Health& health,
+                                                                 operations::Health& health,
                                                                  Logger log) {
   if (settings.text("admin.jwt.jwks").empty()) return nullptr;
   std::unique_ptr<IdentityProvider> self(new IdentityProvider(settings));

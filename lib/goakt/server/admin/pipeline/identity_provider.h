@@ -1,8 +1,8 @@
 #pragma once
 
-#include "goakt/server/admin/rest.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
+#include "goakt/server/admin/rest.h"
 #include "goakt/server/common/auth/role_rule.h"
 #include "goakt/server/common/jwt/issuer.h"
 
@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::manage {
+namespace goakt::operations {
 class Health;
 }
 
@@ -26,7 +26,7 @@ class IdentityProvider {
   static std::vector<std::string> rule_problems(const config::Settings& settings);
   // Returns null without admin.jwt.jwks. `health` must outlive it. Errors: those of Issuer.
   [[nodiscard]] static Result<std::unique_ptr<IdentityProvider>> open(
-      const config::Settings& settings, manage::Health& health, Logger log);
+      const config::Settings& settings, operations::Health& health, Logger log);
 
   // See Issuer::prepare_reload().
   [[nodiscard]] Result<std::function<void()>> prepare_reload() { return issuer_->prepare_reload(); }

@@ -1,8 +1,8 @@
 #include "goakt/server/admin/pipeline/request_audit.h"
 
-#include "goakt/server/admin/rest.h"
 #include "goakt/base/text.h"
 #include "goakt/node/telemetry/audit_log.h"
+#include "goakt/server/admin/rest.h"
 #include "goakt/server/common/auth/tokens.h"
 
 #include <chrono>
@@ -10,7 +10,7 @@
 
 namespace goakt::admin {
 
-RequestAudit::RequestAudit(const observe::AuditLog& log, std::atomic<std::uint64_t>& suppressed,
+RequestAudit::RequestAudit(const telemetry::AuditLog& log, std::atomic<std::uint64_t>& suppressed,
                            const Clock& clock)
     : log_(log), suppressed_(suppressed), refusals_(kRefusalRate, kRefusalRate, clock) {}
 

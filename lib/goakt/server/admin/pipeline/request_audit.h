@@ -1,15 +1,15 @@
 #pragma once
 
-#include "goakt/server/admin/rest.h"
 #include "goakt/base/async/rate_limit.h"
 #include "goakt/base/clock.h"
+#include "goakt/server/admin/rest.h"
 
 #include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <string>
 
-namespace goakt::observe {
+namespace goakt::telemetry {
 class AuditLog;
 }
 
@@ -34,7 +34,7 @@ class RequestAudit {
   };
 
   // `suppressed` counts the refusals that get no entry. All arguments must outlive this object.
-  RequestAudit(const observe::AuditLog& log, std::atomic<std::uint64_t>& suppressed,
+  RequestAudit(const telemetry::AuditLog& log, std::atomic<std::uint64_t>& suppressed,
                const Clock& clock);
   ~RequestAudit();
 
@@ -48,7 +48,7 @@ class RequestAudit {
   void write(const Entry& entry, std::size_t max_text) const;
   void report_suppressed();
 
-  const observe::AuditLog& log_;
+  const telemetry::AuditLog& log_;
   std::atomic<std::uint64_t>& suppressed_;
   std::atomic<std::uint64_t> unreported_ = 0;
   RateLimit refusals_;

@@ -1,12 +1,12 @@
 #include "goakt/server/admin/pipeline/request_pipeline.h"
 
+#include "goakt/config/settings.h"
+#include "goakt/node/operations/local_node.h"
 #include "goakt/server/admin/console/console.h"
 #include "goakt/server/admin/pipeline/watch.h"
 #include "goakt/server/admin/resources/query_check.h"
 #include "goakt/server/admin/resources/query_values.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/config/settings.h"
-#include "goakt/node/operations/local_node.h"
 #include "goakt/server/common/auth/tokens.h"
 
 #include <algorithm>

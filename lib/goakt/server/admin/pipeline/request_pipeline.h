@@ -1,14 +1,14 @@
 #pragma once
 
+#include "goakt/base/async/rate_limit.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/result.h"
 #include "goakt/server/admin/admin_metrics.h"
 #include "goakt/server/admin/forwarding/forwarder.h"
 #include "goakt/server/admin/pipeline/idempotency.h"
 #include "goakt/server/admin/pipeline/identity_provider.h"
 #include "goakt/server/admin/pipeline/request_audit.h"
 #include "goakt/server/admin/rest.h"
-#include "goakt/base/async/rate_limit.h"
-#include "goakt/base/clock.h"
-#include "goakt/base/result.h"
 #include "goakt/server/common/auth/access.h"
 
 #include <atomic>
@@ -21,10 +21,10 @@ namespace goakt::config {
 class Settings;
 }
 
-namespace goakt::manage {
+namespace goakt::operations {
 class Health;
 class LocalNode;
-}  // namespace goakt::manage
+}  // namespace goakt::operations
 
 namespace goakt::admin {
 
@@ -35,9 +35,9 @@ class RequestPipeline {
  public:
   // All of these must outlive the pipeline.
   struct Parts {
-    const manage::LocalNode& node;
-    const manage::Health& health;
-    observe::AuditLog& audit_log;
+    const operations::LocalNode& node;
+    const operations::Health& health;
+    telemetry::AuditLog& audit_log;
     const Router& router;
     const Router& startup_routes;
     AdminMetrics& admin_metrics;
@@ -86,8 +86,8 @@ class RequestPipeline {
   void record_refusal(const Request& request, const Response& response, Duration took = {});
   void count(const Request& request, const Response& response, Duration took);
 
-  const manage::LocalNode& node_;
-  const manage::Health& health_;
+  const operations::LocalNode& node_;
+  const operations::Health& health_;
   const Router& router_;
   AdminMetrics& admin_metrics_;
   const Forwarder forwarder_;

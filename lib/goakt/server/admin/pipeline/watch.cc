@@ -1,7 +1,7 @@
 #include "goakt/server/admin/pipeline/watch.h"
 
-#include "goakt/server/admin/resources/object_stream.h"
 #include "goakt/base/formats/volatile_members.h"
+#include "goakt/server/admin/resources/object_stream.h"
 #include "goakt/server/common/query.h"
 
 #include <map>

@@ -2,12 +2,12 @@
 
 #include "goakt/durable/activities/activity.h"
 #include "goakt/durable/activities/activity_row.h"
-#include "goakt/server/admin/resources/visibility.h"
 #include "goakt/durable/storage/message_body.h"
+#include "goakt/server/admin/resources/visibility.h"
 
 namespace goakt::admin {
 
-void describe_activity(const state::Value& content, rest::Role role, Json& message) {
+void describe_activity(const storage::Value& content, server::Role role, Json& message) {
   if (content.type != goakt::internal::kStoredActivityType) return;
   StoredActivity stored;
   if (!stored.ParseFromString(content.bytes)) return;
@@ -18,9 +18,9 @@ void describe_activity(const state::Value& content, rest::Role role, Json& messa
     message.set("attempts", stored.failures()).set("error", visible_error(stored.error(), role));
 }
 
-bool has_failed(const state::MessageRow& row) {
+bool has_failed(const storage::MessageRow& row) {
   if (row.message.attempts > 0) return true;
-  const auto body = state::decode_message_body(row.message.body);
+  const auto body = storage::decode_message_body(row.message.body);
   StoredActivity stored;
   return body && body->message.type == goakt::internal::kStoredActivityType &&
          stored.ParseFromString(body->message.bytes) && stored.failures() > 0;

@@ -2,14 +2,14 @@
 
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/metric.h"
+#include "goakt/base/type_names.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/lookup.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/members.h"
 #include "goakt/server/admin/resources/query_values.h"
 #include "goakt/server/admin/resources/selection.h"
 #include "goakt/server/admin/rest.h"
-#include "goakt/base/type_names.h"
-#include "goakt/node/operations/local_node.h"
-#include "goakt/node/operations/lookup.h"
 
 #include <algorithm>
 #include <charconv>
@@ -118,8 +118,8 @@ std::string_view ActorFilter::values_of(Field field) {
   }
 }
 
-tl::expected<ActorFilter::Term, ProblemDetails> ActorFilter::parse(std::string_view text,
-                                                                   const manage::LocalNode& node) {
+tl::expected<ActorFilter::Term, ProblemDetails> ActorFilter::parse(
+    std::string_view text, const operations::LocalNode& node) {
   const auto at = text.find_first_of("=!<>~");
   if (at == std::string_view::npos || at == 0) return invalid_term(text, "is not a term");
   const auto* found =
@@ -175,7 +175,7 @@ tl::expected<ActorFilter::Term, ProblemDetails> ActorFilter::parse(std::string_v
 }
 
 tl::expected<ActorFilter, ProblemDetails> ActorFilter::of(const Request& request,
-                                                          const manage::LocalNode& node) {
+                                                          const operations::LocalNode& node) {
   ActorFilter filter;
   filter.is_node_paused_ = node.is_paused();
   const std::string_view prefix = request.query_value("prefix");

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
@@ -22,8 +22,8 @@ namespace goakt::admin {
 class ActorFilter {
  public:
   // Errors: invalid_argument; ambiguous_name for the parent.
-  [[nodiscard]] static tl::expected<ActorFilter, ProblemDetails> of(const Request& request,
-                                                                    const manage::LocalNode& node);
+  [[nodiscard]] static tl::expected<ActorFilter, ProblemDetails> of(
+      const Request& request, const operations::LocalNode& node);
 
   // Returns true if the actor fulfils all terms.
   bool matches(const Pid& pid) const;
@@ -60,7 +60,7 @@ class ActorFilter {
   // The values of a field that has a fixed set of them, joined by commas.
   static std::string_view values_of(Field field);
   [[nodiscard]] static tl::expected<Term, ProblemDetails> parse(std::string_view text,
-                                                                const manage::LocalNode& node);
+                                                                const operations::LocalNode& node);
   bool holds(const Term& term, const Pid& pid) const;
 
   bool is_node_paused_ = false;

@@ -5,10 +5,10 @@
 #include "goakt/actor/pid.h"
 #include "goakt/actor/supervisor.h"
 #include "goakt/actor/system.h"
-#include "goakt/server/admin/resources/rates.h"
-#include "goakt/server/admin/resources/visibility.h"
 #include "goakt/base/formats/timestamp.h"
 #include "goakt/node/operations/local_node.h"
+#include "goakt/server/admin/resources/rates.h"
+#include "goakt/server/admin/resources/visibility.h"
 
 #include <ctime>
 
@@ -20,7 +20,7 @@ double seconds(std::chrono::milliseconds time) {
   return std::chrono::duration<double>(time).count();
 }
 
-Json actor_header(const Pid& pid, const manage::LocalNode& node, const char* kind) {
+Json actor_header(const Pid& pid, const operations::LocalNode& node, const char* kind) {
   Json json;
   json.set("kind", kind).set("name", pid.name()).set("address", pid.path());
   json.set("actorKind", pid.kind()).set("node", node.name()).set("impl", "cpp");
@@ -102,13 +102,14 @@ std::string parent_name(const Pid& pid) {
   return parent.name();
 }
 
-Json actor_summary(const Pid& pid, const manage::LocalNode& node) {
+Json actor_summary(const Pid& pid, const operations::LocalNode& node) {
   Json json = actor_header(pid, node, "ActorSummary");
   json.set("metrics", actor_metrics(pid));
   return json;
 }
 
-Json actor_document(const Pid& pid, const manage::LocalNode& node, rest::Role role, Rates* rates) {
+Json actor_document(const Pid& pid, const operations::LocalNode& node, server::Role role,
+                    Rates* rates) {
   Json json = actor_header(pid, node, "Actor");
   json.set("incarnation", pid.incarnation_id());
   if (const auto facts = inspect(pid)) {

@@ -12,7 +12,7 @@ class Passivation;
 class Pid;
 }  // namespace goakt
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
@@ -27,10 +27,10 @@ std::string_view state_of(const Pid& pid, bool is_node_paused);
 std::string parent_name(const Pid& pid);
 
 // The document ActorSummary, for lists: data that is cheap to read.
-Json actor_summary(const Pid& pid, const manage::LocalNode& node);
+Json actor_summary(const Pid& pid, const operations::LocalNode& node);
 // The document Actor with all details that the role may see. It has message rates if `rates` is not
 // null.
-Json actor_document(const Pid& pid, const manage::LocalNode& node, rest::Role role,
+Json actor_document(const Pid& pid, const operations::LocalNode& node, server::Role role,
                     Rates* rates = nullptr);
 
 // For example {"type": "time-based", "timeoutMs": 120000}.

@@ -1,14 +1,14 @@
 #include "goakt/server/admin/resources/actor_selector.h"
 
-#include "goakt/server/admin/rest.h"
 #include "goakt/base/errors.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/lookup.h"
+#include "goakt/server/admin/rest.h"
 
 namespace goakt::admin {
 
 tl::expected<ActorSelector, ProblemDetails> ActorSelector::resolve(
-    std::string_view name, const manage::LocalNode& node,
+    std::string_view name, const operations::LocalNode& node,
     std::set<std::string, std::less<>> known) {
   const auto running = find_here(node, name, NameMatch::unambiguous);
   if (running) {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
@@ -26,7 +26,7 @@ class ActorSelector {
   // the actor's address. Error: ambiguous_name.
   template <class Record>
   [[nodiscard]] static tl::expected<ActorSelector, ProblemDetails> of(
-      std::string_view name, const manage::LocalNode& node, const std::vector<Record>& records,
+      std::string_view name, const operations::LocalNode& node, const std::vector<Record>& records,
       std::string Record::*address) {
     if (!is_short(name)) return ActorSelector(name);
     std::set<std::string, std::less<>> known;
@@ -51,7 +51,7 @@ class ActorSelector {
   }
 
   static tl::expected<ActorSelector, ProblemDetails> resolve(
-      std::string_view name, const manage::LocalNode& node,
+      std::string_view name, const operations::LocalNode& node,
       std::set<std::string, std::less<>> known);
 
   std::string name_;  // exact name or address; empty for all

@@ -1,9 +1,9 @@
 #include "goakt/server/admin/resources/cursor.h"
 
-#include "goakt/server/admin/rest.h"
 #include "goakt/base/hash.h"
 #include "goakt/base/text.h"
 #include "goakt/node/operations/local_node.h"
+#include "goakt/server/admin/rest.h"
 
 namespace goakt::admin {
 
@@ -65,7 +65,7 @@ tl::expected<Cursor, ProblemDetails> Cursor::parse(std::string_view text, std::s
   return Cursor{take(rest)};
 }
 
-std::string list_scope(std::string_view list, const manage::LocalNode& node) {
+std::string list_scope(std::string_view list, const operations::LocalNode& node) {
   return std::string(list) + "|" + node.id() + "|" +
          std::to_string(node.birthdate().time_since_epoch().count());
 }

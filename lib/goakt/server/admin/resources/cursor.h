@@ -1,13 +1,13 @@
 #pragma once
 
-#include "goakt/server/admin/rest.h"
 #include "goakt/base/clock.h"
+#include "goakt/server/admin/rest.h"
 
 #include <cstdint>
 #include <string>
 #include <string_view>
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
@@ -31,6 +31,6 @@ struct Cursor {
 };
 
 // The scope of a list whose positions are valid only in this run of the node.
-std::string list_scope(std::string_view list, const manage::LocalNode& node);
+std::string list_scope(std::string_view list, const operations::LocalNode& node);
 
 }  // namespace goakt::admin

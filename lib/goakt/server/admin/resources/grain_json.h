@@ -10,7 +10,7 @@ namespace goakt::cluster {
 struct ActorRecord;
 }
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
@@ -24,12 +24,12 @@ std::optional<GrainId> grain_of(const Pid& actor);
 // The document Grain with the id and a state only.
 Json grain_in_state(const GrainId& id, const char* state);
 // The same for a grain of this node, with the data that is cheap to read.
-Json grain_summary(const GrainId& id, const Pid& actor, const manage::LocalNode& node);
+Json grain_summary(const GrainId& id, const Pid& actor, const operations::LocalNode& node);
 // The same with all details.
-Json grain_document(const GrainId& id, const Pid& actor, const manage::LocalNode& node,
+Json grain_document(const GrainId& id, const Pid& actor, const operations::LocalNode& node,
                     Rates& rates);
 // The same for a grain of another node, as far as its record tells.
 Json registered_grain(const GrainId& id, const cluster::ActorRecord& record,
-                      const manage::LocalNode& node);
+                      const operations::LocalNode& node);
 
 }  // namespace goakt::admin

@@ -1,17 +1,17 @@
 #include "goakt/server/admin/resources/members.h"
 
 #include "goakt/actor/grains/grain_access.h"
-#include "goakt/server/admin/resources/actor_json.h"
-#include "goakt/server/admin/resources/query_values.h"
-#include "goakt/server/admin/rest.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/members/io/roster.h"
 #include "goakt/cluster/store/keys.h"
-#include "goakt/node/operations/maintenance.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/lookup.h"
+#include "goakt/node/operations/maintenance.h"
 #include "goakt/node/operations/metered_store.h"
+#include "goakt/server/admin/resources/actor_json.h"
+#include "goakt/server/admin/resources/query_values.h"
+#include "goakt/server/admin/rest.h"
 
 #include <algorithm>
 #include <string>
@@ -54,13 +54,13 @@ std::string_view state_word(State state) {
   return "unknown";
 }
 
-std::string_view own_state(const manage::LocalNode& node) {
+std::string_view own_state(const operations::LocalNode& node) {
   if (!node.system().is_running()) return "stopping";
   if (node.registry() == nullptr) return "active";
   return to_string(node.registry()->maintenance.placement().states()->own().state);
 }
 
-std::string_view member_state(const cluster::MemberInfo& view, const manage::LocalNode& node) {
+std::string_view member_state(const cluster::MemberInfo& view, const operations::LocalNode& node) {
   if (view.self) return own_state(node);
   if (view.state != State::alive || node.registry() == nullptr) return state_word(view.state);
   return to_string(node.registry()->maintenance.placement().states()->of(view).state);
@@ -71,7 +71,7 @@ void add_membership(Json& json, const cluster::MemberInfo& view) {
   json.set("since", time_text(view.since));
 }
 
-Json member_json(const cluster::MemberInfo& view, const manage::LocalNode& node) {
+Json member_json(const cluster::MemberInfo& view, const operations::LocalNode& node) {
   Json json;
   json.set("kind", "Node")
       .set("id", view.id)
@@ -100,7 +100,7 @@ Json member_json(const cluster::MemberInfo& view, const manage::LocalNode& node)
   return json;
 }
 
-std::optional<cluster::MemberInfo> find_member(const manage::LocalNode& node,
+std::optional<cluster::MemberInfo> find_member(const operations::LocalNode& node,
                                                std::string_view text) {
   if (node.cluster() == nullptr || text.empty() || check_unambiguous(text, node))
     return std::nullopt;
@@ -130,7 +130,7 @@ ProblemDetails member_is_absent(const cluster::MemberInfo& member) {
 }
 
 std::optional<ProblemDetails> check_unambiguous(std::string_view text,
-                                                const manage::LocalNode& node) {
+                                                const operations::LocalNode& node) {
   if (node.cluster() == nullptr || text.empty()) return std::nullopt;
   const auto present = node.cluster()->members.present();
   std::string ids;
@@ -144,7 +144,7 @@ std::optional<ProblemDetails> check_unambiguous(std::string_view text,
 }
 
 tl::expected<void, ProblemDetails> check_is_this_node(std::string_view text,
-                                                      const manage::LocalNode& node) {
+                                                      const operations::LocalNode& node) {
   if (text == "self" || text == node.name() || text == node.id()) return {};
   if (node.cluster() == nullptr) {
     if (text == "leader" || abbreviates(text, node.id())) return {};
@@ -169,7 +169,7 @@ tl::expected<void, ProblemDetails> check_is_this_node(std::string_view text,
                      .with_hint("use an endpoint of that node: goaktctl --endpoint"));
 }
 
-Result<Pid> find_named_actor(const Request& request, const manage::LocalNode& node) {
+Result<Pid> find_named_actor(const Request& request, const operations::LocalNode& node) {
   auto here = find_here(node, request.param("name"));
   if (here || request.actor.empty()) return here;
   GOAKT_TRY(const auto other, find_other_node(node, request.actor));
@@ -178,7 +178,7 @@ Result<Pid> find_named_actor(const Request& request, const manage::LocalNode& no
 }
 
 tl::expected<Pid, ProblemDetails> find_local_actor(std::string_view name,
-                                                   const manage::LocalNode& node,
+                                                   const operations::LocalNode& node,
                                                    std::string remedy) {
   auto here = find_here(node, name);
   if (here) return *here;
@@ -206,7 +206,8 @@ tl::expected<Pid, ProblemDetails> find_local_actor(std::string_view name,
   return problem(here.error());
 }
 
-std::optional<ProblemDetails> check_scope(const Request& request, const manage::LocalNode& node) {
+std::optional<ProblemDetails> check_scope(const Request& request,
+                                          const operations::LocalNode& node) {
   const std::string_view wanted = request.query_value("node");
   if (!wanted.empty())
     if (auto self = check_is_this_node(wanted, node); !self) return std::move(self).error();
@@ -222,7 +223,7 @@ std::optional<ProblemDetails> check_scope(const Request& request, const manage::
 }
 
 tl::expected<std::optional<cluster::ActorRecord>, ProblemDetails> find_grain_elsewhere(
-    const GrainId& id, const manage::LocalNode& node) {
+    const GrainId& id, const operations::LocalNode& node) {
   if (node.registry() == nullptr || !id.validate() || GrainAccess(node.system()).find(id))
     return std::nullopt;
   const auto entry =

@@ -1,17 +1,17 @@
 #pragma once
 
 #include "goakt/actor/pid.h"
-#include "goakt/server/admin/rest.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/store/actor_record.h"
+#include "goakt/server/admin/rest.h"
 
 #include <optional>
 #include <string>
 #include <string_view>
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
@@ -21,18 +21,18 @@ namespace goakt::admin {
 std::string_view state_word(gossip::State state);
 // The same, but for a member that is alive, one of cluster::NodeState or, for this node,
 // "stopping".
-std::string_view member_state(const cluster::MemberInfo& view, const manage::LocalNode& node);
-std::string_view own_state(const manage::LocalNode& node);
+std::string_view member_state(const cluster::MemberInfo& view, const operations::LocalNode& node);
+std::string_view own_state(const operations::LocalNode& node);
 
 // Adds the data of the gossip protocol to the document of a node.
 void add_membership(Json& json, const cluster::MemberInfo& view);
 // The document Node of a member, from the data that it broadcasts.
-Json member_json(const cluster::MemberInfo& view, const manage::LocalNode& node);
+Json member_json(const cluster::MemberInfo& view, const operations::LocalNode& node);
 
 // Finds a member by its name, its id or "leader". A present one is also found by its remoting
 // address, and by the beginning of its id if that is unambiguous. Returns nothing without a
 // cluster.
-std::optional<cluster::MemberInfo> find_member(const manage::LocalNode& node,
+std::optional<cluster::MemberInfo> find_member(const operations::LocalNode& node,
                                                std::string_view text);
 
 // The problem of a request for a member that has failed or left.
@@ -40,34 +40,35 @@ ProblemDetails member_is_absent(const cluster::MemberInfo& member);
 
 // Returns the problem ambiguous_name if several present members have that node.name.
 std::optional<ProblemDetails> check_unambiguous(std::string_view text,
-                                                const manage::LocalNode& node);
+                                                const operations::LocalNode& node);
 
 // Checks that "self", or a text that find_member accepts, means this node. Errors: node_not_found,
 // ambiguous_name, those of member_is_absent, and peer_unsupported for another present member.
 tl::expected<void, ProblemDetails> check_is_this_node(std::string_view text,
-                                                      const manage::LocalNode& node);
+                                                      const operations::LocalNode& node);
 
 // Finds the actor {name} of the request on this node. Errors: those of find_here and
 // find_other_node; relocation_in_progress if it has left since the request was routed.
-Result<Pid> find_named_actor(const Request& request, const manage::LocalNode& node);
+Result<Pid> find_named_actor(const Request& request, const operations::LocalNode& node);
 
 // Finds an actor for a request that only the actor's own node can handle. Errors: those of
 // find_here. If another member runs the actor, the problem says which one, and its hint is
 // `remedy` followed by the name of that member.
 tl::expected<Pid, ProblemDetails> find_local_actor(std::string_view name,
-                                                   const manage::LocalNode& node,
+                                                   const operations::LocalNode& node,
                                                    std::string remedy);
 
 // Returns the record of a grain that is active on another present member. Blocks. Error:
 // cluster_unavailable.
 tl::expected<std::optional<cluster::ActorRecord>, ProblemDetails> find_grain_elsewhere(
-    const GrainId& id, const manage::LocalNode& node);
+    const GrainId& id, const operations::LocalNode& node);
 ProblemDetails grain_not_active(const GrainId& id);
 tl::unexpected<ProblemDetails> records_unavailable(const Error& error);
 
 // Checks the query parameters `node` and `consistency`. Returns a problem if this node cannot
 // provide what they ask for.
-std::optional<ProblemDetails> check_scope(const Request& request, const manage::LocalNode& node);
+std::optional<ProblemDetails> check_scope(const Request& request,
+                                          const operations::LocalNode& node);
 
 Json split_brain_json(cluster::SplitBrainResolver& resolver);
 

@@ -1,8 +1,8 @@
 #include "goakt/server/admin/resources/message_pages.h"
 
+#include "goakt/base/text.h"
 #include "goakt/durable/activities/activity_row.h"
 #include "goakt/server/admin/resources/activity_json.h"
-#include "goakt/base/text.h"
 #include "goakt/server/common/query.h"
 
 #include <limits>
@@ -16,29 +16,29 @@ namespace {
 // How many activities a page examines for failed attempts.
 constexpr std::size_t kExaminedActivities = 1'000;
 
-MessagePlace place_of_message(const state::MessageRow& row) {
-  const state::DueMessage& message = row.message;
+MessagePlace place_of_message(const storage::MessageRow& row) {
+  const storage::DueMessage& message = row.message;
   return {row.id, message.reminder, message.reminder.empty() ? message.number : 0};
 }
 
 // Returns queries whose results together contain the first `limit` rows of the list after a place.
-std::vector<state::MessageQuery> message_queries(const MessageFilter& filter,
-                                                 const MessagePlace& after, std::size_t limit) {
-  const state::MessageQuery common{.id = filter.to,
-                                   .only_failed = filter.only_failed,
-                                   .only_dead_letters = filter.only_dead_letters,
-                                   .after_id = after.actor,
-                                   .after_number = after.reminder.empty()
-                                                       ? after.number
-                                                       : std::numeric_limits<std::int64_t>::max(),
-                                   .after_reminder = after.reminder,
-                                   .limit = limit};
-  state::MessageQuery sent = common;
+std::vector<storage::MessageQuery> message_queries(const MessageFilter& filter,
+                                                   const MessagePlace& after, std::size_t limit) {
+  const storage::MessageQuery common{.id = filter.to,
+                                     .only_failed = filter.only_failed,
+                                     .only_dead_letters = filter.only_dead_letters,
+                                     .after_id = after.actor,
+                                     .after_number = after.reminder.empty()
+                                                         ? after.number
+                                                         : std::numeric_limits<std::int64_t>::max(),
+                                     .after_reminder = after.reminder,
+                                     .limit = limit};
+  storage::MessageQuery sent = common;
   sent.only_sent = true;
-  state::MessageQuery reminders = common;
+  storage::MessageQuery reminders = common;
   reminders.only_reminders = true;
   // The failed attempts of an activity are part of its message, which the database cannot read.
-  state::MessageQuery activities = reminders;
+  storage::MessageQuery activities = reminders;
   activities.reminder_prefix = goakt::internal::kActivityPrefix;
   activities.only_failed = false;
   if (filter.only_failed) activities.limit = kExaminedActivities;
@@ -49,7 +49,7 @@ std::vector<state::MessageQuery> message_queries(const MessageFilter& filter,
   return {sent, reminders};
 }
 
-bool passes_filter(const state::MessageRow& row, const MessageFilter& filter) {
+bool passes_filter(const storage::MessageRow& row, const MessageFilter& filter) {
   const bool is_activity = row.message.reminder.starts_with(goakt::internal::kActivityPrefix);
   if (is_activity && filter.only_reminders) return false;
   return !filter.only_failed || has_failed(row);
@@ -59,7 +59,7 @@ bool passes_filter(const state::MessageRow& row, const MessageFilter& filter) {
 
 std::optional<MessageId> MessageId::parse(std::string_view text) {
   const auto slash = text.rfind('/');
-  const auto number = rest::parse_integer(text.substr(slash + 1));
+  const auto number = server::parse_integer(text.substr(slash + 1));
   if (slash == std::string_view::npos || slash == 0 || !number || *number < 1) return std::nullopt;
   return MessageId{std::string(text.substr(0, slash)), *number};
 }
@@ -79,18 +79,18 @@ std::optional<MessagePlace> MessagePlace::parse(std::string_view text) {
   return MessagePlace{std::string(text.substr(0, slash)), *name};
 }
 
-Result<MessagePage> read_message_page(state::Connection& database, const MessageFilter& filter,
+Result<MessagePage> read_message_page(storage::Connection& database, const MessageFilter& filter,
                                       const MessagePlace& after, std::size_t limit) {
   MessagePage page;
-  std::map<MessagePlace, state::MessageRow> merged;
-  for (const state::MessageQuery& query : message_queries(filter, after, limit)) {
-    GOAKT_TRY(std::vector<state::MessageRow> rows, database.list_messages(query));
+  std::map<MessagePlace, storage::MessageRow> merged;
+  for (const storage::MessageQuery& query : message_queries(filter, after, limit)) {
+    GOAKT_TRY(std::vector<storage::MessageRow> rows, database.list_messages(query));
     // The merged rows are complete only up to the earliest end of a result that is full.
     if (rows.size() == query.limit) {
       const MessagePlace end = place_of_message(rows.back());
       if (!page.last || end < *page.last) page.last = end;
     }
-    for (state::MessageRow& row : rows) {
+    for (storage::MessageRow& row : rows) {
       const MessagePlace place = place_of_message(row);
       merged.insert_or_assign(place, std::move(row));
     }

@@ -47,13 +47,13 @@ struct MessageFilter {
 };
 
 struct MessagePage {
-  std::vector<state::MessageRow> rows = {};
+  std::vector<storage::MessageRow> rows = {};
   std::optional<MessagePlace> last = {};  // Further rows may follow this place.
 };
 
 // Reads a bounded number of rows, so a page can be short and still have a successor. Blocks.
 // Errors: those of the connection.
-Result<MessagePage> read_message_page(state::Connection& database, const MessageFilter& filter,
+Result<MessagePage> read_message_page(storage::Connection& database, const MessageFilter& filter,
                                       const MessagePlace& after, std::size_t limit);
 
 }  // namespace goakt::admin

@@ -1,10 +1,10 @@
 #include "goakt/server/admin/resources/move_requests.h"
 
+#include "goakt/base/grain_id.h"
+#include "goakt/node/operations/local_node.h"
 #include "goakt/server/admin/resources/members.h"
 #include "goakt/server/admin/resources/needs.h"
 #include "goakt/server/admin/resources/operation_json.h"
-#include "goakt/base/grain_id.h"
-#include "goakt/node/operations/local_node.h"
 
 #include <cstdint>
 #include <string>
@@ -23,16 +23,16 @@ std::string grains_text(std::uint64_t count) {
 
 }  // namespace
 
-tl::unexpected<ProblemDetails> problem(const maintenance::Refusal& refusal) {
+tl::unexpected<ProblemDetails> problem(const operations::Refusal& refusal) {
   return problem(ProblemDetails(refusal.problem, refusal.detail).with_hint(refusal.hint));
 }
 
 Preparer with_maintenance(
-    const manage::LocalNode& node,
-    std::function<Prepared(const Request&, Fields&, maintenance::Maintenance&)> prepare) {
+    const operations::LocalNode& node,
+    std::function<Prepared(const Request&, Fields&, operations::Maintenance&)> prepare) {
   return with_part(node, need_registry,
-                   [prepare = std::move(prepare)](const Request& request,
-                                                  const manage::Registry& registry) -> Prepared {
+                   [prepare = std::move(prepare)](
+                       const Request& request, const operations::Registry& registry) -> Prepared {
                      const auto body = Json::parse(request.body.empty() ? "{}" : request.body);
                      if (!body) return problem(body.error());
                      Fields fields(*body);
@@ -41,7 +41,7 @@ Preparer with_maintenance(
 }
 
 tl::expected<std::string, ProblemDetails> present_member_id(std::string_view text,
-                                                            const manage::LocalNode& node) {
+                                                            const operations::LocalNode& node) {
   if (text.starts_with("node/")) text.remove_prefix(text.find('/') + 1);  // from goaktctl -o name
   if (check_is_this_node(text, node)) return node.id();
   const auto member = find_member(node, text);
@@ -53,7 +53,7 @@ tl::expected<std::string, ProblemDetails> present_member_id(std::string_view tex
                      .with_hint("goaktctl members"));
 }
 
-void describe_plan(const cluster::MovePlan& plan, const manage::LocalNode& node,
+void describe_plan(const cluster::MovePlan& plan, const operations::LocalNode& node,
                    PlannedChange& change, const cluster::GrainPlan& grains) {
   change.summary = "would move " + std::to_string(plan.moves.size()) +
                    (plan.moves.size() == 1 ? " actor" : " actors");
@@ -93,7 +93,7 @@ void describe_plan(const cluster::MovePlan& plan, const manage::LocalNode& node,
   if (!grains.moves.empty()) change.detail->set("grains", grains.total());
 }
 
-HandlerResult operation_response(const maintenance::OrRefusal<maintenance::OperationPtr>& started) {
+HandlerResult operation_response(const operations::OrRefusal<operations::OperationPtr>& started) {
   if (!started) return problem(started.error());
   return accepted_response(**started);
 }

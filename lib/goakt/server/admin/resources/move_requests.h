@@ -1,17 +1,17 @@
 #pragma once
 
-#include "goakt/server/admin/rest.h"
 #include "goakt/cluster/placement/grain_plan.h"
 #include "goakt/cluster/placement/move_plan.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/operations/operations.h"
 #include "goakt/node/operations/refusal.h"
+#include "goakt/server/admin/rest.h"
 
 #include <functional>
 #include <string>
 #include <string_view>
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
@@ -19,23 +19,23 @@ class LocalNode;
 
 namespace goakt::admin {
 
-tl::unexpected<ProblemDetails> problem(const maintenance::Refusal& refusal);
+tl::unexpected<ProblemDetails> problem(const operations::Refusal& refusal);
 
 // Returns the function of a route that calls `prepare` with the members of the body, which may be
 // absent, if the cluster has an actor registry.
 Preparer with_maintenance(
-    const manage::LocalNode& node,
-    std::function<Prepared(const Request&, Fields&, maintenance::Maintenance&)> prepare);
+    const operations::LocalNode& node,
+    std::function<Prepared(const Request&, Fields&, operations::Maintenance&)> prepare);
 
 // Returns the id of the present member that "self", "leader", an id or its beginning means.
 tl::expected<std::string, ProblemDetails> present_member_id(std::string_view text,
-                                                            const manage::LocalNode& node);
+                                                            const operations::LocalNode& node);
 
 // Describes the plan in the summary and the detail of the change.
-void describe_plan(const cluster::MovePlan& plan, const manage::LocalNode& node,
+void describe_plan(const cluster::MovePlan& plan, const operations::LocalNode& node,
                    PlannedChange& change, const cluster::GrainPlan& grains = {});
 
 // The response to a request that starts an operation.
-HandlerResult operation_response(const maintenance::OrRefusal<maintenance::OperationPtr>& started);
+HandlerResult operation_response(const operations::OrRefusal<operations::OperationPtr>& started);
 
 }  // namespace goakt::admin

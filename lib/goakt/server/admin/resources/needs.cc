@@ -4,7 +4,7 @@ namespace goakt::admin {
 
 namespace {
 
-tl::unexpected<ProblemDetails> missing_part(const manage::LocalNode& node, const char* detail,
+tl::unexpected<ProblemDetails> missing_part(const operations::LocalNode& node, const char* detail,
                                             const char* hint) {
   if (const auto cluster = need_cluster(node); !cluster) return problem(cluster.error());
   return problem(ProblemDetails(Problem::feature_disabled, detail).with_hint(hint));
@@ -12,26 +12,26 @@ tl::unexpected<ProblemDetails> missing_part(const manage::LocalNode& node, const
 
 }  // namespace
 
-Needed<const manage::Cluster> need_cluster(const manage::LocalNode& node) {
+Needed<const operations::Cluster> need_cluster(const operations::LocalNode& node) {
   if (const auto* const cluster = node.cluster()) return cluster;
   return problem(ProblemDetails(Problem::not_clustered, "this node is not a member of a cluster")
                      .with_hint("set cluster.enabled = true to join one"));
 }
 
-Needed<const manage::Registry> need_registry(const manage::LocalNode& node) {
+Needed<const operations::Registry> need_registry(const operations::LocalNode& node) {
   if (const auto* const registry = node.registry()) return registry;
   return missing_part(node, "this needs a cluster with an actor registry",
                       "set cluster.store to map or etcd");
 }
 
-Needed<dmap::MapService> need_map(const manage::LocalNode& node) {
+Needed<dmap::MapService> need_map(const operations::LocalNode& node) {
   if (const auto* const registry = node.registry(); registry != nullptr && registry->map != nullptr)
     return registry->map;
   return missing_part(node, "this cluster has no distributed map",
                       "only clusters with cluster.store = \"map\" have partitions");
 }
 
-Needed<datacenter::Datacenters> need_datacenters(const manage::LocalNode& node) {
+Needed<datacenter::Datacenters> need_datacenters(const operations::LocalNode& node) {
   if (auto* const datacenters = node.datacenters()) return datacenters;
   return missing_part(node, "this cluster is not connected to datacenters",
                       "set datacenter.enabled, datacenter.name and datacenter.control-plane");

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/server/admin/rest.h"
 #include "goakt/node/operations/local_node.h"
+#include "goakt/server/admin/rest.h"
 
 #include <utility>
 
@@ -13,15 +13,15 @@ namespace goakt::admin {
 template <class Part>
 using Needed = tl::expected<Part*, ProblemDetails>;
 
-Needed<const manage::Cluster> need_cluster(const manage::LocalNode& node);
-Needed<const manage::Registry> need_registry(const manage::LocalNode& node);
-Needed<dmap::MapService> need_map(const manage::LocalNode& node);
-Needed<datacenter::Datacenters> need_datacenters(const manage::LocalNode& node);
+Needed<const operations::Cluster> need_cluster(const operations::LocalNode& node);
+Needed<const operations::Registry> need_registry(const operations::LocalNode& node);
+Needed<dmap::MapService> need_map(const operations::LocalNode& node);
+Needed<datacenter::Datacenters> need_datacenters(const operations::LocalNode& node);
 
 // Turns a function of a request and a part into a Handler or a Preparer.
 template <class Part, class F>
-auto with_part(const manage::LocalNode& node, Needed<Part> (*need)(const manage::LocalNode&),
-               F function) {
+auto with_part(const operations::LocalNode& node,
+               Needed<Part> (*need)(const operations::LocalNode&), F function) {
   return [&node, need, function = std::move(function)](const Request& request) {
     const Needed<Part> part = need(node);
     return part ? function(request, **part) : problem(part.error());

@@ -1,8 +1,8 @@
 #pragma once
 
+#include "goakt/base/formats/json.h"
 #include "goakt/server/admin/admin_metrics.h"
 #include "goakt/server/admin/rest.h"
-#include "goakt/base/formats/json.h"
 #include "goakt/server/common/object_writer.h"
 
 #include <memory>

@@ -2,13 +2,13 @@
 
 #include "goakt/server/admin/rest.h"
 
-namespace goakt::maintenance {
+namespace goakt::operations {
 class Operation;
-}  // namespace goakt::maintenance
+}  // namespace goakt::operations
 
 namespace goakt::admin {
 
 // A response with status 202 and the location of the operation, for an operator.
-Response accepted_response(const maintenance::Operation& operation);
+Response accepted_response(const operations::Operation& operation);
 
 }  // namespace goakt::admin

@@ -1,7 +1,7 @@
 #include "goakt/server/admin/resources/query_check.h"
 
-#include "goakt/server/admin/resources/openapi.h"
 #include "goakt/base/text.h"
+#include "goakt/server/admin/resources/openapi.h"
 
 #include <algorithm>
 #include <string_view>

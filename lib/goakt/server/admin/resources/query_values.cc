@@ -23,7 +23,7 @@ tl::expected<std::optional<WallTime>, ProblemDetails> query_time(const Request& 
 
 Duration time_for_peer(const Request& request, Duration usual) {
   // The header only shortens a wait here, so an invalid one is no reason to refuse the request.
-  const auto limit = rest::header_milliseconds(request, "request-timeout", 0, 1, 999'999'999);
+  const auto limit = server::header_milliseconds(request, "request-timeout", 0, 1, 999'999'999);
   if (limit.value_or(0) == 0) return usual;
   // The rest is for the response to arrive.
   return std::min<Duration>(usual, std::chrono::milliseconds(*limit) * 4 / 5);

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/server/admin/rest.h"
 #include "goakt/base/clock.h"
+#include "goakt/server/admin/rest.h"
 #include "goakt/server/common/query.h"
 
 #include <cstdint>

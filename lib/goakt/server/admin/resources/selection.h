@@ -1,8 +1,8 @@
 #pragma once
 
+#include "goakt/node/telemetry/event_log.h"
 #include "goakt/server/admin/resources/query_values.h"
 #include "goakt/server/admin/rest.h"
-#include "goakt/node/telemetry/event_log.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -27,7 +27,7 @@ inline bool list_contains(std::string_view word, std::string_view list) {
 // The event or log line after which the client continues. The parameter `after` is a list of ids,
 // so that a client can send the same request to several nodes: each uses the id that it has
 // assigned. Returns 0 if there is none.
-inline std::uint64_t last_received(const Request& request, const observe::EventLog& events) {
+inline std::uint64_t last_received(const Request& request, const telemetry::EventLog& events) {
   std::uint64_t last = 0;
   std::string_view ids = request.query_value("after");
   while (!ids.empty()) {

@@ -1,12 +1,12 @@
 #include "goakt/server/admin/resources/spawn_body.h"
 
+#include "goakt/base/text.h"
+#include "goakt/cluster/datacenter/selection.h"
+#include "goakt/node/operations/maintenance.h"
 #include "goakt/server/admin/forwarding/forwarder.h"
 #include "goakt/server/admin/forwarding/member_request.h"
 #include "goakt/server/admin/resources/members.h"
 #include "goakt/server/admin/resources/needs.h"
-#include "goakt/base/text.h"
-#include "goakt/cluster/datacenter/selection.h"
-#include "goakt/node/operations/maintenance.h"
 
 #include <memory>
 #include <optional>
@@ -95,7 +95,7 @@ std::shared_ptr<Dependency> read_dependency(const std::string& text, const Kinds
   return nullptr;
 }
 
-void read_singleton(Fields& fields, manage::SpawnRequest& spawn) {
+void read_singleton(Fields& fields, operations::SpawnRequest& spawn) {
   Singleton singleton;
   if (const auto time = fields.integer("spawnTimeoutMs", 1, kMaxPassivationMs))
     singleton.spawn_timeout = std::chrono::milliseconds(*time);
@@ -121,8 +121,8 @@ bool is_sent_to_node(const Request& request) {
 }
 
 // Reads the member "node". Returns false if this node cannot spawn the actor there.
-bool read_node(const std::string& text, const Request& request, manage::SpawnRequest& spawn,
-               const manage::LocalNode& node) {
+bool read_node(const std::string& text, const Request& request, operations::SpawnRequest& spawn,
+               const operations::LocalNode& node) {
   const auto other = find_peer(text, node);
   if (!request.target_node.empty()) return other == request.target_node;
   if (!other) return check_is_this_node(text, node).has_value();
@@ -133,8 +133,9 @@ bool read_node(const std::string& text, const Request& request, manage::SpawnReq
 
 // A spawn is local by default. Rules and cordons need the placer instead, which applies the rules
 // if the request names no place, and otherwise rejects a cordoned node.
-void respect_rules(bool names_place, manage::SpawnRequest& spawn, const manage::LocalNode& node) {
-  const manage::Registry* const registry = node.registry();
+void respect_rules(bool names_place, operations::SpawnRequest& spawn,
+                   const operations::LocalNode& node) {
+  const operations::Registry* const registry = node.registry();
   if (registry == nullptr || !spawn.parent.empty() || !spawn.node.empty() || spawn.singleton)
     return;
   const bool is_cordoned = !registry->maintenance.placement().accepts_actors();
@@ -145,8 +146,8 @@ void respect_rules(bool names_place, manage::SpawnRequest& spawn, const manage::
     spawn.placement = Placement::round_robin;
 }
 
-void read_place(Fields& fields, const Request& request, manage::SpawnRequest& spawn,
-                const manage::LocalNode& node) {
+void read_place(Fields& fields, const Request& request, operations::SpawnRequest& spawn,
+                const operations::LocalNode& node) {
   const auto text = fields.text("node");
   if (text && !read_node(*text, request, spawn, node))
     fields.add_error("node", "is not a known node");
@@ -168,8 +169,8 @@ void read_place(Fields& fields, const Request& request, manage::SpawnRequest& sp
     fields.add_error("placement", "cannot be combined with a node");
 }
 
-void read_datacenter(Fields& fields, const Request& request, manage::SpawnRequest& spawn,
-                     const manage::LocalNode& node) {
+void read_datacenter(Fields& fields, const Request& request, operations::SpawnRequest& spawn,
+                     const operations::LocalNode& node) {
   DatacenterSelector& selector = spawn.datacenter;
   selector.name = fields.text("dc").value_or("");
   selector.region = fields.text("region").value_or("");
@@ -188,7 +189,7 @@ void read_datacenter(Fields& fields, const Request& request, manage::SpawnReques
     fields.add_error("dc", "cannot be combined with a parent, a node, a role or a singleton");
 }
 
-ProblemDetails unsupported(const char* feature, const manage::LocalNode& node) {
+ProblemDetails unsupported(const char* feature, const operations::LocalNode& node) {
   if (node.cluster() == nullptr)
     return {Problem::not_clustered, std::string(feature) + " need a cluster"};
   return {Problem::feature_disabled, "this version does not support " + std::string(feature)};
@@ -202,8 +203,8 @@ std::string_view placement_word(Placement placement) {
   return {};
 }
 
-manage::SpawnRequest read_actor(Fields& fields, const Kinds& kinds) {
-  manage::SpawnRequest spawn;
+operations::SpawnRequest read_actor(Fields& fields, const Kinds& kinds) {
+  operations::SpawnRequest spawn;
   spawn.name = fields.required_text("name");
   spawn.kind = fields.required_text("kind");
   spawn.parent = fields.text("parent").value_or("");
@@ -227,12 +228,12 @@ manage::SpawnRequest read_actor(Fields& fields, const Kinds& kinds) {
   return spawn;
 }
 
-tl::expected<manage::SpawnRequest, ProblemDetails> read_spawn(const Request& request,
-                                                              const manage::LocalNode& node) {
+tl::expected<operations::SpawnRequest, ProblemDetails> read_spawn(
+    const Request& request, const operations::LocalNode& node) {
   const auto body = Json::parse(request.body);
   if (!body) return problem(body.error());
   Fields fields(*body);
-  manage::SpawnRequest spawn = read_actor(fields, node.kinds());
+  operations::SpawnRequest spawn = read_actor(fields, node.kinds());
   spawn.if_absent = fields.flag("ifAbsent").value_or(false);
   read_place(fields, request, spawn, node);
   read_datacenter(fields, request, spawn, node);

@@ -1,14 +1,14 @@
 #include "goakt/server/admin/resources/spawn_plan.h"
 
-#include "goakt/server/admin/forwarding/peer_actor.h"
-#include "goakt/server/admin/resources/actor_json.h"
-#include "goakt/server/admin/resources/members.h"
-#include "goakt/server/admin/resources/spawn_body.h"
 #include "goakt/base/address.h"
 #include "goakt/cluster/datacenter/selection.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/operations/spawner.h"
 #include "goakt/remote/client.h"
+#include "goakt/server/admin/forwarding/peer_actor.h"
+#include "goakt/server/admin/resources/actor_json.h"
+#include "goakt/server/admin/resources/members.h"
+#include "goakt/server/admin/resources/spawn_body.h"
 
 #include <chrono>
 #include <cstdint>
@@ -23,7 +23,7 @@ constexpr std::chrono::seconds kMemberTimeout{5};
 
 // The response to a spawn. The new actor may run on another member of the cluster.
 HandlerResult describe_new_actor(const Request& request, const Pid& pid,
-                                 const manage::LocalNode& node) {
+                                 const operations::LocalNode& node) {
   const std::string parent = parent_name(pid);
   std::string location = "/v1/actors/" + (parent.empty() ? "" : parent + "%2F");
   location += pid.name();
@@ -46,7 +46,7 @@ HandlerResult describe_new_actor(const Request& request, const Pid& pid,
 }
 
 // " on n2", or nothing for this node.
-std::string place_text(const manage::SpawnRequest& spawn, const manage::LocalNode& node) {
+std::string place_text(const operations::SpawnRequest& spawn, const operations::LocalNode& node) {
   if (!spawn.datacenter.empty())
     return " in a datacenter with " + datacenter::describe(spawn.datacenter);
   if (!spawn.node.empty()) return " on " + node.name_of(spawn.node);
@@ -59,9 +59,9 @@ std::string place_text(const manage::SpawnRequest& spawn, const manage::LocalNod
   return " on a node chosen by " + std::string(placement_word(spawn.placement));
 }
 
-tl::expected<std::string, ProblemDetails> summary_of(const manage::SpawnRequest& spawn,
-                                                     const manage::LocalNode& node,
-                                                     const manage::Spawner& spawner) {
+tl::expected<std::string, ProblemDetails> summary_of(const operations::SpawnRequest& spawn,
+                                                     const operations::LocalNode& node,
+                                                     const operations::Spawner& spawner) {
   const auto existing = spawner.try_spawn(spawn);
   if (!existing) return problem(existing.error());
   if (*existing) return "would do nothing: " + spawn.full_name() + " exists";
@@ -70,8 +70,8 @@ tl::expected<std::string, ProblemDetails> summary_of(const manage::SpawnRequest&
 
 }  // namespace
 
-Prepared plan_spawn(const Request& request, manage::SpawnRequest spawn,
-                    const manage::LocalNode& node, const manage::Spawner& spawner) {
+Prepared plan_spawn(const Request& request, operations::SpawnRequest spawn,
+                    const operations::LocalNode& node, const operations::Spawner& spawner) {
   PlannedChange change{"actor.spawn", spawn.name, {}, {}};
   if (request.dry_run) {
     auto summary = summary_of(spawn, node, spawner);

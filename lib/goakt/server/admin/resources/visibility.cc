@@ -6,7 +6,7 @@
 
 namespace goakt::admin {
 
-std::string visible_error(std::string_view error, rest::Role role) {
+std::string visible_error(std::string_view error, server::Role role) {
   if (may_read_payloads(role)) return std::string(error);
   std::string fixed;
   for (std::size_t i = 0; i < kErrorCodes; ++i)
@@ -17,7 +17,7 @@ std::string visible_error(std::string_view error, rest::Role role) {
   return fixed + (fixed.empty() ? "" : " ") + "(the details need the role operator)";
 }
 
-std::string with_visible_error(std::string text, std::string_view error, rest::Role role) {
+std::string with_visible_error(std::string text, std::string_view error, server::Role role) {
   if (!text.empty() && !error.empty()) text += ": ";
   return text + visible_error(error, role);
 }

@@ -1,6 +1,10 @@
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/quarantine/quarantine.h"
+#include "goakt/cluster/placement/io/relocation_service.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/lookup.h"
+#include "goakt/node/operations/spawner.h"
 #include "goakt/server/admin/forwarding/remoting_adapter.h"
 #include "goakt/server/admin/resources/actor_filter.h"
 #include "goakt/server/admin/resources/actor_json.h"
@@ -10,10 +14,6 @@
 #include "goakt/server/admin/resources/spawn_body.h"
 #include "goakt/server/admin/resources/spawn_plan.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/cluster/placement/io/relocation_service.h"
-#include "goakt/node/operations/local_node.h"
-#include "goakt/node/operations/lookup.h"
-#include "goakt/node/operations/spawner.h"
 #include "goakt/server/common/query.h"
 
 #include <algorithm>
@@ -74,7 +74,7 @@ tl::expected<Order, ProblemDetails> order_of(std::string_view text) {
 
 // Responds with the first `limit` matching actors in order. Error: sort_needs_scope if more than
 // one page of actors match.
-HandlerResult sorted(const Request& request, const manage::LocalNode& node,
+HandlerResult sorted(const Request& request, const operations::LocalNode& node,
                      const ActorFilter& filter, bool system, std::size_t limit) {
   const auto order = order_of(request.query_value("sort"));
   if (!order) return problem(order.error());
@@ -100,7 +100,7 @@ HandlerResult sorted(const Request& request, const manage::LocalNode& node,
   return json_response(list_json(std::move(items)));
 }
 
-HandlerResult list_actors(const Request& request, const manage::LocalNode& node) {
+HandlerResult list_actors(const Request& request, const operations::LocalNode& node) {
   const auto limit = query_number(request, "limit", kDefaultPage, 1, kLargestPage);
   if (!limit) return problem(limit.error());
   const auto filter = ActorFilter::of(request, node);
@@ -130,14 +130,14 @@ HandlerResult list_actors(const Request& request, const manage::LocalNode& node)
   return json_response(json);
 }
 
-HandlerResult get_actor(const Request& request, const manage::LocalNode& node, Rates& rates) {
+HandlerResult get_actor(const Request& request, const operations::LocalNode& node, Rates& rates) {
   const auto pid = find_here(node, request.param("name"), NameMatch::unambiguous);
   if (!pid) return problem(pid.error());
   return json_response(actor_document(*pid, node, request.role, &rates));
 }
 
-Prepared spawn_actor(const Request& request, const manage::LocalNode& node,
-                     const manage::Spawner& spawner) {
+Prepared spawn_actor(const Request& request, const operations::LocalNode& node,
+                     const operations::Spawner& spawner) {
   auto spawn = read_spawn(request, node);
   if (!spawn) return problem(std::move(spawn).error());
   return plan_spawn(request, *std::move(spawn), node, spawner);
@@ -145,7 +145,7 @@ Prepared spawn_actor(const Request& request, const manage::LocalNode& node,
 
 // Finds an actor that operators may change: system actors are rejected.
 tl::expected<Pid, ProblemDetails> find_user_actor(const Request& request,
-                                                  const manage::LocalNode& node) {
+                                                  const operations::LocalNode& node) {
   const auto pid = find_named_actor(request, node);
   if (!pid) return problem(pid.error());
   if (pid->is_system())
@@ -162,7 +162,7 @@ std::string and_children(const Pid& pid) {
 
 // Finds the actor of the request if it is registered but runs on no node.
 Result<std::optional<cluster::WaitingActor>> find_waiting_actor(const Request& request,
-                                                                const manage::LocalNode& node) {
+                                                                const operations::LocalNode& node) {
   std::string_view name = request.param("name");
   if (name.starts_with('/')) name.remove_prefix(1);
   if (node.registry() == nullptr || name != request.actor || find_here(node, name))
@@ -171,7 +171,7 @@ Result<std::optional<cluster::WaitingActor>> find_waiting_actor(const Request& r
 }
 
 PlannedChange remove_waiting_actor(const cluster::WaitingActor& actor,
-                                   const manage::LocalNode& node) {
+                                   const operations::LocalNode& node) {
   const std::string name(actor.record.address.name());
   return {"actor.stop", name, "would remove " + name + ", which runs on no node",
           [actor, name, &node]() -> HandlerResult {
@@ -183,7 +183,7 @@ PlannedChange remove_waiting_actor(const cluster::WaitingActor& actor,
           }};
 }
 
-Prepared stop_actor(const Request& request, const manage::LocalNode& node) {
+Prepared stop_actor(const Request& request, const operations::LocalNode& node) {
   const auto waiting = find_waiting_actor(request, node);
   if (!waiting) return problem(waiting.error());
   if (*waiting) return remove_waiting_actor(**waiting, node);
@@ -207,7 +207,7 @@ Prepared stop_actor(const Request& request, const manage::LocalNode& node) {
 }
 
 // Responds with the document of the actor as it was before, because it has stopped.
-Prepared passivate(const Request& request, const manage::LocalNode& node) {
+Prepared passivate(const Request& request, const operations::LocalNode& node) {
   const auto pid = find_user_actor(request, node);
   if (!pid) return problem(pid.error());
   const std::string name(exact_name(pid->path()));
@@ -230,7 +230,7 @@ void await_turn(IsDone is_done) {
     std::this_thread::sleep_for(std::chrono::milliseconds(1));
 }
 
-Prepared passivation(const Request& request, const manage::LocalNode& node) {
+Prepared passivation(const Request& request, const operations::LocalNode& node) {
   const auto pid = find_user_actor(request, node);
   if (!pid) return problem(pid.error());
   const auto body = Json::parse(request.body);
@@ -263,7 +263,7 @@ Status reinstate(const Pid& pid) {
 
 // Creates the handler of a request that changes one existing user actor.
 template <class Act>
-Preparer on_actor(const manage::LocalNode& node, const char* verb, Act act) {
+Preparer on_actor(const operations::LocalNode& node, const char* verb, Act act) {
   return [&node, verb, act](const Request& request) -> Prepared {
     const auto pid = find_user_actor(request, node);
     if (!pid) return problem(pid.error());
@@ -279,14 +279,14 @@ Preparer on_actor(const manage::LocalNode& node, const char* verb, Act act) {
 
 }  // namespace
 
-void add_actor_routes(Router& router, const manage::LocalNode& node, const manage::Spawner& spawner,
-                      std::shared_ptr<Rates> rates) {
+void add_actor_routes(Router& router, const operations::LocalNode& node,
+                      const operations::Spawner& spawner, std::shared_ptr<Rates> rates) {
   const auto with =
-      [&node](HandlerResult (*handler)(const Request&, const manage::LocalNode&)) -> Handler {
+      [&node](HandlerResult (*handler)(const Request&, const operations::LocalNode&)) -> Handler {
     return [&node, handler](const Request& request) { return handler(request, node); };
   };
   const auto prepared =
-      [&node](Prepared (*prepare)(const Request&, const manage::LocalNode&)) -> Preparer {
+      [&node](Prepared (*prepare)(const Request&, const operations::LocalNode&)) -> Preparer {
     return [&node, prepare](const Request& request) { return prepare(request, node); };
   };
   const auto spawning = [&node, &spawner](auto prepare) -> Preparer {
@@ -294,9 +294,10 @@ void add_actor_routes(Router& router, const manage::LocalNode& node, const manag
       return prepare(request, node, spawner);
     };
   };
-  const auto adapted = [prepared](Prepared (*prepare)(const Request&, const manage::LocalNode&)) {
-    return handler_of(prepared(prepare));
-  };
+  const auto adapted =
+      [prepared](Prepared (*prepare)(const Request&, const operations::LocalNode&)) {
+        return handler_of(prepared(prepare));
+      };
   router.add("GET", "/v1/actors", Role::viewer, with(list_actors))
       .about(Target::actor_in_query("parent"))
       .or_by_remoting(with(remoting_adapter::list_actors));

@@ -1,12 +1,12 @@
 #include "goakt/node/operations/bench.h"
 
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/operations.h"
+#include "goakt/node/operations/spawner.h"
 #include "goakt/server/admin/resources/members.h"
 #include "goakt/server/admin/resources/operation_json.h"
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/node/operations/operations.h"
-#include "goakt/node/operations/local_node.h"
-#include "goakt/node/operations/spawner.h"
 #include "goakt/server/common/gateway/message_body.h"
 
 namespace goakt::admin {
@@ -16,7 +16,7 @@ namespace {
 // The message that the benchmark sends: that of the request, or one with `size` bytes of data.
 Result<Message> message_of(const std::optional<std::string>& body, const Kind* kind,
                            std::size_t size, const schema::CurrentTypes& types) {
-  if (!body) return manage::bench_message(kind, size);
+  if (!body) return operations::bench_message(kind, size);
   auto parts = MessageBody::of_operator(*body, types.get());
   if (!parts) return fail(ErrorCode::invalid_message, "message: " + parts.error().detail());
   return parts->parse_for(kind);
@@ -24,13 +24,13 @@ Result<Message> message_of(const std::optional<std::string>& body, const Kind* k
 
 // {"type", "target" | "kind", "messages" | "forMs", "sizeBytes" | "message": {"type", "message" |
 // "raw"}, "senders", "inFlight", "force"}
-Prepared bench(const Request& request, const manage::LocalNode& node,
-               const manage::Spawner& spawner, const schema::CurrentTypes& types,
-               maintenance::Operations& operations) {
+Prepared bench(const Request& request, const operations::LocalNode& node,
+               const operations::Spawner& spawner, const schema::CurrentTypes& types,
+               operations::Operations& operations) {
   const auto body = Json::parse(request.body);
   if (!body) return problem(body.error());
   Fields fields(*body);
-  manage::BenchRequest options;
+  operations::BenchRequest options;
   const std::string type = fields.word("type", {"tell", "ask", "spawn"}).value_or("tell");
   options.target = fields.text("target").value_or("");
   options.kind = fields.text("kind").value_or("");
@@ -50,9 +50,9 @@ Prepared bench(const Request& request, const manage::LocalNode& node,
     fields.add_error("kind", "cannot be combined with target");
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
-  options.type = type == "ask"     ? manage::BenchRequest::Type::ask
-                 : type == "spawn" ? manage::BenchRequest::Type::spawn
-                                   : manage::BenchRequest::Type::tell;
+  options.type = type == "ask"     ? operations::BenchRequest::Type::ask
+                 : type == "spawn" ? operations::BenchRequest::Type::spawn
+                                   : operations::BenchRequest::Type::tell;
   if (!force && node.system().num_actors() > 0) {
     return problem(ProblemDetails(Problem::wrong_state,
                                   std::to_string(node.system().num_actors()) +
@@ -72,18 +72,18 @@ Prepared bench(const Request& request, const manage::LocalNode& node,
   if (!options.kind.empty() && kind == nullptr)
     return problem(Problem::kind_not_registered,
                    "no kind \"" + options.kind + "\" is registered here");
-  if (options.type != manage::BenchRequest::Type::spawn) {
+  if (options.type != operations::BenchRequest::Type::spawn) {
     auto sent = message_of(message, kind, options.size, types);
     if (!sent) return problem(sent.error());
     options.message = std::make_shared<const Message>(*std::move(sent));
   }
-  maintenance::OperationRequest spec{"bench", options.target.empty() ? node.name() : options.target,
-                                     request.caller, request.request_id};
+  operations::OperationRequest spec{"bench", options.target.empty() ? node.name() : options.target,
+                                    request.caller, request.request_id};
   return PlannedChange{"bench", spec.target, "would measure " + type + " on " + spec.target,
                        [spec, options, &node, &spawner, &operations]() -> HandlerResult {
                          auto operation = operations.start(
-                             spec, [&node, &spawner, options](maintenance::Operation& running) {
-                               return manage::run_bench(node, spawner, options, running);
+                             spec, [&node, &spawner, options](operations::Operation& running) {
+                               return operations::run_bench(node, spawner, options, running);
                              });
                          if (!operation) return problem(operation.error());
                          return accepted_response(**operation);
@@ -92,8 +92,9 @@ Prepared bench(const Request& request, const manage::LocalNode& node,
 
 }  // namespace
 
-void add_bench_routes(Router& router, const manage::LocalNode& node, const manage::Spawner& spawner,
-                      const schema::CurrentTypes& types, maintenance::Operations& operations) {
+void add_bench_routes(Router& router, const operations::LocalNode& node,
+                      const operations::Spawner& spawner, const schema::CurrentTypes& types,
+                      operations::Operations& operations) {
   router.change("POST", "/v1/bench", Role::admin,
                 [&node, &spawner, &types, &operations](const Request& request) {
                   return bench(request, node, spawner, types, operations);

@@ -1,3 +1,8 @@
+#include "goakt/cluster/members/io/membership.h"
+#include "goakt/cluster/members/io/roster.h"
+#include "goakt/node/operations/health.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/lookup.h"
 #include "goakt/server/admin/forwarding/member_request.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/members.h"
@@ -5,11 +10,6 @@
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/admin/routes/datacenters.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/cluster/members/io/membership.h"
-#include "goakt/cluster/members/io/roster.h"
-#include "goakt/node/operations/health.h"
-#include "goakt/node/operations/local_node.h"
-#include "goakt/node/operations/lookup.h"
 
 #include <algorithm>
 #include <array>
@@ -24,8 +24,8 @@ namespace {
 
 using gossip::State;
 
-HandlerResult get_cluster(const manage::LocalNode& node, const manage::Health& health,
-                          const Request&, const manage::Cluster& parts) {
+HandlerResult get_cluster(const operations::LocalNode& node, const operations::Health& health,
+                          const Request&, const operations::Cluster& parts) {
   const cluster::Membership& cluster = parts.members;
   std::array<std::size_t, 4> counts{};
   for (const auto& view : parts.roster.members()) ++counts[static_cast<std::size_t>(view.state)];
@@ -38,7 +38,7 @@ HandlerResult get_cluster(const manage::LocalNode& node, const manage::Health& h
   json.set("leader", node.name_of(cluster.leader())).set("members", std::move(members));
   json.set("quorum", cluster.quorum()).set("hasQuorum", cluster.has_quorum());
   Json obstacles = Json::array();
-  for (const manage::Check& check : health.readiness())
+  for (const operations::Check& check : health.readiness())
     if (!check.ok) obstacles.push_back(std::string(check.name) + ": " + check.detail);
   json.set("notReady", std::move(obstacles));
   json.set("healthScore", facts.health).set("newsQueued", facts.queued);
@@ -59,7 +59,7 @@ Json place_json(const Json& document) {
 
 // What the registry alone says about an actor, because its node does not respond.
 Json registered_place(std::string_view name, const std::string& host_port,
-                      const manage::LocalNode& node) {
+                      const operations::LocalNode& node) {
   Json json;
   json.set("name", name).set("node", node.name_of(host_port));
   json.set("address", "goakt://" + std::string(node.system().name()) + "@" + host_port + "/" +
@@ -70,8 +70,8 @@ Json registered_place(std::string_view name, const std::string& host_port,
 
 // Finds the nodes that run an actor of that name. If the cluster has an actor registry, the
 // registry knows the node of a top-level actor; otherwise all members are asked.
-HandlerResult find_node_of_actor(const Router& here, const manage::LocalNode& node,
-                                 const Request& request, const manage::Cluster&) {
+HandlerResult find_node_of_actor(const Router& here, const operations::LocalNode& node,
+                                 const Request& request, const operations::Cluster&) {
   const std::string_view name = request.query_value("actor");
   if (name.empty()) return problem(Problem::invalid_argument, "the parameter actor is required");
   const std::string_view top = name.substr(0, name.find('/'));
@@ -111,8 +111,8 @@ HandlerResult find_node_of_actor(const Router& here, const manage::LocalNode& no
 
 }  // namespace
 
-void add_cluster_routes(Router& router, const manage::LocalNode& node,
-                        const manage::Health& health) {
+void add_cluster_routes(Router& router, const operations::LocalNode& node,
+                        const operations::Health& health) {
   router.add("GET", "/v1/cluster", Role::viewer,
              with_part(node, need_cluster,
                        std::bind_front(get_cluster, std::cref(node), std::cref(health))));

@@ -1,3 +1,5 @@
+#include "goakt/base/text.h"
+#include "goakt/node/operations/local_node.h"
 #include "goakt/server/admin/findings/duplicates.h"
 #include "goakt/server/admin/findings/monitor.h"
 #include "goakt/server/admin/findings/report.h"
@@ -6,8 +8,6 @@
 #include "goakt/server/admin/resources/members.h"
 #include "goakt/server/admin/resources/needs.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/base/text.h"
-#include "goakt/node/operations/local_node.h"
 #include "goakt/server/common/query.h"
 
 #include <algorithm>
@@ -39,7 +39,7 @@ double dead_letters_rate(const ActorSystem& system) {
 
 // Checks the further conditions that the parameters of the request set.
 tl::expected<Findings, ProblemDetails> check_conditions(const Request& request,
-                                                        const manage::LocalNode& node) {
+                                                        const operations::LocalNode& node) {
   const auto min_members = query_number(request, "minMembers", 1, 1, 100'000);
   if (!min_members) return problem(min_members.error());
   const auto settled = query_number(request, "settledMs", 0, 0, 86'400'000);
@@ -55,7 +55,7 @@ tl::expected<Findings, ProblemDetails> check_conditions(const Request& request,
           {FindingKind::dead_letters, node.name(),
            std::to_string(rate) + " per second on " + node.name() + " in the last minute"});
   }
-  const manage::Cluster* const parts = node.cluster();
+  const operations::Cluster* const parts = node.cluster();
   if (const std::size_t size = parts != nullptr ? parts->members.size() : 1;
       std::cmp_less(size, *min_members))
     findings.push_back(Finding{
@@ -82,7 +82,7 @@ bool has_kind(const std::vector<Observation>& seen, FindingKind kind) {
   });
 }
 
-HandlerResult check_cluster(const Router& here, const manage::LocalNode& node,
+HandlerResult check_cluster(const Router& here, const operations::LocalNode& node,
                             node::Remoting* remoting, const Request& request) {
   const auto unmet = check_conditions(request, node);
   if (!unmet) return problem(unmet.error());
@@ -124,7 +124,7 @@ HandlerResult check_cluster(const Router& here, const manage::LocalNode& node,
   return json_response(make_report(seen));
 }
 
-HandlerResult own_findings(const Request& request, const manage::LocalNode& node,
+HandlerResult own_findings(const Request& request, const operations::LocalNode& node,
                            FindingMonitor& monitor) {
   if (!node.system().is_running()) return problem(Problem::stopping, "the node is stopping");
   Json items = Json::array();
@@ -134,7 +134,7 @@ HandlerResult own_findings(const Request& request, const manage::LocalNode& node
 
 }  // namespace
 
-void add_check_routes(Router& router, const manage::LocalNode& node, node::Remoting* remoting,
+void add_check_routes(Router& router, const operations::LocalNode& node, node::Remoting* remoting,
                       std::shared_ptr<FindingMonitor> monitor) {
   // A node that is yet to join its cluster must not pass for a healthy standalone one.
   const auto unless_joining = [&node, monitor](auto handler) {

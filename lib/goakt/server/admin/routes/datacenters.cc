@@ -1,12 +1,12 @@
 #include "goakt/server/admin/routes/datacenters.h"
 
-#include "goakt/server/admin/resources/actor_json.h"
-#include "goakt/server/admin/resources/needs.h"
-#include "goakt/server/admin/routes/routes.h"
+#include "goakt/base/metrics/exposition.h"
 #include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/cluster/datacenter/selection.h"
 #include "goakt/node/operations/local_node.h"
-#include "goakt/base/metrics/exposition.h"
+#include "goakt/server/admin/resources/actor_json.h"
+#include "goakt/server/admin/resources/needs.h"
+#include "goakt/server/admin/routes/routes.h"
 
 #include <algorithm>
 #include <functional>
@@ -117,13 +117,13 @@ Prepared plan_datacenter_state(bool drains, const Request& request,
 
 }  // namespace
 
-void add_datacenter(Json& json, const manage::LocalNode& node) {
+void add_datacenter(Json& json, const operations::LocalNode& node) {
   if (node.datacenters() != nullptr) json.set("dc", node.datacenters()->self().id());
 }
 
-void add_datacenter_metrics(observe::Exposition& out, const manage::LocalNode& node) {
+void add_datacenter_metrics(metrics::Exposition& out, const operations::LocalNode& node) {
   if (node.datacenters() == nullptr) return;
-  constexpr auto kGauge = observe::Exposition::Type::gauge;
+  constexpr auto kGauge = metrics::Exposition::Type::gauge;
   const controlplane::Datacenter& self = node.datacenters()->self();
   const datacenter::Snapshot known = node.datacenters()->snapshot();
   out.family("goakt_dc_info", kGauge, "The datacenter of this node.");
@@ -143,7 +143,7 @@ void add_datacenter_metrics(observe::Exposition& out, const manage::LocalNode& n
               static_cast<double>(node.datacenters()->changes()));
 }
 
-void add_datacenter_routes(Router& router, const manage::LocalNode& node) {
+void add_datacenter_routes(Router& router, const operations::LocalNode& node) {
   const auto with = [&node](auto function) { return with_part(node, need_datacenters, function); };
   router.add("GET", "/v1/dcs", Role::viewer, with(list_datacenters));
   router.add("GET", "/v1/dcs/{id}", Role::viewer, with(get_datacenter));

@@ -2,11 +2,11 @@
 
 #include "goakt/server/admin/rest.h"
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
-namespace goakt::observe {
+namespace goakt::telemetry {
 class Exposition;
 }
 
@@ -14,7 +14,7 @@ class Exposition;
 namespace goakt::admin {
 
 // Sets the member "dc" to the id of this node's datacenter.
-void add_datacenter(Json& json, const manage::LocalNode& node);
-void add_datacenter_metrics(observe::Exposition& out, const manage::LocalNode& node);
+void add_datacenter(Json& json, const operations::LocalNode& node);
+void add_datacenter_metrics(metrics::Exposition& out, const operations::LocalNode& node);
 
 }  // namespace goakt::admin

@@ -2,6 +2,14 @@
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/ports/remote.h"
+#include "goakt/base/async/pending_call.h"
+#include "goakt/base/grain_id.h"
+#include "goakt/base/mutex.h"
+#include "goakt/base/text.h"
+#include "goakt/base/uuid.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/operations.h"
+#include "goakt/plugin/schema/message_json.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/actor_selector.h"
 #include "goakt/server/admin/resources/object_stream.h"
@@ -11,16 +19,8 @@
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/admin/routes/grains.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/base/async/pending_call.h"
-#include "goakt/base/grain_id.h"
-#include "goakt/base/mutex.h"
-#include "goakt/base/text.h"
-#include "goakt/base/uuid.h"
-#include "goakt/node/operations/operations.h"
-#include "goakt/node/operations/local_node.h"
 #include "goakt/server/common/auth/tokens.h"
 #include "goakt/server/common/gateway/ask_problem.h"
-#include "goakt/plugin/schema/message_json.h"
 
 #include <functional>
 #include <map>
@@ -44,7 +44,7 @@ bool has_body(const Deadletter& letter) {
   return letter.message && *letter.message && !letter.message->is<NoMessage>();
 }
 
-Json letter_json(const Deadletter& letter, const manage::LocalNode& node,
+Json letter_json(const Deadletter& letter, const operations::LocalNode& node,
                  const schema::CurrentTypes& types, Role role) {
   Json json;
   json.set("id", id_of(letter)).set("time", time_text(letter.send_time)).set("node", node.name());
@@ -74,14 +74,14 @@ struct LetterFilter {
   }
 };
 
-std::vector<Deadletter> all_letters(const manage::LocalNode& node) {
+std::vector<Deadletter> all_letters(const operations::LocalNode& node) {
   DeadletterQuery all;
   all.limit = SIZE_MAX;
   return node.system().dead_letters(all);
 }
 
 tl::expected<LetterFilter, ProblemDetails> filter_of(const Request& request,
-                                                     const manage::LocalNode& node,
+                                                     const operations::LocalNode& node,
                                                      const std::vector<Deadletter>& letters) {
   const auto since = query_time(request, "since");
   if (!since) return problem(since.error());
@@ -99,7 +99,7 @@ tl::expected<LetterFilter, ProblemDetails> filter_of(const Request& request,
 
 class DeadLetterStream final : public ObjectStream {
  public:
-  DeadLetterStream(const manage::LocalNode& node, const schema::CurrentTypes& types,
+  DeadLetterStream(const operations::LocalNode& node, const schema::CurrentTypes& types,
                    LetterFilter filter)
       : node_(node),
         types_(types),
@@ -128,13 +128,13 @@ class DeadLetterStream final : public ObjectStream {
   }
 
  private:
-  const manage::LocalNode& node_;
+  const operations::LocalNode& node_;
   const schema::CurrentTypes& types_;
   const LetterFilter filter_;
   std::uint64_t seen_;
 };
 
-HandlerResult list_dead_letters(const Request& request, const manage::LocalNode& node,
+HandlerResult list_dead_letters(const Request& request, const operations::LocalNode& node,
                                 const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
   const std::vector<Deadletter> letters = all_letters(node);
   auto filter = filter_of(request, node, letters);
@@ -156,7 +156,7 @@ Json counts_json(const std::map<std::string, std::uint64_t>& counts, const char*
   return list;
 }
 
-HandlerResult stats(const Request& request, const manage::LocalNode& node) {
+HandlerResult stats(const Request& request, const operations::LocalNode& node) {
   std::map<std::string, std::uint64_t> reasons, types, receivers;
   const auto letters = all_letters(node);
   for (const Deadletter& letter : letters) {
@@ -173,7 +173,7 @@ HandlerResult stats(const Request& request, const manage::LocalNode& node) {
 }
 
 // The number of these letters that are still kept and whose receiver exists or is a grain.
-std::size_t count_sendable(const manage::LocalNode& node, const std::vector<std::string>& ids) {
+std::size_t count_sendable(const operations::LocalNode& node, const std::vector<std::string>& ids) {
   const std::unordered_set<std::string> wanted(ids.begin(), ids.end());
   std::size_t count = 0;
   for (const Deadletter& letter : all_letters(node)) {
@@ -188,7 +188,7 @@ std::size_t count_sendable(const manage::LocalNode& node, const std::vector<std:
 
 // Sends a message to a grain, and waits for its commit.
 tl::expected<void, ProblemDetails> await_commit(const GrainId& to, Message message, const Pid& from,
-                                                const manage::LocalNode& node) {
+                                                const operations::LocalNode& node) {
   const RemoteAccess runtime(node.system());
   return result_of_ask(await_call<Message>([&](auto done) {
            runtime.ask_async(to, std::move(message), from, node.ask_timeout(), std::move(done));
@@ -223,7 +223,8 @@ class ReplayKeys {
 };
 
 tl::expected<void, ProblemDetails> replay_letter(const Deadletter& letter,
-                                                 const manage::LocalNode& node, ReplayKeys& keys) {
+                                                 const operations::LocalNode& node,
+                                                 ReplayKeys& keys) {
   const auto grain = GrainId::from_path(exact_name(letter.receiver));
   if (!has_body(letter) || !grain || !may_be_durable(*grain, node))
     return tell_again(node.system(), letter).map_error(&ProblemDetails::from_error);
@@ -252,8 +253,8 @@ std::string detail_with_hint(const ProblemDetails& details) {
   return details.detail() + (details.hint().empty() ? "" : "; " + details.hint());
 }
 
-Status replay_all(const manage::LocalNode& node, const std::vector<std::string>& ids,
-                  ReplayKeys& keys, maintenance::Operation& op) {
+Status replay_all(const operations::LocalNode& node, const std::vector<std::string>& ids,
+                  ReplayKeys& keys, operations::Operation& op) {
   keys.prune();
   std::unordered_set<std::string> left(ids.begin(), ids.end());
   op.set_total(left.size());
@@ -275,8 +276,8 @@ Status replay_all(const manage::LocalNode& node, const std::vector<std::string>&
   return {};
 }
 
-Prepared replay(const Request& request, const manage::LocalNode& node,
-                maintenance::Operations& operations, const std::shared_ptr<ReplayKeys>& keys) {
+Prepared replay(const Request& request, const operations::LocalNode& node,
+                operations::Operations& operations, const std::shared_ptr<ReplayKeys>& keys) {
   const auto body = Json::parse(request.body);
   if (!body) return problem(body.error());
   Fields fields(*body);
@@ -290,11 +291,11 @@ Prepared replay(const Request& request, const manage::LocalNode& node,
                      std::to_string(ids->size()) + " dead letters again";
     return change;
   }
-  maintenance::OperationRequest spec{"deadletter.replay", node.name(), request.caller,
-                                     request.request_id};
+  operations::OperationRequest spec{"deadletter.replay", node.name(), request.caller,
+                                    request.request_id};
   change.run = [&node, &operations, keys, spec = std::move(spec),
                 wanted = *ids]() -> HandlerResult {
-    auto operation = operations.start(spec, [&node, keys, wanted](maintenance::Operation& op) {
+    auto operation = operations.start(spec, [&node, keys, wanted](operations::Operation& op) {
       return replay_all(node, wanted, *keys, op);
     });
     if (!operation) return problem(operation.error());
@@ -305,8 +306,8 @@ Prepared replay(const Request& request, const manage::LocalNode& node,
 
 }  // namespace
 
-void add_dead_letter_routes(Router& router, const manage::LocalNode& node,
-                            const schema::CurrentTypes& types, maintenance::Operations& operations,
+void add_dead_letter_routes(Router& router, const operations::LocalNode& node,
+                            const schema::CurrentTypes& types, operations::Operations& operations,
                             AdminMetrics& admin_metrics) {
   router.add("GET", "/v1/deadletters", Role::viewer,
              [&node, &types, &admin_metrics](const Request& request) {

@@ -1,13 +1,13 @@
 #include "goakt/actor/inspection/inspect.h"
+#include "goakt/base/formats/archive.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/operations.h"
+#include "goakt/node/telemetry/stacks.h"
 #include "goakt/server/admin/debug_bundle.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/operation_json.h"
 #include "goakt/server/admin/resources/query_values.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/base/formats/archive.h"
-#include "goakt/node/operations/operations.h"
-#include "goakt/node/operations/local_node.h"
-#include "goakt/node/telemetry/stacks.h"
 
 namespace goakt::admin {
 
@@ -53,8 +53,8 @@ std::string as_lines(const std::string& list) {
 
 }  // namespace
 
-Result<std::string> make_bundle(maintenance::Operation& operation, const Router& router,
-                                const manage::LocalNode& node, const BundleOptions& options) {
+Result<std::string> make_bundle(operations::Operation& operation, const Router& router,
+                                const operations::LocalNode& node, const BundleOptions& options) {
   const WallTime now = SystemClock::instance().wall();
   std::vector<ArchiveFile> files;
   const auto add = [&](std::string_view name, std::string content) {
@@ -86,7 +86,7 @@ Result<std::string> make_bundle(maintenance::Operation& operation, const Router&
     add(file, file.ends_with(".ndjson") ? as_lines(response.body) : response.body);
     operation.item_done();
   }
-  add("stacks.txt", observe::thread_stacks());
+  add("stacks.txt", telemetry::thread_stacks());
   operation.item_done();
   Json nodes = Json::array();
   nodes.push_back(node.name());
@@ -103,8 +103,8 @@ Result<std::string> make_bundle(maintenance::Operation& operation, const Router&
 namespace {
 
 // The work of the operation. Clients download the bundle from the operation.
-Status attach_bundle(maintenance::Operation& operation, const Router& router,
-                     const manage::LocalNode& node, const BundleOptions& options) {
+Status attach_bundle(operations::Operation& operation, const Router& router,
+                     const operations::LocalNode& node, const BundleOptions& options) {
   GOAKT_TRY(std::string bytes, make_bundle(operation, router, node, options));
   if (bytes.empty()) return {};
   Json result;
@@ -114,8 +114,8 @@ Status attach_bundle(maintenance::Operation& operation, const Router& router,
   return {};
 }
 
-Prepared bundle(const Request& request, const Router& router, const manage::LocalNode& node,
-                maintenance::Operations& operations) {
+Prepared bundle(const Request& request, const Router& router, const operations::LocalNode& node,
+                operations::Operations& operations) {
   BundleOptions options;
   if (!request.body.empty()) {
     const auto body = Json::parse(request.body);
@@ -131,13 +131,13 @@ Prepared bundle(const Request& request, const Router& router, const manage::Loca
     if (auto errors = fields.finish(); !errors.empty())
       return problem(ProblemDetails::invalid(std::move(errors)));
   }
-  maintenance::OperationRequest spec{"debug.bundle", node.name(), request.caller,
-                                     request.request_id};
+  operations::OperationRequest spec{"debug.bundle", node.name(), request.caller,
+                                    request.request_id};
   return PlannedChange{
       "debug.bundle", node.name(), "would collect diagnostic data of " + node.name(),
       [spec, options, &router, &node, &operations]() -> HandlerResult {
         auto operation =
-            operations.start(spec, [&router, &node, options](maintenance::Operation& running) {
+            operations.start(spec, [&router, &node, options](operations::Operation& running) {
               return attach_bundle(running, router, node, options);
             });
         if (!operation) return problem(operation.error());
@@ -147,12 +147,12 @@ Prepared bundle(const Request& request, const Router& router, const manage::Loca
 
 }  // namespace
 
-void add_debug_routes(Router& router, const manage::LocalNode& node,
-                      maintenance::Operations& operations) {
+void add_debug_routes(Router& router, const operations::LocalNode& node,
+                      operations::Operations& operations) {
   router.add("GET", "/v1/debug/stacks", Role::admin, [](const Request&) -> HandlerResult {
     Response response;
     response.content_type = kTextType;
-    response.body = observe::thread_stacks();
+    response.body = telemetry::thread_stacks();
     return response;
   });
   router.change("POST", "/v1/debug/bundle", Role::admin,

@@ -1,8 +1,8 @@
+#include "goakt/cluster/discovery/peer_finder.h"
+#include "goakt/node/operations/local_node.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/needs.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/cluster/discovery/peer_finder.h"
-#include "goakt/node/operations/local_node.h"
 
 #include <optional>
 #include <string>
@@ -31,7 +31,7 @@ Json provider_json(const discovery::ProviderStatus& status) {
   return json;
 }
 
-HandlerResult list_providers(const Request&, const manage::Cluster& parts) {
+HandlerResult list_providers(const Request&, const operations::Cluster& parts) {
   Json items = Json::array();
   for (const discovery::ProviderStatus& status : parts.peer_finder.status())
     items.push_back(provider_json(status));
@@ -40,7 +40,7 @@ HandlerResult list_providers(const Request&, const manage::Cluster& parts) {
 
 }  // namespace
 
-void add_discovery_routes(Router& router, const manage::LocalNode& node) {
+void add_discovery_routes(Router& router, const operations::LocalNode& node) {
   router.add("GET", "/v1/discovery", Role::viewer, with_part(node, need_cluster, list_providers));
 }
 

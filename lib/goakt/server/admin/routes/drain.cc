@@ -1,10 +1,10 @@
 #include "goakt/actor/grains/grain_access.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/maintenance.h"
 #include "goakt/server/admin/resources/members.h"
 #include "goakt/server/admin/resources/move_requests.h"
 #include "goakt/server/admin/resources/needs.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/node/operations/maintenance.h"
-#include "goakt/node/operations/local_node.h"
 
 #include <algorithm>
 #include <functional>
@@ -19,7 +19,7 @@ namespace {
 constexpr std::size_t kMaxReasonBytes = 500;
 constexpr std::chrono::milliseconds kMaxDrainTime = std::chrono::hours(24);
 
-maintenance::Cause read_cause(const Request& request, Fields& fields) {
+operations::Cause read_cause(const Request& request, Fields& fields) {
   const std::string reason = fields.text("reason").value_or("");
   if (reason.size() > kMaxReasonBytes)
     fields.add_error("reason", "must have at most " + std::to_string(kMaxReasonBytes) + " bytes");
@@ -28,11 +28,11 @@ maintenance::Cause read_cause(const Request& request, Fields& fields) {
 
 template <bool kCordons>
 Prepared change_cordon(const OwnNode& own, const Request& request, Fields& fields,
-                       maintenance::Maintenance& maintenance) {
-  const maintenance::Cause cause = read_cause(request, fields);
+                       operations::Maintenance& maintenance) {
+  const operations::Cause cause = read_cause(request, fields);
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
-  maintenance::Drainer& drainer = maintenance.drainer();
+  operations::Drainer& drainer = maintenance.drainer();
   if (const auto idle = drainer.check_idle(); !idle) return problem(idle.error());
   const std::string verb = kCordons ? "cordon" : "uncordon";
   return PlannedChange{"node." + verb, own.node.name(), "would " + verb + " " + own.node.name(),
@@ -44,21 +44,21 @@ Prepared change_cordon(const OwnNode& own, const Request& request, Fields& field
                        }};
 }
 
-void describe_schedules(std::vector<maintenance::ScheduleMove> moves, PlannedChange& change) {
+void describe_schedules(std::vector<operations::ScheduleMove> moves, PlannedChange& change) {
   const auto add = [&](const char* before, std::size_t count, const char* after) {
     if (count != 0)
       change.summary +=
           before + std::to_string(count) + (count == 1 ? " schedule" : " schedules") + after;
   };
   const auto moving = static_cast<std::size_t>(
-      std::ranges::count(moves, std::string(), &maintenance::ScheduleMove::reason));
+      std::ranges::count(moves, std::string(), &operations::ScheduleMove::reason));
   add("; would hand over ", moving, "");
   add("; ", moves.size() - moving, " would end with the node");
-  maintenance::describe_schedule_moves(std::move(moves), *change.detail);
+  operations::describe_schedule_moves(std::move(moves), *change.detail);
 }
 
-Prepared prepare_drain(const char* action, maintenance::DrainRequest drain, Fields& fields,
-                       const manage::LocalNode& node, maintenance::Drainer& drainer) {
+Prepared prepare_drain(const char* action, operations::DrainRequest drain, Fields& fields,
+                       const operations::LocalNode& node, operations::Drainer& drainer) {
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
   for (std::string& target : drain.to) {
@@ -87,13 +87,13 @@ Prepared prepare_drain(const char* action, maintenance::DrainRequest drain, Fiel
 }
 
 Prepared drain_node(const OwnNode& own, const Request& request, Fields& fields,
-                    maintenance::Maintenance& maintenance) {
-  maintenance::DrainRequest drain{.cause = read_cause(request, fields)};
+                    operations::Maintenance& maintenance) {
+  operations::DrainRequest drain{.cause = read_cause(request, fields)};
   if (const auto time = fields.integer("deadlineMs", 1, kMaxDrainTime.count()))
     drain.limits.deadline = std::chrono::milliseconds(*time);
-  if (const auto time = fields.integer("actorGraceMs", 1, remoting::MoveRequest::kMaxGrace.count()))
+  if (const auto time = fields.integer("actorGraceMs", 1, remote::MoveRequest::kMaxGrace.count()))
     drain.limits.grace = std::chrono::milliseconds(*time);
-  if (const auto count = fields.integer("concurrency", 1, remoting::MoveRequest::kMaxNames))
+  if (const auto count = fields.integer("concurrency", 1, remote::MoveRequest::kMaxNames))
     drain.limits.concurrency = static_cast<std::size_t>(*count);
   drain.to = fields.texts("to").value_or(drain.to);
   drain.leaves = fields.flag("leave").value_or(false);
@@ -105,7 +105,7 @@ Prepared drain_node(const OwnNode& own, const Request& request, Fields& fields,
 }
 
 Prepared leave_cluster(const OwnNode& own, const Request& request, Fields& fields,
-                       maintenance::Maintenance& maintenance) {
+                       operations::Maintenance& maintenance) {
   return prepare_drain("node.leave",
                        {.cause = read_cause(request, fields),
                         .moves_actors = fields.flag("drain").value_or(true),
@@ -114,8 +114,8 @@ Prepared leave_cluster(const OwnNode& own, const Request& request, Fields& field
 }
 
 // The youngest member is first and the leader last, so that leadership and singletons move once.
-HandlerResult upgrade_order(const manage::LocalNode& node, const Request& request,
-                            const manage::Cluster& parts) {
+HandlerResult upgrade_order(const operations::LocalNode& node, const Request& request,
+                            const operations::Cluster& parts) {
   const std::string_view wanted = request.query_value("appVersion");
   const std::vector<cluster::MemberInfo> members = parts.members.members();
   Json items = Json::array();

@@ -1,11 +1,11 @@
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/telemetry/event_log.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/actor_selector.h"
 #include "goakt/server/admin/resources/object_stream.h"
 #include "goakt/server/admin/resources/selection.h"
 #include "goakt/server/admin/resources/visibility.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/node/operations/local_node.h"
-#include "goakt/node/telemetry/event_log.h"
 
 #include <algorithm>
 
@@ -18,14 +18,14 @@ struct EventFilter {
   ActorSelector actor;
   std::optional<WallTime> since;
 
-  bool matches(const observe::EventRecord& event) const {
+  bool matches(const telemetry::EventRecord& event) const {
     return list_contains(event.type, types) && actor.matches(event.actor) &&
            (!since || event.time >= *since);
   }
 };
 
-Json event_json(const observe::EventRecord& event, const manage::LocalNode& node,
-                observe::EventLog& events, Role role) {
+Json event_json(const telemetry::EventRecord& event, const operations::LocalNode& node,
+                telemetry::EventLog& events, Role role) {
   Json json;
   json.set("id", events.id_text(event.id)).set("time", time_text(event.time));
   json.set("node", node.name()).set("type", event.type);
@@ -45,8 +45,8 @@ class EventStreamBody final : public ObjectStream {
     had_other_run,
   };
 
-  EventStreamBody(const manage::LocalNode& node, observe::EventLog& events, EventFilter filter,
-                  Role role, std::uint64_t after, Client client)
+  EventStreamBody(const operations::LocalNode& node, telemetry::EventLog& events,
+                  EventFilter filter, Role role, std::uint64_t after, Client client)
       : node_(node),
         events_(events),
         filter_(std::move(filter)),
@@ -71,7 +71,7 @@ class EventStreamBody final : public ObjectStream {
       gap.set("type", "gap").set("missed", tail.missed);
       put(gap, {}, "gap");
     }
-    for (const observe::EventRecord& event : tail.events) {
+    for (const telemetry::EventRecord& event : tail.events) {
       after_ = event.id;
       if (!filter_.matches(event)) continue;
       put(event_json(event, node_, events_, role_), events_.id_text(event.id), event.type);
@@ -82,8 +82,8 @@ class EventStreamBody final : public ObjectStream {
  private:
   static constexpr std::size_t kAtOnce = 256;
 
-  const manage::LocalNode& node_;
-  observe::EventLog& events_;
+  const operations::LocalNode& node_;
+  telemetry::EventLog& events_;
   const EventFilter filter_;
   const Role role_;
   std::uint64_t after_;
@@ -92,8 +92,8 @@ class EventStreamBody final : public ObjectStream {
 
 // Streams events: after the one that the client has received last, if it says so, otherwise
 // beginning with as many past events as it asks for.
-HandlerResult follow(const Request& request, const manage::LocalNode& node,
-                     observe::EventLog& events, AdminMetrics& admin_metrics, EventFilter filter) {
+HandlerResult follow(const Request& request, const operations::LocalNode& node,
+                     telemetry::EventLog& events, AdminMetrics& admin_metrics, EventFilter filter) {
   const std::string_view last = request.header("last-event-id");
   if (!last.empty()) {
     const auto id = events.parse_id(last);
@@ -117,9 +117,9 @@ HandlerResult follow(const Request& request, const manage::LocalNode& node,
                                       request.role, after, EventStreamBody::Client::is_new);
 }
 
-HandlerResult stored_events(const Request& request, const manage::LocalNode& node,
-                            observe::EventLog& events, const EventFilter& filter,
-                            const std::vector<observe::EventRecord>& kept) {
+HandlerResult stored_events(const Request& request, const operations::LocalNode& node,
+                            telemetry::EventLog& events, const EventFilter& filter,
+                            const std::vector<telemetry::EventRecord>& kept) {
   const std::uint64_t after = last_received(request, events);
   Json list;
   list.set("last", events.id_text(kept.empty() ? after : kept.back().id));
@@ -127,20 +127,22 @@ HandlerResult stored_events(const Request& request, const manage::LocalNode& nod
     list.set("missed", kept.front().id - after - 1);
   return newest_items(
       request, kept,
-      [&](const observe::EventRecord& event) { return event.id > after && filter.matches(event); },
-      [&](const observe::EventRecord& event) {
+      [&](const telemetry::EventRecord& event) {
+        return event.id > after && filter.matches(event);
+      },
+      [&](const telemetry::EventRecord& event) {
         return event_json(event, node, events, request.role);
       },
       std::move(list));
 }
 
-HandlerResult get_events(const Request& request, const manage::LocalNode& node,
-                         observe::EventLog& events, AdminMetrics& admin_metrics) {
+HandlerResult get_events(const Request& request, const operations::LocalNode& node,
+                         telemetry::EventLog& events, AdminMetrics& admin_metrics) {
   const auto since = query_time(request, "since");
   if (!since) return problem(since.error());
   const auto kept = events.kept();
   auto actor =
-      ActorSelector::of(request.query_value("actor"), node, kept, &observe::EventRecord::actor);
+      ActorSelector::of(request.query_value("actor"), node, kept, &telemetry::EventRecord::actor);
   if (!actor) return problem(std::move(actor).error());
   EventFilter filter{std::string(request.query_value("type")), *std::move(actor), *since};
   if (wants_to_follow(request))
@@ -150,8 +152,8 @@ HandlerResult get_events(const Request& request, const manage::LocalNode& node,
 
 }  // namespace
 
-void add_event_routes(Router& router, const manage::LocalNode& node, observe::EventLog& events,
-                      AdminMetrics& admin_metrics) {
+void add_event_routes(Router& router, const operations::LocalNode& node,
+                      telemetry::EventLog& events, AdminMetrics& admin_metrics) {
   router.add("GET", "/v1/events", Role::viewer,
              [&node, &events, &admin_metrics](const Request& request) {
                return get_events(request, node, events, admin_metrics);

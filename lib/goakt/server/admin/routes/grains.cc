@@ -2,6 +2,11 @@
 
 #include "goakt/actor/ask_future.h"
 #include "goakt/actor/grains/grain_access.h"
+#include "goakt/base/async/block_on.h"
+#include "goakt/base/text.h"
+#include "goakt/cluster/store/keys.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/metered_store.h"
 #include "goakt/server/admin/admin_metrics.h"
 #include "goakt/server/admin/forwarding/member_request.h"
 #include "goakt/server/admin/resources/cursor.h"
@@ -9,11 +14,6 @@
 #include "goakt/server/admin/resources/members.h"
 #include "goakt/server/admin/resources/query_values.h"
 #include "goakt/server/admin/rest.h"
-#include "goakt/base/async/block_on.h"
-#include "goakt/base/text.h"
-#include "goakt/cluster/store/keys.h"
-#include "goakt/node/operations/local_node.h"
-#include "goakt/node/operations/metered_store.h"
 #include "goakt/server/common/gateway/ask_problem.h"
 #include "goakt/server/common/gateway/state_store.h"
 
@@ -44,7 +44,7 @@ bool is_listed(const GrainId& id, const Request& request) {
          id.to_string().starts_with(request.query_value("prefix"));
 }
 
-HandlerResult list_grains(const Request& request, const manage::LocalNode& node) {
+HandlerResult list_grains(const Request& request, const operations::LocalNode& node) {
   const auto limit = query_number(request, "limit", 100, 1, 1'000);
   if (!limit) return problem(limit.error());
   const auto most = static_cast<std::size_t>(*limit);
@@ -69,7 +69,7 @@ HandlerResult list_grains(const Request& request, const manage::LocalNode& node)
 }
 
 tl::expected<Pid, ProblemDetails> find_active_grain(const GrainId& id, const Request& request,
-                                                    const manage::LocalNode& node) {
+                                                    const operations::LocalNode& node) {
   if (const Status valid = id.validate(); !valid) return problem(valid.error());
   if (const Pid actor = GrainAccess(node.system()).find(id)) return actor;
   if (!request.has_query("node")) return problem(grain_not_active(id));
@@ -90,7 +90,7 @@ Prepared with_missing_kind(Prepared prepared) {
 }
 
 tl::expected<void, ProblemDetails> await_activation(const GrainId& id, const Request& request,
-                                                    const manage::LocalNode& node,
+                                                    const operations::LocalNode& node,
                                                     AdminMetrics& admin_metrics,
                                                     ProblemDetails (*describe)(const Error&)) {
   const auto slot = admin_metrics.begin_wait();
@@ -102,7 +102,7 @@ tl::expected<void, ProblemDetails> await_activation(const GrainId& id, const Req
   return {};
 }
 
-Prepared activate_grain(const Request& request, const manage::LocalNode& node,
+Prepared activate_grain(const Request& request, const operations::LocalNode& node,
                         AdminMetrics& admin_metrics, Rates& rates) {
   const GrainId id = requested_grain(request);
   if (const Status possible = check_can_activate(id, node); !possible)
@@ -122,7 +122,7 @@ Prepared activate_grain(const Request& request, const manage::LocalNode& node,
   return PlannedChange{"grain.activate", id.to_string(), "would activate " + id.to_string(), run};
 }
 
-Prepared deactivate_grain(const Request& request, const manage::LocalNode& node,
+Prepared deactivate_grain(const Request& request, const operations::LocalNode& node,
                           AdminMetrics& admin_metrics) {
   const GrainId id = requested_grain(request);
   const auto actor = find_active_grain(id, request, node);
@@ -149,7 +149,7 @@ Prepared deactivate_grain(const Request& request, const manage::LocalNode& node,
 // GoAkt (Go) has no request that describes its grains, so the following functions respond from
 // their records. Those of this cluster say nothing about the grains of other nodes.
 std::optional<ProblemDetails> check_has_records(const Request& request,
-                                                const manage::LocalNode& node) {
+                                                const operations::LocalNode& node) {
   const auto member = find_member(node, request.target_node);
   if (member && member->is_present() && node.registry() != nullptr) return std::nullopt;
   return ProblemDetails(
@@ -157,7 +157,7 @@ std::optional<ProblemDetails> check_has_records(const Request& request,
       "the grains of " + node.name_of(request.target_node) + " are not registered in this cluster");
 }
 
-HandlerResult list_registered_grains(const Request& request, const manage::LocalNode& node) {
+HandlerResult list_registered_grains(const Request& request, const operations::LocalNode& node) {
   if (auto details = check_has_records(request, node)) return problem(*std::move(details));
   const std::string& member = request.target_node;
   const auto page = IdPage::of(request);
@@ -181,7 +181,7 @@ HandlerResult list_registered_grains(const Request& request, const manage::Local
   return page->respond(std::move(items));
 }
 
-HandlerResult get_registered_grain(const Request& request, const manage::LocalNode& node) {
+HandlerResult get_registered_grain(const Request& request, const operations::LocalNode& node) {
   if (auto details = check_has_records(request, node)) return problem(*std::move(details));
   const std::string& member = request.target_node;
   const GrainId id = requested_grain(request);
@@ -197,7 +197,7 @@ HandlerResult get_registered_grain(const Request& request, const manage::LocalNo
 }  // namespace
 
 // In a cluster, only the activation shows whether any member has the kind.
-Status check_can_activate(const GrainId& id, const manage::LocalNode& node) {
+Status check_can_activate(const GrainId& id, const operations::LocalNode& node) {
   GOAKT_CHECK(id.validate());
   const Kind* const kind = node.kinds().find(id.kind());
   if (kind != nullptr ? kind->grain.has_value() : node.registry() != nullptr) return {};
@@ -209,22 +209,22 @@ Status check_can_activate(const GrainId& id, const manage::LocalNode& node) {
 }
 
 OrProblem<void> activate_for_tell(const GrainId& id, const Request& request,
-                                  const manage::LocalNode& node, AdminMetrics& admin_metrics) {
+                                  const operations::LocalNode& node, AdminMetrics& admin_metrics) {
   if (GrainAccess(node.system()).find(id).is_running() ||
       find_grain_elsewhere(id, node).value_or(std::nullopt))
     return {};
   return await_activation(id, request, node, admin_metrics, problem_of_ask);
 }
 
-bool may_be_durable(const GrainId& id, const manage::LocalNode& node) {
+bool may_be_durable(const GrainId& id, const operations::LocalNode& node) {
   if (const Kind* const kind = node.kinds().find(id.kind())) return kind->durable.has_value();
   if (node.registry() == nullptr) return false;
   const auto record = find_grain_elsewhere(id, node).value_or(std::nullopt);
   return !record || find_goaktd(node, record->owner.node.text());
 }
 
-void add_grain_routes(Router& router, const manage::LocalNode& node, AdminMetrics& admin_metrics,
-                      const std::shared_ptr<Rates>& rates) {
+void add_grain_routes(Router& router, const operations::LocalNode& node,
+                      AdminMetrics& admin_metrics, const std::shared_ptr<Rates>& rates) {
   router
       .add("GET", "/v1/grains", Role::viewer,
            [&node](const Request& request) { return list_grains(request, node); })

@@ -1,11 +1,11 @@
 #pragma once
 
-#include "goakt/server/admin/rest.h"
 #include "goakt/base/grain_id.h"
+#include "goakt/server/admin/rest.h"
 
 #include <memory>
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
@@ -14,16 +14,16 @@ namespace goakt::admin {
 class AdminMetrics;
 class Rates;
 
-void add_grain_routes(Router& router, const manage::LocalNode& node, AdminMetrics& admin_metrics,
-                      const std::shared_ptr<Rates>& rates);
+void add_grain_routes(Router& router, const operations::LocalNode& node,
+                      AdminMetrics& admin_metrics, const std::shared_ptr<Rates>& rates);
 
 // Errors: grain_not_registered, and those of GrainId::validate().
-[[nodiscard]] Status check_can_activate(const GrainId& id, const manage::LocalNode& node);
+[[nodiscard]] Status check_can_activate(const GrainId& id, const operations::LocalNode& node);
 // Waits until a grain is active on some member. Without that, the sender of a tell would not learn
 // of an unknown kind, or of an activation that fails. Problems: those of a call.
 OrProblem<void> activate_for_tell(const GrainId& id, const Request& request,
-                                  const manage::LocalNode& node, AdminMetrics& admin_metrics);
+                                  const operations::LocalNode& node, AdminMetrics& admin_metrics);
 // Returns true unless the grain is known not to be durable. Blocks.
-bool may_be_durable(const GrainId& id, const manage::LocalNode& node);
+bool may_be_durable(const GrainId& id, const operations::LocalNode& node);
 
 }  // namespace goakt::admin

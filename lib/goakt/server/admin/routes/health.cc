@@ -1,10 +1,10 @@
 #include "goakt/node/operations/health.h"
 
 #include "goakt/actor/inspection/inspect.h"
+#include "goakt/base/mutex.h"
 #include "goakt/server/admin/resources/visibility.h"
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/base/mutex.h"
 #include "goakt/server/common/query.h"
 
 #include <chrono>
@@ -17,7 +17,7 @@ namespace goakt::admin {
 
 namespace {
 
-using manage::Check;
+using operations::Check;
 
 // Remembers when the result of each check changed, as far as requests have shown it. Thread-safe.
 class History {
@@ -77,13 +77,13 @@ HandlerResult health_response(const Request& request, std::vector<Check> checks,
 }
 
 // Stays successful after the start, also while the node stops.
-std::vector<Check> startup(const manage::Health& health) {
+std::vector<Check> startup(const operations::Health& health) {
   const bool started = health.has_started();
   return {{"started", started, Problem::starting, started ? "" : "the node is starting"}};
 }
 
 // Fails if the runtime's own threads do not respond in time. A node that stops on request is alive.
-std::vector<Check> liveness(ActorSystem& system, const manage::Health& health) {
+std::vector<Check> liveness(ActorSystem& system, const operations::Health& health) {
   const bool ok = health.is_alive();
   if (!system.is_running()) {
     return {{"runtime", ok, Problem::stopping,
@@ -97,14 +97,14 @@ std::vector<Check> liveness(ActorSystem& system, const manage::Health& health) {
 
 }  // namespace
 
-std::string startup_text(const Request& request, const manage::Health& health) {
+std::string startup_text(const Request& request, const operations::Health& health) {
   if (request.role == Role::none) return "the node is starting";
   const std::string awaited =
       health.has_started() ? "its start hooks and configured actors" : health.awaited();
   return "the node is starting" + (awaited.empty() ? "" : " and waits for " + awaited);
 }
 
-void add_startup_health_routes(Router& router, const manage::Health& health) {
+void add_startup_health_routes(Router& router, const operations::Health& health) {
   const auto history = std::make_shared<History>();
   for (const char* const path : {"/healthz", "/readyz", "/startupz"})
     router.add("GET", path, Role::none, [&health, history](const Request& request) {
@@ -122,7 +122,7 @@ void add_startup_health_routes(Router& router, const manage::Health& health) {
   });
 }
 
-void add_health_routes(Router& router, ActorSystem& system, const manage::Health& health) {
+void add_health_routes(Router& router, ActorSystem& system, const operations::Health& health) {
   const auto history = std::make_shared<History>();
   const Handler ready = [&health, history](const Request& request) {
     return health_response(request, health.readiness(), *history);

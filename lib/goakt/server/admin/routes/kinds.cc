@@ -1,10 +1,10 @@
+#include "goakt/base/type_names.h"
 #include "goakt/durable/query/query_access.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/plugin/schema/message_types.h"
 #include "goakt/server/admin/forwarding/member_request.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/base/type_names.h"
-#include "goakt/node/operations/local_node.h"
 #include "goakt/server/common/query.h"
-#include "goakt/plugin/schema/message_types.h"
 
 #include <google/protobuf/descriptor.h>
 
@@ -42,7 +42,7 @@ Json index_json(const IndexedField& index) {
   return json;
 }
 
-Json durable_kind_json(const Kind& kind, const manage::LocalNode& node) {
+Json durable_kind_json(const Kind& kind, const operations::LocalNode& node) {
   Json indexes = Json::array();
   for (const IndexedField& index : indexed_fields(node.system(), kind.name))
     indexes.push_back(index_json(index));
@@ -51,7 +51,7 @@ Json durable_kind_json(const Kind& kind, const manage::LocalNode& node) {
   return json;
 }
 
-Json kind_json(const Kind& kind, const manage::LocalNode& node) {
+Json kind_json(const Kind& kind, const operations::LocalNode& node) {
   Json nodes = Json::array();
   nodes.push_back(node.name());
   Json json;
@@ -73,7 +73,8 @@ Json kind_json(const Kind& kind, const manage::LocalNode& node) {
 constexpr std::chrono::seconds kKindsTimeout{2};
 
 // Describes a kind and lists the members that have it. The kind may be registered only on others.
-HandlerResult get_kind(const Request& request, const Router& here, const manage::LocalNode& node) {
+HandlerResult get_kind(const Request& request, const Router& here,
+                       const operations::LocalNode& node) {
   const std::string_view wanted = request.param("kind");
   const auto members = present_members(node);
   Request list = request;
@@ -102,7 +103,7 @@ HandlerResult get_kind(const Request& request, const Router& here, const manage:
 
 }  // namespace
 
-void add_kind_routes(Router& router, const manage::LocalNode& node,
+void add_kind_routes(Router& router, const operations::LocalNode& node,
                      const schema::CurrentTypes& types) {
   router.add("GET", "/v1/kinds", Role::viewer, [&node](const Request& request) -> HandlerResult {
     const std::string_view type = request.query_value("type");

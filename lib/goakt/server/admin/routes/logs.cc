@@ -1,14 +1,14 @@
+#include "goakt/node/telemetry/event_log.h"
+#include "goakt/node/telemetry/log_ring.h"
 #include "goakt/server/admin/resources/object_stream.h"
 #include "goakt/server/admin/resources/selection.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/node/telemetry/event_log.h"
-#include "goakt/node/telemetry/log_ring.h"
 
 namespace goakt::admin {
 
 namespace {
 
-using observe::LogLine;
+using telemetry::LogLine;
 
 struct LineFilter {
   LogLevel least = LogLevel::debug;
@@ -25,7 +25,7 @@ struct LineFilter {
 
 class LogStream final : public ObjectStream {
  public:
-  LogStream(observe::LogRing& lines, LineFilter filter, std::uint64_t after)
+  LogStream(telemetry::LogRing& lines, LineFilter filter, std::uint64_t after)
       : lines_(lines), filter_(std::move(filter)), after_(after) {}
 
  protected:
@@ -45,12 +45,12 @@ class LogStream final : public ObjectStream {
   }
 
  private:
-  observe::LogRing& lines_;
+  telemetry::LogRing& lines_;
   const LineFilter filter_;
   std::uint64_t after_;
 };
 
-HandlerResult logs(const Request& request, observe::LogRing& lines, observe::EventLog& events,
+HandlerResult logs(const Request& request, telemetry::LogRing& lines, telemetry::EventLog& events,
                    AdminMetrics& admin_metrics) {
   const auto since = query_time(request, "since");
   if (!since) return problem(since.error());
@@ -61,7 +61,7 @@ HandlerResult logs(const Request& request, observe::LogRing& lines, observe::Eve
   if (const auto level = parse_log_level(request.query_value("level"))) filter.least = *level;
   const bool follows = wants_to_follow(request);
   const std::uint64_t received = follows ? 0 : last_received(request, events);
-  const auto kept = lines.after(received, observe::LogRing::kDefaultCapacity, {});
+  const auto kept = lines.after(received, telemetry::LogRing::kDefaultCapacity, {});
   if (!follows) {
     // In the form of event ids, which identify the run of the node.
     Json list;
@@ -89,7 +89,7 @@ HandlerResult logs(const Request& request, observe::LogRing& lines, observe::Eve
 
 }  // namespace
 
-void add_log_routes(Router& router, observe::LogRing& lines, observe::EventLog& events,
+void add_log_routes(Router& router, telemetry::LogRing& lines, telemetry::EventLog& events,
                     AdminMetrics& admin_metrics) {
   router.add("GET", "/v1/logs", Role::operate,
              [&lines, &events, &admin_metrics](const Request& request) {

@@ -1,5 +1,10 @@
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/ports/remote.h"
+#include "goakt/base/address.h"
+#include "goakt/base/checked_time.h"
+#include "goakt/base/text.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/lookup.h"
 #include "goakt/server/admin/admin_metrics.h"
 #include "goakt/server/admin/forwarding/remoting_adapter.h"
 #include "goakt/server/admin/resources/members.h"
@@ -7,11 +12,6 @@
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/admin/routes/grains.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/base/address.h"
-#include "goakt/base/checked_time.h"
-#include "goakt/base/text.h"
-#include "goakt/node/operations/local_node.h"
-#include "goakt/node/operations/lookup.h"
 #include "goakt/server/common/gateway/ask_problem.h"
 #include "goakt/server/common/gateway/call.h"
 #include "goakt/server/common/gateway/converter.h"
@@ -30,8 +30,8 @@
 #include <unordered_map>
 #include <utility>
 
-// The calls of operators. They take the path of rest::MessageCall, as those of applications do, but
-// on a worker that may wait.
+// The calls of operators. They take the path of server::MessageCall, as those of applications do,
+// but on a worker that may wait.
 namespace goakt::admin {
 
 namespace {
@@ -47,14 +47,14 @@ tl::unexpected<ProblemDetails> too_many_asks() {
 }
 
 // How long a tell to a durable grain waits for its commit.
-Duration commit_timeout(const Request& request, const manage::LocalNode& node) {
+Duration commit_timeout(const Request& request, const operations::LocalNode& node) {
   constexpr std::chrono::minutes kLongest{1};
   if (request.header("request-timeout").empty()) return node.ask_timeout();
   return time_for_peer(request, kLongest);
 }
 
 // Returns true if the receiver waits until its node can reach the store of names.
-bool is_paused(const Ref& to, const manage::LocalNode& node) {
+bool is_paused(const Ref& to, const operations::LocalNode& node) {
   if (to.handle() == nullptr || to.handle()->is_local()) return node.is_paused();
   const auto address = Address::parse(to.handle()->path());
   return address && node.is_paused(address->host_port());
@@ -65,7 +65,7 @@ class OperatorCall {
  public:
   // Problems: those of MessageCall::prepare() and Converter::await_parse().
   static OrProblem<OperatorCall> prepare(const Ref& to, const Kind* kind, MessageBody body,
-                                         CallKey key, const manage::LocalNode& node) {
+                                         CallKey key, const operations::LocalNode& node) {
     OperatorCall self(to, node);
     self.call_->to = to;
     self.call_->body = std::move(body);
@@ -104,8 +104,8 @@ class OperatorCall {
 
   // Returns the members of an ask's response, which has no room for a stream.
   OrProblem<Json> members_of(const Message& reply, bool wants_bytes) const {
-    if (rest::has_stream(reply)) {
-      rest::discard_stream(reply, node_->system());
+    if (server::has_stream(reply)) {
+      server::discard_stream(reply, node_->system());
       return problem(ProblemDetails(Problem::actor_error,
                                     "the message was handled, but its reply is a stream, which "
                                     "this request cannot return")
@@ -120,17 +120,17 @@ class OperatorCall {
 
   HandlerResult stream_of(const Message& reply, bool wants_bytes, const Request& request,
                           Quota& streams) const {
-    using Shape = rest::ElementFormat::Shape;
-    return rest::respond_with_stream(reply, request, streams,
-                                     {.shape = wants_bytes ? Shape::raw : Shape::wrapped},
-                                     Converter(*node_, types_), node_->system());
+    using Shape = server::ElementFormat::Shape;
+    return server::respond_with_stream(reply, request, streams,
+                                       {.shape = wants_bytes ? Shape::raw : Shape::wrapped},
+                                       Converter(*node_, types_), node_->system());
   }
 
   // Drops the reply.
   OrProblem<void> await_tell() {
     auto reply = await();
     if (reply) {
-      rest::discard_stream(*reply, node_->system());
+      server::discard_stream(*reply, node_->system());
       return {};
     }
     if (http_status(reply.error().code()) != 504) return problem(std::move(reply).error());
@@ -146,7 +146,7 @@ class OperatorCall {
     std::promise<OrProblem<Message>> promise;
   };
 
-  OperatorCall(Ref to, const manage::LocalNode& node) : node_(&node), to_(std::move(to)) {}
+  OperatorCall(Ref to, const operations::LocalNode& node) : node_(&node), to_(std::move(to)) {}
 
   OrProblem<Message> await() {
     // The timers of a system that stops no longer end the call.
@@ -158,7 +158,7 @@ class OperatorCall {
     return problem(RemoteAccess(node_->system()).report_timeout(to_, type_, timeout_));
   }
 
-  const manage::LocalNode* node_;
+  const operations::LocalNode* node_;
   Ref to_;
   std::string type_;
   MessageBody::Types types_;
@@ -168,7 +168,7 @@ class OperatorCall {
 };
 
 // The actor may have moved away since the request was routed to this node.
-Result<Pid> find_receiver(const Request& request, const manage::LocalNode& node) {
+Result<Pid> find_receiver(const Request& request, const operations::LocalNode& node) {
   const std::string_view name = request.param("name");
   auto here = find_here(node, name);
   if (here) return here;
@@ -179,7 +179,7 @@ Result<Pid> find_receiver(const Request& request, const manage::LocalNode& node)
 
 // Each request to another node takes at most `timeout`.
 OrProblem<Ref> receiver_of(const Request& request, Duration timeout,
-                           const manage::LocalNode& node) {
+                           const operations::LocalNode& node) {
   if (request.params.contains("kind")) {
     GrainId grain(request.param("kind"), request.param("name"));
     if (const Status possible = check_can_activate(grain, node); !possible)
@@ -197,7 +197,7 @@ OrProblem<Ref> receiver_of(const Request& request, Duration timeout,
 
 // A tell to a grain that may be durable succeeds only when its changes are committed.
 HandlerResult run_tell(OperatorCall& call, const Ref& to, const Request& request,
-                       const manage::LocalNode& node, AdminMetrics& admin_metrics) {
+                       const operations::LocalNode& node, AdminMetrics& admin_metrics) {
   const GrainId* const grain = to.grain();
   if (grain != nullptr && !GrainAccess(node.system()).is_durable(grain->kind()))
     if (auto active = activate_for_tell(*grain, request, node, admin_metrics); !active)
@@ -221,7 +221,7 @@ HandlerResult run_ask(OperatorCall& call, Duration timeout, bool wants_bytes,
   call.send(timeout);
   auto reply = call.await_reply();
   if (!reply) return problem(std::move(reply).error());
-  if (rest::has_stream(*reply) && !request.is_forwarded)
+  if (server::has_stream(*reply) && !request.is_forwarded)
     return call.stream_of(*reply, wants_bytes, request, admin_metrics.streams);
   auto members = call.members_of(*reply, wants_bytes);
   if (!members) return problem(std::move(members).error());
@@ -229,7 +229,7 @@ HandlerResult run_ask(OperatorCall& call, Duration timeout, bool wants_bytes,
   return json_response(members->set("nanos", took.count()));
 }
 
-Prepared plan_call(bool asks, const Request& request, const manage::LocalNode& node,
+Prepared plan_call(bool asks, const Request& request, const operations::LocalNode& node,
                    const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
   std::optional<Duration> timeout;
   bool wants_bytes = false;
@@ -242,7 +242,7 @@ Prepared plan_call(bool asks, const Request& request, const manage::LocalNode& n
   if (!body) return problem(std::move(body).error());
   auto key = CallKey::of(request);
   if (!key) return problem(std::move(key).error());
-  if (const auto age = rest::max_age_of(request); !age) return problem(age.error());
+  if (const auto age = server::max_age_of(request); !age) return problem(age.error());
   constexpr Duration kUsual = remoting_adapter::kCallTimeout;
   const Duration for_peer = time_for_peer(request, std::min(timeout.value_or(kUsual), kUsual));
   const auto to = receiver_of(request, for_peer, node);
@@ -279,8 +279,8 @@ std::string line_of(std::int64_t number, const OrProblem<Json>& result) {
 // message, in the same order.
 class Batch {
  public:
-  Batch(const manage::LocalNode& node, const schema::CurrentTypes& types, std::int64_t first_line,
-        CallKey key, Duration commit_timeout)
+  Batch(const operations::LocalNode& node, const schema::CurrentTypes& types,
+        std::int64_t first_line, CallKey key, Duration commit_timeout)
       : node_(node),
         types_(types),
         key_(std::move(key)),
@@ -386,7 +386,7 @@ class Batch {
     return receiver;
   }
 
-  const manage::LocalNode& node_;
+  const operations::LocalNode& node_;
   const schema::CurrentTypes& types_;
   const CallKey key_;
   const Duration commit_timeout_;
@@ -406,7 +406,7 @@ void for_each_line(std::string_view text, Take take) {
   }
 }
 
-Prepared send_lines(const Request& request, const manage::LocalNode& node,
+Prepared send_lines(const Request& request, const operations::LocalNode& node,
                     const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
   const auto first = query_number(request, "firstLine", 1, 1, INT64_MAX / 2);
   if (!first) return problem(first.error());
@@ -448,7 +448,7 @@ Prepared send_lines(const Request& request, const manage::LocalNode& node,
 
 }  // namespace
 
-void add_message_routes(Router& router, const manage::LocalNode& node,
+void add_message_routes(Router& router, const operations::LocalNode& node,
                         const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
   const auto add_call = [&](std::string_view path, auto plan) -> Route& {
     const auto prepare = [plan, &node, &types, &admin_metrics](const Request& request) {

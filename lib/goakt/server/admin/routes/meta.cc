@@ -1,7 +1,7 @@
-#include "goakt/server/admin/resources/openapi.h"
-#include "goakt/server/admin/routes/routes.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/plugin/plugin.h"
+#include "goakt/server/admin/resources/openapi.h"
+#include "goakt/server/admin/routes/routes.h"
 
 #include <sys/utsname.h>
 
@@ -22,7 +22,7 @@ HandlerResult index(const Request& request) {
   return json_response(json);
 }
 
-HandlerResult version(const Request&, const manage::LocalNode& node) {
+HandlerResult version(const Request&, const operations::LocalNode& node) {
   Json json;
   json.set("kind", "Version").set("version", GOAKT_VERSION).set("buildId", library_build_id());
   json.set("impl", "cpp").set("goakt", "4.4.3").set("compiler", __VERSION__);
@@ -40,7 +40,7 @@ HandlerResult version(const Request&, const manage::LocalNode& node) {
 
 }  // namespace
 
-void add_meta_routes(Router& router, const manage::LocalNode& node) {
+void add_meta_routes(Router& router, const operations::LocalNode& node) {
   router.add("GET", "/v1", Role::none, index);
   router.add("GET", "/v1/openapi.yaml", Role::none, [](const Request&) -> HandlerResult {
     Response response;

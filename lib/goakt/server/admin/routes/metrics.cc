@@ -1,9 +1,9 @@
+#include "goakt/config/values.h"
+#include "goakt/node/operations/local_node.h"
 #include "goakt/server/admin/findings/monitor.h"
 #include "goakt/server/admin/metrics/families.h"
 #include "goakt/server/admin/routes/datacenters.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/config/values.h"
-#include "goakt/node/operations/local_node.h"
 
 #include <memory>
 #include <string>
@@ -16,7 +16,7 @@ namespace {
 // Returns the metrics in the text format of Prometheus or OpenMetrics.
 std::string metrics_text(const MetricSources& sources, const AdminMetrics& admin_metrics,
                          const FindingMonitor& monitor, Exposition out) {
-  const manage::LocalNode& node = sources.node;
+  const operations::LocalNode& node = sources.node;
   add_actor_metrics(out, node);
   add_grain_metrics(out, node);
   add_stream_metrics(out, node);
@@ -25,13 +25,13 @@ std::string metrics_text(const MetricSources& sources, const AdminMetrics& admin
   add_mailbox_metrics(out, node);
   add_runtime_metrics(out, node);
   if (sources.remoting != nullptr) add_remoting_metrics(out, *sources.remoting);
-  if (const manage::Cluster* const parts = node.cluster()) {
+  if (const operations::Cluster* const parts = node.cluster()) {
     add_membership_metrics(out, node, parts->members);
     monitor.add_metrics(out);
     add_discovery_metrics(out, parts->peer_finder);
     add_datacenter_metrics(out, node);
   }
-  if (const manage::Registry* const registry = node.registry()) {
+  if (const operations::Registry* const registry = node.registry()) {
     add_registry_metrics(out, *registry);
     add_relocation_metrics(out, registry->relocator);
     if (registry->map != nullptr)

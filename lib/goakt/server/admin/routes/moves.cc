@@ -1,13 +1,13 @@
-#include "goakt/server/admin/resources/members.h"
-#include "goakt/server/admin/resources/move_requests.h"
-#include "goakt/server/admin/routes/routes.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/text.h"
 #include "goakt/base/type_names.h"
 #include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/cluster/datacenter/selection.h"
-#include "goakt/node/operations/maintenance.h"
 #include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/maintenance.h"
+#include "goakt/server/admin/resources/members.h"
+#include "goakt/server/admin/resources/move_requests.h"
+#include "goakt/server/admin/routes/routes.h"
 
 #include <algorithm>
 #include <functional>
@@ -21,10 +21,10 @@ namespace {
 
 // A request to move chosen actors of one member.
 struct ChosenMove {
-  maintenance::OperationRequest operation;
+  operations::OperationRequest operation;
   std::optional<std::string> to;
   bool allows_stop_start = false;
-  maintenance::MoveLimits limits = {};
+  operations::MoveLimits limits = {};
   std::vector<cluster::PlacedActor> actors = {};
 };
 
@@ -32,13 +32,13 @@ ChosenMove read_move(const char* type, const Request& request, Fields& fields) {
   ChosenMove move{{type, {}, request.caller, request.request_id},
                   fields.text("to"),
                   fields.flag("allowStopStart").value_or(false)};
-  if (const auto time = fields.integer("graceMs", 1, remoting::MoveRequest::kMaxGrace.count()))
+  if (const auto time = fields.integer("graceMs", 1, remote::MoveRequest::kMaxGrace.count()))
     move.limits.grace = std::chrono::milliseconds(*time);
   return move;
 }
 
-Prepared prepare_move(ChosenMove move, const std::string& from, const manage::LocalNode& node,
-                      maintenance::Operations& operations, maintenance::Maintenance& maintenance) {
+Prepared prepare_move(ChosenMove move, const std::string& from, const operations::LocalNode& node,
+                      operations::Operations& operations, operations::Maintenance& maintenance) {
   const auto source = find_member(node, from);
   if (source && source->node && !source->node->goaktd && !move.allows_stop_start)
     return problem(
@@ -68,8 +68,8 @@ Prepared prepare_move(ChosenMove move, const std::string& from, const manage::Lo
   }
 
   const auto work = [&maintenance, make_plan,
-                     limits = move.limits](maintenance::Operation& operation) {
-    return maintenance::run_moves(operation, maintenance.placement(), {make_plan, limits});
+                     limits = move.limits](operations::Operation& operation) {
+    return operations::run_moves(operation, maintenance.placement(), {make_plan, limits});
   };
   PlannedChange change{move.operation.type,
                        move.operation.target,
@@ -81,8 +81,8 @@ Prepared prepare_move(ChosenMove move, const std::string& from, const manage::Lo
   return change;
 }
 
-Prepared move_actor(const manage::LocalNode& node, maintenance::Operations& operations,
-                    const Request& request, Fields& fields, maintenance::Maintenance& maintenance) {
+Prepared move_actor(const operations::LocalNode& node, operations::Operations& operations,
+                    const Request& request, Fields& fields, operations::Maintenance& maintenance) {
   ChosenMove move = read_move("actor.move", request, fields);
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
@@ -102,9 +102,9 @@ Prepared move_actor(const manage::LocalNode& node, maintenance::Operations& oper
   return prepare_move(std::move(move), found->front().node, node, operations, maintenance);
 }
 
-Prepared move_from_node(const manage::LocalNode& node, maintenance::Operations& operations,
+Prepared move_from_node(const operations::LocalNode& node, operations::Operations& operations,
                         const Request& request, Fields& fields,
-                        maintenance::Maintenance& maintenance) {
+                        operations::Maintenance& maintenance) {
   ChosenMove move = read_move("placement.move", request, fields);
   const auto from = present_member_id(fields.required_text("from"), node);
   const auto kind = fields.text("kind");
@@ -138,19 +138,19 @@ std::optional<std::uint32_t> read_tolerance(Fields& fields) {
   return std::nullopt;
 }
 
-Prepared rebalance(const manage::LocalNode& node, const Request& request, Fields& fields,
-                   maintenance::Maintenance& maintenance) {
+Prepared rebalance(const operations::LocalNode& node, const Request& request, Fields& fields,
+                   operations::Maintenance& maintenance) {
   cluster::RebalanceOptions options{.kind = fields.text("kind").value_or("")};
   options.tolerance = read_tolerance(fields).value_or(options.tolerance);
   if (const auto count = fields.integer("maxMoves", 1, INT64_MAX))
     options.max_moves = static_cast<std::uint64_t>(*count);
-  if (const auto count = fields.integer("concurrency", 1, remoting::MoveRequest::kMaxNames))
+  if (const auto count = fields.integer("concurrency", 1, remote::MoveRequest::kMaxNames))
     options.concurrency = static_cast<std::uint32_t>(*count);
   if (const auto time = fields.integer("minAgeMs", 0, UINT32_MAX))
     options.min_age_ms = static_cast<std::uint32_t>(*time);
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
-  maintenance::Rebalancer& rebalancer = maintenance.rebalancer();
+  operations::Rebalancer& rebalancer = maintenance.rebalancer();
   PlannedChange change{
       "placement.rebalance", "cluster", {}, [&rebalancer, &request, options] {
         return operation_response(rebalancer.start(options, request.caller, request.request_id));
@@ -165,8 +165,8 @@ Prepared rebalance(const manage::LocalNode& node, const Request& request, Fields
 
 }  // namespace
 
-void add_move_routes(Router& router, const manage::LocalNode& node,
-                     maintenance::Operations& operations) {
+void add_move_routes(Router& router, const operations::LocalNode& node,
+                     operations::Operations& operations) {
   const auto with = [&](auto prepare) {
     return with_maintenance(node, std::bind_front(prepare, std::cref(node), std::ref(operations)));
   };

@@ -1,5 +1,12 @@
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/inspect.h"
+#include "goakt/base/host_port.h"
+#include "goakt/cluster/members/io/roster.h"
+#include "goakt/config/reload.h"
+#include "goakt/node/operations/health.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/maintenance.h"
+#include "goakt/node/telemetry/event_log.h"
 #include "goakt/server/admin/forwarding/member_request.h"
 #include "goakt/server/admin/forwarding/remoting_adapter.h"
 #include "goakt/server/admin/resources/actor_json.h"
@@ -10,13 +17,6 @@
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/admin/routes/datacenters.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/base/host_port.h"
-#include "goakt/cluster/members/io/roster.h"
-#include "goakt/config/reload.h"
-#include "goakt/node/operations/maintenance.h"
-#include "goakt/node/operations/health.h"
-#include "goakt/node/operations/local_node.h"
-#include "goakt/node/telemetry/event_log.h"
 
 #include <algorithm>
 #include <chrono>
@@ -36,12 +36,12 @@ std::string entity_tag(const OwnNode& own) {
 }
 
 // This node as the gossip protocol sees it; nothing without a cluster.
-std::optional<cluster::MemberInfo> own_view(const manage::LocalNode& node) {
+std::optional<cluster::MemberInfo> own_view(const operations::LocalNode& node) {
   return node.cluster() == nullptr ? std::nullopt : find_member(node, node.id());
 }
 
 // The messages in the mailboxes of all user actors and grains.
-std::uint64_t queued_messages(const manage::LocalNode& node) {
+std::uint64_t queued_messages(const operations::LocalNode& node) {
   std::uint64_t total = 0;
   for_each_actor_and_grain(node.system(), false,
                            [&](const Pid& pid) { total += pid.mailbox_depth(); });
@@ -50,7 +50,7 @@ std::uint64_t queued_messages(const manage::LocalNode& node) {
 
 // This node. `details` are those that take time to collect.
 Json node_json(const OwnNode& own, const std::optional<cluster::MemberInfo>& view, bool details) {
-  const manage::LocalNode& node = own.node;
+  const operations::LocalNode& node = own.node;
   Json json;
   if (view) {
     json = member_json(*view, node);
@@ -111,7 +111,7 @@ struct NodeFilter {
 };
 
 HandlerResult list_nodes(const Request& request, const Router& here, const OwnNode& own) {
-  const manage::LocalNode& node = own.node;
+  const operations::LocalNode& node = own.node;
   const NodeFilter filter{request.query_value("state"), request.query_value("impl"),
                           request.query_value("role")};
   const bool details = query_flag(request, "details");
@@ -140,7 +140,7 @@ HandlerResult list_nodes(const Request& request, const Router& here, const OwnNo
 }
 
 HandlerResult get_node(const Request& request, const OwnNode& own) {
-  const manage::LocalNode& node = own.node;
+  const operations::LocalNode& node = own.node;
   const std::string_view wanted = request.param("node");
   const auto member = wanted == "self" ? std::nullopt : find_member(node, wanted);
   if (member && !member->self) {
@@ -153,7 +153,7 @@ HandlerResult get_node(const Request& request, const OwnNode& own) {
 }
 
 void set_weight(const OwnNode& own, int weight) {
-  if (const manage::Registry* const registry = own.node.registry())
+  if (const operations::Registry* const registry = own.node.registry())
     registry->maintenance.set_weight(weight);
   own.attributes.weight = weight;
   ++own.attributes.version;
@@ -196,7 +196,7 @@ Prepared patch(const OwnNode& own, const Request& request) {
 }
 
 // Measures the round trip to the runtime's own threads, or to another node.
-Prepared ping_node(const Request& request, const manage::LocalNode& node) {
+Prepared ping_node(const Request& request, const operations::LocalNode& node) {
   if (!request.target_node.empty()) return remoting_adapter::ping(request, node);
   const auto count = ping_count(request);
   if (!count) return problem(count.error());
@@ -216,8 +216,8 @@ Prepared ping_node(const Request& request, const manage::LocalNode& node) {
                        }};
 }
 
-Prepared forget_node(const manage::LocalNode& node, observe::EventLog& events,
-                     const Request& request, const manage::Cluster& parts) {
+Prepared forget_node(const operations::LocalNode& node, telemetry::EventLog& events,
+                     const Request& request, const operations::Cluster& parts) {
   const std::string_view wanted = request.param("node");
   const auto member = find_member(node, wanted == "self" ? std::string_view(node.id()) : wanted);
   if (auto ambiguous = check_unambiguous(wanted, node)) return problem(*std::move(ambiguous));
@@ -296,7 +296,8 @@ std::string plan_text(const config::ReloadReport& report) {
   return text;
 }
 
-Prepared reload(const Request& request, const manage::LocalNode& node, config::Reloader& reloader) {
+Prepared reload(const Request& request, const operations::LocalNode& node,
+                config::Reloader& reloader) {
   PlannedChange change{
       "node.reload", node.name(), {}, [&reloader] { return run_reload(reloader); }};
   if (request.dry_run) {
@@ -317,7 +318,7 @@ Response own_node_response(const OwnNode& own) {
 }
 
 void add_node_routes(Router& router, const OwnNode& own, config::Reloader& reloader,
-                     observe::EventLog& events) {
+                     telemetry::EventLog& events) {
   router.add("GET", "/v1/nodes", Role::viewer,
              [&router, own](const Request& request) { return list_nodes(request, router, own); });
   // Any member responds, because it also describes members that do not.

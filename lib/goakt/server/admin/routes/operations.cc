@@ -1,20 +1,20 @@
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/maintenance.h"
+#include "goakt/node/operations/move_operation.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/cursor.h"
 #include "goakt/server/admin/resources/object_stream.h"
 #include "goakt/server/admin/resources/operation_json.h"
 #include "goakt/server/admin/resources/visibility.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/node/operations/maintenance.h"
-#include "goakt/node/operations/move_operation.h"
-#include "goakt/node/operations/local_node.h"
 #include "goakt/server/common/query.h"
 
 #include <thread>
 
 namespace goakt::admin {
 
-using maintenance::OperationPtr;
-using maintenance::OperationStatus;
+using operations::OperationPtr;
+using operations::OperationStatus;
 
 namespace {
 
@@ -48,7 +48,7 @@ Json problem_json(const Error& error, Role role) {
   return ProblemDetails(problem_of(error.code()), visible_error(error.message(), role)).to_json();
 }
 
-Json failure_json(const maintenance::OperationFailure& failure, Role role) {
+Json failure_json(const operations::OperationFailure& failure, Role role) {
   Json json;
   json.set("id", failure.id).set("kind", failure.kind);
   json.set("code", problem_code(failure.code)).set("detail", visible_error(failure.detail, role));
@@ -78,7 +78,7 @@ Json operation_json(const OperationStatus& status, Role role) {
 
 }  // namespace
 
-Response accepted_response(const maintenance::Operation& operation) {
+Response accepted_response(const operations::Operation& operation) {
   Response response = json_response(operation_json(operation.status(), Role::operate), 202);
   response.set_header("Location", "/v1/operations/" + operation.id());
   response.set_header("Retry-After", "1");
@@ -111,7 +111,7 @@ class OperationStream final : public ObjectStream {
   bool sent_ = false;
 };
 
-HandlerResult list_operations(const Request& request, maintenance::Operations& operations) {
+HandlerResult list_operations(const Request& request, operations::Operations& operations) {
   const auto limit = query_number(request, "limit", 100, 1, 1'000);
   if (!limit) return problem(limit.error());
   const bool running = query_flag(request, "running");
@@ -146,7 +146,7 @@ HandlerResult failures(const Request& request, const OperationPtr& operation) {
       list_json(std::move(items), more ? cursor->to_text(operation->id(), now) : std::string()));
 }
 
-Prepared cancel(maintenance::Operations& operations, const OperationPtr& operation) {
+Prepared cancel(operations::Operations& operations, const OperationPtr& operation) {
   const auto already_finished = [] {
     return problem(Problem::wrong_state, "the operation has finished");
   };
@@ -174,14 +174,14 @@ HandlerResult result(const OperationPtr& operation) {
 
 // Returns an operation of this node, or takes over that of a process that has failed.
 tl::expected<OperationPtr, ProblemDetails> find_operation(const Request& request,
-                                                          const manage::LocalNode& node,
-                                                          maintenance::Operations& operations) {
+                                                          const operations::LocalNode& node,
+                                                          operations::Operations& operations) {
   const std::string id(request.param("id"));
   if (OperationPtr own = operations.find(id)) return own;
   ProblemDetails unknown(Problem::operation_not_found, "no operation \"" + id + "\" is known");
   if (node.registry() == nullptr || !id.starts_with("op-")) return problem(std::move(unknown));
   const auto recovered =
-      maintenance::recover_moves(id, operations, node.registry()->maintenance.placement());
+      operations::recover_moves(id, operations, node.registry()->maintenance.placement());
   if (!recovered) return problem(Problem::cluster_unavailable, recovered.error().message());
   if (*recovered) return *recovered;
   return problem(
@@ -190,8 +190,8 @@ tl::expected<OperationPtr, ProblemDetails> find_operation(const Request& request
 
 }  // namespace
 
-void add_operation_routes(Router& router, const manage::LocalNode& node,
-                          maintenance::Operations& operations, AdminMetrics& admin_metrics) {
+void add_operation_routes(Router& router, const operations::LocalNode& node,
+                          operations::Operations& operations, AdminMetrics& admin_metrics) {
   const auto on = [&node, &operations](auto act) -> Handler {
     return [&node, &operations, act](const Request& request) -> HandlerResult {
       const auto operation = find_operation(request, node, operations);

@@ -1,9 +1,9 @@
-#include "goakt/server/admin/resources/needs.h"
-#include "goakt/server/admin/routes/routes.h"
+#include "goakt/cluster/dmap/io/map_service.h"
 #include "goakt/cluster/names/registry.h"
 #include "goakt/cluster/store/io/map_store.h"
-#include "goakt/cluster/dmap/io/map_service.h"
 #include "goakt/node/operations/local_node.h"
+#include "goakt/server/admin/resources/needs.h"
+#include "goakt/server/admin/routes/routes.h"
 #include "goakt/server/common/query.h"
 
 #include <algorithm>
@@ -21,7 +21,7 @@ namespace goakt::admin {
 namespace {
 
 struct MapMember {
-  const manage::LocalNode& node;
+  const operations::LocalNode& node;
   std::size_t replica_count;
 };
 
@@ -111,7 +111,7 @@ Json partition_counts(const dmap::MapService& map, const std::string& id) {
   return json;
 }
 
-void add_partition_routes(Router& router, const manage::LocalNode& node,
+void add_partition_routes(Router& router, const operations::LocalNode& node,
                           std::size_t replica_count) {
   const MapMember self{node, replica_count};
   router.add("GET", "/v1/partitions", Role::viewer,

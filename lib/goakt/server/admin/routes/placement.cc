@@ -1,12 +1,12 @@
-#include "goakt/server/admin/resources/move_requests.h"
-#include "goakt/server/admin/resources/needs.h"
-#include "goakt/server/admin/routes/routes.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/base/type_names.h"
-#include "goakt/node/operations/maintenance.h"
 #include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/maintenance.h"
 #include "goakt/node/telemetry/event_log.h"
+#include "goakt/server/admin/resources/move_requests.h"
+#include "goakt/server/admin/resources/needs.h"
+#include "goakt/server/admin/routes/routes.h"
 
 #include <functional>
 #include <utility>
@@ -21,7 +21,7 @@ using cluster::PlacementRules;
 namespace {
 
 Json policy_json(const std::string& kind, const PlacementPolicy& policy,
-                 const manage::LocalNode& node) {
+                 const operations::LocalNode& node) {
   Json exclude = Json::array();
   for (const std::string& id : policy.exclude) exclude.push_back(node.name_of(id));
   Json json;
@@ -40,8 +40,8 @@ Json pin_json(const std::string& actor, const std::string& node_name) {
   return json;
 }
 
-HandlerResult list_rules(const manage::LocalNode& node, const Request& request,
-                         const manage::Registry& registry) {
+HandlerResult list_rules(const operations::LocalNode& node, const Request& request,
+                         const operations::Registry& registry) {
   const auto rules = registry.maintenance.rules().read();
   if (!rules) return problem(rules.error());
   const std::string_view wanted = request.query_value("kind");
@@ -63,7 +63,7 @@ struct RuleChange {
   std::function<HandlerResult(PlacementRules&)> apply;
 };
 
-Prepared prepare_rule_change(const RuleChange& change, Fields& fields, observe::EventLog& events,
+Prepared prepare_rule_change(const RuleChange& change, Fields& fields, telemetry::EventLog& events,
                              cluster::SharedRules& shared) {
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
@@ -90,9 +90,9 @@ std::string policy_tag(const PlacementRules& rules, const std::string& kind) {
 }
 
 // Sets the policy of the request's kind or, without one, removes it.
-Prepared change_policy(const manage::LocalNode& node, const std::optional<PlacementPolicy>& policy,
-                       const Request& request, Fields& fields, observe::EventLog& events,
-                       cluster::SharedRules& shared) {
+Prepared change_policy(const operations::LocalNode& node,
+                       const std::optional<PlacementPolicy>& policy, const Request& request,
+                       Fields& fields, telemetry::EventLog& events, cluster::SharedRules& shared) {
   const std::string kind = names::normalize_type(request.param("kind"));
   const auto apply = [kind, policy, &request, &node](PlacementRules& rules) -> HandlerResult {
     const std::string_view expected = request.header("if-match");
@@ -113,8 +113,8 @@ Prepared change_policy(const manage::LocalNode& node, const std::optional<Placem
                              fields, events, shared);
 }
 
-Prepared set_policy(const manage::LocalNode& node, observe::EventLog& events,
-                    const Request& request, Fields& fields, maintenance::Maintenance& maintenance) {
+Prepared set_policy(const operations::LocalNode& node, telemetry::EventLog& events,
+                    const Request& request, Fields& fields, operations::Maintenance& maintenance) {
   PlacementPolicy policy{.role = fields.text("role").value_or("")};
   if (const auto strategy = cluster::parse_strategy(fields.text("strategy").value_or("rr")))
     policy.strategy = *strategy;
@@ -129,14 +129,14 @@ Prepared set_policy(const manage::LocalNode& node, observe::EventLog& events,
   return change_policy(node, policy, request, fields, events, maintenance.rules());
 }
 
-Prepared unset_policy(const manage::LocalNode& node, observe::EventLog& events,
+Prepared unset_policy(const operations::LocalNode& node, telemetry::EventLog& events,
                       const Request& request, Fields& fields,
-                      maintenance::Maintenance& maintenance) {
+                      operations::Maintenance& maintenance) {
   return change_policy(node, std::nullopt, request, fields, events, maintenance.rules());
 }
 
-Prepared pin_actor(const manage::LocalNode& node, observe::EventLog& events, const Request& request,
-                   Fields& fields, maintenance::Maintenance& maintenance) {
+Prepared pin_actor(const operations::LocalNode& node, telemetry::EventLog& events,
+                   const Request& request, Fields& fields, operations::Maintenance& maintenance) {
   const std::string actor(request.param("actor"));
   if (const Status valid = names::check_user_actor(actor); !valid) return problem(valid.error());
   const std::string text = fields.required_text("node");
@@ -158,8 +158,8 @@ Prepared pin_actor(const manage::LocalNode& node, observe::EventLog& events, con
                              fields, events, maintenance.rules());
 }
 
-Prepared unpin_actor(const manage::LocalNode&, observe::EventLog& events, const Request& request,
-                     Fields& fields, maintenance::Maintenance& maintenance) {
+Prepared unpin_actor(const operations::LocalNode&, telemetry::EventLog& events,
+                     const Request& request, Fields& fields, operations::Maintenance& maintenance) {
   const std::string actor(request.param("actor"));
   const auto apply = [actor](PlacementRules& rules) {
     rules.pins.erase(actor);
@@ -171,8 +171,8 @@ Prepared unpin_actor(const manage::LocalNode&, observe::EventLog& events, const 
 
 }  // namespace
 
-void add_placement_routes(Router& router, const manage::LocalNode& node,
-                          observe::EventLog& events) {
+void add_placement_routes(Router& router, const operations::LocalNode& node,
+                          telemetry::EventLog& events) {
   const auto with = [&](auto prepare) {
     return with_maintenance(node, std::bind_front(prepare, std::cref(node), std::ref(events)));
   };

@@ -1,15 +1,15 @@
 #include "goakt/durable/storage/projections.h"
 
-#include "goakt/durable/transactions/state_access.h"
+#include "goakt/base/clock.h"
 #include "goakt/durable/projections/projection.h"
+#include "goakt/durable/storage/client.h"
+#include "goakt/durable/transactions/state_access.h"
+#include "goakt/node/operations/local_node.h"
 #include "goakt/server/admin/resources/visibility.h"
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/base/clock.h"
-#include "goakt/node/operations/local_node.h"
 #include "goakt/server/common/gateway/state_store.h"
 #include "goakt/server/common/query.h"
-#include "goakt/durable/storage/client.h"
 
 #include <algorithm>
 #include <chrono>
@@ -23,14 +23,14 @@ namespace goakt::admin {
 
 namespace {
 
-using state::ProjectionStatus;
+using storage::ProjectionStatus;
 
 std::vector<std::string> projection_ids(const StateStore& store) {
   return state_client(store.node.system())->projections().ids();
 }
 
 OrProblem<ProjectionStatus> read_projection(const StateStore& store, const std::string& id) {
-  auto status = state::read_projection(*store.database, id, SystemClock::instance().wall());
+  auto status = storage::read_projection(*store.database, id, SystemClock::instance().wall());
   if (!status) return read_problem(status.error());
   return *std::move(status);
 }
@@ -97,7 +97,7 @@ Prepared reset_projection(const Request& request, const StateStore& store) {
   const auto run = [store, id = status->id]() -> HandlerResult {
     // A projection that has stored nothing is reset already.
     const ProblemDetails is_empty(Problem::not_found, id + " has stored nothing");
-    const auto reset = run_repair(store, state::delete_state(id), is_empty);
+    const auto reset = run_repair(store, storage::delete_state(id), is_empty);
     if (!reset && reset.error().code() != is_empty.code()) return problem(reset.error());
     return show_projection(read_projection(store, id), Role::operate);
   };
@@ -136,7 +136,7 @@ Prepared skip_in_projection(const Request& request, const StateStore& store) {
   if (!status->failure() || !status->position->after || status->next() != *position)
     return problem(elsewhere);
   const auto run = [store, elsewhere, stopped = *status]() -> HandlerResult {
-    const auto skipped = run_repair(store, state::skip_failure(stopped), elsewhere);
+    const auto skipped = run_repair(store, storage::skip_failure(stopped), elsewhere);
     if (!skipped) return problem(skipped.error());
     return show_projection(read_projection(store, stopped.id), Role::operate);
   };
@@ -146,7 +146,7 @@ Prepared skip_in_projection(const Request& request, const StateStore& store) {
 
 }  // namespace
 
-void add_projection_routes(Router& router, const manage::LocalNode& node,
+void add_projection_routes(Router& router, const operations::LocalNode& node,
                            const schema::CurrentTypes& types) {
   const auto with = [&node, &types](auto function) { return with_store(node, types, function); };
   router.add("GET", "/v1/projections", Role::viewer, with(list_projections));

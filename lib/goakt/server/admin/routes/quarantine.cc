@@ -1,11 +1,11 @@
 #include "goakt/actor/quarantine/quarantine.h"
 
-#include "goakt/server/admin/resources/actor_json.h"
-#include "goakt/server/admin/routes/routes.h"
 #include "goakt/base/async/pending_call.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/node/operations/local_node.h"
+#include "goakt/server/admin/resources/actor_json.h"
+#include "goakt/server/admin/routes/routes.h"
 
 #include <algorithm>
 #include <future>
@@ -32,7 +32,7 @@ Json verdict_json(const Verdict& verdict) {
   return json;
 }
 
-HandlerResult list_quarantined(const manage::LocalNode& node) {
+HandlerResult list_quarantined(const operations::LocalNode& node) {
   Json items = Json::array();
   std::string previous;
   for (const Verdict& verdict : quarantine_of(node.system()).verdicts())
@@ -41,7 +41,7 @@ HandlerResult list_quarantined(const manage::LocalNode& node) {
   return json_response(list_json(std::move(items)));
 }
 
-Prepared release_quarantined(const Request& request, const manage::LocalNode& node) {
+Prepared release_quarantined(const Request& request, const operations::LocalNode& node) {
   const auto grain = GrainId::from_text(request.param("name"));
   const std::string name = grain ? grain->text() : std::string(request.param("name"));
   const std::vector<Verdict> verdicts = quarantine_of(node.system()).verdicts();
@@ -59,14 +59,14 @@ Prepared release_quarantined(const Request& request, const manage::LocalNode& no
 
 }  // namespace
 
-void release_from_quarantine(const manage::LocalNode& node, const std::string& name) {
+void release_from_quarantine(const operations::LocalNode& node, const std::string& name) {
   const auto shared = begin_call<void>(
       [&](auto done) { quarantine_of(node.system()).release(name, [done] { done(Status()); }); });
   // Members that do not respond learn of it later.
   static_cast<void>(shared.wait_for(cluster::kCrashCountTimeout));
 }
 
-void add_quarantine_routes(Router& router, const manage::LocalNode& node) {
+void add_quarantine_routes(Router& router, const operations::LocalNode& node) {
   router.add("GET", "/v1/quarantine", Role::viewer,
              [&node](const Request&) { return list_quarantined(node); });
   router.change("POST", "/v1/quarantine/{name}/release", Role::operate,

@@ -1,9 +1,9 @@
 #include "goakt/server/admin/routes/routes.h"
 
+#include "goakt/node/node.h"
 #include "goakt/server/admin/findings/monitor.h"
 #include "goakt/server/admin/resources/rates.h"
 #include "goakt/server/admin/routes/grains.h"
-#include "goakt/node/node.h"
 
 #include <cstddef>
 #include <memory>
@@ -17,10 +17,10 @@ void add_startup_routes(Router& router, node::Node& whole, AdminMetrics& admin_m
 
 void add_routes(Router& router, node::Node& whole, AdminMetrics& admin_metrics) {
   const config::Settings settings = whole.reloader().settings();
-  const manage::LocalNode& node = whole.local();
-  const manage::Health& health = whole.health();
+  const operations::LocalNode& node = whole.local();
+  const operations::Health& health = whole.health();
   const schema::CurrentTypes& types = whole.types();
-  maintenance::Operations& operations = whole.operations();
+  operations::Operations& operations = whole.operations();
   const OwnNode own{node, health, whole.attributes()};
   const MetricSources sources{node,
                               health,

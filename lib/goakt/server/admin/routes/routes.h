@@ -1,9 +1,9 @@
 #pragma once
 
-#include "goakt/server/admin/rest.h"
 #include "goakt/node/operations/health.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/plugin/schema/message_types.h"
+#include "goakt/server/admin/rest.h"
 
 #include <cstddef>
 #include <memory>
@@ -17,11 +17,11 @@ namespace goakt::config {
 class Reloader;
 }
 
-namespace goakt::maintenance {
+namespace goakt::operations {
 class Operations;
 }
 
-namespace goakt::manage {
+namespace goakt::operations {
 class Spawner;
 }
 
@@ -30,12 +30,12 @@ class Node;
 class Remoting;
 }  // namespace goakt::node
 
-namespace goakt::observe {
+namespace goakt::telemetry {
 class AuditLog;
 class EventLog;
 class LogRing;
 class TraceExporter;
-}  // namespace goakt::observe
+}  // namespace goakt::telemetry
 
 // The routes of the admin API, with a function and a file for each resource. Each function
 // gets only the parts of the node that its routes use, which must outlive the router. Handlers are
@@ -48,21 +48,21 @@ class FindingMonitor;
 
 // What the document of this node is made of.
 struct OwnNode {
-  const manage::LocalNode& node;
-  const manage::Health& health;
-  manage::Attributes& attributes;
+  const operations::LocalNode& node;
+  const operations::Health& health;
+  operations::Attributes& attributes;
 };
 
 // What /metrics reports on.
 struct MetricSources {
-  const manage::LocalNode& node;
-  const manage::Health& health;
-  const maintenance::Operations& operations;
-  const observe::AuditLog& audit_log;
+  const operations::LocalNode& node;
+  const operations::Health& health;
+  const operations::Operations& operations;
+  const telemetry::AuditLog& audit_log;
   // Each of these is null if the node does not have it.
   const LogOutput* log_output;
   node::Remoting* remoting;
-  const observe::TraceExporter* trace_exporter;
+  const telemetry::TraceExporter* trace_exporter;
 };
 
 // The response of GET /v1/nodes/self.
@@ -71,65 +71,69 @@ Response own_node_response(const OwnNode& own);
 Json partition_counts(const dmap::MapService& map, const std::string& id);
 // Says that the node is starting, and what it waits for.
 // That includes addresses and errors of servers, so callers without a role do not get it.
-std::string startup_text(const Request& request, const manage::Health& health);
+std::string startup_text(const Request& request, const operations::Health& health);
 
-void add_startup_health_routes(Router& router, const manage::Health& health);
-void add_health_routes(Router& router, ActorSystem& system, const manage::Health& health);
+void add_startup_health_routes(Router& router, const operations::Health& health);
+void add_health_routes(Router& router, ActorSystem& system, const operations::Health& health);
 void add_metric_routes(Router& router, const MetricSources& sources,
                        const AdminMetrics& admin_metrics,
                        std::shared_ptr<const FindingMonitor> monitor);
-void add_meta_routes(Router& router, const manage::LocalNode& node);
+void add_meta_routes(Router& router, const operations::LocalNode& node);
 void add_node_routes(Router& router, const OwnNode& own, config::Reloader& reloader,
-                     observe::EventLog& events);
-void add_actor_routes(Router& router, const manage::LocalNode& node, const manage::Spawner& spawner,
-                      std::shared_ptr<Rates> rates);
-void add_message_routes(Router& router, const manage::LocalNode& node,
+                     telemetry::EventLog& events);
+void add_actor_routes(Router& router, const operations::LocalNode& node,
+                      const operations::Spawner& spawner, std::shared_ptr<Rates> rates);
+void add_message_routes(Router& router, const operations::LocalNode& node,
                         const schema::CurrentTypes& types, AdminMetrics& admin_metrics);
-void add_tree_routes(Router& router, const manage::LocalNode& node, std::shared_ptr<Rates> rates);
-void add_top_routes(Router& router, const manage::LocalNode& node, AdminMetrics& admin_metrics);
-void add_kind_routes(Router& router, const manage::LocalNode& node,
+void add_tree_routes(Router& router, const operations::LocalNode& node,
+                     std::shared_ptr<Rates> rates);
+void add_top_routes(Router& router, const operations::LocalNode& node, AdminMetrics& admin_metrics);
+void add_kind_routes(Router& router, const operations::LocalNode& node,
                      const schema::CurrentTypes& types);
-void add_schedule_routes(Router& router, const manage::LocalNode& node,
+void add_schedule_routes(Router& router, const operations::LocalNode& node,
                          const schema::CurrentTypes& types);
-void add_state_routes(Router& router, const manage::LocalNode& node,
-                      const schema::CurrentTypes& types, maintenance::Operations& operations,
+void add_state_routes(Router& router, const operations::LocalNode& node,
+                      const schema::CurrentTypes& types, operations::Operations& operations,
                       bool is_sqlite, AdminMetrics& admin_metrics);
-void add_projection_routes(Router& router, const manage::LocalNode& node,
+void add_projection_routes(Router& router, const operations::LocalNode& node,
                            const schema::CurrentTypes& types);
-void add_data_routes(Router& router, const manage::LocalNode& node,
+void add_data_routes(Router& router, const operations::LocalNode& node,
                      const schema::CurrentTypes& types);
-void add_dead_letter_routes(Router& router, const manage::LocalNode& node,
-                            const schema::CurrentTypes& types, maintenance::Operations& operations,
+void add_dead_letter_routes(Router& router, const operations::LocalNode& node,
+                            const schema::CurrentTypes& types, operations::Operations& operations,
                             AdminMetrics& admin_metrics);
-void add_event_routes(Router& router, const manage::LocalNode& node, observe::EventLog& events,
-                      AdminMetrics& admin_metrics);
-void add_log_routes(Router& router, observe::LogRing& lines, observe::EventLog& events,
+void add_event_routes(Router& router, const operations::LocalNode& node,
+                      telemetry::EventLog& events, AdminMetrics& admin_metrics);
+void add_log_routes(Router& router, telemetry::LogRing& lines, telemetry::EventLog& events,
                     AdminMetrics& admin_metrics);
-void add_operation_routes(Router& router, const manage::LocalNode& node,
-                          maintenance::Operations& operations, AdminMetrics& admin_metrics);
-void add_topic_routes(Router& router, const manage::LocalNode& node,
+void add_operation_routes(Router& router, const operations::LocalNode& node,
+                          operations::Operations& operations, AdminMetrics& admin_metrics);
+void add_topic_routes(Router& router, const operations::LocalNode& node,
                       const schema::CurrentTypes& types, AdminMetrics& admin_metrics);
-void add_trace_routes(Router& router, const manage::LocalNode& node,
+void add_trace_routes(Router& router, const operations::LocalNode& node,
                       const schema::CurrentTypes& types, AdminMetrics& admin_metrics);
-void add_bench_routes(Router& router, const manage::LocalNode& node, const manage::Spawner& spawner,
-                      const schema::CurrentTypes& types, maintenance::Operations& operations);
-void add_debug_routes(Router& router, const manage::LocalNode& node,
-                      maintenance::Operations& operations);
-void add_split_brain_routes(Router& router, const manage::LocalNode& node);
-void add_cluster_routes(Router& router, const manage::LocalNode& node,
-                        const manage::Health& health);
-void add_check_routes(Router& router, const manage::LocalNode& node, node::Remoting* remoting,
+void add_bench_routes(Router& router, const operations::LocalNode& node,
+                      const operations::Spawner& spawner, const schema::CurrentTypes& types,
+                      operations::Operations& operations);
+void add_debug_routes(Router& router, const operations::LocalNode& node,
+                      operations::Operations& operations);
+void add_split_brain_routes(Router& router, const operations::LocalNode& node);
+void add_cluster_routes(Router& router, const operations::LocalNode& node,
+                        const operations::Health& health);
+void add_check_routes(Router& router, const operations::LocalNode& node, node::Remoting* remoting,
                       std::shared_ptr<FindingMonitor> monitor);
 void add_drain_routes(Router& router, const OwnNode& own);
-void add_move_routes(Router& router, const manage::LocalNode& node,
-                     maintenance::Operations& operations);
-void add_placement_routes(Router& router, const manage::LocalNode& node, observe::EventLog& events);
-void add_quarantine_routes(Router& router, const manage::LocalNode& node);
+void add_move_routes(Router& router, const operations::LocalNode& node,
+                     operations::Operations& operations);
+void add_placement_routes(Router& router, const operations::LocalNode& node,
+                          telemetry::EventLog& events);
+void add_quarantine_routes(Router& router, const operations::LocalNode& node);
 // Ends the verdicts of that name, and waits a few seconds until the other members know it.
-void release_from_quarantine(const manage::LocalNode& node, const std::string& name);
-void add_partition_routes(Router& router, const manage::LocalNode& node, std::size_t replica_count);
-void add_datacenter_routes(Router& router, const manage::LocalNode& node);
-void add_discovery_routes(Router& router, const manage::LocalNode& node);
+void release_from_quarantine(const operations::LocalNode& node, const std::string& name);
+void add_partition_routes(Router& router, const operations::LocalNode& node,
+                          std::size_t replica_count);
+void add_datacenter_routes(Router& router, const operations::LocalNode& node);
+void add_discovery_routes(Router& router, const operations::LocalNode& node);
 
 // These two hand out the parts. The first adds the routes that work while the node starts: health
 // checks and the log. The second adds those of a node that has started.

@@ -1,16 +1,16 @@
 #include "goakt/actor/timers/schedule_access.h"
+#include "goakt/base/address.h"
+#include "goakt/base/formats/cron.h"
+#include "goakt/base/names.h"
+#include "goakt/cluster/names/io/actor_directory.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/lookup.h"
+#include "goakt/node/operations/maintenance.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/actor_selector.h"
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/admin/routes/grains.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/base/address.h"
-#include "goakt/base/formats/cron.h"
-#include "goakt/base/names.h"
-#include "goakt/cluster/names/io/actor_directory.h"
-#include "goakt/node/operations/maintenance.h"
-#include "goakt/node/operations/local_node.h"
-#include "goakt/node/operations/lookup.h"
 #include "goakt/server/common/gateway/message_body.h"
 #include "goakt/server/common/gateway/receiver_kinds.h"
 
@@ -51,13 +51,13 @@ HandlerResult not_found(std::string_view reference) {
   return problem(Problem::schedule_not_found, "no schedule \"" + std::string(reference) + "\"");
 }
 
-HandlerResult one(const manage::LocalNode& node, std::string_view reference, int status) {
+HandlerResult one(const operations::LocalNode& node, std::string_view reference, int status) {
   const auto schedule = node.system().find_schedule(reference);
   if (!schedule) return not_found(reference);
   return json_response(schedule_json(*schedule, node.name()), status);
 }
 
-HandlerResult list_schedules(const Request& request, const manage::LocalNode& node) {
+HandlerResult list_schedules(const Request& request, const operations::LocalNode& node) {
   const auto schedules = node.system().list_schedules();
   const auto target =
       ActorSelector::of(request.query_value("target"), node, schedules, &ScheduleInfo::target);
@@ -70,7 +70,7 @@ HandlerResult list_schedules(const Request& request, const manage::LocalNode& no
 
 // Returns the name of an actor that is in the registry of this cluster, and otherwise the handle.
 // Only a name stays valid wherever the actor and the schedule move.
-Ref lasting_address(const Pid& actor, const manage::LocalNode& node) {
+Ref lasting_address(const Pid& actor, const operations::LocalNode& node) {
   const auto address = Address::parse(actor.path());
   if (node.registry() == nullptr || !address) return actor;
   const bool is_registered =
@@ -80,7 +80,7 @@ Ref lasting_address(const Pid& actor, const manage::LocalNode& node) {
 }
 
 // Returns the handle of an actor, or a grain, which need not be active.
-Result<Ref> find_target(const std::string& text, const manage::LocalNode& node) {
+Result<Ref> find_target(const std::string& text, const operations::LocalNode& node) {
   if (const auto grain = GrainId::from_text(text)) {
     GOAKT_CHECK(check_can_activate(*grain, node));
     return Ref(*grain);
@@ -89,14 +89,14 @@ Result<Ref> find_target(const std::string& text, const manage::LocalNode& node) 
   return Ref(actor);
 }
 
-bool is_past_hand_over(const manage::LocalNode& node) {
+bool is_past_hand_over(const operations::LocalNode& node) {
   return node.registry() != nullptr &&
          node.registry()->maintenance.placement().states()->own().state ==
              cluster::NodeState::leaving;
 }
 
 // {"target", "ref", "inMs" | "everyMs" | "cron", "type", "message", "raw"}
-Prepared add(const Request& request, const manage::LocalNode& node,
+Prepared add(const Request& request, const operations::LocalNode& node,
              const schema::CurrentTypes& types) {
   std::string target;
   std::optional<std::int64_t> in, every;
@@ -161,7 +161,7 @@ Prepared add(const Request& request, const manage::LocalNode& node,
 
 // Creates the handler of a request that changes an existing schedule.
 template <class Done>
-Preparer on_schedule(const manage::LocalNode& node, const char* verb,
+Preparer on_schedule(const operations::LocalNode& node, const char* verb,
                      Status (ActorSystem::*act)(std::string_view), Done done) {
   return [=, &node](const Request& request) -> Prepared {
     const std::string reference(request.param("ref"));
@@ -184,7 +184,7 @@ Preparer on_schedule(const manage::LocalNode& node, const char* verb,
 
 }  // namespace
 
-void add_schedule_routes(Router& router, const manage::LocalNode& node,
+void add_schedule_routes(Router& router, const operations::LocalNode& node,
                          const schema::CurrentTypes& types) {
   router.add("GET", "/v1/schedules", Role::viewer,
              [&node](const Request& request) { return list_schedules(request, node); });

@@ -1,9 +1,9 @@
-#include "goakt/server/admin/resources/members.h"
-#include "goakt/server/admin/resources/needs.h"
-#include "goakt/server/admin/routes/routes.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
 #include "goakt/node/operations/local_node.h"
+#include "goakt/server/admin/resources/members.h"
+#include "goakt/server/admin/resources/needs.h"
+#include "goakt/server/admin/routes/routes.h"
 
 #include <string>
 #include <utility>
@@ -20,7 +20,7 @@ Json member_names_json(const std::vector<std::string>& ids,
   return json;
 }
 
-Prepared prepare_down_unreachable(const Request&, const manage::Cluster& parts) {
+Prepared prepare_down_unreachable(const Request&, const operations::Cluster& parts) {
   cluster::SplitBrainResolver* const resolver = parts.members.resolver();
   if (resolver == nullptr)
     return problem(Problem::feature_disabled,
@@ -51,7 +51,7 @@ Json split_brain_json(cluster::SplitBrainResolver& resolver) {
   return json;
 }
 
-void add_split_brain_routes(Router& router, const manage::LocalNode& node) {
+void add_split_brain_routes(Router& router, const operations::LocalNode& node) {
   router.change("POST", "/v1/cluster/down-unreachable", Role::admin,
                 with_part(node, need_cluster, prepare_down_unreachable));
 }

@@ -1,4 +1,11 @@
+#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/message_body.h"
+#include "goakt/durable/storage/recurrence.h"
+#include "goakt/durable/storage/repair.h"
 #include "goakt/durable/transactions/state_access.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/operations.h"
+#include "goakt/plugin/schema/message_json.h"
 #include "goakt/server/admin/admin_metrics.h"
 #include "goakt/server/admin/resources/activity_json.h"
 #include "goakt/server/admin/resources/actor_json.h"
@@ -8,17 +15,10 @@
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/admin/routes/routes.h"
 #include "goakt/server/admin/routes/state_query.h"
-#include "goakt/node/operations/operations.h"
-#include "goakt/node/operations/local_node.h"
 #include "goakt/server/common/gateway/converter.h"
 #include "goakt/server/common/gateway/feed.h"
 #include "goakt/server/common/gateway/state_store.h"
 #include "goakt/server/common/query.h"
-#include "goakt/plugin/schema/message_json.h"
-#include "goakt/durable/storage/client.h"
-#include "goakt/durable/storage/message_body.h"
-#include "goakt/durable/storage/recurrence.h"
-#include "goakt/durable/storage/repair.h"
 
 #include <filesystem>
 #include <functional>
@@ -35,8 +35,8 @@ namespace {
 // -- Repairs
 
 // Returns the plan if the condition of the repair is true.
-Prepared plan_if(const StateStore& store, const state::Repair& repair, const ProblemDetails& unmet,
-                 PlannedChange plan) {
+Prepared plan_if(const StateStore& store, const storage::Repair& repair,
+                 const ProblemDetails& unmet, PlannedChange plan) {
   const auto applies = repair.condition(*store.database);
   if (!applies) return read_problem(applies.error());
   if (!*applies) return problem(unmet);
@@ -44,7 +44,7 @@ Prepared plan_if(const StateStore& store, const state::Repair& repair, const Pro
 }
 
 // Completes the plan of a repair that has no result.
-Prepared plan_removal(const StateStore& store, const state::Repair& repair,
+Prepared plan_removal(const StateStore& store, const storage::Repair& repair,
                       const ProblemDetails& unmet, PlannedChange plan) {
   plan.run = [=] {
     return run_repair(store, repair, unmet).map([](auto) { return no_content(); });
@@ -79,7 +79,7 @@ Prepared prune_store(const Request&, const StateStore& store) {
                        }};
 }
 
-Prepared reassign_store(const manage::LocalNode& node, const schema::CurrentTypes& types) {
+Prepared reassign_store(const operations::LocalNode& node, const schema::CurrentTypes& types) {
   const auto store = StateStore::of_any_system(node, types);
   if (!store) return problem(store.error());
   const auto owner = store->database->owner();
@@ -105,7 +105,7 @@ Prepared acknowledge_losses(const Request&, const StateStore& store) {
 }
 
 // {"file"}
-Prepared back_up_store(maintenance::Operations& operations, bool is_sqlite, const Request& request,
+Prepared back_up_store(operations::Operations& operations, bool is_sqlite, const Request& request,
                        const StateStore& store) {
   if (!is_sqlite)
     return problem(ProblemDetails(Problem::feature_disabled, "only a SQLite store can be copied")
@@ -121,9 +121,8 @@ Prepared back_up_store(maintenance::Operations& operations, bool is_sqlite, cons
   const std::string place = file + " on " + store.node.name();
   if (std::error_code ignored; exists(std::filesystem::symlink_status(file, ignored)))
     return problem(Problem::already_exists, place + " exists");
-  const maintenance::OperationRequest spec{"state.backup", file, request.caller,
-                                           request.request_id};
-  const auto work = [database = store.database, file](maintenance::Operation& operation) -> Status {
+  const operations::OperationRequest spec{"state.backup", file, request.caller, request.request_id};
+  const auto work = [database = store.database, file](operations::Operation& operation) -> Status {
     return operation.commit() ? database->backup(file) : Status();
   };
   return PlannedChange{spec.type, file, "would copy the store to " + place,
@@ -136,7 +135,7 @@ Prepared back_up_store(maintenance::Operations& operations, bool is_sqlite, cons
 
 // -- State
 
-Json stored_state_json(const state::ActorRow& row) {
+Json stored_state_json(const storage::ActorRow& row) {
   Json json;
   json.set("kind", "StoredState").set("id", row.id).set("version", row.version);
   return json.set("type", row.state.type).set("size", row.size);
@@ -154,7 +153,7 @@ HandlerResult list_states(const Request& request, const StateStore& store) {
       stored_id(store.node, request.query_value("prefix")), page->after, page->limit);
   if (!rows) return read_problem(rows.error());
   std::vector<Json> items;
-  for (const state::ActorRow& row : *rows) items.push_back(stored_state_json(row));
+  for (const storage::ActorRow& row : *rows) items.push_back(stored_state_json(row));
   return page->respond(std::move(items));
 }
 
@@ -166,8 +165,8 @@ HandlerResult get_state(const Request& request, const StateStore& store) {
   return json_response(stored_state_json(**row).set_raw("state", store.json_of((*row)->state)));
 }
 
-OrProblem<state::Value> encode_state(const StateStore& store, std::string type,
-                                     std::string_view json) {
+OrProblem<storage::Value> encode_state(const StateStore& store, std::string type,
+                                       std::string_view json) {
   MessageBody body;
   body.type = type;
   body.content = json;
@@ -187,7 +186,7 @@ OrProblem<state::Value> encode_state(const StateStore& store, std::string type,
     return problem(Problem::invalid_message, "the state has " + std::to_string(bytes->size()) +
                                                  " bytes, and the limit is " +
                                                  std::to_string(limit));
-  return state::Value{std::move(type), *std::move(bytes)};
+  return storage::Value{std::move(type), *std::move(bytes)};
 }
 
 // {"ifVersion", "type", "state"}
@@ -213,14 +212,14 @@ Prepared replace_state(const Request& request, const StateStore& store) {
     return problem(Problem::invalid_argument, "type is required, because " + id + " has no state");
   const auto value = encode_state(store, type ? *type : (*stored)->state.type, *json);
   if (!value) return problem(value.error());
-  const state::Repair repair = state::put_state(id, *expected, *value);
+  const storage::Repair repair = storage::put_state(id, *expected, *value);
   const auto unmet = ProblemDetails(Problem::version_mismatch,
                                     id + " does not have version " + std::to_string(*expected))
                          .with_hint("read it again: goaktctl state get " + id);
   const auto run = [=]() -> HandlerResult {
     const auto version = run_repair(store, repair, unmet);
     if (!version) return problem(version.error());
-    const state::ActorRow row{id, *version, repair.state->bytes.size(), *repair.state};
+    const storage::ActorRow row{id, *version, repair.state->bytes.size(), *repair.state};
     return json_response(stored_state_json(row).set_raw("state", store.json_of(row.state)));
   };
   return plan_if(store, repair, unmet, {"state.put", id, "would replace the state of " + id, run});
@@ -229,7 +228,7 @@ Prepared replace_state(const Request& request, const StateStore& store) {
 Prepared remove_state(const Request& request, const StateStore& store) {
   const std::string id = stored_id(store.node, request.param("id"));
   const bool with_events = query_flag(request, "events");
-  const state::Repair repair = state::delete_state(id);
+  const storage::Repair repair = storage::delete_state(id);
   const auto run = [=]() -> HandlerResult {
     const auto removed = run_repair(store, repair, no_state(id));
     if (!removed && removed.error().code() != Problem::not_found) return problem(removed.error());
@@ -253,7 +252,7 @@ ProblemDetails no_message(const std::string& id) {
 }
 
 // For example "every 90s" or "0 0 8 * * * UTC".
-std::string schedule_text(const state::Recurrence& rule) {
+std::string schedule_text(const storage::Recurrence& rule) {
   if (!rule.cron.empty()) return rule.cron + (rule.zone == Zone::utc ? " UTC" : " local");
   const auto milliseconds = rule.interval.count();
   return "every " + (milliseconds % 1000 == 0 ? std::to_string(milliseconds / 1000) + "s"
@@ -261,17 +260,17 @@ std::string schedule_text(const state::Recurrence& rule) {
 }
 
 // Returns all but the message itself, which becomes `content` unless the row is corrupt.
-Json stored_message_json(const state::MessageRow& row, Role role,
-                         std::optional<state::Value>& content) {
+Json stored_message_json(const storage::MessageRow& row, Role role,
+                         std::optional<storage::Value>& content) {
   Json json;
   json.set("kind", "StoredMessage").set("id", row.id + "/" + std::to_string(row.message.number));
   json.set("to", row.id).set("attempts", row.message.attempts);
   if (!row.is_dead_letter) json.set("due", time_text(row.due));
   if (!row.message.reminder.empty()) json.set("reminder", row.message.reminder);
-  if (const auto rule = state::Recurrence::decode(row.message.schedule))
+  if (const auto rule = storage::Recurrence::decode(row.message.schedule))
     json.set("schedule", schedule_text(*rule));
   if (!row.error.empty()) json.set("error", visible_error(row.error, role));
-  auto body = state::decode_message_body(row.message.body);
+  auto body = storage::decode_message_body(row.message.body);
   if (!body) return json;
   json.set("from", body->sender).set("messageType", body->message.type);
   if (body->max_attempts > 0) json.set("maxAttempts", body->max_attempts);
@@ -295,8 +294,8 @@ HandlerResult list_stored_messages(const Request& request, const StateStore& sto
   std::vector<Json> items;
   std::vector<std::size_t> shown;  // the indexes of the items that get `contents`
   std::vector<Message> contents;
-  for (const state::MessageRow& row : found->rows) {
-    std::optional<state::Value> content;
+  for (const storage::MessageRow& row : found->rows) {
+    std::optional<storage::Value> content;
     items.push_back(stored_message_json(row, request.role, content));
     if (!content || !may_read_payloads(request.role)) continue;
     shown.push_back(items.size() - 1);
@@ -336,7 +335,7 @@ Prepared drop_stored_message(const Request& request, const StateStore& store) {
   const std::string id(request.param("id"));
   const auto message = MessageId::parse(id);
   if (!message) return problem(no_message(id));
-  return plan_removal(store, state::drop_message(message->actor, message->number), no_message(id),
+  return plan_removal(store, storage::drop_message(message->actor, message->number), no_message(id),
                       {"state.drop", id, "would drop the message " + id, {}});
 }
 
@@ -345,15 +344,15 @@ Prepared cancel_stored_reminder(const Request& request, const StateStore& store)
   const std::string name(request.param("reminder"));
   const std::string what = "reminder \"" + name + "\" of " + id;
   return plan_removal(
-      store, state::cancel_reminder(id, name),
+      store, storage::cancel_reminder(id, name),
       ProblemDetails(Problem::not_found, "there is no " + what).with_hint("goaktctl reminder list"),
       {"reminder.cancel", id, "would cancel the " + what, {}});
 }
 
 }  // namespace
 
-void add_state_routes(Router& router, const manage::LocalNode& node,
-                      const schema::CurrentTypes& types, maintenance::Operations& operations,
+void add_state_routes(Router& router, const operations::LocalNode& node,
+                      const schema::CurrentTypes& types, operations::Operations& operations,
                       bool is_sqlite, AdminMetrics& admin_metrics) {
   router.add("GET", "/v1/state/events", Role::operate,
              [feed = std::make_shared<Feed>(node, types, admin_metrics.streams),

@@ -38,7 +38,7 @@ bool is_state_query(const Request& request) {
   });
 }
 
-HandlerResult query_states(const Request& request, const manage::LocalNode& node,
+HandlerResult query_states(const Request& request, const operations::LocalNode& node,
                            const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
   // Conditions reveal the contents of states.
   if (auto refusal = check_role(request, Role::operate)) return problem(*std::move(refusal));

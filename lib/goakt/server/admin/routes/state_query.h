@@ -1,10 +1,10 @@
 #pragma once
 
+#include "goakt/plugin/schema/message_types.h"
 #include "goakt/server/admin/admin_metrics.h"
 #include "goakt/server/admin/rest.h"
-#include "goakt/plugin/schema/message_types.h"
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
@@ -15,7 +15,7 @@ namespace goakt::admin {
 bool is_state_query(const Request& request);
 
 // Responds with a page or a count. Blocks.
-HandlerResult query_states(const Request& request, const manage::LocalNode& node,
+HandlerResult query_states(const Request& request, const operations::LocalNode& node,
                            const schema::CurrentTypes& types, AdminMetrics& admin_metrics);
 
 }  // namespace goakt::admin

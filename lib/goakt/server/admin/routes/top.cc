@@ -1,14 +1,14 @@
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/lookup.h"
+#include "goakt/base/mutex.h"
+#include "goakt/node/operations/local_node.h"
 #include "goakt/server/admin/admin_metrics.h"
 #include "goakt/server/admin/resources/actor_filter.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/each_actor.h"
 #include "goakt/server/admin/resources/grain_json.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/base/mutex.h"
-#include "goakt/node/operations/local_node.h"
 #include "goakt/server/common/query.h"
 
 #include <algorithm>
@@ -66,7 +66,7 @@ struct TopOptions {
 // the first one of the next, so a client that repeats the request waits only once. Thread-safe.
 class Sampler {
  public:
-  explicit Sampler(const manage::LocalNode& node) : node_(node) {}
+  explicit Sampler(const operations::LocalNode& node) : node_(node) {}
 
   // The first sample: that of an earlier request if it is recent, or else a new one.
   std::shared_ptr<const Sample> base(std::chrono::milliseconds window) {
@@ -139,13 +139,13 @@ class Sampler {
     std::push_heap(rows.begin(), rows.end(), larger);
   }
 
-  const manage::LocalNode& node_;
+  const operations::LocalNode& node_;
   Mutex mutex_;
   std::shared_ptr<const Sample> last_ GOAKT_GUARDED_BY(mutex_);
 };
 
 // Ranks the receivers of the dead letters that are kept.
-std::vector<Row> by_dead_letters(const manage::LocalNode& node, std::size_t most) {
+std::vector<Row> by_dead_letters(const operations::LocalNode& node, std::size_t most) {
   DeadletterQuery all;
   all.limit = SIZE_MAX;
   std::unordered_set<std::string> receivers;
@@ -162,7 +162,7 @@ std::vector<Row> by_dead_letters(const manage::LocalNode& node, std::size_t most
   return rows;
 }
 
-HandlerResult top(const Request& request, const manage::LocalNode& node,
+HandlerResult top(const Request& request, const operations::LocalNode& node,
                   AdminMetrics& admin_metrics, Sampler& sampler) {
   const auto rows_wanted = query_number(request, "rows", 20, 1, 1'000);
   if (!rows_wanted) return problem(rows_wanted.error());
@@ -207,7 +207,8 @@ HandlerResult top(const Request& request, const manage::LocalNode& node,
 
 }  // namespace
 
-void add_top_routes(Router& router, const manage::LocalNode& node, AdminMetrics& admin_metrics) {
+void add_top_routes(Router& router, const operations::LocalNode& node,
+                    AdminMetrics& admin_metrics) {
   router.add("GET", "/v1/top", Role::viewer,
              [&node, &admin_metrics, sampler = std::make_shared<Sampler>(node)](
                  const Request& request) { return top(request, node, admin_metrics, *sampler); });

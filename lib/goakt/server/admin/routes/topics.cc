@@ -1,11 +1,11 @@
 #include "goakt/actor/topics/topic_tail.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/plugin/schema/message_json.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/object_stream.h"
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/node/operations/local_node.h"
 #include "goakt/server/common/gateway/message_body.h"
-#include "goakt/plugin/schema/message_json.h"
 
 #include <memory>
 #include <string>
@@ -15,7 +15,7 @@ namespace goakt::admin {
 
 namespace {
 
-HandlerResult list_topics(const manage::LocalNode& node) {
+HandlerResult list_topics(const operations::LocalNode& node) {
   Json items = Json::array();
   for (const TopicInfo& topic : node.system().topics()) {
     Json json;
@@ -25,7 +25,7 @@ HandlerResult list_topics(const manage::LocalNode& node) {
   return json_response(list_json(std::move(items)));
 }
 
-HandlerResult get_topic(const Request& request, const manage::LocalNode& node) {
+HandlerResult get_topic(const Request& request, const operations::LocalNode& node) {
   const std::string name(request.param("topic"));
   const auto stats = node.system().topic_stats(name, node.ask_timeout());
   if (!stats) return problem(stats.error());
@@ -37,7 +37,7 @@ HandlerResult get_topic(const Request& request, const manage::LocalNode& node) {
   return json_response(json);
 }
 
-Prepared publish_message(const Request& request, const manage::LocalNode& node,
+Prepared publish_message(const Request& request, const operations::LocalNode& node,
                          const schema::CurrentTypes& types) {
   const std::string topic(request.param("topic"));
   PublishOptions options;
@@ -88,7 +88,7 @@ class TopicStream final : public ObjectStream {
   std::uint64_t dropped_ = 0;
 };
 
-HandlerResult tail_topic(const Request& request, const manage::LocalNode& node,
+HandlerResult tail_topic(const Request& request, const operations::LocalNode& node,
                          const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
   auto tail = TopicTail::open(node.system(), request.param("topic"));
   if (!tail) return problem(tail.error());
@@ -97,7 +97,7 @@ HandlerResult tail_topic(const Request& request, const manage::LocalNode& node,
 
 }  // namespace
 
-void add_topic_routes(Router& router, const manage::LocalNode& node,
+void add_topic_routes(Router& router, const operations::LocalNode& node,
                       const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
   router.add("GET", "/v1/topics", Role::viewer,
              [&node](const Request&) { return list_topics(node); });

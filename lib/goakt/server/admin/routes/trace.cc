@@ -1,10 +1,10 @@
 #include "goakt/actor/inspection/tap.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/plugin/schema/message_json.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/members.h"
 #include "goakt/server/admin/resources/object_stream.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/node/operations/local_node.h"
-#include "goakt/plugin/schema/message_json.h"
 
 namespace goakt::admin {
 
@@ -69,7 +69,7 @@ class TraceStream final : public ObjectStream {
 };
 
 // {"actor", "forMs", "max", "bodies"}
-Prepared trace(const Request& request, const manage::LocalNode& node,
+Prepared trace(const Request& request, const operations::LocalNode& node,
                const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
   const auto body = Json::parse(request.body);
   if (!body) return problem(body.error());
@@ -99,7 +99,7 @@ Prepared trace(const Request& request, const manage::LocalNode& node,
 
 }  // namespace
 
-void add_trace_routes(Router& router, const manage::LocalNode& node,
+void add_trace_routes(Router& router, const operations::LocalNode& node,
                       const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
   router.change("POST", "/v1/trace", Role::operate,
                 [&node, &types, &admin_metrics](const Request& request) {

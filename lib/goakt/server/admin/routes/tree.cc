@@ -1,5 +1,7 @@
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/ports/remote.h"
+#include "goakt/node/operations/local_node.h"
+#include "goakt/node/operations/lookup.h"
 #include "goakt/server/admin/forwarding/remoting_adapter.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/grain_json.h"
@@ -7,8 +9,6 @@
 #include "goakt/server/admin/resources/visibility.h"
 #include "goakt/server/admin/routes/datacenters.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/node/operations/local_node.h"
-#include "goakt/node/operations/lookup.h"
 #include "goakt/server/common/query.h"
 
 #include <algorithm>
@@ -83,7 +83,7 @@ Json subtree(const Pid& pid, std::string_view name, std::int64_t depth, const Sh
   return json;
 }
 
-HandlerResult get_tree(const Request& request, const manage::LocalNode& node, Rates& rates) {
+HandlerResult get_tree(const Request& request, const operations::LocalNode& node, Rates& rates) {
   const auto depth = query_number(request, "depth", 3, 0, 100);
   if (!depth) return problem(depth.error());
   const auto most = query_number(request, "maxChildren", 20, 1, 10'000);
@@ -120,7 +120,8 @@ HandlerResult get_tree(const Request& request, const manage::LocalNode& node, Ra
 
 }  // namespace
 
-void add_tree_routes(Router& router, const manage::LocalNode& node, std::shared_ptr<Rates> rates) {
+void add_tree_routes(Router& router, const operations::LocalNode& node,
+                     std::shared_ptr<Rates> rates) {
   router
       .add("GET", "/v1/tree", Role::viewer,
            [&node, rates](const Request& request) { return get_tree(request, node, *rates); })

@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
@@ -158,4 +158,4 @@ const RoleRule* Access::Rules::find_rule(std::string_view certificate) const {
   return nullptr;
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -18,7 +18,7 @@ namespace goakt::config {
 class Settings;
 }
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // Determines the identity and the role of a caller from the listener, the bearer token and the
 // client certificate. The highest role counts. Thread-safe.
@@ -75,4 +75,4 @@ class Access {
   std::shared_ptr<const Rules> rules_ GOAKT_GUARDED_BY(mutex_);
 };
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

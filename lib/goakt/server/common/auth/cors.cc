@@ -6,7 +6,7 @@
 
 #include <algorithm>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 bool is_origin_pattern(std::string_view text) {
   if (text == "*") return true;
@@ -25,11 +25,11 @@ bool allows_origin(const std::vector<std::string>& patterns, std::string_view or
   });
 }
 
-bool is_preflight(const httpd::Request& head) {
+bool is_preflight(const http::server::Request& head) {
   return head.method == "OPTIONS" && head.count("access-control-request-method") != 0;
 }
 
-Response preflight_response(const httpd::Request& head, const Request& request) {
+Response preflight_response(const http::server::Request& head, const Request& request) {
   if (request.allowed_origin.empty())
     return ProblemDetails(Problem::forbidden, "web pages of this origin may not send requests")
         .with_hint("add the origin to api.allowed-origins")
@@ -43,10 +43,10 @@ Response preflight_response(const httpd::Request& head, const Request& request) 
   return response;
 }
 
-void add_cors_headers(std::string_view origin, httpd::Response& response) {
+void add_cors_headers(std::string_view origin, http::server::Response& response) {
   response.add_header("Access-Control-Allow-Origin", origin);
   response.add_header("Access-Control-Expose-Headers", "*");
   response.add_header("Vary", "Origin");
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -4,7 +4,7 @@
 #include <chrono>
 #include <cstdint>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 Warrant Warrants::issue(const std::string& text, const Warrants& previous) {
   const auto kept = previous.by_text_.find(text);
@@ -24,4 +24,4 @@ WallTime expiry_at(double seconds) {
   return WallTime(std::chrono::seconds(static_cast<std::int64_t>(std::max(seconds, 0.0))));
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/base/clock.h"
 #include "goakt/actor/message/caller.h"
+#include "goakt/base/clock.h"
 #include "goakt/server/common/auth/role.h"
 
 #include <map>
@@ -9,7 +9,7 @@
 #include <optional>
 #include <string>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // The token, rule or key for which a caller was admitted. It expires when that is removed.
 using Warrant = std::weak_ptr<const void>;
@@ -45,4 +45,4 @@ struct Credential {
   Validity validity;
 };
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
@@ -25,7 +25,7 @@ bool is_json(std::string_view type) {
 
 // Browsers send no Origin for images, scripts and frames, but they say who wants to load them.
 // Other sites may still link to the console.
-bool is_loaded_by_other_site(const httpd::Request& request) {
+bool is_loaded_by_other_site(const http::server::Request& request) {
   const std::string_view site = request.header("sec-fetch-site");
   return (site == "cross-site" || site == "same-site") &&
          !(request.header("sec-fetch-dest") == "document" && request.path().starts_with("/ui"));
@@ -37,7 +37,7 @@ ProblemDetails other_site_refusal() {
 
 }  // namespace
 
-std::optional<ProblemDetails> check_site(const httpd::Request& request, bool is_tls,
+std::optional<ProblemDetails> check_site(const http::server::Request& request, bool is_tls,
                                          const std::vector<std::string>& names) {
   const std::string_view full_host = request.header("host");
   const std::string_view host = without_port(full_host);
@@ -55,8 +55,8 @@ std::optional<ProblemDetails> check_site(const httpd::Request& request, bool is_
   return other_site_refusal().with_hint("a reverse proxy must keep the header Host, with its port");
 }
 
-std::optional<ProblemDetails> check_head(const httpd::Request& request, bool is_unix, bool is_tls,
-                                         const std::vector<std::string>& names) {
+std::optional<ProblemDetails> check_head(const http::server::Request& request, bool is_unix,
+                                         bool is_tls, const std::vector<std::string>& names) {
   const std::size_t hosts = request.count("host");
   if (hosts > 1 || (hosts == 0 && !request.is_http_1_0))
     return ProblemDetails(Problem::invalid_argument, "a request needs one Host header");
@@ -70,7 +70,7 @@ std::optional<ProblemDetails> check_head(const httpd::Request& request, bool is_
   return std::nullopt;
 }
 
-std::optional<ProblemDetails> check_body(const httpd::Request& request) {
+std::optional<ProblemDetails> check_body(const http::server::Request& request) {
   if (!request.has_body) return std::nullopt;
   if (request.method == "GET" || request.method == "HEAD" || request.method == "OPTIONS")
     return ProblemDetails(Problem::invalid_argument, request.method + " must not have a body");
@@ -79,4 +79,4 @@ std::optional<ProblemDetails> check_body(const httpd::Request& request) {
   return std::nullopt;
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

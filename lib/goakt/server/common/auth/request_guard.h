@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // Checks the head of a request. Returns the problem, or nothing if it is accepted.
 //
@@ -15,12 +15,12 @@ namespace goakt::rest {
 // cross-site requests). Host must be an IP address, localhost or one of `names`. Origin, if
 // present, must have that host and port. Bodies must be JSON, which a browser sends to another site
 // only after asking that site.
-std::optional<ProblemDetails> check_head(const httpd::Request& request, bool is_unix, bool is_tls,
-                                         const std::vector<std::string>& names);
+std::optional<ProblemDetails> check_head(const http::server::Request& request, bool is_unix,
+                                         bool is_tls, const std::vector<std::string>& names);
 // The checks of Host and Origin alone.
-std::optional<ProblemDetails> check_site(const httpd::Request& request, bool is_tls,
+std::optional<ProblemDetails> check_site(const http::server::Request& request, bool is_tls,
                                          const std::vector<std::string>& names);
 // Refuses a body that is compressed, or belongs to a method that has none.
-std::optional<ProblemDetails> check_body(const httpd::Request& request);
+std::optional<ProblemDetails> check_body(const http::server::Request& request);
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 std::string_view role_name(Role role) {
   switch (role) {
@@ -59,4 +59,4 @@ bool Grant::allows(std::string_view kind) const {
          });
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

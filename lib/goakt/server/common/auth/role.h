@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // What a caller may do. On the admin API, each role includes the ones before it, and `caller`
 // counts as none. `operate` is written "operator". The API for applications admits `caller`, and
@@ -30,4 +30,4 @@ struct Grant {
   bool allows(std::string_view kind) const;
 };
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -2,7 +2,7 @@
 
 #include <cstddef>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 std::optional<RoleRule> RoleRule::parse(std::string_view text) {
   const std::size_t colon = text.rfind(':');
@@ -37,4 +37,4 @@ bool RoleRule::matches(std::string_view text) const {
   return p == pattern.size();
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // Gives a role to the holders of certificates or tokens: "CN=ops-*:operator".
 struct RoleRule {
@@ -19,4 +19,4 @@ struct RoleRule {
   bool matches(std::string_view text) const;
 };
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -6,7 +6,7 @@
 
 #include <fstream>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 std::string sha256(std::string_view bytes) {
   unsigned char digest[32];
@@ -66,4 +66,4 @@ Result<std::vector<Token>> read_tokens(const std::string& file) {
   return tokens;
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

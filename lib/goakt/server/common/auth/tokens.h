@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // A bearer token as nodes store it: the hash instead of the secret.
 struct Token {
@@ -34,4 +34,4 @@ std::string_view bearer_token(std::string_view authorization);
 // The SHA-256 hash: 32 bytes.
 std::string sha256(std::string_view bytes);
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

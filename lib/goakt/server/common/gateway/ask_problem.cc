@@ -1,14 +1,14 @@
 #include "goakt/server/common/gateway/ask_problem.h"
 
-#include "goakt/durable/transactions/stored_reply.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/handler_error.h"
 #include "goakt/base/problem/ask_outcome.h"
+#include "goakt/durable/transactions/stored_reply.h"
 
 #include <string>
 #include <utility>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
@@ -77,4 +77,4 @@ OrProblem<Message> result_of_ask(Result<Message> reply) {
   return problem(problem_of_ask(reply.error()));
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

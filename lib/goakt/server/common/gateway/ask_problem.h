@@ -1,10 +1,10 @@
 #pragma once
 
-#include "goakt/base/error.h"
 #include "goakt/actor/message/envelope.h"
+#include "goakt/base/error.h"
 #include "goakt/server/common/problem_details.h"
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // Returns the problem for the error of an ask. Its status says what has become of the message:
 //
@@ -19,4 +19,4 @@ ProblemDetails problem_of_ask(const Error& error);
 // Returns the reply, an Ack if the handler has succeeded without one, or that problem.
 OrProblem<Message> result_of_ask(Result<Message> reply);
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -1,11 +1,11 @@
 #include "goakt/server/common/gateway/call.h"
 
-#include "goakt/durable/transactions/stored_reply.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/inspect.h"
-#include "goakt/actor/messages.h"
 #include "goakt/actor/message/context.h"
 #include "goakt/actor/message/key_refusal.h"
+#include "goakt/actor/messages.h"
+#include "goakt/durable/transactions/stored_reply.h"
 #include "goakt/plugin/kinds.h"
 #include "goakt/server/common/gateway/ask_problem.h"
 #include "goakt/server/common/query.h"
@@ -13,7 +13,7 @@
 #include <string_view>
 #include <utility>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
@@ -106,4 +106,4 @@ void MessageCall::on_reply(Result<Message> reply) {
   finish(result_of_ask(std::move(reply)));
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

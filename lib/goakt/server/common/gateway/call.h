@@ -1,9 +1,9 @@
 #pragma once
 
-#include "goakt/actor/ref.h"
-#include "goakt/actor/ports/remote.h"
-#include "goakt/base/clock.h"
 #include "goakt/actor/message/caller.h"
+#include "goakt/actor/ports/remote.h"
+#include "goakt/actor/ref.h"
+#include "goakt/base/clock.h"
 #include "goakt/server/common/gateway/message_body.h"
 #include "goakt/server/common/message.h"
 #include "goakt/server/common/problem_details.h"
@@ -13,7 +13,7 @@
 #include <memory>
 #include <string>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // The idempotency key of a call. It goes with the message, and only a durable grain accepts it.
 struct CallKey {
@@ -64,4 +64,4 @@ class MessageCall : public RemoteAskHandler {
   Message message_;
 };
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -1,11 +1,11 @@
 #include "goakt/server/common/gateway/converter.h"
 
+#include "goakt/actor/message/exposure.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/random.h"
 #include "goakt/cluster/members/io/member_states.h"
-#include "goakt/node/operations/maintenance.h"
 #include "goakt/node/operations/local_node.h"
-#include "goakt/actor/message/exposure.h"
+#include "goakt/node/operations/maintenance.h"
 #include "goakt/plugin/kinds.h"
 #include "goakt/remote/admin_request.h"
 #include "goakt/remote/client.h"
@@ -16,12 +16,12 @@
 #include <future>
 #include <memory>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
-using remoting::AdminRequest;
-using remoting::AdminResponse;
+using remote::AdminRequest;
+using remote::AdminResponse;
 using SteadyClock = std::chrono::steady_clock;
 
 // These are no routes, so only members reach them.
@@ -29,7 +29,7 @@ constexpr std::string_view kParsePath = "/members/parse";
 constexpr std::string_view kPrintPath = "/members/print";
 
 // The remoting addresses of the members with a newer version, the newest first.
-std::vector<HostPort> converting_members(const manage::LocalNode& node) {
+std::vector<HostPort> converting_members(const operations::LocalNode& node) {
   if (node.registry() == nullptr) return {};
   std::vector<cluster::MemberStatus> newer =
       node.registry()->maintenance.placement().states()->newer();
@@ -50,7 +50,7 @@ ProblemDetails no_converter(const std::string& reason) {
 
 // Sends a request to one member after the other, until one has converted or refused its bytes.
 struct Conversion {
-  remoting::Client* client;
+  remote::Client* client;
   std::vector<HostPort> members;
   AdminRequest request;
   SteadyClock::time_point deadline;
@@ -74,7 +74,7 @@ struct Conversion {
   }
 };
 
-void forward_conversion(const manage::LocalNode& node, AdminRequest request, Duration timeout,
+void forward_conversion(const operations::LocalNode& node, AdminRequest request, Duration timeout,
                         Converter::Done<AdminResponse> done) {
   request.max_response = AdminRequest::kMaxBody;
   Conversion::try_next(std::make_shared<Conversion>(
@@ -139,7 +139,7 @@ std::string text_in_style(schema::Printed printed, const Message& message, JsonS
 
 }  // namespace
 
-bool has_newer_member(const manage::LocalNode& node) {
+bool has_newer_member(const operations::LocalNode& node) {
   return !converting_members(node).empty();
 }
 
@@ -314,4 +314,4 @@ Result<AdminResponse> Converter::serve_parse(const AdminRequest& request) const 
       .headers = {{"type", body.type}, {"parsed-size", std::to_string(body.parsed_size)}}};
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

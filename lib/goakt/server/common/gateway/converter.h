@@ -1,11 +1,11 @@
 #pragma once
 
-#include "goakt/base/clock.h"
 #include "goakt/actor/message/caller.h"
 #include "goakt/actor/message/envelope.h"
+#include "goakt/base/clock.h"
+#include "goakt/plugin/schema/message_json.h"
 #include "goakt/server/common/gateway/message_body.h"
 #include "goakt/server/common/problem_details.h"
-#include "goakt/plugin/schema/message_json.h"
 
 #include <chrono>
 #include <functional>
@@ -16,16 +16,16 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
-namespace goakt::remoting {
+namespace goakt::remote {
 struct AdminRequest;
 struct AdminResponse;
-}  // namespace goakt::remoting
+}  // namespace goakt::remote
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // How a message is printed.
 struct JsonStyle {
@@ -41,7 +41,7 @@ struct Applicant {
 };
 
 // Returns true if a member has a newer cluster.app-version than this node.
-bool has_newer_member(const manage::LocalNode& node);
+bool has_newer_member(const operations::LocalNode& node);
 
 // Converts messages from and to JSON. During an update of the application, the bytes that this node
 // cannot convert completely are forwarded to a member with a newer cluster.app-version
@@ -58,7 +58,7 @@ class Converter {
   template <class T>
   using Done = std::function<void(OrProblem<T>)>;
 
-  Converter(const manage::LocalNode& node, MessageBody::Types types)
+  Converter(const operations::LocalNode& node, MessageBody::Types types)
       : node_(node), types_(std::move(types)) {}
 
   // -- Parsing
@@ -90,15 +90,15 @@ class Converter {
 
   // -- The newer member
 
-  static bool is_conversion(const remoting::AdminRequest& request);
+  static bool is_conversion(const remote::AdminRequest& request);
   // Converts with the types of this node alone, so a request goes no further.
-  remoting::AdminResponse serve(const remoting::AdminRequest& request) const;
+  remote::AdminResponse serve(const remote::AdminRequest& request) const;
 
  private:
-  Result<remoting::AdminResponse> serve_parse(const remoting::AdminRequest& request) const;
+  Result<remote::AdminResponse> serve_parse(const remote::AdminRequest& request) const;
 
-  const manage::LocalNode& node_;
+  const operations::LocalNode& node_;
   MessageBody::Types types_;
 };
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

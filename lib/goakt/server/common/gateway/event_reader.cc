@@ -3,9 +3,9 @@
 #include "goakt/base/formats/timestamp.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/node/operations/local_node.h"
+#include "goakt/plugin/schema/message_json.h"
 #include "goakt/server/common/gateway/converter.h"
 #include "goakt/server/common/query.h"
-#include "goakt/plugin/schema/message_json.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -15,7 +15,7 @@
 #include <string_view>
 #include <utility>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
@@ -54,7 +54,7 @@ std::optional<std::string> actor_to_read(const Request& request) {
   return {};
 }
 
-std::string stored_event_json(const state::EventQuery& query, const state::EventRow& row,
+std::string stored_event_json(const storage::EventQuery& query, const storage::EventRow& row,
                               const std::string& message) {
   Json head;
   head.set("kind", "StoredEvent").set("cursor", query.cursor_of(row).text());
@@ -68,7 +68,7 @@ std::string stored_event_json(const state::EventQuery& query, const state::Event
 
 // Rows whose messages are being printed.
 struct PageInPrint {
-  PageInPrint(state::EventQuery asked, state::EventPage read, EventReader::Done callback)
+  PageInPrint(storage::EventQuery asked, storage::EventPage read, EventReader::Done callback)
       : query(std::move(asked)),
         rows(std::move(read)),
         texts(rows.events.size()),
@@ -83,7 +83,7 @@ struct PageInPrint {
         break;
       }
       if (!texts[i]) return problem(texts[i].error());
-      const state::EventRow& row = rows.events[i];
+      const storage::EventRow& row = rows.events[i];
       page.events.push_back(
           {query.cursor_of(row), row.id, stored_event_json(query, row, *texts[i])});
       bytes += page.events.back().json.size();
@@ -91,8 +91,8 @@ struct PageInPrint {
     return page;
   }
 
-  const state::EventQuery query;
-  state::EventPage rows;
+  const storage::EventQuery query;
+  storage::EventPage rows;
   std::vector<OrProblem<std::string>> texts;
   EventReader::Done done;
   std::size_t elsewhere = 0;  // the texts that newer members have yet to send
@@ -100,13 +100,14 @@ struct PageInPrint {
 
 }  // namespace
 
-OrProblem<state::EventQuery> event_query_of(const manage::LocalNode& node, const Request& request) {
+OrProblem<storage::EventQuery> event_query_of(const operations::LocalNode& node,
+                                              const Request& request) {
   // Other lists are read in that way. Ignoring it would repeat the first page for ever.
   if (request.has_query("page"))
     return problem(
         Problem::invalid_argument,
         "the feed does not use the parameter page: pass the value of next as the parameter after");
-  state::EventQuery query;
+  storage::EventQuery query;
   if (const auto actor = actor_to_read(request)) {
     if (request.has_query("kind") || (request.has_query("actor") && !request.param("kind").empty()))
       return problem(Problem::invalid_argument, "the events of one actor have no further filter");
@@ -125,7 +126,7 @@ OrProblem<state::EventQuery> event_query_of(const manage::LocalNode& node, const
   std::string_view after = request.header("last-event-id");
   if (after.empty()) after = request.query_value("after");
   if (!after.empty()) {
-    const auto cursor = state::EventCursor::parse(after);
+    const auto cursor = storage::EventCursor::parse(after);
     if (!cursor) return disclosed_problem(cursor.error());
     query.after = *cursor;
   } else if (*last >= 0) {
@@ -146,26 +147,26 @@ std::string PrintedPage::json() const {
          (has_more ? "true" : "false") + "}\n";
 }
 
-OrProblem<state::EventPage> EventReader::read_rows(const state::EventQuery& query) {
+OrProblem<storage::EventPage> EventReader::read_rows(const storage::EventQuery& query) {
   if (!store_) {
     auto opened = StateStore::of(node_, types_);
     if (!opened) return problem(std::move(opened).error());
     store_.emplace(*std::move(opened));
   }
-  auto page = state::read_events(*store_->database, query);
+  auto page = storage::read_events(*store_->database, query);
   if (page) return *std::move(page);
   if (!page.error().is(ErrorCode::cursor_expired)) store_.reset();
   return read_problem(page.error());
 }
 
-void EventReader::read(const state::EventQuery& query, Done done) {
+void EventReader::read(const storage::EventQuery& query, Done done) {
   auto rows = read_rows(query);
   if (!rows) return done(problem(std::move(rows).error()));
   const auto page = std::make_shared<PageInPrint>(query, *std::move(rows), std::move(done));
   const Converter converter(node_, types_.get());
   const JsonStyle style{schema::Defaults::printed, /*is_lossless=*/true};
   for (std::size_t i = 0; i < page->texts.size(); ++i) {
-    state::Value& event = page->rows.events[i].event;
+    storage::Value& event = page->rows.events[i].event;
     const Message message = Message::make<UnknownMessage>(event.type, std::move(event.bytes));
     if (auto text = converter.print_here(message, style)) {
       page->texts[i] = *std::move(text);
@@ -182,4 +183,4 @@ void EventReader::read(const state::EventQuery& query, Done done) {
   if (page->elsewhere == 0) page->done(page->finish(/*is_late=*/false));
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

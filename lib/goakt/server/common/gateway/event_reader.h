@@ -1,40 +1,41 @@
 #pragma once
 
+#include "goakt/durable/storage/event_cursor.h"
+#include "goakt/durable/storage/feed.h"
 #include "goakt/net/function.h"
 #include "goakt/net/loop.h"
+#include "goakt/plugin/schema/message_types.h"
 #include "goakt/server/common/gateway/state_store.h"
 #include "goakt/server/common/message.h"
 #include "goakt/server/common/problem_details.h"
-#include "goakt/plugin/schema/message_types.h"
-#include "goakt/durable/storage/event_cursor.h"
-#include "goakt/durable/storage/feed.h"
 
 #include <optional>
 #include <string>
 #include <vector>
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
 // The events of durable actors as the routes of both ports select and print them.
-namespace goakt::rest {
+namespace goakt::server {
 
 // Returns what a request asks for: the history of the route's {kind} and {name} or of the parameter
 // `actor`, or else the feed, of the kinds that the caller may see. Never blocks. Problems:
 // invalid_argument, forbidden.
-OrProblem<state::EventQuery> event_query_of(const manage::LocalNode& node, const Request& request);
+OrProblem<storage::EventQuery> event_query_of(const operations::LocalNode& node,
+                                              const Request& request);
 
 struct PrintedEvent {
-  state::EventCursor cursor;
+  storage::EventCursor cursor;
   std::string actor;  // the stored id, KIND/NAME
   std::string json;   // a StoredEvent, on one line
 };
 
-// A state::EventPage in JSON.
+// A storage::EventPage in JSON.
 struct PrintedPage {
   std::vector<PrintedEvent> events = {};
-  state::EventCursor next = {};
+  storage::EventCursor next = {};
   bool has_more = false;
   // It has waited for a newer member, so events may have been committed since it was read.
   bool is_late = false;
@@ -48,22 +49,22 @@ class EventReader {
  public:
   using Done = net::Function<void(const OrProblem<PrintedPage>&)>;
 
-  EventReader(const manage::LocalNode& node, const schema::CurrentTypes& types,
+  EventReader(const operations::LocalNode& node, const schema::CurrentTypes& types,
               const net::Loop& loop)
       : node_(node), types_(types), loop_(loop) {}
 
   // Blocks for the database, but not for a newer member that has to print an event: `done` is
   // then called later, on the loop. The page ends with the event whose JSON exceeds 1 MiB together
   // with that of the earlier ones.
-  void read(const state::EventQuery& query, Done done);
+  void read(const storage::EventQuery& query, Done done);
 
  private:
-  OrProblem<state::EventPage> read_rows(const state::EventQuery& query);
+  OrProblem<storage::EventPage> read_rows(const storage::EventQuery& query);
 
-  const manage::LocalNode& node_;
+  const operations::LocalNode& node_;
   const schema::CurrentTypes& types_;
   const net::Loop loop_;
   std::optional<StateStore> store_;  // opened by the first read, and after an error
 };
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -1,18 +1,18 @@
 #include "goakt/server/common/gateway/feed.h"
 
-#include "goakt/durable/transactions/state_access.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/random.h"
-#include "goakt/node/operations/local_node.h"
+#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/feed.h"
+#include "goakt/durable/transactions/state_access.h"
 #include "goakt/net/loop.h"
+#include "goakt/node/operations/local_node.h"
 #include "goakt/server/common/gateway/event_reader.h"
 #include "goakt/server/common/gateway/followers.h"
 #include "goakt/server/common/gateway/read_queue.h"
 #include "goakt/server/common/gateway/shared_page.h"
 #include "goakt/server/common/live_body.h"
 #include "goakt/server/common/object_writer.h"
-#include "goakt/durable/storage/client.h"
-#include "goakt/durable/storage/feed.h"
 
 #include <chrono>
 #include <functional>
@@ -21,7 +21,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
@@ -37,8 +37,8 @@ struct FeedRequest {
   Quota::Share place = {};                  // of any other
 };
 
-Status database_health(const manage::LocalNode& node) {
-  const state::Client* const client = state_client(node.system());
+Status database_health(const operations::LocalNode& node) {
+  const storage::Client* const client = state_client(node.system());
   return client != nullptr ? client->health() : Status();
 }
 
@@ -63,7 +63,7 @@ class Feed::Reader {
   ~Reader() { thread_.stop(); }
 
   // Thread-safe.
-  void submit(state::EventQuery query, FeedRequest request) {
+  void submit(storage::EventQuery query, FeedRequest request) {
     thread_.post([this, query = std::move(query), request = std::move(request)]() mutable {
       const bool follows = request.writer.has_value();
       const auto [entry, is_new] = waiting_.try_emplace({follows, std::move(query)});
@@ -76,9 +76,9 @@ class Feed::Reader {
 
  private:
   // By whether they follow, and their query.
-  using Waiting = std::map<std::pair<bool, state::EventQuery>, std::vector<FeedRequest>>;
+  using Waiting = std::map<std::pair<bool, storage::EventQuery>, std::vector<FeedRequest>>;
 
-  void read(const state::EventQuery& query, EventReader::Done done) {
+  void read(const storage::EventQuery& query, EventReader::Done done) {
     // The reads that were queued before the database failed do not wait for it one by one.
     if (const Status health = database_health(feed_.node_); !health)
       return done(problem(health.error()));
@@ -92,7 +92,7 @@ class Feed::Reader {
     });
   }
 
-  void read_for_followers(state::EventQuery query, EventReader::Done done) {
+  void read_for_followers(storage::EventQuery query, EventReader::Done done) {
     if (at_limit(Limit::unsent_events, unsent_.used() >= unsent_.capacity())) query.limit = 1;
     read(query, std::move(done));
   }
@@ -160,7 +160,7 @@ class Feed::Reader {
   std::optional<Followers> followers_;
 };
 
-Feed::Feed(const manage::LocalNode& node, const schema::CurrentTypes& types, Quota& streams,
+Feed::Feed(const operations::LocalNode& node, const schema::CurrentTypes& types, Quota& streams,
            EventCheck check)
     : node_(node), types_(types), streams_(streams), check_(std::move(check)) {}
 
@@ -189,4 +189,4 @@ void Feed::serve(const Request& request, net::Function<void(HandlerResult)> done
   reader_->submit(*std::move(query), std::move(waiting));
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

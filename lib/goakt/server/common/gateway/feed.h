@@ -2,8 +2,8 @@
 
 #include "goakt/base/async/quota.h"
 #include "goakt/net/function.h"
-#include "goakt/server/common/router.h"
 #include "goakt/plugin/schema/message_types.h"
+#include "goakt/server/common/router.h"
 
 #include <atomic>
 #include <cstddef>
@@ -13,11 +13,11 @@
 #include <mutex>
 #include <string_view>
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // Returns true if a client may see the events of the grain KIND/NAME. An empty filter admits all.
 using EventFilter = std::function<bool(std::string_view id)>;
@@ -34,7 +34,7 @@ class Feed {
 
   // Each follower has one of the `streams`. A page with an event that fails the `check` fails with
   // that problem, because its readers would otherwise miss the event without knowing it.
-  Feed(const manage::LocalNode& node, const schema::CurrentTypes& types, Quota& streams,
+  Feed(const operations::LocalNode& node, const schema::CurrentTypes& types, Quota& streams,
        EventCheck check = {});
   ~Feed();
 
@@ -49,7 +49,7 @@ class Feed {
  private:
   class Reader;
 
-  const manage::LocalNode& node_;
+  const operations::LocalNode& node_;
   const schema::CurrentTypes& types_;
   Quota& streams_;
   const EventCheck check_;
@@ -60,4 +60,4 @@ class Feed {
   std::unique_ptr<Reader> reader_;
 };
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

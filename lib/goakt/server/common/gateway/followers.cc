@@ -8,12 +8,12 @@
 #include <memory>
 #include <utility>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // The callbacks for other threads have their own handle of the loop, because they can outlive this
 // object. The loop then runs none of their tasks.
 
-Followers::Followers(const net::Loop& loop, ReadQueue& queue, state::Client& client, Read read,
+Followers::Followers(const net::Loop& loop, ReadQueue& queue, storage::Client& client, Read read,
                      Quota& unsent)
     : loop_(loop), queue_(queue), client_(client), read_(std::move(read)), unsent_(unsent) {}
 
@@ -43,7 +43,7 @@ Followers::Groups::iterator Followers::group_at(const Place& place) {
 }
 
 // The loop has at most one task for a grain, however long a read keeps it from running.
-state::EventWatchers::Watch Followers::watch(const std::string& id) {
+storage::EventWatchers::Watch Followers::watch(const std::string& id) {
   const auto is_posted = std::make_shared<std::atomic<bool>>(false);
   return client_.watchers().watch(id, [this, loop = loop_, id, is_posted] {
     if (is_posted->exchange(true)) return;
@@ -152,16 +152,16 @@ void Followers::poll() {
     failing_since_.reset();
     return;
   }
-  state::EventQuery query{.after = polled_, .limit = kPolledEvents, .omits_bodies = true};
+  storage::EventQuery query{.after = polled_, .limit = kPolledEvents, .omits_bodies = true};
   if (!polled_) query.last = 0;
-  client_.read_events(std::move(query), [this, loop = loop_](Result<state::EventPage> page) {
+  client_.read_events(std::move(query), [this, loop = loop_](Result<storage::EventPage> page) {
     loop.post([this, page = std::move(page)] { on_polled(page); });
   });
 }
 
-void Followers::on_polled(const Result<state::EventPage>& page) {
+void Followers::on_polled(const Result<storage::EventPage>& page) {
   next_poll_.start(
-      page && page->has_more ? Duration::zero() : Duration(state::Client::kPollInterval),
+      page && page->has_more ? Duration::zero() : Duration(storage::Client::kPollInterval),
       [this] { poll(); });
   if (!page) {
     if (page.error().is(ErrorCode::cursor_expired)) return polled_.reset();
@@ -182,8 +182,8 @@ void Followers::on_polled(const Result<state::EventPage>& page) {
     if (const auto group = groups_.find(place);
         group != groups_.end() && group->second.state == Group::State::failed)
       enqueue(group, ReadQueue::Class::catch_up);
-  for (const state::EventRow& row : page->events) on_recorded(row.id, row.number);
+  for (const storage::EventRow& row : page->events) on_recorded(row.id, row.number);
   if (!page->events.empty()) on_recorded({});
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

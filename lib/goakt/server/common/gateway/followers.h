@@ -2,13 +2,13 @@
 
 #include "goakt/base/async/quota.h"
 #include "goakt/base/clock.h"
+#include "goakt/durable/storage/event_watchers.h"
+#include "goakt/durable/storage/feed.h"
 #include "goakt/net/loop.h"
 #include "goakt/server/common/gateway/event_reader.h"
 #include "goakt/server/common/gateway/read_queue.h"
 #include "goakt/server/common/gateway/shared_page.h"
 #include "goakt/server/common/live_body.h"
-#include "goakt/durable/storage/event_watchers.h"
-#include "goakt/durable/storage/feed.h"
 
 #include <chrono>
 #include <cstddef>
@@ -21,11 +21,11 @@
 #include <unordered_map>
 #include <vector>
 
-namespace goakt::state {
+namespace goakt::storage {
 class Client;
 }
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // The clients that follow the feed or the events of a grain (docs/design/048-live-clients.md).
 //
@@ -38,11 +38,11 @@ namespace goakt::rest {
 class Followers {
  public:
   // The next query of a follower. It has a cursor.
-  using Place = state::EventQuery;
+  using Place = storage::EventQuery;
   // Reads the next page for followers, as EventReader::read does.
   using Read = std::function<void(Place, EventReader::Done)>;
 
-  Followers(const net::Loop& loop, ReadQueue& queue, state::Client& client, Read read,
+  Followers(const net::Loop& loop, ReadQueue& queue, storage::Client& client, Read read,
             Quota& unsent);
 
   void add(const Place& place, LiveBody body, EventFilter filter);
@@ -71,7 +71,7 @@ class Followers {
     State state = State::stalled;
     bool has_failed = false;  // The second failure in a row ends the followers.
     std::list<Follower> followers = {};
-    state::EventWatchers::Watch watch = {};  // The groups of one grain share it.
+    storage::EventWatchers::Watch watch = {};  // The groups of one grain share it.
   };
 
   using Groups = std::map<Place, Group>;
@@ -83,7 +83,7 @@ class Followers {
 
   // Returns the group, which is new and stalled if there was none.
   Groups::iterator group_at(const Place& place);
-  state::EventWatchers::Watch watch(const std::string& id);
+  storage::EventWatchers::Watch watch(const std::string& id);
   void on_changed(std::uint64_t number, ReadQueue::Class of);
   // The grain, or the feed, may have events. If their last `number` is known, it spares a read.
   void on_recorded(const std::string& id, std::optional<std::int64_t> number = {});
@@ -94,11 +94,11 @@ class Followers {
   void end(Groups::iterator group, const ProblemDetails& problem);
 
   void poll();
-  void on_polled(const Result<state::EventPage>& page);
+  void on_polled(const Result<storage::EventPage>& page);
 
   const net::Loop loop_;
   ReadQueue& queue_;
-  state::Client& client_;
+  storage::Client& client_;
   const Read read_;
   Quota& unsent_;
 
@@ -108,9 +108,9 @@ class Followers {
   std::vector<Place> failed_;
 
   bool is_polling_ = false;
-  std::optional<state::EventCursor> polled_;  // of the feed; empty if the poll has to begin anew
-  std::optional<TimePoint> failing_since_;    // of the poll
+  std::optional<storage::EventCursor> polled_;  // of the feed; empty if the poll has to begin anew
+  std::optional<TimePoint> failing_since_;      // of the poll
   net::Timer next_poll_{loop_};
 };
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

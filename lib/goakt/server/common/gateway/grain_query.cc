@@ -8,11 +8,11 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
-ProblemDetails problem_of_query(const manage::LocalNode& node, const Error& error) {
+ProblemDetails problem_of_query(const operations::LocalNode& node, const Error& error) {
   const auto as = [&](Problem code) { return ProblemDetails::from_error(error).with_code(code); };
   switch (error.code()) {
     case ErrorCode::invalid_argument:
@@ -48,14 +48,15 @@ Response page_response(const std::vector<Json>& items, const std::vector<std::st
 
 }  // namespace
 
-HandlerResult respond_with_count(const manage::LocalNode& node, const Result<std::int64_t>& count) {
+HandlerResult respond_with_count(const operations::LocalNode& node,
+                                 const Result<std::int64_t>& count) {
   if (!count) return problem(problem_of_query(node, count.error()));
   return json_response(Json().set("count", *count));
 }
 
-HandlerResult respond_with_page(const manage::LocalNode& node, const schema::CurrentTypes& types,
-                                Result<StoredPage> page, const QueryParameters& parameters,
-                                const GrainListing& listing) {
+HandlerResult respond_with_page(const operations::LocalNode& node,
+                                const schema::CurrentTypes& types, Result<StoredPage> page,
+                                const QueryParameters& parameters, const GrainListing& listing) {
   if (!page) return problem(problem_of_query(node, page.error()));
   std::vector<Json> items;
   std::vector<Message> states;
@@ -73,7 +74,7 @@ HandlerResult respond_with_page(const manage::LocalNode& node, const schema::Cur
   return page_response(items, *texts, page->next);
 }
 
-ProblemDetails query_refusal(const manage::LocalNode& node, ProblemDetails refusal) {
+ProblemDetails query_refusal(const operations::LocalNode& node, ProblemDetails refusal) {
   if (!has_newer_member(node)) return refusal;
   return ProblemDetails(Problem::cluster_unavailable,
                         "only a member with a newer version of the application may be able to run "
@@ -82,4 +83,4 @@ ProblemDetails query_refusal(const manage::LocalNode& node, ProblemDetails refus
       .with_hint("send it to such a member, or retry after the update");
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

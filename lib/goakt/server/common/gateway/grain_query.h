@@ -1,22 +1,22 @@
 #pragma once
 
-#include "goakt/durable/query/query_access.h"
 #include "goakt/base/formats/json.h"
-#include "goakt/server/common/gateway/query_parameters.h"
-#include "goakt/server/common/router.h"
+#include "goakt/durable/query/query_access.h"
 #include "goakt/plugin/schema/message_json.h"
 #include "goakt/plugin/schema/message_types.h"
+#include "goakt/server/common/gateway/query_parameters.h"
+#include "goakt/server/common/router.h"
 
 #include <cstdint>
 #include <functional>
 #include <optional>
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
 // Queries for durable grains as the routes of both ports answer them.
-namespace goakt::rest {
+namespace goakt::server {
 
 // How a port shows the grains that a query has found.
 struct GrainListing {
@@ -26,16 +26,17 @@ struct GrainListing {
 };
 
 // Responds with {"count"}. Problems: those of query_refusal(), and state_unavailable.
-HandlerResult respond_with_count(const manage::LocalNode& node, const Result<std::int64_t>& count);
+HandlerResult respond_with_count(const operations::LocalNode& node,
+                                 const Result<std::int64_t>& count);
 
 // Responds with {"items", "next"}, or with the same problems. Blocks if a newer member has to print
 // a state.
-HandlerResult respond_with_page(const manage::LocalNode& node, const schema::CurrentTypes& types,
-                                Result<StoredPage> page, const QueryParameters& parameters,
-                                const GrainListing& listing);
+HandlerResult respond_with_page(const operations::LocalNode& node,
+                                const schema::CurrentTypes& types, Result<StoredPage> page,
+                                const QueryParameters& parameters, const GrainListing& listing);
 
 // Returns `refusal` unless a member has a newer version of the application. That version may have
 // the kind, the index or the enumerator, so the client is then told to try again.
-ProblemDetails query_refusal(const manage::LocalNode& node, ProblemDetails refusal);
+ProblemDetails query_refusal(const operations::LocalNode& node, ProblemDetails refusal);
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

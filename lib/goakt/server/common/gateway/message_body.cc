@@ -9,7 +9,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
@@ -255,4 +255,4 @@ Result<Message> MessageBody::parse_content(const Kind* receiver) {
   return schema::message_from_bytes(type, *bytes, receiver);
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -21,7 +21,7 @@ namespace goakt::schema {
 class MessageTypes;
 }
 
-namespace goakt::rest {
+namespace goakt::server {
 
 inline constexpr std::string_view kProtobufType = "application/x-protobuf";
 
@@ -87,4 +87,4 @@ bool is_protobuf(const Message& message);
 // Returns {"type": TYPE, "message": JSON}. Requires is_protobuf_name(type).
 std::string wrapped_json(std::string_view type, std::string_view json);
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

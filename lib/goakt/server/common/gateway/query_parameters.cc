@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <optional>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
@@ -97,4 +97,4 @@ std::string equality_parameter(std::string_view path) {
   return std::string(path).append(is_taken ? ".eq" : "");
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

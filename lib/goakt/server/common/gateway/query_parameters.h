@@ -13,7 +13,7 @@
 //   status=BOOKED&departure.gte=2027-03-01T00:00:00Z&order=-departure&limit=100&states=true
 //
 // Only the syntax is checked here. The runtime checks fields, values and cursors.
-namespace goakt::rest {
+namespace goakt::server {
 
 // What may follow the name of a field. A name alone means equality.
 inline constexpr std::pair<std::string_view, Comparison> kComparisonSuffixes[] = {
@@ -49,4 +49,4 @@ OrProblem<QueryParameters> read_query_parameters(const Request& request, QuerySy
 // the suffix only if the path alone would mean something else.
 std::string equality_parameter(std::string_view path);
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

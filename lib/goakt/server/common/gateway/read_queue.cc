@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <utility>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 void ReadQueue::add(Class of, net::Loop::Task read) {
   queues_[static_cast<std::size_t>(of)].push_back(std::move(read));
@@ -28,4 +28,4 @@ void ReadQueue::run_round() {
   }
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <deque>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // Runs blocking reads of events on a loop that has a thread of its own. Their classes take turns,
 // and the other tasks of the loop run between the rounds. Call it on the loop, which must stop
@@ -37,4 +37,4 @@ class ReadQueue {
   bool is_scheduled_ = false;
 };
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

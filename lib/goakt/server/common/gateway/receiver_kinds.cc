@@ -7,23 +7,23 @@
 #include "goakt/base/limits.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/lookup.h"
+#include "goakt/plugin/schema/message_json.h"
 #include "goakt/remote/actor_calls.h"
 #include "goakt/remote/client.h"
-#include "goakt/plugin/schema/message_json.h"
 
 #include <utility>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
-void ask_for_kind(const Pid& actor, const manage::LocalNode& node, Duration timeout,
+void ask_for_kind(const Pid& actor, const operations::LocalNode& node, Duration timeout,
                   std::function<void(Result<const Kind*>)> done) {
   if (actor.is_local()) return done(node.kinds().find(actor.kind()));
   auto address = Address::parse(actor.path());
   if (!address) return done(unexpected(std::move(address).error()));
   node.client()
-      ->call(wire::node_of(*address), remoting::GetKind{std::string(address->qualified_name())},
+      ->call(wire::node_of(*address), remote::GetKind{std::string(address->qualified_name())},
              timeout)
       .then([&node, done = std::move(done)](Result<std::string> kind) {
         done(std::move(kind).map([&](const std::string& name) { return node.kinds().find(name); }));
@@ -32,7 +32,7 @@ void ask_for_kind(const Pid& actor, const manage::LocalNode& node, Duration time
 
 }  // namespace
 
-std::optional<const Kind*> local_kind_of(const Ref& to, const manage::LocalNode& node) {
+std::optional<const Kind*> local_kind_of(const Ref& to, const operations::LocalNode& node) {
   if (const GrainId* const grain = to.grain()) {
     const Kind* const kind = node.kinds().find(goakt::internal::GrainIdParts(*grain).kind);
     return kind != nullptr && kind->grain ? kind : nullptr;
@@ -44,7 +44,7 @@ std::optional<const Kind*> local_kind_of(const Ref& to, const manage::LocalNode&
   return nullptr;
 }
 
-const Kind* await_kind_of(const Ref& to, const manage::LocalNode& node, Duration timeout) {
+const Kind* await_kind_of(const Ref& to, const operations::LocalNode& node, Duration timeout) {
   if (const auto kind = local_kind_of(to, node)) return *kind;
   return await_call<const Kind*>(
              [&](auto done) { ask_for_kind(*to.handle(), node, timeout, std::move(done)); })
@@ -66,7 +66,7 @@ void KindCache::read(const std::string& name, std::function<void(Result<FoundAct
   RemoteAccess(node_.system())
       .ports()
       .directory->resolve(name, [&node = node_, finish, done](Result<Pid> actor) {
-        if (!actor && manage::runs_nowhere(actor.error())) return finish(FoundActor());
+        if (!actor && operations::runs_nowhere(actor.error())) return finish(FoundActor());
         if (!actor) return done(unexpected(std::move(actor).error()));
         ask_for_kind(*actor, node, kKindTimeout,
                      [finish, handle = *actor](Result<const Kind*> kind) {
@@ -83,4 +83,4 @@ void KindCache::remember(const std::string& name, std::optional<const Kind*> kin
   kinds_.emplace(name, *kind);
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -18,22 +18,22 @@ namespace goakt {
 struct Kind;
 }
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
 // The kind of a receiver decides which messages are parsed for it. It is null if this node does not
 // have the kind, as for most actors of GoAkt (Go), or if the actor's node does not name it.
-namespace goakt::rest {
+namespace goakt::server {
 
 // Returns the kind of a grain or of an actor of this node. Returns nothing for an actor that is, or
 // may be, on another node.
-std::optional<const Kind*> local_kind_of(const Ref& to, const manage::LocalNode& node);
+std::optional<const Kind*> local_kind_of(const Ref& to, const operations::LocalNode& node);
 
 inline constexpr std::chrono::seconds kKindTimeout{5};
 
 // Returns the kind of any handle or grain. It blocks while the node of a remote actor is asked.
-const Kind* await_kind_of(const Ref& to, const manage::LocalNode& node,
+const Kind* await_kind_of(const Ref& to, const operations::LocalNode& node,
                           Duration timeout = kKindTimeout);
 
 // The result of a lookup. Both members are empty if the actor runs nowhere.
@@ -48,7 +48,7 @@ class KindCache : public std::enable_shared_from_this<KindCache> {
   // The cache is emptied when it has this many names.
   static constexpr std::size_t kMaxNames = 10'000;
 
-  explicit KindCache(const manage::LocalNode& node) : node_(node) {}
+  explicit KindCache(const operations::LocalNode& node) : node_(node) {}
 
   // Returns the kind that was read last, if it handles the type. So a cached kind refuses no
   // message, although the name may belong to another actor by now.
@@ -61,9 +61,9 @@ class KindCache : public std::enable_shared_from_this<KindCache> {
  private:
   void remember(const std::string& name, std::optional<const Kind*> kind);
 
-  const manage::LocalNode& node_;
+  const operations::LocalNode& node_;
   Mutex mutex_;
   std::unordered_map<std::string, const Kind*> kinds_ GOAKT_GUARDED_BY(mutex_);
 };
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

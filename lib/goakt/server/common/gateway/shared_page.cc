@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 SharedText SharedPage::text(ObjectWriter::Format format, const EventFilter& filter) {
   if (filter && !std::ranges::all_of(page_.events, std::cref(filter), &PrintedEvent::actor))
@@ -35,4 +35,4 @@ SharedText SharedPage::encode(ObjectWriter::Format format, const EventFilter& fi
   return SharedText(held, &text);
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -9,7 +9,7 @@
 #include <array>
 #include <string>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // A page of events for many clients. It is encoded once for each format, and again only for a
 // client that may not see all of it. Not thread-safe.
@@ -30,4 +30,4 @@ class SharedPage {
   std::array<SharedText, 2> texts_;
 };
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -1,22 +1,22 @@
 #include "goakt/server/common/gateway/state_store.h"
 
-#include "goakt/durable/transactions/state_access.h"
 #include "goakt/base/text.h"
+#include "goakt/durable/storage/client.h"
+#include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/server/common/gateway/converter.h"
 #include "goakt/server/common/query.h"
-#include "goakt/durable/storage/client.h"
 
 #include <utility>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
-tl::expected<StateStore, ProblemDetails> connect_store(const manage::LocalNode& node,
+tl::expected<StateStore, ProblemDetails> connect_store(const operations::LocalNode& node,
                                                        const schema::CurrentTypes& types,
                                                        std::string_view system) {
-  const state::Client* const client = state_client(node.system());
+  const storage::Client* const client = state_client(node.system());
   if (client == nullptr || !client->options().engine)
     return problem(
         ProblemDetails(Problem::feature_disabled, "this node has no database for durable grains")
@@ -30,22 +30,22 @@ tl::expected<StateStore, ProblemDetails> connect_store(const manage::LocalNode& 
 
 }  // namespace
 
-tl::expected<StateStore, ProblemDetails> StateStore::of(const manage::LocalNode& node,
+tl::expected<StateStore, ProblemDetails> StateStore::of(const operations::LocalNode& node,
                                                         const schema::CurrentTypes& types) {
   return connect_store(node, types, node.system().name());
 }
 
 tl::expected<StateStore, ProblemDetails> StateStore::of_any_system(
-    const manage::LocalNode& node, const schema::CurrentTypes& types) {
+    const operations::LocalNode& node, const schema::CurrentTypes& types) {
   return connect_store(node, types, {});
 }
 
-std::string StateStore::json_of(const state::Value& value) const {
+std::string StateStore::json_of(const storage::Value& value) const {
   return Converter(node, types.get())
       .await_print(Message::make<UnknownMessage>(value.type, value.bytes), {.is_lossless = true});
 }
 
-std::string stored_id(const manage::LocalNode& node, std::string_view id) {
+std::string stored_id(const operations::LocalNode& node, std::string_view id) {
   const auto slash = id.find('/');
   const Kind* const kind = slash == id.npos ? nullptr : node.kinds().find(id.substr(0, slash));
   if (kind == nullptr || !kind->durable) return std::string(id);
@@ -53,9 +53,9 @@ std::string stored_id(const manage::LocalNode& node, std::string_view id) {
 }
 
 tl::expected<std::int64_t, ProblemDetails> run_repair(const StateStore& store,
-                                                      const state::Repair& repair,
+                                                      const storage::Repair& repair,
                                                       const ProblemDetails& unmet) {
-  const auto version = state::apply_repair(*store.database, repair);
+  const auto version = storage::apply_repair(*store.database, repair);
   // A repair that has failed may have fenced the actor, too.
   wake_durable(store.node.system(), repair.id);
   if (!version) return problem(version.error());
@@ -64,8 +64,8 @@ tl::expected<std::int64_t, ProblemDetails> run_repair(const StateStore& store,
 }
 
 tl::unexpected<ProblemDetails> read_problem(const Error& error) {
-  return state::is_rejection(error) ? problem(error)
-                                    : problem(Problem::state_unavailable, error.message());
+  return storage::is_rejection(error) ? problem(error)
+                                      : problem(Problem::state_unavailable, error.message());
 }
 
 tl::expected<IdPage, ProblemDetails> IdPage::of(const Request& request) {
@@ -90,4 +90,4 @@ Response IdPage::respond(std::vector<Json> items, std::string_view last) {
   return json_response(list_json(std::move(items), hex_encode(last)));
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -1,10 +1,10 @@
 #pragma once
 
 #include "goakt/base/formats/json.h"
-#include "goakt/server/common/router.h"
-#include "goakt/plugin/schema/message_types.h"
 #include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/repair.h"
+#include "goakt/plugin/schema/message_types.h"
+#include "goakt/server/common/router.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -13,39 +13,39 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::manage {
+namespace goakt::operations {
 class LocalNode;
 }
 
 // What the routes under /v1/state share.
-namespace goakt::rest {
+namespace goakt::server {
 
 // The store of durable actors as one request uses it.
 struct StateStore {
-  const manage::LocalNode& node;
+  const operations::LocalNode& node;
   const schema::CurrentTypes& types;
   // Belongs to the request, so that no actor waits for an operator's query.
-  std::shared_ptr<state::Connection> database;
+  std::shared_ptr<storage::Connection> database;
 
   // Errors: feature_disabled, and state_unavailable if the node refuses its database.
-  static tl::expected<StateStore, ProblemDetails> of(const manage::LocalNode& node,
+  static tl::expected<StateStore, ProblemDetails> of(const operations::LocalNode& node,
                                                      const schema::CurrentTypes& types);
   // The same, but its requests also succeed if the store belongs to another actor system.
-  static tl::expected<StateStore, ProblemDetails> of_any_system(const manage::LocalNode& node,
+  static tl::expected<StateStore, ProblemDetails> of_any_system(const operations::LocalNode& node,
                                                                 const schema::CurrentTypes& types);
 
   // The JSON form of a value. It is {"@type", "@raw"} if the bytes are corrupt, or if neither this
   // node nor a newer member knows the type and all its fields.
-  std::string json_of(const state::Value& value) const;
+  std::string json_of(const storage::Value& value) const;
 };
 
 // Returns KIND/NAME as it is stored. Stored ids spell their kind as its class does, whereas the ids
 // of grains have it in lower case.
-std::string stored_id(const manage::LocalNode& node, std::string_view id);
+std::string stored_id(const operations::LocalNode& node, std::string_view id);
 
 // Turns a function of a request and the store into a Handler or a Preparer.
 template <class F>
-auto with_store(const manage::LocalNode& node, const schema::CurrentTypes& types, F function) {
+auto with_store(const operations::LocalNode& node, const schema::CurrentTypes& types, F function) {
   return [&node, &types, function](const Request& request) {
     const auto store = StateStore::of(node, types);
     return store ? function(request, *store) : problem(store.error());
@@ -55,7 +55,7 @@ auto with_store(const manage::LocalNode& node, const schema::CurrentTypes& types
 // Makes the repair and returns the version that it has saved. `unmet` is the problem if its
 // condition is false.
 tl::expected<std::int64_t, ProblemDetails> run_repair(const StateStore& store,
-                                                      const state::Repair& repair,
+                                                      const storage::Repair& repair,
                                                       const ProblemDetails& unmet);
 
 // The problem of a request to the database that only reads, and therefore has no unknown outcome.
@@ -77,4 +77,4 @@ struct IdPage {
   static Response respond(std::vector<Json> items, std::string_view last);
 };
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -1,13 +1,13 @@
 #include "goakt/server/common/gateway/streamed_reply.h"
 
-#include "goakt/stream/runtime/stream_actor.h"
-#include "goakt/stream/runtime/wakeup.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/base/text.h"
+#include "goakt/remote/stream_refs/refs.h"
 #include "goakt/server/common/live_body.h"
 #include "goakt/server/common/object_writer.h"
 #include "goakt/stream/channel.h"
-#include "goakt/remote/stream_refs/refs.h"
+#include "goakt/stream/runtime/stream_actor.h"
+#include "goakt/stream/runtime/wakeup.h"
 
 #include <chrono>
 #include <memory>
@@ -15,7 +15,7 @@
 #include <string_view>
 #include <utility>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
@@ -147,4 +147,4 @@ OrProblem<Response> respond_with_stream(const Message& reply, const Request& req
   return LiveBody::respond(*std::move(writer), begin);
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/base/async/quota.h"
 #include "goakt/actor/message/envelope.h"
+#include "goakt/base/async/quota.h"
 #include "goakt/server/common/gateway/converter.h"
 #include "goakt/server/common/message.h"
 #include "goakt/server/common/problem_details.h"
@@ -14,7 +14,7 @@ class ActorSystem;
 
 // The reply of a handler that returns a stream is a reference to that stream. Both ports send its
 // elements in place of the reference. No function blocks.
-namespace goakt::rest {
+namespace goakt::server {
 
 // How a port sends the elements.
 struct ElementFormat {
@@ -43,4 +43,4 @@ OrProblem<Response> respond_with_stream(const Message& reply, const Request& req
                                         Quota& streams, ElementFormat format, Converter converter,
                                         ActorSystem& system);
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

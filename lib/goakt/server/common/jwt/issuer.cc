@@ -8,7 +8,7 @@
 #include <fstream>
 #include <utility>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
@@ -144,4 +144,4 @@ Result<Caller> Issuer::user_of(const Json& claims) const {
   return Caller::of_claims(claims);
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -23,7 +23,7 @@ namespace goakt::config {
 class Settings;
 }
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // Returns true if the token has three parts, as a signed JSON Web Token does.
 bool has_form_of_jwt(std::string_view token);
@@ -84,4 +84,4 @@ class Issuer {
   std::optional<KeyFetcher> fetcher_;  // last, because its thread uses the other members
 };
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
@@ -107,4 +107,4 @@ Result<std::string> KeyFetcher::fetch() {
   return document;
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

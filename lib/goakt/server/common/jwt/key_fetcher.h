@@ -1,9 +1,9 @@
 #pragma once
 
-#include "goakt/net/http/client/client.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
+#include "goakt/net/http/client/client.h"
 
 #include <chrono>
 #include <functional>
@@ -11,7 +11,7 @@
 #include <string_view>
 #include <thread>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // Where an issuer publishes its keys.
 struct KeyUrl {
@@ -57,4 +57,4 @@ class KeyFetcher {
   std::thread thread_;
 };
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -11,7 +11,7 @@
 #include <optional>
 #include <utility>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 namespace {
 
@@ -204,4 +204,4 @@ tl::expected<KeySet::Verified, KeySet::Refusal> KeySet::verify(std::string_view 
   return Verified{std::move(decoded->payload), key->warrant};
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // The keys that sign the tokens of an issuer: a JSON Web Key Set (RFC 7517). Immutable.
 //
@@ -55,4 +55,4 @@ class KeySet {
   Warrants warrants_;
 };
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

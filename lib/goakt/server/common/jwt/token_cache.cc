@@ -5,7 +5,7 @@
 
 #include <utility>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 std::size_t TokenCache::Entry::bytes() const {
   constexpr std::size_t kOverhead = 384;
@@ -44,4 +44,4 @@ void TokenCache::erase(Entries::iterator entry) {
   entries_.erase(entry);
 }
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-namespace goakt::rest {
+namespace goakt::server {
 
 // The credentials of the tokens that have been verified, so that the signature of each is checked
 // once. It keeps the hashes of the tokens, and not the tokens. Thread-safe.
@@ -41,4 +41,4 @@ class TokenCache {
   std::size_t bytes_ GOAKT_GUARDED_BY(mutex_) = 0;
 };
 
-}  // namespace goakt::rest
+}  // namespace goakt::server

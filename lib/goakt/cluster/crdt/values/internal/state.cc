@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::data::internal {
+namespace goakt::crdt::internal {
 
 namespace {
 
@@ -190,4 +190,4 @@ const Element& register_content(const Value& value) {
   return std::get<LastWrite>(State::of(value).content).write->content;
 }
 
-}  // namespace goakt::data::internal
+}  // namespace goakt::crdt::internal

@@ -14,7 +14,7 @@
 
 // The four structures from which the seven types are made. Each merge() computes a least upper
 // bound, and returns true if that differs from the object.
-namespace goakt::data::internal {
+namespace goakt::crdt::internal {
 
 // A number for each writer that only grows. Zeros are left out.
 class Tally {
@@ -144,4 +144,4 @@ struct State {
 Value make_register(Element content);
 const Element& register_content(const Value& value);
 
-}  // namespace goakt::data::internal
+}  // namespace goakt::crdt::internal

@@ -37,7 +37,7 @@ void LinkService::keep_alive(const std::vector<LinkNode>& nodes,
     if (!map || !remoting) continue;
     ports[node.id] = {*map, *remoting};
     greetings.emplace(*map, std::string());
-    greetings.emplace(*remoting, remoting::kIdleGreeting);
+    greetings.emplace(*remoting, remote::kIdleGreeting);
   }
   service_.keep_alive(std::move(greetings), [ports = std::move(ports), done = std::move(done)](
                                                 const std::set<net::Endpoint>& open) {

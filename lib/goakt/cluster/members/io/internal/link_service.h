@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/base/async/executor.h"
-#include "goakt/cluster/members/link_monitor.h"
 #include "goakt/cluster/gossip/io/memberlist_service.h"
+#include "goakt/cluster/members/link_monitor.h"
 
 #include <functional>
 #include <set>

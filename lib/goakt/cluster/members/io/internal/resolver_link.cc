@@ -1,10 +1,10 @@
 #include "goakt/cluster/members/io/internal/resolver_link.h"
 
-#include "goakt/cluster/members/node_meta.h"
-#include "goakt/cluster/timing.h"
 #include "goakt/cluster/dmap/member_record.h"
 #include "goakt/cluster/gossip/io/addresses.h"
 #include "goakt/cluster/gossip/stream_sessions.h"
+#include "goakt/cluster/members/node_meta.h"
+#include "goakt/cluster/timing.h"
 #include "goakt/net/connect.h"
 
 #include <functional>

@@ -2,7 +2,7 @@
 
 #include <chrono>
 
-namespace goakt::state::postgres {
+namespace goakt::storage::postgres {
 
 namespace {
 
@@ -93,4 +93,4 @@ void SaveColumns::add_effect(const Parameter& id, std::string_view op, const Par
   index.add_null();
 }
 
-}  // namespace goakt::state::postgres
+}  // namespace goakt::storage::postgres

@@ -6,7 +6,7 @@
 #include <string_view>
 
 // The functions of a store take a batch as one array for each column.
-namespace goakt::state::postgres {
+namespace goakt::storage::postgres {
 
 // Rounds up.
 Parameter in_milliseconds(Duration duration);
@@ -39,4 +39,4 @@ struct SaveColumns {
   IndexColumns index;
 };
 
-}  // namespace goakt::state::postgres
+}  // namespace goakt::storage::postgres

@@ -1,6 +1,6 @@
 #pragma once
 
-namespace goakt::state::postgres {
+namespace goakt::storage::postgres {
 
 // Statements of PL/pgSQL that create the functions of the current layout; see layout.h. They are
 // replaced only by a migration, so each change here needs a new layout.
@@ -424,4 +424,4 @@ inline constexpr const char* kFunctionNames =
     "retry_message, verify, look_up, take, poll, list_events, backlog, write_entries, reindex, "
     "stale_stamps, list_stale, time_out, in_time, in_order, with_value, find_matches, query_index}";
 
-}  // namespace goakt::state::postgres
+}  // namespace goakt::storage::postgres

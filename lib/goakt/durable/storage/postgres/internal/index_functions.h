@@ -1,6 +1,6 @@
 #pragma once
 
-namespace goakt::state::postgres {
+namespace goakt::storage::postgres {
 
 // The functions for indexes. What functions.h says holds for them too.
 inline constexpr const char* kCreateIndexFunctions = R"sql(
@@ -161,4 +161,4 @@ DECLARE deadline timestamptz := after(timeout); BEGIN
 END $$ LANGUAGE plpgsql;
 )sql";
 
-}  // namespace goakt::state::postgres
+}  // namespace goakt::storage::postgres

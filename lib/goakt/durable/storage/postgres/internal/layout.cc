@@ -7,7 +7,7 @@
 #include <cstddef>
 #include <iterator>
 
-namespace goakt::state::postgres {
+namespace goakt::storage::postgres {
 
 namespace {
 
@@ -168,4 +168,4 @@ std::string in_schema(std::string_view schema, std::string_view statement) {
   return sql.append(statement);
 }
 
-}  // namespace goakt::state::postgres
+}  // namespace goakt::storage::postgres

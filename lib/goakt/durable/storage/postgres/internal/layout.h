@@ -7,7 +7,7 @@
 #include <string_view>
 
 // The tables and functions of a store, and their migrations.
-namespace goakt::state::postgres {
+namespace goakt::storage::postgres {
 
 // The layout that this version uses. A schema without a store has layout 0.
 std::int64_t current_layout();
@@ -23,4 +23,4 @@ Status check_schema_name(std::string_view schema);
 // Replaces each "{schema}" with the quoted name, which must be valid.
 std::string in_schema(std::string_view schema, std::string_view statement);
 
-}  // namespace goakt::state::postgres
+}  // namespace goakt::storage::postgres

@@ -18,7 +18,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::state::postgres {
+namespace goakt::storage::postgres {
 
 namespace {
 
@@ -232,4 +232,4 @@ tl::unexpected<Error> Session::close(ErrorCode code, std::string_view reason) {
   return error;
 }
 
-}  // namespace goakt::state::postgres
+}  // namespace goakt::storage::postgres

@@ -12,7 +12,7 @@
 
 struct pg_conn;
 
-namespace goakt::state::postgres {
+namespace goakt::storage::postgres {
 
 // One connection of libpq, on which nothing waits beyond a deadline. It keeps no state in the
 // server, so that a pooler may give each statement to another one.
@@ -57,4 +57,4 @@ class Session {
 // Returns true if a statement of a Session has waited for a lock in vain.
 bool is_lock_timeout(const Error& error);
 
-}  // namespace goakt::state::postgres
+}  // namespace goakt::storage::postgres

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-namespace goakt::state::postgres {
+namespace goakt::storage::postgres {
 
 Parameter caller(Uuid store, std::string_view system, std::int64_t layout) {
   Array parts(Type::text);
@@ -116,4 +116,4 @@ Status Store::prepare(Session& session, std::string_view system, Purpose purpose
   return is_expected(id_);
 }
 
-}  // namespace goakt::state::postgres
+}  // namespace goakt::storage::postgres

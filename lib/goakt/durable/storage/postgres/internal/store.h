@@ -17,7 +17,7 @@
 #include <string_view>
 #include <utility>
 
-namespace goakt::state::postgres {
+namespace goakt::storage::postgres {
 
 // Returns the first argument of the functions of the store; see functions.h.
 Parameter caller(Uuid store, std::string_view system, std::int64_t layout = current_layout());
@@ -62,4 +62,4 @@ class Store {
   Uuid id_ GOAKT_GUARDED_BY(mutex_);
 };
 
-}  // namespace goakt::state::postgres
+}  // namespace goakt::storage::postgres

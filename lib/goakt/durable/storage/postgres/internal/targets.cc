@@ -8,7 +8,7 @@
 #include <memory>
 #include <string_view>
 
-namespace goakt::state::postgres {
+namespace goakt::storage::postgres {
 
 namespace {
 
@@ -110,4 +110,4 @@ Result<std::vector<Target>> parse_targets(const std::string& url) {
   return targets;
 }
 
-}  // namespace goakt::state::postgres
+}  // namespace goakt::storage::postgres

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-namespace goakt::state::postgres {
+namespace goakt::storage::postgres {
 
 // The connection options of libpq for one server, by keyword.
 using Target = std::map<std::string, std::string>;
@@ -17,4 +17,4 @@ using Target = std::map<std::string, std::string>;
 // Error: state_unavailable, with no part of the string, because any part may be the password.
 Result<std::vector<Target>> parse_targets(const std::string& url);
 
-}  // namespace goakt::state::postgres
+}  // namespace goakt::storage::postgres

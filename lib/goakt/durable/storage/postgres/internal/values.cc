@@ -8,7 +8,7 @@
 #include <libpq-fe.h>
 #include <utility>
 
-namespace goakt::state::postgres {
+namespace goakt::storage::postgres {
 
 namespace {
 
@@ -136,4 +136,4 @@ WallTime Table::time(int row, int column) const {
   return time_after(kEpoch, std::chrono::microseconds(number(row, column)));
 }
 
-}  // namespace goakt::state::postgres
+}  // namespace goakt::storage::postgres

@@ -15,7 +15,7 @@ struct pg_result;
 // Ids, names and errors may be any bytes, but a `text` must be valid in the database's encoding and
 // has no NUL. So the bytes 0 and 1 are stored as byte 1, and those from 127 on as byte 127, each
 // followed by its value in hexadecimal. This keeps the order and the prefixes of ids.
-namespace goakt::state::postgres {
+namespace goakt::storage::postgres {
 
 // The object ids of the built-in types.
 enum class Type : unsigned {
@@ -81,4 +81,4 @@ class Table {
   std::unique_ptr<pg_result, Clear> result_;
 };
 
-}  // namespace goakt::state::postgres
+}  // namespace goakt::storage::postgres

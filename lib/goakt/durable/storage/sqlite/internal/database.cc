@@ -7,7 +7,7 @@
 #include <system_error>
 #include <thread>
 
-namespace goakt::state::sqlite {
+namespace goakt::storage::sqlite {
 
 namespace {
 
@@ -147,4 +147,4 @@ void Database::check(int code) {
                  std::move(text));
 }
 
-}  // namespace goakt::state::sqlite
+}  // namespace goakt::storage::sqlite

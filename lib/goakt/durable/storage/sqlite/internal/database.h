@@ -17,7 +17,7 @@
 struct sqlite3;
 struct sqlite3_stmt;
 
-namespace goakt::state::sqlite {
+namespace goakt::storage::sqlite {
 
 // A parameter that is stored as a BLOB.
 struct Blob {
@@ -122,4 +122,4 @@ class Database {
   std::optional<Error> error_;
 };
 
-}  // namespace goakt::state::sqlite
+}  // namespace goakt::storage::sqlite

@@ -3,7 +3,7 @@
 #include <cstddef>
 #include <optional>
 
-namespace goakt::state::sqlite {
+namespace goakt::storage::sqlite {
 
 namespace {
 
@@ -86,4 +86,4 @@ void Events::prune() {
       "AND NOT EXISTS (SELECT 1 FROM actors WHERE id = horizons.id AND type <> '')");
 }
 
-}  // namespace goakt::state::sqlite
+}  // namespace goakt::storage::sqlite

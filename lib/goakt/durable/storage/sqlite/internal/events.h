@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <string_view>
 
-namespace goakt::state::sqlite {
+namespace goakt::storage::sqlite {
 
 // The tables `events` and `horizons` within one transaction. Times are as they are stored.
 class Events {
@@ -33,4 +33,4 @@ class Events {
   Database& db_;
 };
 
-}  // namespace goakt::state::sqlite
+}  // namespace goakt::storage::sqlite

@@ -7,7 +7,7 @@
 #include <filesystem>
 #include <unistd.h>
 
-namespace goakt::state::sqlite {
+namespace goakt::storage::sqlite {
 
 namespace {
 
@@ -41,4 +41,4 @@ std::error_code sync_file(const std::string& path) {
   return sync_path(std::filesystem::path(path).parent_path());
 }
 
-}  // namespace goakt::state::sqlite
+}  // namespace goakt::storage::sqlite

@@ -8,7 +8,7 @@
 #include <cstdint>
 #include <utility>
 
-namespace goakt::state::sqlite {
+namespace goakt::storage::sqlite {
 
 namespace {
 
@@ -239,4 +239,4 @@ Result<IndexPage> run_query(Database& db, const IndexQuery& query) {
   return Search(db, query).run();
 }
 
-}  // namespace goakt::state::sqlite
+}  // namespace goakt::storage::sqlite

@@ -8,7 +8,7 @@
 #include <vector>
 
 // The table `index_entries` and the stamps of actors, within one transaction.
-namespace goakt::state::sqlite {
+namespace goakt::storage::sqlite {
 
 // Makes these the entries of an actor, and writes only the differences.
 void write_entries(Database& db, std::string_view id, const std::vector<IndexEntry>& entries);
@@ -22,4 +22,4 @@ std::vector<StaleRow> stale_rows(Database& db, const StaleQuery& query);
 // See Connection::query. Error: request_timeout.
 Result<IndexPage> run_query(Database& db, const IndexQuery& query);
 
-}  // namespace goakt::state::sqlite
+}  // namespace goakt::storage::sqlite

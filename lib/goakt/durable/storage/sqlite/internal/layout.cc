@@ -4,7 +4,7 @@
 #include <iterator>
 #include <optional>
 
-namespace goakt::state::sqlite {
+namespace goakt::storage::sqlite {
 
 namespace {
 
@@ -151,4 +151,4 @@ void bring_up_to_date(Database& db, const Meta& meta, std::string_view system) {
   db.run("UPDATE meta SET layout = ?, system = iif(system = '', ?, system)", kLayout, system);
 }
 
-}  // namespace goakt::state::sqlite
+}  // namespace goakt::storage::sqlite

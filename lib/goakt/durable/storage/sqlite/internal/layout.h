@@ -9,7 +9,7 @@
 #include <string_view>
 
 // The tables of a store, their migrations, and the row that says whose store it is.
-namespace goakt::state::sqlite {
+namespace goakt::storage::sqlite {
 
 // The row of the table `meta`.
 struct Meta {
@@ -32,4 +32,4 @@ Meta read_meta(Database& db, Uuid store, std::string_view system);
 // Migrates the store, and claims it for the system unless it has one. Requires the write lock.
 void bring_up_to_date(Database& db, const Meta& meta, std::string_view system);
 
-}  // namespace goakt::state::sqlite
+}  // namespace goakt::storage::sqlite

@@ -7,7 +7,7 @@
 #include <chrono>
 #include <utility>
 
-namespace goakt::state::sqlite {
+namespace goakt::storage::sqlite {
 
 namespace {
 
@@ -232,4 +232,4 @@ Backlog Messages::backlog() {
   return backlog;
 }
 
-}  // namespace goakt::state::sqlite
+}  // namespace goakt::storage::sqlite

@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-namespace goakt::state::sqlite {
+namespace goakt::storage::sqlite {
 
 // The tables `messages` and `wake_ups` during one transaction, which has one time of day.
 class Messages final : public DueWakeUps {
@@ -54,4 +54,4 @@ class Messages final : public DueWakeUps {
   std::map<std::string, std::optional<StoredWakeUp>> changed_;
 };
 
-}  // namespace goakt::state::sqlite
+}  // namespace goakt::storage::sqlite

@@ -5,7 +5,7 @@
 
 #include <list>
 
-namespace goakt::state::sqlite {
+namespace goakt::storage::sqlite {
 
 // Lets the connections of one process write in the order of their arrival. SQLite has no queue: a
 // writer that finds the file locked sleeps and tries again. Thread-safe.
@@ -46,4 +46,4 @@ class WriterQueue {
   std::list<Place*> places_ GOAKT_GUARDED_BY(mutex_);
 };
 
-}  // namespace goakt::state::sqlite
+}  // namespace goakt::storage::sqlite

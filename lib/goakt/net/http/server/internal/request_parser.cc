@@ -8,7 +8,7 @@
 #include <optional>
 #include <utility>
 
-namespace goakt::httpd::internal {
+namespace goakt::http::server::internal {
 
 namespace beast_http = boost::beast::http;
 
@@ -186,4 +186,4 @@ tl::expected<Request, InvalidRequest> RequestParser::take() {
   return std::move(finished->request);
 }
 
-}  // namespace goakt::httpd::internal
+}  // namespace goakt::http::server::internal

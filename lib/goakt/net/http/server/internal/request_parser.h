@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-namespace goakt::httpd::internal {
+namespace goakt::http::server::internal {
 
 // Cuts the bytes of one connection into requests (RFC 9112). Owns no socket and never blocks.
 class RequestParser {
@@ -50,4 +50,4 @@ class RequestParser {
   std::string unparsed_;  // an incomplete head, or what follows a complete request
 };
 
-}  // namespace goakt::httpd::internal
+}  // namespace goakt::http::server::internal

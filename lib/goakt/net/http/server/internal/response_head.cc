@@ -6,7 +6,7 @@
 #include <ctime>
 #include <fmt/format.h>
 
-namespace goakt::httpd::internal {
+namespace goakt::http::server::internal {
 
 namespace {
 
@@ -65,4 +65,4 @@ std::string chunk_header(std::size_t size) {
   return fmt::format("{:x}\r\n", size);
 }
 
-}  // namespace goakt::httpd::internal
+}  // namespace goakt::http::server::internal

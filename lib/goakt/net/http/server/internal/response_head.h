@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string>
 
-namespace goakt::httpd::internal {
+namespace goakt::http::server::internal {
 
 // How the client finds the end of a body.
 enum class Framing : std::uint8_t {
@@ -20,4 +20,4 @@ void append_head(std::string& out, const Response& response, Framing framing, bo
 // The line before a piece of a chunked body.
 std::string chunk_header(std::size_t size);
 
-}  // namespace goakt::httpd::internal
+}  // namespace goakt::http::server::internal

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <exception>
 
-namespace goakt::httpd::internal {
+namespace goakt::http::server::internal {
 
 namespace {
 
@@ -303,4 +303,4 @@ void Session::finish_response() {
     advance();
 }
 
-}  // namespace goakt::httpd::internal
+}  // namespace goakt::http::server::internal

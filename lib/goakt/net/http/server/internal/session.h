@@ -1,12 +1,12 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/net/bytes.h"
+#include "goakt/net/connection.h"
 #include "goakt/net/http/server/internal/request_parser.h"
 #include "goakt/net/http/server/internal/response_head.h"
 #include "goakt/net/http/server/internal/session_table.h"
 #include "goakt/net/http/server/server.h"
-#include "goakt/net/bytes.h"
-#include "goakt/net/connection.h"
 #include "goakt/net/loop.h"
 
 #include <atomic>
@@ -17,7 +17,7 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::httpd::internal {
+namespace goakt::http::server::internal {
 
 // What the sessions of a server have in common.
 struct Shared {
@@ -133,4 +133,4 @@ class Session final : public net::ConnectionHandler, public std::enable_shared_f
   net::Function<void()> on_ready_;
 };
 
-}  // namespace goakt::httpd::internal
+}  // namespace goakt::http::server::internal

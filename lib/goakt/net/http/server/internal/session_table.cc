@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace goakt::httpd::internal {
+namespace goakt::http::server::internal {
 
 bool SessionTable::add(const std::shared_ptr<Session>& session, TimePoint since) {
   MutexLock lock(mutex_);
@@ -104,4 +104,4 @@ void SessionTable::erase(Entry& entry) {
   sessions_.erase(*std::exchange(entry.position_, std::nullopt));
 }
 
-}  // namespace goakt::httpd::internal
+}  // namespace goakt::http::server::internal

@@ -11,7 +11,7 @@
 #include <optional>
 #include <vector>
 
-namespace goakt::httpd::internal {
+namespace goakt::http::server::internal {
 
 class Session;
 
@@ -75,4 +75,4 @@ class SessionTable {
   std::size_t held_ GOAKT_GUARDED_BY(mutex_) = 0;  // their sum
 };
 
-}  // namespace goakt::httpd::internal
+}  // namespace goakt::http::server::internal

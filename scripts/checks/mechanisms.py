@@ -1,0 +1,54 @@
+#!/usr/bin/env python3
+"""Keeps the product at one implementation of each mechanism.
+
+A rule describes how a second implementation usually begins, says what to use instead, and names the
+files that may contain such code. A file that no longer needs its exception must leave the list.
+"""
+
+import re
+from typing import NamedTuple
+
+from files import PRODUCT, finish, project_files, read
+
+
+class Rule(NamedTuple):
+    pattern: str
+    advice: str
+    allowed: tuple[str, ...] = ()  # beginnings of paths, without lib/goakt/
+
+
+RULES = [
+    # Threads and timers
+
+    # Waiting
+
+    # HTTP clients
+
+    # Following and authentication
+
+    # Settings
+
+    # Formats, backoff and caches
+
+]
+
+
+def check(files, rules):
+    """files: {path: text} -> list of complaints."""
+    problems = []
+    code = {path: re.sub(r"(?<!\S)//.*", "", text) for path, text in files.items()}
+    for rule in rules:
+        unused = set(rule.allowed)
+        for path, text in code.items():
+            exceptions = {start for start in rule.allowed if path.removeprefix("lib/goakt/").startswith(start)}
+            for match in re.finditer(rule.pattern, text):
+                unused -= exceptions
+                if not exceptions:
+                    line = text.count("\n", 0, match.start()) + 1
+                    problems.append(f"{path}:{line}: {match.group().strip()}: {rule.advice}")
+        problems += [f"{start} needs no exception from the rule: {rule.advice}" for start in sorted(unused)]
+    return problems
+
+
+if __name__ == "__main__":
+    finish(check({name: read(name) for name in project_files(".h", ".cc") if name.startswith(PRODUCT)}, RULES))
