@@ -4,9 +4,9 @@
 #include "goakt/durable/durable.h"
 
 #include "bench/local/support.h"
-#include "goakt/durable/storage/client.h"
 #include "goakt/durable/storage/postgres/postgres.h"
 #include "goakt/durable/storage/sqlite/sqlite.h"
+#include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 
 #include <google/protobuf/type.pb.h>

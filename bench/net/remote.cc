@@ -6,7 +6,7 @@
 #include "bench/net/second_process.h"
 #include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 
 #include <google/protobuf/wrappers.pb.h>
 
@@ -134,7 +134,7 @@ class Far {
   std::uint16_t port_;
 };
 
-// Waits where a full outbox refuses, as GoAkt does inside.
+// Waits where a full tell buffer refuses, as GoAkt does inside.
 template <class Fill>
 void tell(const Pid& to, Fill fill) {
   for (;;) {

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "contexts.h"
-#include "goakt/server/admin/client/client.h"
+#include "goakt/server/admin/client/admin_client.h"
 #include "output/printer.h"
 #include "settings.h"
 

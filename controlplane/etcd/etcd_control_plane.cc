@@ -2,7 +2,7 @@
 
 #include "goakt/base/async/pending_call.h"
 #include "goakt/config/etcd.h"
-#include "goakt/net/etcd/client.h"
+#include "goakt/net/etcd/etcd_client.h"
 
 #include <algorithm>
 #include <optional>

@@ -3,8 +3,8 @@
 #include "goakt/base/log.h"
 #include "goakt/cluster/datacenter/controlplane/control_plane.h"
 #include "goakt/config/settings.h"
-#include "goakt/net/nats/client.h"
 #include "goakt/net/nats/key_value.h"
+#include "goakt/net/nats/nats_client.h"
 
 #include <chrono>
 #include <memory>

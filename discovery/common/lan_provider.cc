@@ -30,14 +30,14 @@ constexpr Duration kQuietTime = 150ms;
 constexpr std::size_t kMaxNodes = 10'000;
 
 // Lets another thread end poll().
-class WakeUp {
+class EventFd {
  public:
-  WakeUp() : descriptor_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {}
+  EventFd() : descriptor_(::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {}
 
-  ~WakeUp() { ::close(descriptor_); }
+  ~EventFd() { ::close(descriptor_); }
 
-  WakeUp(const WakeUp&) = delete;
-  WakeUp& operator=(const WakeUp&) = delete;
+  EventFd(const EventFd&) = delete;
+  EventFd& operator=(const EventFd&) = delete;
 
   int descriptor() const { return descriptor_; }
 
@@ -98,7 +98,7 @@ class LanProvider final : public Provider {
   // Set by publish().
   std::optional<LanSocket> socket_;
   TimePoint started_;
-  const WakeUp wake_up_;
+  const EventFd wake_up_;
   std::thread thread_;
 
   // Of the thread.

@@ -3,7 +3,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/mutex.h"
 #include "goakt/config/etcd.h"
-#include "goakt/net/etcd/client.h"
+#include "goakt/net/etcd/etcd_client.h"
 
 #include <algorithm>
 #include <functional>

@@ -2,8 +2,8 @@
 
 #include "goakt/cluster/dmap/entry.h"
 #include "goakt/cluster/dmap/events.h"
+#include "goakt/cluster/dmap/resp_session.h"
 #include "goakt/cluster/dmap/routing_table.h"
-#include "goakt/cluster/dmap/session.h"
 #include "tests/golden/golden.h"
 #include "tests/unit/cluster/dmap/map_cluster.h"
 

@@ -110,7 +110,7 @@ def pause(node):
 
 
 def begin_stop(node):
-    """Asks the node to stop. Returns when a further signal is a request to hurry, which is after a second."""
+    """Asks the node to stop. Returns when a further signal is a request to escalate, which is after a second."""
     node.send(signal.SIGTERM)
     node.said("goaktd stopping")
     time.sleep(1)

@@ -84,7 +84,7 @@ def test_a_rebalance_continues_when_its_member_has_lost_only_etcd(folder, networ
         oldest.ctl("placement", "pin", "busy", id_of(hosts[0]))
         assert request(owner, "POST", "/v1/placement/rebalance", {"minAgeMs": 0})[0] == 202
         store.drop(hosts[2])
-        resumed = eventually("the member on duty continues", lambda: rows(oldest, "op", "list", "--node", "self")[0])
+        resumed = eventually("the coordinator continues", lambda: rows(oldest, "op", "list", "--node", "self")[0])
         assert resumed[0]["type"] == "placement.rebalance"
         # A shutdown would wait for the busy actor, or for etcd.
         for node in (oldest, second, owner):

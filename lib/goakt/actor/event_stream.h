@@ -67,7 +67,7 @@ struct ActorSuspended {
 };
 
 // A message that could not be delivered or had no handler. All subscribers share the message.
-struct Deadletter {
+struct DeadLetter {
   std::string sender;                      // The address of the actor that sent the message.
   std::string receiver;                    // The address that the message was sent to.
   std::shared_ptr<const Message> message;  // NoMessage if only its type is known
@@ -77,7 +77,7 @@ struct Deadletter {
 };
 
 // Selects dead letters. All conditions must hold; an empty string matches everything.
-struct DeadletterQuery {
+struct DeadLetterQuery {
   std::string receiver = {};  // path or exact name: "a", "parent/a"
   std::string sender = {};    // path or exact name
   std::string type = {};      // the exact name of the message type
@@ -184,7 +184,7 @@ inline constexpr std::string_view kClusterTopic = "goakt.cluster";
 // Any event of an actor system (GoAkt's topic.events). Subscribe with ActorSystem::subscribe.
 using Event =
     std::variant<ActorStarted, ActorStopped, ActorPassivated, ActorRestarted, ActorReinstated,
-                 ActorChildCreated, ActorSuspended, Deadletter, ActorWarning, NodeJoined, NodeLeft,
+                 ActorChildCreated, ActorSuspended, DeadLetter, ActorWarning, NodeJoined, NodeLeft,
                  NodeFailed, LeaderChanged, RelocationStarted, RelocationFailed, FlowFailed>;
 
 // Returns the name of the event's type, for example "ActorStarted".
@@ -193,7 +193,7 @@ GOAKT_API std::string_view event_name(const Event& event);
 // Returns true for the events that a subscriber receives.
 using EventFilter = std::function<bool(const Event&)>;
 
-// Returns a filter for some types: only_events<Deadletter, ActorSuspended>().
+// Returns a filter for some types: only_events<DeadLetter, ActorSuspended>().
 template <class... Types>
 EventFilter only_events() {
   return [](const Event& event) { return (std::holds_alternative<Types>(event) || ...); };

@@ -173,7 +173,7 @@ Status ReceiveContext::send(RefView to, Envelope* message) {
   return internal::deliver(*cell_of(*this).system, to, message);
 }
 
-void ReceiveContext::send_or_bury(RefView to, Envelope* message) {
+void ReceiveContext::send_or_dead_letter(RefView to, Envelope* message) {
   internal::System& runtime = *cell_of(*this).system;
   if (GOAKT_UNLIKELY(message == nullptr))
     return internal::dead_letter(runtime, self_.path(), internal::path_of(runtime, to),
@@ -183,8 +183,8 @@ void ReceiveContext::send_or_bury(RefView to, Envelope* message) {
   internal::deliver_or_dead_letter(runtime, to, message);
 }
 
-void ReceiveContext::send_or_bury(const Pid& to, Envelope* message) {
-  if (GOAKT_UNLIKELY(message == nullptr)) return send_or_bury(RefView(to), message);
+void ReceiveContext::send_or_dead_letter(const Pid& to, Envelope* message) {
+  if (GOAKT_UNLIKELY(message == nullptr)) return send_or_dead_letter(RefView(to), message);
   address(*message);
   internal::deliver_or_dead_letter(*cell_of(*this).system, to, message);
 }
@@ -217,7 +217,7 @@ GrainId Context::grain() const {
 }
 
 void ReceiveContext::batch_tell(RefView to, std::vector<Message> messages) {
-  for (Message& message : messages) send_or_bury(to, message.release());
+  for (Message& message : messages) send_or_dead_letter(to, message.release());
 }
 
 Task<Result<std::vector<Message>>> ReceiveContext::batch_ask(Ref to, std::vector<Message> messages,

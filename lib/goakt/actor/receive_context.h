@@ -269,14 +269,14 @@ class GOAKT_API ReceiveContext {
   template <class M, Addressable To>
   void tell(const To& to, M&& message) {
     internal::check_receiver<To, M>();
-    send_or_bury(to, internal::to_message(std::forward<M>(message)).release());
+    send_or_dead_letter(to, internal::to_message(std::forward<M>(message)).release());
   }
 
   // As above, and constructs an M in place from `args`.
   template <MessageValue M, Addressable To, class... Args>
   void tell(const To& to, Args&&... args) requires(sizeof...(Args) != 1) {
     internal::check_receiver<To, M>();
-    send_or_bury(to, Message::make<M>(std::forward<Args>(args)...).release());
+    send_or_dead_letter(to, Message::make<M>(std::forward<Args>(args)...).release());
   }
 
   // As tell(), but returns the error instead of making a dead letter. If the receiver is a grain, a
@@ -558,9 +558,9 @@ class GOAKT_API ReceiveContext {
   // These take ownership. With the second, a message that cannot be delivered becomes a dead
   // letter.
   Status send(RefView to, Envelope* message);
-  void send_or_bury(RefView to, Envelope* message);
+  void send_or_dead_letter(RefView to, Envelope* message);
   // Spares a tell to a handle the test of the form.
-  void send_or_bury(const Pid& to, Envelope* message);
+  void send_or_dead_letter(const Pid& to, Envelope* message);
   // Sets the sender and the metadata of a message that this actor sends.
   void address(Envelope& message) const;
   Task<Status> send_when_room(Ref to, Message message);

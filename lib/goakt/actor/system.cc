@@ -150,7 +150,7 @@ Status ActorSystem::unsubscribe(const Subscriber& subscriber) {
   return {};
 }
 
-std::vector<Deadletter> ActorSystem::dead_letters(const DeadletterQuery& query) const {
+std::vector<DeadLetter> ActorSystem::dead_letters(const DeadLetterQuery& query) const {
   return system_->dead_letters.kept(query);
 }
 

@@ -303,7 +303,7 @@ class GOAKT_API ActorSystem {
   Status unsubscribe(const Subscriber& subscriber);
 
   // Returns the most recent dead letters, the newest last.
-  std::vector<Deadletter> dead_letters(const DeadletterQuery& query = {}) const;
+  std::vector<DeadLetter> dead_letters(const DeadLetterQuery& query = {}) const;
   // Returns the number of dead letters since the start.
   std::uint64_t dead_letters_count() const;
   // Returns the number of dead letters for one receiver, which is given as in Pid::path().
@@ -311,7 +311,7 @@ class GOAKT_API ActorSystem {
   // Sends dead letters again to their receivers, if these exist now, and removes them from the
   // list. Those that cannot be sent stay. Returns how many were sent. Error:
   // actor_system_not_started.
-  Result<std::size_t> replay_dead_letters(const DeadletterQuery& query);
+  Result<std::size_t> replay_dead_letters(const DeadLetterQuery& query);
 
   // Returns the counters of the system. Error: actor_system_not_started.
   Result<SystemMetric> metric() const;

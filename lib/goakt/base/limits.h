@@ -38,7 +38,7 @@
   X(flow_searches, refused) \
   X(unconfirmed_steps, delayed) \
   X(transaction_size, delayed) \
-  X(lone_attempts, delayed) \
+  X(isolated_retries, delayed) \
   X(waiting_queries, refused) \
   X(wake_ups, delayed) \
   X(outbox_messages, delayed) \

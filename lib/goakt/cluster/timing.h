@@ -155,8 +155,8 @@ inline constexpr Duration kLostSessionGrace = std::chrono::seconds(5);
 // How often the relocator reads the sessions, while actors are missing and otherwise.
 inline constexpr Duration kBusyRelocatorInterval = std::chrono::milliseconds(250);
 inline constexpr Duration kIdleRelocatorInterval = std::chrono::seconds(5);
-// Each member that stands by leaves a duty to the one before it for this time. By then, a member on
-// duty that is able to work has begun.
+// Each member that stands by leaves the work to the one before it for this time. By then, a
+// coordinator that is able to work has begun.
 inline constexpr Duration kStandbyDelay = std::chrono::seconds(10);
 static_assert(kStandbyDelay > kIdleRelocatorInterval);
 // How often the relocator asks the split-brain resolver while that holds up the relocation.
@@ -179,7 +179,7 @@ static_assert(kBusyRelocatorInterval <= kMinReadInterval &&
 inline constexpr Duration kIdleTimePerRecord = std::chrono::milliseconds(10);
 
 // A member that does not tell its kinds and its load within this time gets no actors.
-inline constexpr Duration kRelocationSurveyTimeout = std::chrono::seconds(1);
+inline constexpr Duration kRelocationLoadQueryTimeout = std::chrono::seconds(1);
 // For the start of a batch, whose actors may have slow start hooks.
 inline constexpr Duration kRelocationStartTimeout = std::chrono::seconds(30);
 // A request stops counting towards the limit of its member then, because a pre_start may hang.
@@ -215,7 +215,7 @@ inline constexpr Duration kTakeoverNoteTimeout = std::chrono::seconds(2);
 inline constexpr Duration kStatusInterval = std::chrono::milliseconds(500);
 inline constexpr Duration kStatusExchangeTimeout = std::chrono::seconds(1);
 // For the questions to the members before a drain or a rebalance is planned.
-inline constexpr Duration kSurveyTimeout = std::chrono::seconds(2);
+inline constexpr Duration kLoadQueryTimeout = std::chrono::seconds(2);
 // The delay before a failed move is planned again.
 inline constexpr Duration kMoveRetryDelay = std::chrono::milliseconds(500);
 // For another member to stop and start actors, in addition to their grace period.

@@ -29,13 +29,13 @@
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/cluster/topics/remote_topics.h"
-#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/internal/clustering.h"
 #include "goakt/node/internal/split_brain.h"
 #include "goakt/node/remoting.h"
 #include "goakt/plugin/hosting.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
 
 #include <algorithm>
@@ -423,7 +423,7 @@ void ClusterServices::open_directory() {
   directory_->open(system_, environment_.client, registry_, std::move(options));
 }
 
-cluster::ClusterParts ClusterServices::parts() const {
+cluster::PlacementDependencies ClusterServices::parts() const {
   return {.membership = environment_.members,
           .client = environment_.client,
           .store = environment_.store,

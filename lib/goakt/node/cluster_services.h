@@ -8,7 +8,7 @@
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/node_meta.h"
-#include "goakt/cluster/placement/io/cluster_parts.h"
+#include "goakt/cluster/placement/io/placement_dependencies.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/telemetry/event_log.h"
@@ -157,7 +157,7 @@ class GOAKT_API ClusterServices {
   Status await_same_store();
   void open_directory();
   void start_placement_by_registry();
-  cluster::ClusterParts parts() const;
+  cluster::PlacementDependencies parts() const;
   void announce_store();
   // Updates the parts of this node's MemberStatus that no operator sets.
   void update_status();

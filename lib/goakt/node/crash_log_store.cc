@@ -1,4 +1,4 @@
-#include "goakt/node/crash_keeper.h"
+#include "goakt/node/crash_log_store.h"
 
 #include "goakt/base/async/pending_call.h"
 #include "goakt/cluster/members/io/membership.h"
@@ -45,8 +45,8 @@ bool replace_crash_file(const std::filesystem::path& path, const std::string& te
 
 }  // namespace
 
-CrashKeeper::CrashKeeper(Quarantine& quarantine, NodeProcess self, std::string file, Logger log,
-                         telemetry::AddEvent add_event, std::function<void()> on_verdict_ended)
+CrashLogStore::CrashLogStore(Quarantine& quarantine, NodeProcess self, std::string file, Logger log,
+                             telemetry::AddEvent add_event, std::function<void()> on_verdict_ended)
     : quarantine_(quarantine),
       file_(std::move(file)),
       log_(std::move(log)),
@@ -59,33 +59,33 @@ CrashKeeper::CrashKeeper(Quarantine& quarantine, NodeProcess self, std::string f
   const auto post = [strand = strand_](Step step) {
     strand->after(Duration::zero(), std::move(step));
   };
-  Quarantine::Keeper keeper;
-  keeper.here = own_.process.node;
-  keeper.on_change = [this, post] { post([this] { review(); }); };
-  keeper.share = [this, post](const Step& done) {
+  Quarantine::StoreHooks hooks;
+  hooks.here = own_.process.node;
+  hooks.on_change = [this, post] { post([this] { review(); }); };
+  hooks.share = [this, post](const Step& done) {
     post([this, done] { share({.on_shared = done}); });
   };
-  keeper.begin_attempt = [this, post](const Blame& blame, const Step& done) {
+  hooks.begin_attempt = [this, post](const Blame& blame, const Step& done) {
     post([this, blame, done] { begin_attempt(blame, done); });
   };
-  keeper.end_attempt = [this, post] { post([this] { end_attempt(); }); };
-  quarantine_.open(std::move(keeper));
+  hooks.end_attempt = [this, post] { post([this] { end_attempt(); }); };
+  quarantine_.open(std::move(hooks));
   strand_->run([this] {
     quarantine_.merge(CrashLog::decode(in_file_));
     review();
   });
 }
 
-CrashKeeper::~CrashKeeper() {
+CrashLogStore::~CrashLogStore() {
   close();
 }
 
-void CrashKeeper::close() {
+void CrashLogStore::close() {
   strand_->close();
   thread_.stop();
 }
 
-void CrashKeeper::await(Duration limit, std::function<void(Step)> begin) {
+void CrashLogStore::await(Duration limit, std::function<void(Step)> begin) {
   const auto outcome = begin_call<void>([&](auto done) {
     strand_->after(Duration::zero(), [begin, done] { begin([done] { done(Status()); }); });
   });
@@ -94,7 +94,7 @@ void CrashKeeper::await(Duration limit, std::function<void(Step)> begin) {
 
 // -- The life of the process
 
-void CrashKeeper::join(Cluster cluster) {
+void CrashLogStore::join(Cluster cluster) {
   // The members that are absent may have written to the store just before.
   const auto catch_up = [this](const Step& done) {
     share({.on_stored = [this, done] {
@@ -112,14 +112,14 @@ void CrashKeeper::join(Cluster cluster) {
   });
 }
 
-void CrashKeeper::note_ready() {
+void CrashLogStore::note_ready() {
   strand_->after(Duration::zero(), [this] {
     is_ready_ = true;
     review();
   });
 }
 
-void CrashKeeper::note_crash(Blame blame) {
+void CrashLogStore::note_crash(Blame blame) {
   await(cluster::kCrashCountTimeout, [this, blame = std::move(blame)](const Step& done) {
     // The cause is known, so the actors that were taken over are innocent.
     own_ = {.process = own_.process, .sequence = own_.sequence, .blame = blame, .has_ended = true};
@@ -127,7 +127,7 @@ void CrashKeeper::note_crash(Blame blame) {
   });
 }
 
-void CrashKeeper::note_stop() {
+void CrashLogStore::note_stop() {
   await(std::chrono::seconds(1), [this](const Step& done) {
     is_stopping_ = true;
     if (!own_.is_open()) return done();
@@ -139,26 +139,26 @@ void CrashKeeper::note_stop() {
 
 // -- Risky work
 
-void CrashKeeper::begin_attempt(const Blame& blame, const Step& done) {
+void CrashLogStore::begin_attempt(const Blame& blame, const Step& done) {
   if (is_stopping_ || own_.has_ended) return;
   own_.blame = blame;
   publish_note({.on_stored = done});
 }
 
-void CrashKeeper::end_attempt() {
+void CrashLogStore::end_attempt() {
   if (!own_.is_open() || !own_.blame) return;
   own_.blame.reset();
   publish_note({});
 }
 
-void CrashKeeper::take_over(cluster::ActorRecord former, Callback<cluster::Takeovers> done) {
+void CrashLogStore::take_over(cluster::ActorRecord former, Callback<cluster::Takeovers> done) {
   strand_->after(Duration::zero(), [this, former = std::move(former), done = std::move(done)] {
     strand_->start(note_takeover(former, done));
   });
 }
 
-coro::Task<> CrashKeeper::note_takeover(cluster::ActorRecord former,
-                                        Callback<cluster::Takeovers> done) {
+coro::Task<> CrashLogStore::note_takeover(cluster::ActorRecord former,
+                                          Callback<cluster::Takeovers> done) {
   const bool is_in_a_row =
       quarantine_.was_taken_over_last(cluster::process_of(former.owner), former.takeovers.last);
   const cluster::Takeovers next{is_in_a_row ? former.takeovers.count + 1 : 1, wall_time()};
@@ -188,28 +188,28 @@ coro::Task<> CrashKeeper::note_takeover(cluster::ActorRecord former,
   strand_->reply<cluster::Takeovers>(std::move(done), next);
 }
 
-coro::Task<> CrashKeeper::end_probation() {
+coro::Task<> CrashLogStore::end_probation() {
   while (strand_->now() < probation_end_) co_await strand_->sleep(probation_end_ - strand_->now());
   if (std::exchange(own_.takeovers, 0) != 0) publish_note({});
 }
 
 // -- Sharing
 
-void CrashKeeper::publish_note(Waiting waiting) {
+void CrashLogStore::publish_note(Waiting waiting) {
   ++own_.sequence;
   own_.time = wall_time();
   quarantine_.change([this](CrashLog& log) { log.add(own_); });
   share(std::move(waiting));
 }
 
-void CrashKeeper::share(Waiting waiting) {
+void CrashLogStore::share(Waiting waiting) {
   write_file();
   if (cluster_) return strand_->start(share_with_cluster(std::move(waiting)));
   if (waiting.on_stored) waiting.on_stored();
   if (waiting.on_shared) waiting.on_shared();
 }
 
-coro::Task<> CrashKeeper::share_with_cluster(Waiting waiting) {
+coro::Task<> CrashLogStore::share_with_cluster(Waiting waiting) {
   std::vector<coro::Pending<Status>> responses;
   if (const CrashLog log = quarantine_.log(); !log.notes().empty()) {
     const wire::ShareCrashes request{log.encode()};
@@ -235,7 +235,7 @@ coro::Task<> CrashKeeper::share_with_cluster(Waiting waiting) {
   if (!is_stopping_) share({});
 }
 
-coro::Task<Status> CrashKeeper::merge_with_store() {
+coro::Task<Status> CrashLogStore::merge_with_store() {
   constexpr int kAttempts = 10;
   if (!cluster_->store) co_return Status();
   const std::string key(cluster::kCrashLogKey);
@@ -255,7 +255,7 @@ coro::Task<Status> CrashKeeper::merge_with_store() {
 }
 
 // A process that is only out of reach withdraws its note later, which undoes this.
-void CrashKeeper::note_absent_members() {
+void CrashLogStore::note_absent_members() {
   std::set<std::string> present{own_.process.node};
   for (const cluster::NodeMeta& peer : cluster_->members->peers())
     present.insert(peer.remoting_address().text());
@@ -266,7 +266,7 @@ void CrashKeeper::note_absent_members() {
 
 // -- Consequences
 
-void CrashKeeper::review() {
+void CrashLogStore::review() {
   bool has_marked = false;
   quarantine_.change([&](CrashLog& log) {
     for (CrashNote note : std::vector(log.notes())) {
@@ -284,7 +284,7 @@ void CrashKeeper::review() {
 }
 
 // Most nodes never need the file, so they do not create it.
-void CrashKeeper::write_file() {
+void CrashLogStore::write_file() {
   const CrashLog log = quarantine_.log();
   const auto blames = [](const CrashNote& note) { return note.blame.has_value(); };
   if (in_file_.empty() && std::ranges::none_of(log.notes(), blames)) return;
@@ -295,7 +295,7 @@ void CrashKeeper::write_file() {
   in_file_ = std::move(text);
 }
 
-void CrashKeeper::report_verdicts() {
+void CrashLogStore::report_verdicts() {
   quarantine_.refresh();
   const WallTime now = wall_time();
   std::set<std::pair<std::string, bool>> current;

@@ -32,23 +32,23 @@ namespace goakt::node {
 // (docs/design/020-crashing-actors.md). It keeps the log in a file and in the store of names, and
 // sends it to the other members. All that follows changes of the log or the members, so a cluster
 // at rest does nothing. Thread-safe.
-class GOAKT_API CrashKeeper {
+class GOAKT_API CrashLogStore {
  public:
   // What the log is shared with.
   struct Cluster {
     std::shared_ptr<cluster::MemberList> members;
-    std::shared_ptr<wire::Caller> peers;
+    std::shared_ptr<wire::RpcClient> peers;
     std::shared_ptr<cluster::Store> store;  // null if the members have none
   };
 
   // Reads the file. `quarantine` and what `add_event` uses must exist until close().
   // `on_verdict_ended` is called when a verdict has ended, and must not block.
-  CrashKeeper(Quarantine& quarantine, NodeProcess self, std::string file, Logger log,
-              telemetry::AddEvent add_event, std::function<void()> on_verdict_ended);
+  CrashLogStore(Quarantine& quarantine, NodeProcess self, std::string file, Logger log,
+                telemetry::AddEvent add_event, std::function<void()> on_verdict_ended);
   // Calls close().
-  ~CrashKeeper();
-  CrashKeeper(const CrashKeeper&) = delete;
-  CrashKeeper& operator=(const CrashKeeper&) = delete;
+  ~CrashLogStore();
+  CrashLogStore(const CrashLogStore&) = delete;
+  CrashLogStore& operator=(const CrashLogStore&) = delete;
 
   // Blocks until the log of the store has been read, for a few seconds at most.
   void join(Cluster cluster);

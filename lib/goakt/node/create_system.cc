@@ -7,7 +7,7 @@
 #include "goakt/actor/ports/directory.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/ports/remote_cell.h"
-#include "goakt/actor/quarantine/screening.h"
+#include "goakt/actor/quarantine/quarantine_filter.h"
 #include "goakt/actor/system.h"
 #include "goakt/actor/timers/scheduler.h"
 #include "goakt/actor/topics/topics.h"
@@ -101,7 +101,7 @@ internal::Hooks features_of(internal::System& system) {
   hooks.durability = std::make_unique<internal::DurableGrains>(system);
   hooks.activities = std::make_unique<internal::ActivityKinds>(system);
   hooks.backfills = std::make_unique<internal::Backfills>(system);
-  hooks.quarantine = std::make_unique<internal::Screening>(system);
+  hooks.quarantine = std::make_unique<internal::QuarantineFilter>(system);
   hooks.flows = std::make_unique<reliable::Flows>(system.facade);
   return hooks;
 }

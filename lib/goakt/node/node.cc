@@ -24,12 +24,12 @@
 #include "goakt/config/data_directory.h"
 #include "goakt/config/etcd.h"
 #include "goakt/config/remoting.h"
-#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/net/reactor.h"
 #include "goakt/node/backfill_operations.h"
 #include "goakt/node/cluster_services.h"
-#include "goakt/node/crash_keeper.h"
+#include "goakt/node/crash_log_store.h"
 #include "goakt/node/internal/clustering.h"
 #include "goakt/node/internal/datacenter_setup.h"
 #include "goakt/node/internal/peer_tls.h"
@@ -42,7 +42,7 @@
 #include "goakt/node/telemetry/audit_log.h"
 #include "goakt/plugin/application.h"
 #include "goakt/plugin/hosting.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -140,7 +140,7 @@ remote::Client* serve_peers(Remoting* remoting, ActorSystem& system,
 
 }  // namespace
 
-struct Node::Foundation {
+struct Node::Dependencies {
   std::unique_ptr<const Kinds> kinds;
   std::unique_ptr<plugin::Application> application;
   std::shared_ptr<telemetry::TraceExporter> trace_exporter;
@@ -223,17 +223,17 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
   return node;
 }
 
-Node::Node(const config::Settings& settings, NodeOptions options, Foundation foundation)
-    : kinds_(std::move(foundation.kinds)),
-      application_(std::move(foundation.application)),
-      trace_exporter_(std::move(foundation.trace_exporter)),
+Node::Node(const config::Settings& settings, NodeOptions options, Dependencies dependencies)
+    : kinds_(std::move(dependencies.kinds)),
+      application_(std::move(dependencies.application)),
+      trace_exporter_(std::move(dependencies.trace_exporter)),
       options_(std::move(options)),
-      lifecycle_(std::move(foundation.lifecycle)),
-      audit_log_(std::move(foundation.audit_log)),
-      reactor_(std::move(foundation.reactor)),
-      system_(std::move(foundation.system)),
-      remoting_(std::move(foundation.remoting)),
-      database_agreement_(std::move(foundation.database_agreement)),
+      lifecycle_(std::move(dependencies.lifecycle)),
+      audit_log_(std::move(dependencies.audit_log)),
+      reactor_(std::move(dependencies.reactor)),
+      system_(std::move(dependencies.system)),
+      remoting_(std::move(dependencies.remoting)),
+      database_agreement_(std::move(dependencies.database_agreement)),
       birthdate_(SystemClock::instance().wall()),
       // An actor system accepts subscribers before it starts.
       events_(*system_->subscribe(
@@ -248,7 +248,7 @@ Node::Node(const config::Settings& settings, NodeOptions options, Foundation fou
                                events_.add("config.reloaded", "",
                                            std::to_string(report->changed.size()) + " changed");
                            }}),
-      names_(std::move(foundation.names)),
+      names_(std::move(dependencies.names)),
       services_(std::make_unique<ClusterServices>(
           *system_, *kinds_, settings, birthdate_, options_.log.named("cluster"),
           [this](std::string_view type, std::string actor, std::string reason) {
@@ -266,7 +266,7 @@ Node::Node(const config::Settings& settings, NodeOptions options, Foundation fou
                   }) {
   datacenters_ = set_up_datacenters(
       local_, settings, remoting_ ? remoting_->shared_client() : nullptr,
-      std::move(foundation.control_plane), services_->placer(), options_.log.named("dc"));
+      std::move(dependencies.control_plane), services_->placer(), options_.log.named("dc"));
   set_backfill_host(*system_, std::make_shared<BackfillOperations>(
                                   local_, operations_, settings.flag("cluster.enabled")));
   add_reload_hooks();
@@ -278,7 +278,7 @@ void Node::keep_crash_log(const config::Settings& settings) {
   NodeProcess self{
       settings.flag("cluster.enabled") ? services_->self().remoting_address().text() : "standalone",
       birthdate_.time_since_epoch().count()};
-  crashes_ = std::make_unique<CrashKeeper>(
+  crashes_ = std::make_unique<CrashLogStore>(
       quarantine_of(*system_), std::move(self),
       config::data_directory(settings) + "/crashes-" + std::string(system_->name()) + ".json",
       options_.log.named("cluster"),
@@ -399,7 +399,7 @@ Status Node::join() {
                        .bulk = bulk_->executor(),
                        .keep_waiting = keep_waiting,
                        .check_store = [this] { return store_->check_partitions(); },
-                       .take_over = std::bind_front(&CrashKeeper::take_over, crashes_.get())}));
+                       .take_over = std::bind_front(&CrashLogStore::take_over, crashes_.get())}));
   crashes_->join({membership_, remoting_->shared_client(), store_->store});
   if (store_->store) {
     store_->check_replica_count(settings, options_.log.named("cluster"));
@@ -472,7 +472,7 @@ Result<config::PreparedReload> Node::prepare_servers(const config::Settings& fre
 
 Status Node::stop() {
   lifecycle_->is_stopping = true;
-  if (storage::Client* const client = state_client(*system_)) client->waker().retire();
+  if (storage::Client* const client = state_client(*system_)) client->poller().retire();
   const std::uint64_t earlier_dead_letters = system_->dead_letters_count();
   Status stopped = application_->stop(HookTime::before_drain, *system_);
   if (maintenance_)

@@ -50,7 +50,7 @@ class Application;
 namespace goakt::node {
 
 class ClusterServices;
-class CrashKeeper;
+class CrashLogStore;
 class Remoting;
 struct SharedStore;
 
@@ -140,7 +140,7 @@ class GOAKT_API Node {
   telemetry::AuditLog& audit_log() { return *audit_log_; }
 
   // The program tells it when the node is ready, and when the process crashes.
-  CrashKeeper& crashes() { return *crashes_; }
+  CrashLogStore& crashes() { return *crashes_; }
 
   // Null if tracing is off.
   const telemetry::TraceExporter* trace_exporter() const { return trace_exporter_.get(); }
@@ -150,9 +150,9 @@ class GOAKT_API Node {
 
  private:
   // What must exist before the actor system, and that system.
-  struct Foundation;
+  struct Dependencies;
 
-  Node(const config::Settings& settings, NodeOptions options, Foundation foundation);
+  Node(const config::Settings& settings, NodeOptions options, Dependencies dependencies);
 
   void keep_crash_log(const config::Settings& settings);
   void add_reload_hooks();
@@ -190,7 +190,7 @@ class GOAKT_API Node {
   operations::LocalNode local_;
   operations::Health health_;
   const operations::Spawner spawner_;
-  std::unique_ptr<CrashKeeper> crashes_;
+  std::unique_ptr<CrashLogStore> crashes_;
   std::unique_ptr<crdt::SnapshotFile> snapshots_;
   std::unique_ptr<operations::Maintenance> maintenance_;
   operations::Operations operations_;  // last: running operations use everything above

@@ -9,8 +9,8 @@
 #include "goakt/node/internal/datacenter_setup.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/telemetry/audit_log.h"
-#include "goakt/remote/client.h"
 #include "goakt/remote/client_remote_nodes.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/server.h"
 #include "goakt/remote/service.h"
 #include "goakt/remote/socket_dialer.h"
@@ -83,8 +83,8 @@ remote::ClientOptions client_options(const config::Settings& settings) {
   return options;
 }
 
-struct Remoting::Parts {
-  Parts(const config::Settings& given, std::shared_ptr<net::Reactor> reactor, Logger logger)
+struct Remoting::Impl {
+  Impl(const config::Settings& given, std::shared_ptr<net::Reactor> reactor, Logger logger)
       : settings(given), log(std::move(logger)), loops(std::move(reactor)) {}
 
   const config::Settings settings;
@@ -106,8 +106,8 @@ struct Remoting::Parts {
 Result<std::unique_ptr<Remoting>> Remoting::open(const config::Settings& settings,
                                                  std::shared_ptr<net::Reactor> reactor,
                                                  const Logger& log) {
-  auto parts = std::make_unique<Parts>(settings, std::move(reactor), log);
-  GOAKT_TRY(parts->tls, PeerTls::open(settings));
+  auto impl = std::make_unique<Impl>(settings, std::move(reactor), log);
+  GOAKT_TRY(impl->tls, PeerTls::open(settings));
   const auto port = static_cast<std::uint16_t>(settings.number("remoting.port"));
   std::string ip = settings.text("remoting.bind");
   if (ip == "0.0.0.0") {
@@ -115,135 +115,134 @@ Result<std::unique_ptr<Remoting>> Remoting::open(const config::Settings& setting
   }
   GOAKT_TRY(net::Endpoint endpoint, net::Endpoint::parse(ip, port));
   auto server =
-      remote::Server::open(parts->loops, server_options(settings, parts->tls, endpoint, log));
+      remote::Server::open(impl->loops, server_options(settings, impl->tls, endpoint, log));
   if (!server && server.error().is(ErrorCode::address_in_use) &&
       settings.is_default("remoting.port")) {
     endpoint = endpoint.with_port(0);
-    server =
-        remote::Server::open(parts->loops, server_options(settings, parts->tls, endpoint, log));
+    server = remote::Server::open(impl->loops, server_options(settings, impl->tls, endpoint, log));
   }
   if (!server) {
     return unexpected(
         Error(server.error().code(), "remoting.port: " + server.error().message())
             .with_hint("choose another port, 0 for any free one, or set remoting.enabled = false"));
   }
-  parts->server = *std::move(server);
-  parts->host = parts->server->local().ip();
-  return std::unique_ptr<Remoting>(new Remoting(std::move(parts)));
+  impl->server = *std::move(server);
+  impl->host = impl->server->local().ip();
+  return std::unique_ptr<Remoting>(new Remoting(std::move(impl)));
 }
 
-Remoting::Remoting(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {}
+Remoting::Remoting(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 
 Remoting::~Remoting() {
   close(Duration::zero());
 }
 
 const std::string& Remoting::host() const {
-  return parts_->host;
+  return impl_->host;
 }
 
 std::uint16_t Remoting::port() const {
-  return parts_->server->local().port();
+  return impl_->server->local().port();
 }
 
 std::shared_ptr<Extension> Remoting::extension() const {
-  return parts_->for_actors;
+  return impl_->for_actors;
 }
 
 void Remoting::serve(ActorSystem& system, remote::ServiceOptions options,
                      const telemetry::AuditLog& audit_log) {
   const auto dialer = std::make_shared<remote::SocketDialer>(
-      parts_->loops, dialer_options(parts_->settings, parts_->tls));
-  remote::ClientOptions client = client_options(parts_->settings);
+      impl_->loops, dialer_options(impl_->settings, impl_->tls));
+  remote::ClientOptions client = client_options(impl_->settings);
   client.serializers = options.serializers;
-  parts_->client = std::make_shared<remote::Client>(system, dialer, client);
+  impl_->client = std::make_shared<remote::Client>(system, dialer, client);
   client.max_idle_connections = 0;
   if (client.protocols.protocol == remote::Protocol::automatic)
     client.protocols.protocol = remote::Protocol::legacy;
-  parts_->unpooled_client = std::make_shared<remote::Client>(system, dialer, client);
-  options.datacenter = datacenter_id(parts_->settings);
+  impl_->unpooled_client = std::make_shared<remote::Client>(system, dialer, client);
+  options.datacenter = datacenter_id(impl_->settings);
   options.on_change = [&audit_log](const remote::ChangeRecord& change) {
     write_audit_line(audit_log, change);
   };
-  options.identify_token = [parts = parts_.get()](std::string_view authorization) {
-    MutexLock lock(parts->admin_mutex);
-    return parts->token_handler ? parts->token_handler(authorization) : remote::TokenHolder();
+  options.identify_token = [impl = impl_.get()](std::string_view authorization) {
+    MutexLock lock(impl->admin_mutex);
+    return impl->token_handler ? impl->token_handler(authorization) : remote::TokenHolder();
   };
-  options.client = parts_->client;
-  parts_->service = std::make_shared<remote::Service>(system, std::move(options));
-  remote::handle_admin_requests(parts_->service->handlers(),
-                                [parts = parts_.get()](remote::AdminRequest request, auto respond) {
-                                  MutexLock lock(parts->admin_mutex);
-                                  if (!parts->admin_handler) return respond({.is_declined = true});
-                                  parts->admin_handler(std::move(request), std::move(respond));
+  options.client = impl_->client;
+  impl_->service = std::make_shared<remote::Service>(system, std::move(options));
+  remote::handle_admin_requests(impl_->service->handlers(),
+                                [impl = impl_.get()](remote::AdminRequest request, auto respond) {
+                                  MutexLock lock(impl->admin_mutex);
+                                  if (!impl->admin_handler) return respond({.is_declined = true});
+                                  impl->admin_handler(std::move(request), std::move(respond));
                                 });
-  parts_->for_actors->use(parts_->client);
-  parts_->server->serve(parts_->service);
+  impl_->for_actors->use(impl_->client);
+  impl_->server->serve(impl_->service);
 }
 
 void Remoting::set_admin_handler(remote::AdminHandler handler) {
-  MutexLock lock(parts_->admin_mutex);
-  parts_->admin_handler = std::move(handler);
+  MutexLock lock(impl_->admin_mutex);
+  impl_->admin_handler = std::move(handler);
 }
 
 void Remoting::set_token_handler(remote::IdentifyToken handler) {
-  MutexLock lock(parts_->admin_mutex);
-  parts_->token_handler = std::move(handler);
+  MutexLock lock(impl_->admin_mutex);
+  impl_->token_handler = std::move(handler);
 }
 
 remote::Client& Remoting::client() {
-  return *parts_->client;
+  return *impl_->client;
 }
 
 std::shared_ptr<remote::Client> Remoting::shared_client() {
-  return parts_->client;
+  return impl_->client;
 }
 
 std::shared_ptr<remote::Client> Remoting::probe_client(bool is_goaktd) {
-  return is_goaktd ? parts_->client : parts_->unpooled_client;
+  return is_goaktd ? impl_->client : impl_->unpooled_client;
 }
 
 void Remoting::try_connect(const std::string& ip, std::uint16_t port, Duration timeout,
                            std::function<void(Status)> done) {
   auto endpoint = net::Endpoint::parse(ip, port);
   if (!endpoint) return done(unexpected(std::move(endpoint).error()));
-  net::try_connect(parts_->loops.make(), *endpoint, timeout, std::move(done));
+  net::try_connect(impl_->loops.make(), *endpoint, timeout, std::move(done));
 }
 
 std::size_t Remoting::inbound_connections() const {
-  return parts_->server->connections();
+  return impl_->server->connections();
 }
 
 std::size_t Remoting::parked_tells() const {
-  return parts_->service->parked_tells();
+  return impl_->service->parked_tells();
 }
 
 std::uint64_t Remoting::tells_for_former_actors() const {
-  return parts_->service->tells_for_former_actors();
+  return impl_->service->tells_for_former_actors();
 }
 
 bool Remoting::trusts_nodes() const {
-  const config::Settings& settings = parts_->settings;
+  const config::Settings& settings = impl_->settings;
   return settings.flag("remoting.insecure") ||
          (settings.flag("remoting.trust-loopback") &&
           is_loopback(settings.text("remoting.bind"))) ||
-         (parts_->tls.server != nullptr && settings.flag("tls.client-auth"));
+         (impl_->tls.server != nullptr && settings.flag("tls.client-auth"));
 }
 
 const PeerTls& Remoting::tls() const {
-  return parts_->tls;
+  return impl_->tls;
 }
 
 std::optional<std::chrono::sys_seconds> Remoting::certificate_expiry() const {
-  return parts_->tls.server ? parts_->tls.server->expiry() : std::nullopt;
+  return impl_->tls.server ? impl_->tls.server->expiry() : std::nullopt;
 }
 
 void Remoting::close(Duration timeout) {
-  parts_->server->close();
-  parts_->for_actors->use(nullptr);
-  if (parts_->client) parts_->client->close(timeout);
-  if (parts_->unpooled_client) parts_->unpooled_client->close(Duration::zero());
-  parts_->loops.stop();
+  impl_->server->close();
+  impl_->for_actors->use(nullptr);
+  if (impl_->client) impl_->client->close(timeout);
+  if (impl_->unpooled_client) impl_->unpooled_client->close(Duration::zero());
+  impl_->loops.stop();
 }
 
 }  // namespace goakt::node

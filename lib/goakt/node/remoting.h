@@ -107,11 +107,11 @@ class GOAKT_API Remoting {
   void close(Duration timeout);
 
  private:
-  struct Parts;
+  struct Impl;
 
-  explicit Remoting(std::unique_ptr<Parts> parts);
+  explicit Remoting(std::unique_ptr<Impl> impl);
 
-  std::unique_ptr<Parts> parts_;
+  std::unique_ptr<Impl> impl_;
 };
 
 }  // namespace goakt::node

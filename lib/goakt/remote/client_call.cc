@@ -1,9 +1,9 @@
 #include "goakt/remote/client_call.h"
 
 #include "goakt/base/checked_time.h"
-#include "goakt/remote/client.h"
 #include "goakt/remote/internal/payloads.h"
 #include "goakt/remote/internal/response.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/remote_error.h"
 
 #include <chrono>

@@ -1,7 +1,7 @@
 #include "goakt/remote/client_remote_nodes.h"
 
 #include "goakt/base/address.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 
 namespace goakt::remote {
 

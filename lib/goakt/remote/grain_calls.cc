@@ -5,9 +5,9 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
-#include "goakt/remote/client.h"
 #include "goakt/remote/internal/payloads.h"
 #include "goakt/remote/internal/response.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/durations.h"
 #include "goakt/remote/wire/grain_message.h"
 

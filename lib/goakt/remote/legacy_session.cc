@@ -1,4 +1,4 @@
-#include "goakt/remote/session.h"
+#include "goakt/remote/legacy_session.h"
 
 #include "goakt/base/checked_time.h"
 

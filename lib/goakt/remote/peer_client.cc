@@ -1,4 +1,4 @@
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 
 #include "goakt/actor/system.h"
 #include "goakt/base/async/first_result.h"

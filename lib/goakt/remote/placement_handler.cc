@@ -25,10 +25,10 @@ using goaktd::v1::StatusExchange;
 
 namespace {
 
-RequestResult<SparedActorsResponse> select_spared(const LocalNode& node,
+RequestResult<SparedActorsResponse> select_exempt(const HandlerContext& node,
                                                   const SparedActorsRequest& query) {
   if (auto enabled = node.check_enabled(); !enabled) return tl::unexpected(enabled.error());
-  if (std::cmp_greater(query.names_size(), FindSpared::kMaxNames))
+  if (std::cmp_greater(query.names_size(), FindExempt::kMaxNames))
     return reject(RemoteCode::invalid_argument, Error(ErrorCode::invalid_argument));
   const std::chrono::milliseconds min_age(query.min_age_ms());
   SparedActorsResponse response;
@@ -40,7 +40,7 @@ RequestResult<SparedActorsResponse> select_spared(const LocalNode& node,
   return response;
 }
 
-RequestResult<GrainLoadsResponse> report_grain_loads(const LocalNode& node) {
+RequestResult<GrainLoadsResponse> report_grain_loads(const HandlerContext& node) {
   if (auto enabled = node.check_enabled(); !enabled) return tl::unexpected(enabled.error());
   const GrainAccess grains(node.system);
   GrainLoadsResponse response;
@@ -56,7 +56,7 @@ RequestResult<GrainLoadsResponse> report_grain_loads(const LocalNode& node) {
   return response;
 }
 
-void serve_hand_over(const LocalNode& node, const Request& request, Responder responder) {
+void serve_hand_over(const HandlerContext& node, const Request& request, Responder responder) {
   HandOverGrainsRequest query;
   if (!query.ParseFromArray(request.body.data(), static_cast<int>(request.body.size())))
     return responder.abort();
@@ -110,7 +110,7 @@ ScheduleSnapshot read_schedule(const AdoptScheduleRequest& query) {
   return schedule;
 }
 
-RequestResult<AdoptScheduleResponse> adopt_schedule(const LocalNode& node,
+RequestResult<AdoptScheduleResponse> adopt_schedule(const HandlerContext& node,
                                                     const ScheduleSnapshot& schedule) {
   const Status adopted = is_cordoned(node)
                              ? Status(fail(ErrorCode::no_eligible_node, "the node is cordoned"))
@@ -152,7 +152,7 @@ wire::Encoded<std::vector<Status>> MoveRequest::encode(const HostPort&) const {
       });
 }
 
-wire::Encoded<std::vector<std::string>> FindSpared::encode(const HostPort&) const {
+wire::Encoded<std::vector<std::string>> FindExempt::encode(const HostPort&) const {
   SparedActorsRequest query;
   query.set_min_age_ms(limits.min_age_ms);
   query.set_max_mailbox_depth(limits.max_mailbox_depth);
@@ -162,11 +162,11 @@ wire::Encoded<std::vector<std::string>> FindSpared::encode(const HostPort&) cons
   });
 }
 
-bool is_cordoned(const LocalNode& node) {
+bool is_cordoned(const HandlerContext& node) {
   return node.options.placement && !node.options.placement->accepts_actors();
 }
 
-void add_placement_requests(Handlers& handlers, LocalNode& node) {
+void add_placement_requests(Handlers& handlers, HandlerContext& node) {
   if (node.options.exchange_status)
     handle<StatusExchange>(handlers, [&node](const StatusExchange& theirs, const Request&) {
       StatusExchange ours;
@@ -179,7 +179,7 @@ void add_placement_requests(Handlers& handlers, LocalNode& node) {
     return RequestResult<SingletonReportResponse>();
   });
   handle<SparedActorsRequest>(handlers, [&node](const SparedActorsRequest& query, const Request&) {
-    return select_spared(node, query);
+    return select_exempt(node, query);
   });
   handle<GrainLoadsRequest>(handlers, [&node](const GrainLoadsRequest&, const Request&) {
     return report_grain_loads(node);

@@ -51,7 +51,7 @@ struct SpareLimits {
 };
 
 // Gets those of the top-level actors of a goaktd that are outside the limits.
-struct GOAKT_API FindSpared {
+struct GOAKT_API FindExempt {
   using Response = std::vector<std::string>;
 
   // Limits the time for which a request occupies the event loop of the receiver.

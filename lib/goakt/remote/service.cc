@@ -2,14 +2,14 @@
 
 #include "goakt/remote/internal/acceptor.h"
 #include "goakt/remote/internal/client_permissions.h"
-#include "goakt/remote/internal/local_node.h"
+#include "goakt/remote/internal/handler_context.h"
 
 #include <utility>
 
 namespace goakt::remote {
 
 Service::Service(ActorSystem& system, ServiceOptions options)
-    : node_(std::make_shared<LocalNode>(system, std::move(options))),
+    : node_(std::make_shared<HandlerContext>(system, std::move(options))),
       // Sessions may outlive the service. They share the handlers, whose deleter keeps the node.
       handlers_(new Handlers, [node = node_](const Handlers* handlers) { delete handlers; }),
       handlers_of_clients_(handlers_of_clients(handlers_)) {

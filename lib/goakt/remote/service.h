@@ -7,10 +7,10 @@
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/net/endpoint.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/legacy_session.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/protocol.h"
 #include "goakt/remote/request.h"
-#include "goakt/remote/session.h"
 #include "goakt/remote/wire/metadata.h"
 #include "goakt/remote/wire/serializers.h"
 
@@ -24,7 +24,7 @@
 
 namespace goakt::remote {
 
-class LocalNode;
+class HandlerContext;
 class PlacementHandler;
 
 // A handled request of a peer to spawn, stop, restart or reinstate an actor, or to start those of a
@@ -128,7 +128,7 @@ class GOAKT_API Service {
   void close();
 
  private:
-  std::shared_ptr<LocalNode> node_;
+  std::shared_ptr<HandlerContext> node_;
   std::shared_ptr<Handlers> handlers_;
   std::shared_ptr<const Handlers> handlers_of_clients_;
 };

@@ -1,9 +1,9 @@
 #include "goakt/stream/feed.h"
 
 #include "goakt/actor/task.h"
-#include "goakt/durable/storage/client.h"
 #include "goakt/durable/storage/feed.h"
 #include "goakt/durable/storage/stable_id.h"
+#include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/stream/runtime/wakeup.h"
 

@@ -104,7 +104,7 @@ TestKit::TestKit(std::shared_ptr<TestRun> run, SystemOptions options, const Make
   system_ = std::move(*system);
   if (Status started = system_->start(); !started)
     fail("cannot start the actor system: " + started.error().message(), {});
-  auto subscriber = system_->subscribe({.filter = only_events<Deadletter>()});
+  auto subscriber = system_->subscribe({.filter = only_events<DeadLetter>()});
   if (!subscriber) fail("cannot subscribe to dead letters: " + subscriber.error().message(), {});
   subscriber_ = std::move(*subscriber);
 }
@@ -128,7 +128,7 @@ void TestKit::fail(const std::string& text, TestLine at) const {
   std::string all = run_->describe(text, at);
   const std::size_t first = dead_letters_.size() - std::min(dead_letters_.size(), kShown);
   for (std::size_t i = first; i < dead_letters_.size(); ++i) {
-    const Deadletter& letter = dead_letters_[i];
+    const DeadLetter& letter = dead_letters_[i];
     all += "\n  dead letter: " + letter.type + " to " +
            internal::quoted(text_form(letter.receiver)) + ": " + letter.reason;
   }
@@ -137,7 +137,7 @@ void TestKit::fail(const std::string& text, TestLine at) const {
 
 void TestKit::collect_dead_letters() {
   for (Event& event : subscriber_->drain())
-    if (auto* letter = std::get_if<Deadletter>(&event)) dead_letters_.push_back(std::move(*letter));
+    if (auto* letter = std::get_if<DeadLetter>(&event)) dead_letters_.push_back(std::move(*letter));
 }
 
 void TestKit::check_failures(const Ref& may_fail, TestLine at) {
@@ -264,20 +264,20 @@ Error TestKit::expect_failure(const Ref& actor, Duration within, TestLine at) {
   return error;
 }
 
-Deadletter TestKit::expect_dead_letter(const MessageType& type, Duration within, TestLine at) {
+DeadLetter TestKit::expect_dead_letter(const MessageType& type, Duration within, TestLine at) {
   const auto find = [&] {
     return std::find_if(dead_letters_.begin(), dead_letters_.end(),
-                        [&](const Deadletter& letter) { return letter.type == type.name; });
+                        [&](const DeadLetter& letter) { return letter.type == type.name; });
   };
   if (!run_system([&] { return find() != dead_letters_.end(); }, within, at))
     fail("expected a dead letter " + type.name + ", got none within " + text_of(within), at);
   const auto found = find();
-  Deadletter letter = std::move(*found);
+  DeadLetter letter = std::move(*found);
   dead_letters_.erase(found);
   return letter;
 }
 
-std::vector<Deadletter> TestKit::dead_letters() {
+std::vector<DeadLetter> TestKit::dead_letters() {
   collect_dead_letters();
   return std::exchange(dead_letters_, {});
 }

@@ -277,12 +277,12 @@ class GOAKT_API TestKit {
 
   // Expects a dead letter with a message of type M, and removes it from the list of dead_letters().
   template <class M>
-  Deadletter expect_dead_letter(Duration within = kTestTimeout, TestLine at = TestLine::current()) {
+  DeadLetter expect_dead_letter(Duration within = kTestTimeout, TestLine at = TestLine::current()) {
     return expect_dead_letter(message_type<M>(), within, at);
   }
 
   // Returns the dead letters so far, the newest last, and removes them from the list.
-  std::vector<Deadletter> dead_letters();
+  std::vector<DeadLetter> dead_letters();
 
   // -- Ending the test
 
@@ -313,7 +313,7 @@ class GOAKT_API TestKit {
   internal::OpenAsk open_ask(RefView to, Message message, Duration timeout);
   // Waits for the reply.
   Result<Message> fetch(internal::OpenAsk& ask, TestLine at, const Ref& may_fail);
-  Deadletter expect_dead_letter(const MessageType& type, Duration within, TestLine at);
+  DeadLetter expect_dead_letter(const MessageType& type, Duration within, TestLine at);
   // A null argument selects all.
   std::vector<Message> recorded_events(const GrainId* grain, const MessageType* type,
                                        TestLine at) const;
@@ -339,7 +339,7 @@ class GOAKT_API TestKit {
   const int exceptions_;  // that were being thrown when the kit was created
   const std::shared_ptr<FakeClock> clock_;
   int probes_ = 0;
-  std::vector<Deadletter> dead_letters_;
+  std::vector<DeadLetter> dead_letters_;
   std::shared_ptr<Subscriber> subscriber_;
   std::unique_ptr<ActorSystem> system_;  // last, because its actors use the others until they stop
 };

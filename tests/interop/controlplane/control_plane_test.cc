@@ -3,7 +3,7 @@
 #include "controlplane/nats/nats_control_plane.h"
 #include "goakt/base/async/pending_call.h"
 #include "goakt/base/mutex.h"
-#include "goakt/net/etcd/client.h"
+#include "goakt/net/etcd/etcd_client.h"
 #include "tests/interop/etcd/etcd_server.h"
 #include "tests/interop/nats/nats_server.h"
 

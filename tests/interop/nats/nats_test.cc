@@ -1,7 +1,7 @@
 #include "discovery/nats/nats_provider.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
-#include "goakt/net/nats/client.h"
+#include "goakt/net/nats/nats_client.h"
 #include "tests/interop/nats/nats_server.h"
 #include "tests/unit/net/identity.h"
 

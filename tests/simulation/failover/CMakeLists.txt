@@ -37,7 +37,7 @@ goakt_planted_fault(running-singleton-refused cluster/placement/spawn.cc
   "result.error().is(ErrorCode::actor_already_exists)" "false")
 goakt_planted_fault(role-ignored cluster/placement/host.cc
   "has_role(roles, role)" "true")
-goakt_planted_fault(duty-never-passes cluster/placement/relocator.cc
+goakt_planted_fault(coordinator-never-changes cluster/placement/relocator.cc
   "!has_stalled" "true")
 goakt_planted_fault(failed-move-removes-record cluster/names/claims_repair.cc
   "!fallback.empty()" "false" --moves)

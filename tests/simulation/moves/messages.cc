@@ -160,7 +160,7 @@ Runtime::HandlePtr Runtime::find_started(const std::string& name) const {
   return actor->second.handle;
 }
 
-// As remote::internal::LocalNode::find_receiver.
+// As remote::internal::HandlerContext::find_receiver.
 Runtime::HandlePtr Runtime::find_receiver(const std::string& name) const {
   if (HandlePtr started = find_started(name)) return started;
   if (forwarders_.contains(name)) return forwarders_.at(name);

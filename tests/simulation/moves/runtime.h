@@ -29,7 +29,7 @@ class Workload;
 // The actors of one node, which count their messages and can move, and its requests to other nodes.
 // The registry, the mover, the routes, the search of forwarders for their actors, the plans and
 // their course are those of goaktd. Mailboxes and connections are a model (messages.cc).
-class Runtime final : public goakt::wire::Caller {
+class Runtime final : public goakt::wire::RpcClient {
  public:
   template <class T>
   using Callback = goakt::Callback<T>;

@@ -12,11 +12,11 @@ goakt_planted_fault(session-without-deadline cluster/names/lease.cc
   "std::bind_front(events_.on_deadline, TimePoint::max())")
 goakt_planted_fault(session-comes-back cluster/names/lease.cc
   "++session_.number" "session_.number += 0")
-goakt_planted_fault(live-owner-replaced cluster/names/session.cc
+goakt_planted_fault(live-owner-replaced cluster/names/registry_session.cc
   "other.number == NodeSession::kNone" "true")
-goakt_planted_fault(resumed-too-early cluster/names/session.cc
+goakt_planted_fault(resumed-too-early cluster/names/registry_session.cc
   "registrations_ != 0" "false")
-goakt_planted_fault(new-store-opened-too-early cluster/names/session.cc
+goakt_planted_fault(new-store-opened-too-early cluster/names/registry_session.cc
   "strand_.now() < founding_since_ + times_.repair_time()" "false")
 goakt_planted_fault(claim-without-session cluster/store/io/etcd_store.cc
   "transaction.conditions.push_back({prefix_ + guard, etcd::Condition::kAnyRevision})"

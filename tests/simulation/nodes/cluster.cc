@@ -156,15 +156,15 @@ void Cluster::start_node(Machine node) {
   nodes_[node] = &process;
   for (Process* other : nodes_)
     if (other != nullptr && other->is_up()) other->update_members();
-  const auto report = [this, node](const goakt::Deadletter& letter) {
+  const auto report = [this, node](const goakt::DeadLetter& letter) {
     if (letter.type == kTellType || letter.type == goakt::message_type<Tell>().name)
       ledger_.on_dead_letter(node, name_in(letter.sender), name_in(letter.receiver), letter.reason);
   };
   // A node accepts messages while it waits for its session.
-  for (const goakt::Deadletter& letter : process.kit().dead_letters()) report(letter);
+  for (const goakt::DeadLetter& letter : process.kit().dead_letters()) report(letter);
   // A filter sees each event at once.
   const auto filter = [report](const goakt::Event& event) {
-    if (const auto* letter = std::get_if<goakt::Deadletter>(&event)) report(*letter);
+    if (const auto* letter = std::get_if<goakt::DeadLetter>(&event)) report(*letter);
     return false;
   };
   static_cast<void>(process.kit().system().subscribe({.filter = filter}));

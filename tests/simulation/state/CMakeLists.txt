@@ -29,8 +29,8 @@ goakt_planted_fault(deactivation-loses-wake-up ${activation}
 goakt_planted_fault(reminder-behind-backlog ${activation}
   "may_have_reminders_ && fetched_[0].reminder.empty()" "false")
 
-set(waker durable/storage/waker.cc)
-goakt_planted_fault(wake-up-stays-open ${waker}
+set(poller durable/storage/due_message_poller.cc)
+goakt_planted_fault(wake-up-stays-open ${poller}
   "open_.extract(id).mapped()" "Open(open_.at(id))")
 
 set(batcher durable/storage/batcher.cc)

@@ -79,7 +79,7 @@ class Database::Attempt final : public db::Connection {
     return respond([&] { return *db_.connection_->look_up(lookups); });
   }
 
-  Result<std::vector<db::WakeUp>> poll(const db::Poll& poll) override {
+  Result<std::vector<db::DueActor>> poll(const db::Poll& poll) override {
     return respond([&] { return *db_.connection_->poll(poll); });
   }
 

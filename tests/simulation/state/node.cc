@@ -6,7 +6,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
-#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "tests/simulation/state/actors.h"
 
@@ -173,7 +173,7 @@ void Node::register_kinds() {
 }
 
 void Node::on_event(const goakt::Event& event) {
-  if (const auto* dead = std::get_if<goakt::Deadletter>(&event))
+  if (const auto* dead = std::get_if<goakt::DeadLetter>(&event))
     if (const auto letter = letter_in(*dead->message)) scene_.ledger.on_dead_letter(*letter);
   if (const auto* started = std::get_if<goakt::ActorStarted>(&event))
     for (ActorIndex actor = 0; actor < scene_.actors; ++actor)

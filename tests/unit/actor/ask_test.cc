@@ -137,7 +137,7 @@ TEST_CASE("what a handler tells an actor that is gone becomes a dead letter") {
   CHECK(sender.failure_count() == 0);
   const auto letters = t.system->dead_letters();
   std::string kept;
-  for (const Deadletter& letter : letters)
+  for (const DeadLetter& letter : letters)
     if (const Note* note = letter.message->as<Note>()) kept += std::to_string(note->value);
   CHECK(kept == "234568");  // with their bodies
   CHECK(t.system.dead_letters() ==

@@ -114,7 +114,7 @@ TEST_CASE("kept letters are found by receiver, sender, type and reason, the newe
   REQUIRE(b.tell(PoisonPill{}));
   system.run();
 
-  const auto count = [&](const DeadletterQuery& query) {
+  const auto count = [&](const DeadLetterQuery& query) {
     return system->dead_letters(query).size();
   };
   CHECK(count({}) == 5);

@@ -114,7 +114,7 @@ TEST_CASE("a passivation and an unhandled message are events, too") {
   auto sender = system->spawn<Worker>("sender", {.long_lived = true});
   REQUIRE(pid->tell_from(*sender, Unknown{3}));
   system.run();
-  const auto letter = only<Deadletter>(system);
+  const auto letter = only<DeadLetter>(system);
   CHECK(letter.sender == "goakt://test@127.0.0.1:0/sender");
   CHECK(letter.receiver == kPath);
   REQUIRE(letter.message->as<Unknown>() != nullptr);
@@ -230,7 +230,7 @@ TEST_CASE("next waits for an event that another thread publishes") {
 
 TEST_CASE("a filter lets only its types through") {
   SeededSystem system;
-  auto some = system->subscribe({.filter = only_events<ActorStopped, Deadletter>()});
+  auto some = system->subscribe({.filter = only_events<ActorStopped, DeadLetter>()});
   REQUIRE(some);
   auto worker = system->spawn<Worker>("worker", {.long_lived = true});
   REQUIRE(worker);

@@ -12,7 +12,7 @@ namespace lane_test {
 using goakt::Envelope;
 using goakt::Message;
 using goakt::internal::Cell;
-using goakt::internal::Lane;
+using goakt::internal::SubmissionLane;
 
 namespace {
 
@@ -32,7 +32,7 @@ struct Fixture {
     return appended;
   }
 
-  std::uint32_t drain(std::uint32_t limit = Lane::kCapacity) {
+  std::uint32_t drain(std::uint32_t limit = SubmissionLane::kCapacity) {
     return lane->drain(limit, [this](Cell* cell, std::uint64_t generation, Envelope* oldest,
                                      Envelope* newest, std::uint32_t count) {
       std::string text(1, static_cast<char>('a' + (cell - cells)));
@@ -57,7 +57,7 @@ struct Fixture {
   }
 
   Cell cells[3];
-  const std::unique_ptr<Lane> lane = std::make_unique<Lane>();
+  const std::unique_ptr<SubmissionLane> lane = std::make_unique<SubmissionLane>();
   Chains chains;
 };
 
@@ -105,12 +105,12 @@ TEST_CASE("a drain takes no more than its limit and leaves the newest messages")
 
 TEST_CASE("a full lane refuses the next message until it is drained") {
   Fixture f;
-  for (std::uint32_t i = 0; i < Lane::kCapacity; ++i) REQUIRE(f.append(0, 0));
+  for (std::uint32_t i = 0; i < SubmissionLane::kCapacity; ++i) REQUIRE(f.append(0, 0));
   CHECK_FALSE(f.append(1, 0));
   CHECK(f.drain(1) == 1);
   CHECK(f.append(1, 0));
   CHECK_FALSE(f.append(2, 0));
-  CHECK(f.drain() == Lane::kCapacity);
+  CHECK(f.drain() == SubmissionLane::kCapacity);
   CHECK(f.lane->empty());
 }
 

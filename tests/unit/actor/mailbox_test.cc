@@ -246,7 +246,7 @@ TEST_CASE("drop_old makes a dead letter of the oldest message") {
   for (int round = 0; round < 3; ++round) {
     fill(box.pid, 10);
     CHECK(box.pid.mailbox_depth() == 4);
-    auto letters = box.system.seen<Deadletter>();
+    auto letters = box.system.seen<DeadLetter>();
     REQUIRE(letters.size() == 6);
     for (int i = 0; i < 6; ++i) {
       CHECK(letters[static_cast<std::size_t>(i)].message->as<Item>()->value == i + 1);

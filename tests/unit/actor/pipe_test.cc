@@ -70,7 +70,7 @@ TEST_CASE("a piped task that fails becomes a dead letter of the actor that piped
     ctx.pipe_to(target, []() -> Value { throw std::runtime_error("worse"); });
   });
   CHECK(p.journal.read() == "");
-  auto letters = p.system.seen<Deadletter>();
+  auto letters = p.system.seen<DeadLetter>();
   REQUIRE(letters.size() == 2);
   CHECK(letters[0].reason == "bad");
   CHECK(letters[0].sender == letters[0].receiver);
@@ -125,7 +125,7 @@ TEST_CASE("a value whose target has died meanwhile becomes a dead letter") {
     });
   });
   CHECK(p.journal.read() == "");
-  auto letters = p.system.seen<Deadletter>();
+  auto letters = p.system.seen<DeadLetter>();
   REQUIRE(letters.size() == 1);
   CHECK(letters[0].reason == "actor is not alive");
   CHECK(letters[0].message->as<Value>()->value == 1);

@@ -57,7 +57,7 @@ class SeededSystem {
   // "type -> receiver's name: reason" of each dead letter since the last look.
   std::vector<std::string> dead_letters() {
     std::vector<std::string> lines;
-    for (const Deadletter& letter : seen<Deadletter>()) {
+    for (const DeadLetter& letter : seen<DeadLetter>()) {
       const auto name = [](const std::string& path) { return path.substr(path.rfind('/') + 1); };
       lines.push_back(name(letter.sender) + " -> " + name(letter.receiver) + ": " + letter.reason);
     }

@@ -136,7 +136,7 @@ TEST_CASE("a stash without room for it fails the actor and makes a dead letter")
       suspended = true;
       CHECK(s->reason == "actor is not setup with a stash buffer");
     }
-    if (auto* letter = std::get_if<Deadletter>(&event)) letters.push_back(letter->reason);
+    if (auto* letter = std::get_if<DeadLetter>(&event)) letters.push_back(letter->reason);
   }
   CHECK(suspended);
   CHECK(letters == std::vector<std::string>{"actor is not setup with a stash buffer"});

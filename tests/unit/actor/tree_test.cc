@@ -14,7 +14,7 @@ TEST_CASE("guardians and system actors are there and hidden from users") {
   const Pid user = stage.spawn("mine");
   const auto all = stage.system->scan_actors(0, 100, true).actors;
   for (std::string_view name : {names::kUserGuardian, names::kSystemGuardian, names::kNoSender,
-                                names::kDeathWatch, names::kDeadletter}) {
+                                names::kDeathWatch, names::kDeadLetter}) {
     INFO(name);
     CHECK(std::any_of(all.begin(), all.end(), [&](const Pid& pid) { return pid.name() == name; }));
     CHECK(stage.system->actor_of(name).error().code() == ErrorCode::actor_not_found);

@@ -59,7 +59,7 @@ TEST_CASE("users may not take a name with the reserved prefix") {
 TEST_CASE("every name of the system itself is valid and reserved") {
   for (const auto name :
        {names::kRootGuardian, names::kUserGuardian, names::kSystemGuardian, names::kDeathWatch,
-        names::kDeadletter, names::kNoSender, names::kSingletonManager, names::kRebalancer,
+        names::kDeadLetter, names::kNoSender, names::kSingletonManager, names::kRebalancer,
         names::kRelocationWorker, names::kPeerStatesWriter, names::kTopicActor, names::kReplicator,
         names::kReliableProducerPrefix, names::kReliableConsumerPrefix}) {
     CAPTURE(name);

@@ -6,7 +6,7 @@
 #include "goakt/base/async/pending_call.h"
 #include "goakt/cluster/names/io/named_route.h"
 #include "goakt/cluster/names/io/routes.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "tests/unit/cluster/core/memory_store.h"
 #include "tests/unit/manual_executor.h"
 #include "tests/unit/remote/cable.h"

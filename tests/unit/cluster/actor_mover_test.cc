@@ -11,7 +11,7 @@
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
 #include "tests/unit/cluster/core/memory_store.h"
 #include "tests/unit/manual_executor.h"
@@ -223,10 +223,10 @@ struct Member {
                     {.is_relocatable = [](const auto&) { return true; }, .members = {present}});
     mover = std::make_unique<ActorMover>(
         *system, bulk.executor(),
-        ClusterParts{.membership = std::make_shared<FixedMembers>(members),
-                     .client = client,
-                     .store = store,
-                     .directory = directory});
+        PlacementDependencies{.membership = std::make_shared<FixedMembers>(members),
+                              .client = client,
+                              .store = store,
+                              .directory = directory});
     agent = *system->spawn<Agent>("agent-" + std::to_string(port));
   }
 

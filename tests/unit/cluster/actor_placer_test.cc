@@ -4,7 +4,7 @@
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/cluster/members/io/membership.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/service.h"
 #include "tests/unit/cluster/core/memory_store.h"
 #include "tests/unit/remote/cable.h"

@@ -49,8 +49,8 @@ struct Cost {
   std::size_t removed = 0;
 };
 
-// The nodes 1 to 3, which share the grains. The first one is on duty.
-class Deployment final : private wire::Caller {
+// The nodes 1 to 3, which share the grains. The first one is the coordinator.
+class Deployment final : private wire::RpcClient {
  public:
   explicit Deployment(int grains) {
     for (int number = 1; number <= 3; ++number) join(number);
@@ -60,7 +60,7 @@ class Deployment final : private wire::Caller {
     options.rules = [] { return std::make_shared<const PlacementRules>(); };
     options.trusts_gossip = true;
     options.activate_grain = [](const GrainId&) {};
-    wire::Caller& peers = *this;
+    wire::RpcClient& peers = *this;
     relocator_ =
         std::make_unique<Relocator>(map_.clock(), executor(), store(), peers, std::move(options));
     int claimed = 0;

@@ -2,7 +2,7 @@
 
 #include "goakt/actor/system.h"
 #include "goakt/cluster/members/io/membership.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "tests/unit/remote/cable.h"
 
 #include <doctest/doctest.h>

@@ -3,7 +3,7 @@
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/text.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/service.h"
 #include "tests/unit/remote/cable.h"
 #include "tests/unit/remote/support.h"
@@ -155,7 +155,7 @@ struct RecordingRelay final : TopicRelay {
 
 std::vector<std::string> reasons(const ActorSystem& system) {
   std::vector<std::string> texts;
-  for (const Deadletter& letter : system.dead_letters())
+  for (const DeadLetter& letter : system.dead_letters())
     texts.push_back(letter.receiver.substr(letter.receiver.find('@')) + ": " + letter.type + ": " +
                     letter.reason);
   return texts;

@@ -1,4 +1,4 @@
-#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/storage/transaction_size.h"
 #include "tests/unit/durable/durable_fixture.h"
 

@@ -37,14 +37,14 @@ struct Console final : BackfillHost {
     Console& console;
   };
 
-  bool is_responsible(std::string_view) const override { return has_duty; }
+  bool is_responsible(std::string_view) const override { return is_coordinator; }
 
   std::unique_ptr<BackfillOperation> begin(const BackfillPlan& plan) override {
     plans.push_back(plan);
     return std::make_unique<Shown>(*this);
   }
 
-  bool has_duty = true;
+  bool is_coordinator = true;
   bool cancels = false;
   std::vector<BackfillPlan> plans;
   std::int64_t estimate = 0, written = 0, finished = 0;
@@ -122,9 +122,9 @@ TEST_CASE_FIXTURE(Update, "a backfill waits after a cancellation, and for its tu
     CHECK(next.status().obstacle.find("cancelled") != std::string::npos);
   }
   SUBCASE("another member is responsible") {
-    console.has_duty = false;
+    console.is_coordinator = false;
     next.kit.advance(9min);
-    console.has_duty = true;
+    console.is_coordinator = true;
   }
   CHECK(console.written == 250);
   next.check_incomplete(query);

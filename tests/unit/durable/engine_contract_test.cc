@@ -37,7 +37,7 @@ Ids sorted(Ids ids) {
 
 Ids polled(Connection& db, const Poll& poll = {{"a", "b"}, 100}) {
   Ids ids;
-  for (const storage::WakeUp& wake_up : value_of(db.poll(poll))) ids.push_back(wake_up.id);
+  for (const storage::DueActor& wake_up : value_of(db.poll(poll))) ids.push_back(wake_up.id);
   return sorted(ids);
 }
 
@@ -479,7 +479,7 @@ ON_EACH_ENGINE("a receiver has one wake-up, which a poll repeats at intervals") 
   for (int i = 0; i < 3; ++i) sender.commit(std::vector(100, send_to("b/1", "x")));
   for (const bool is_repeated : {false, true}) {
     const WallTime begin = store.now();
-    const std::vector<storage::WakeUp> wake_ups = value_of(db.poll({{"b"}, 100}));
+    const std::vector<storage::DueActor> wake_ups = value_of(db.poll({{"b"}, 100}));
     REQUIRE(wake_ups.size() == 1);
     CHECK(wake_ups[0].id == "b/1");
     CHECK(wake_ups[0].is_repeated == is_repeated);
@@ -504,7 +504,7 @@ ON_EACH_ENGINE("a wake-up that its sender has taken is repeated by the first pol
   const WallTime begin = store.now();
   sender.commit({taken, taken, send_to("c/1", "x")});
   CHECK(!value_of(db.poll({{"c"}, 1})).at(0).is_repeated);
-  const std::vector<storage::WakeUp> early = value_of(db.poll({{"b"}, 1}));
+  const std::vector<storage::DueActor> early = value_of(db.poll({{"b"}, 1}));
   CHECK((early.empty() || store.now() >= begin + kWakeInterval));
   store.pass(kWakeInterval);
   CHECK(value_of(db.poll({{"b"}, 1})).at(0).is_repeated);

@@ -2,8 +2,8 @@
 
 #include "durable_fixture.h"
 #include "goakt/durable/projections/projection.h"
-#include "goakt/durable/storage/client.h"
 #include "goakt/durable/storage/repair.h"
+#include "goakt/durable/storage/storage_client.h"
 
 #include <cstdint>
 #include <optional>

@@ -1,9 +1,9 @@
 #include "goakt/durable/storage/activation.h"
-#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/due_message_poller.h"
+#include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/storage/wake_up_rules.h"
 #include "goakt/durable/storage/wake_window.h"
-#include "goakt/durable/storage/waker.h"
-#include "goakt/durable/transactions/alternation.h"
+#include "goakt/durable/transactions/time_slicer.h"
 #include "tests/unit/durable/durable_fixture.h"
 
 #include <doctest/doctest.h>
@@ -25,7 +25,7 @@
 namespace wake_ups_test {
 
 using namespace durable_test;
-using storage::Waker;
+using storage::DueMessagePoller;
 using storage::WakeWindow;
 
 // Takes 200 ms for the text "s" without giving up its thread, and throws for "t".
@@ -61,7 +61,7 @@ struct Workers : Fixture {
   }
 
   std::set<std::string> missing_kinds() {
-    return state_client(kit.system())->waker().metrics().missing_kinds;
+    return state_client(kit.system())->poller().metrics().missing_kinds;
   }
 
   const GrainOf<Worker> worker{"w"};
@@ -84,28 +84,28 @@ TEST_CASE_FIXTURE(Workers, "an ask waits for one slow durable message at most") 
 TEST_CASE_FIXTURE(Workers, "a poll knows that the wake-up after a commit was the first attempt") {
   kit.register_grain<Worker>({}, &kit.clock());
   storage::Save save;
-  for (std::size_t i = 0; i <= Waker::kMaxPerCommit; ++i)
+  for (std::size_t i = 0; i <= DueMessagePoller::kMaxPerCommit; ++i)
     save.effects.push_back({storage::Effect::Op::send, "worker/" + std::to_string(i)});
-  Waker& waker = state_client(kit.system())->waker();
-  waker.take_receivers(save);
+  DueMessagePoller& poller = state_client(kit.system())->poller();
+  poller.take_receivers(save);
   const auto is_taken = [&](std::size_t i) {
     return storage::wake_up_of_send(save.effects.at(i), {}).was_taken;
   };
-  CHECK(is_taken(Waker::kMaxPerCommit - 1));
-  CHECK_FALSE(is_taken(Waker::kMaxPerCommit));
+  CHECK(is_taken(DueMessagePoller::kMaxPerCommit - 1));
+  CHECK_FALSE(is_taken(DueMessagePoller::kMaxPerCommit));
 }
 
 TEST_CASE("a mailbox that is never empty leaves durable messages their share") {
-  using internal::Alternation;
+  using internal::TimeSlicer;
   storage::Activation activation("k/a", {}, true);
-  Alternation alternation;
+  TimeSlicer time_slicer;
   TimePoint now = FakeClock().now();
   int due = 0;
   for (int i = 0; i < 1'100; ++i, now += 1ms) {
-    if (alternation.is_due_message_next(activation, true, now))
+    if (time_slicer.is_due_message_next(activation, true, now))
       ++due;
     else
-      alternation.on_mail();
+      time_slicer.on_mail();
     activation.add_step({});
     if (activation.next_request()) activation.on_success({});
   }
@@ -113,19 +113,19 @@ TEST_CASE("a mailbox that is never empty leaves durable messages their share") {
 }
 
 TEST_CASE("an actor rests after a slice in which it has occupied its thread") {
-  using internal::Alternation;
+  using internal::TimeSlicer;
   const storage::Activation activation("k/a", {}, true);
-  Alternation alternation;
+  TimeSlicer time_slicer;
   const TimePoint began = FakeClock().now();
-  REQUIRE(alternation.is_due_message_next(activation, false, began));
-  CHECK_FALSE(alternation.busy_slice(began + 1ms));
-  CHECK(alternation.busy_slice(began + 200ms) == Duration(200ms));
+  REQUIRE(time_slicer.is_due_message_next(activation, false, began));
+  CHECK_FALSE(time_slicer.busy_slice(began + 1ms));
+  CHECK(time_slicer.busy_slice(began + 200ms) == Duration(200ms));
 
-  alternation.rest_until(began + 1s);
-  CHECK_FALSE(alternation.is_due_message_next(activation, false, began + 200ms));
-  CHECK(alternation.is_due_message_next(activation, false, began + 1s));
-  alternation.on_wait();
-  CHECK_FALSE(alternation.busy_slice(began + 2s));
+  time_slicer.rest_until(began + 1s);
+  CHECK_FALSE(time_slicer.is_due_message_next(activation, false, began + 200ms));
+  CHECK(time_slicer.is_due_message_next(activation, false, began + 1s));
+  time_slicer.on_wait();
+  CHECK_FALSE(time_slicer.busy_slice(began + 2s));
 }
 
 TEST_CASE("a new message overtakes the retries that were fetched before it") {
@@ -178,7 +178,7 @@ TEST_CASE_FIXTURE(Workers, "a kind that no member has is reported until one has 
   kit.advance(1min);
   CHECK(missing_kinds() == std::set<std::string>{"worker"});
   kit.register_grain<Worker>({}, &kit.clock());
-  kit.advance(2 * Waker::kPollInterval);
+  kit.advance(2 * DueMessagePoller::kPollInterval);
   CHECK(done() == "x");
   CHECK(missing_kinds().empty());
 }
@@ -193,11 +193,11 @@ TEST_CASE_FIXTURE(Workers, "all receivers of a large commit are woken without de
   CHECK(messages().empty());
 }
 
-// A waker whose database always has more wake-ups, and whose wake-ups end when the test says so.
+// A poller whose database always has more wake-ups, and whose wake-ups end when the test says so.
 struct EndlessBacklog {
   EndlessBacklog() {
-    waker.add_kind("k");
-    waker.start_polling();
+    poller.add_kind("k");
+    poller.start_polling();
     pass({});
   }
 
@@ -216,8 +216,8 @@ struct EndlessBacklog {
       open.front().second(result ? Status() : fail(result.error().code()));
   }
 
-  void poll(const storage::Poll& request, const Callback<std::vector<storage::WakeUp>>& done) {
-    std::vector<storage::WakeUp> taken;
+  void poll(const storage::Poll& request, const Callback<std::vector<storage::DueActor>>& done) {
+    std::vector<storage::DueActor> taken;
     while (has_backlog && taken.size() < request.limit)
       taken.push_back({"k/" + std::to_string(++last_id)});
     done(std::move(taken));
@@ -229,15 +229,15 @@ struct EndlessBacklog {
   bool has_backlog = true;
   bool can_run = true;
   std::size_t last_id = 0;
-  Waker waker{{clock, Logger(),
-               [this](Duration delay, std::function<void()> task) {
-                 tasks.emplace(clock.now() + delay, std::move(task));
-               },
-               [this](const storage::WakeUp& wake_up, Callback<void> done) {
-                 open.emplace_back(wake_up.id, std::move(done));
-               },
-               [this] { return can_run; }},
-              std::bind_front(&EndlessBacklog::poll, this)};
+  DueMessagePoller poller{{clock, Logger(),
+                           [this](Duration delay, std::function<void()> task) {
+                             tasks.emplace(clock.now() + delay, std::move(task));
+                           },
+                           [this](const storage::DueActor& wake_up, Callback<void> done) {
+                             open.emplace_back(wake_up.id, std::move(done));
+                           },
+                           [this] { return can_run; }},
+                          std::bind_front(&EndlessBacklog::poll, this)};
 };
 
 TEST_CASE_FIXTURE(EndlessBacklog, "polls keep a node busy, with about 100 ms of work") {
@@ -264,7 +264,7 @@ TEST_CASE_FIXTURE(EndlessBacklog, "wake-ups do not pile up in front of slow hand
 
 TEST_CASE_FIXTURE(EndlessBacklog, "wake-ups that hang hold their places only for a moment") {
   CHECK(open.size() == WakeWindow::kMinSize);
-  pass(2 * Waker::kPollInterval);
+  pass(2 * DueMessagePoller::kPollInterval);
   CHECK(open.size() == 2 * WakeWindow::kMinSize);
 }
 
@@ -281,9 +281,9 @@ TEST_CASE_FIXTURE(EndlessBacklog, "a kind whose role no member has is missing wh
   finish(open.size(), fail(ErrorCode::peer_not_found));
   for (const bool is_missing : {true, true, false}) {
     pass(4s);
-    waker.on_backlog({});
+    poller.on_backlog({});
     pass({});
-    CHECK(waker.metrics().missing_kinds.contains("k") == is_missing);
+    CHECK(poller.metrics().missing_kinds.contains("k") == is_missing);
   }
 }
 
@@ -292,7 +292,7 @@ TEST_CASE_FIXTURE(EndlessBacklog, "a node that is paused or leaves takes no wake
     can_run = false;
   }
   SUBCASE("leaves") {
-    waker.retire();
+    poller.retire();
   }
   finish(open.size());
   pass(10s);

@@ -1,6 +1,6 @@
 // The client against a server that returns what a node never would: 502, broken streams, no
 // response.
-#include "goakt/server/admin/client/client.h"
+#include "goakt/server/admin/client/admin_client.h"
 
 #include <doctest/doctest.h>
 #include <httplib.h>

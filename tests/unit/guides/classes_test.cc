@@ -2,8 +2,8 @@
 // scripts/checks/compile_docs.py extracts the classes from the pages: querying_1 is the first block
 // of querying.md that has one. This file does not compile until a new class has a SCENARIO_OF.
 
-#include "goakt/durable/storage/client.h"
 #include "goakt/durable/storage/repair.h"
+#include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/testkit/cluster/test_cluster.h"
 #include "pages.h"

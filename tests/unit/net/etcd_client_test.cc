@@ -1,4 +1,5 @@
-#include "goakt/net/etcd/client.h"
+#include "goakt/net/etcd/etcd_client.h"
+
 #include "tests/unit/net/raw_socket.h"
 
 #include <doctest/doctest.h>

@@ -3,7 +3,7 @@
 #include "goakt/actor/extension.h"
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/base/names.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
 #include "tests/unit/remote/cable.h"
 #include "tests/unit/remote/support.h"

@@ -1,11 +1,10 @@
-#include "goakt/remote/client.h"
-
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/async/pending_call.h"
 #include "goakt/base/errors.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/server.h"
 #include "goakt/remote/socket_dialer.h"
 #include "goakt/remote/wire/batch.h"

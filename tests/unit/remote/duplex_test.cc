@@ -418,7 +418,7 @@ TEST_CASE("the requests behind a backlog leave room for those to other actors") 
   CHECK(order.is_full(1));
   CHECK(!order.is_full(2));
 
-  // These were accepted while they waited behind the outbox.
+  // These were accepted while they waited behind the tell buffer.
   hold(1, 65'536);
   CHECK(order.is_full(2));
   CHECK(!order.is_full());

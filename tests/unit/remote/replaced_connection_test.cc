@@ -1,4 +1,4 @@
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "tests/unit/remote/support.h"
 
 #include <deque>

@@ -1,5 +1,4 @@
-#include "goakt/remote/session.h"
-
+#include "goakt/remote/legacy_session.h"
 #include "tests/unit/remote/support.h"
 
 #include <thread>

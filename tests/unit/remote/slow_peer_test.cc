@@ -80,7 +80,7 @@ TEST_CASE("tells to a slow node fail by back-pressure, and all accepted ones arr
   }
   CHECK(told.error().code() == ErrorCode::remote_send_backpressure);
   reads_on = true;
-  // The outbox has space again when the first frames have been acknowledged.
+  // The tell buffer has space again when the first frames have been acknowledged.
   REQUIRE(eventually([&] { return pid.tell(words(numbered(accepted))).has_value(); }));
   ++accepted;
   const auto count = [&] {

@@ -3,7 +3,7 @@
 #include "goakt/actor/ports/remote.h"
 #include "goakt/net/loop.h"
 #include "goakt/net/reactor.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/server.h"
 #include "goakt/remote/socket_dialer.h"
 #include "goakt/remote/wire/big_endian.h"

@@ -2,9 +2,9 @@
 
 #include "goakt/actor/system.h"
 #include "goakt/base/async/pending_call.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/legacy_session.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/service.h"
-#include "goakt/remote/session.h"
 #include "goakt/remote/wire/frame.h"
 #include "goakt/remote/wire/remote_error.h"
 

@@ -41,11 +41,11 @@ Stream<int> planned(Counted, Plan plan) {
   co_return Status();
 }
 
-// The elements must be an interleaving of the lanes.
+// The elements must be an interleaving of the sequences.
 struct Model {
-  std::vector<Ints> lanes;
+  std::vector<Ints> sequences;
   std::optional<bool> fails;  // empty if an end and a failure race
-  bool is_merge = false;      // A failure cuts the other lanes short.
+  bool is_merge = false;      // A failure cuts the other sequences short.
 };
 
 struct Sources {
@@ -145,17 +145,17 @@ Model merged(const Plan& a, const Plan& b, int) {
 }
 
 Model in_any_order(Model model) {
-  const Ints elements = std::exchange(model.lanes, {}).front();
-  for (const int x : elements) model.lanes.push_back({x});
+  const Ints elements = std::exchange(model.sequences, {}).front();
+  for (const int x : elements) model.sequences.push_back({x});
   return model;
 }
 
-// The model of numbered(), with the number that `lane_of` gives to each element.
-Model in_lanes(const Plan& a, const std::function<int(int)>& lane_of) {
+// The model of numbered(), with the number that `sequence_of` gives to each element.
+Model in_sequences(const Plan& a, const std::function<int(int)>& sequence_of) {
   Model model{std::vector<Ints>(a.elements.size() + 4), a.fails(), true};
   for (const int x : a.elements) {
-    const int lane = lane_of(x);
-    model.lanes[static_cast<std::size_t>(lane)].push_back(x + 1000 * (lane + 1));
+    const int sequence = sequence_of(x);
+    model.sequences[static_cast<std::size_t>(sequence)].push_back(x + 1000 * (sequence + 1));
   }
   return model;
 }
@@ -209,7 +209,7 @@ std::vector<Operator> sequential_operators() {
        [](const Plan& a, const Plan& b, int n) {
          Model model = same(a, b, n);
          if (a.fails()) return model;
-         model.lanes[0].insert(model.lanes[0].end(), b.elements.begin(), b.elements.end());
+         model.sequences[0].insert(model.sequences[0].end(), b.elements.begin(), b.elements.end());
          model.fails = b.fails();
          return model;
        }},
@@ -219,7 +219,7 @@ std::vector<Operator> sequential_operators() {
        },
        [](const Plan& a, const Plan&, int) {
          Model model{{a.elements}, a.ending == Ending::exception};
-         if (a.ending == Ending::error) model.lanes[0].push_back(-1);
+         if (a.ending == Ending::error) model.sequences[0].push_back(-1);
          return model;
        }},
       {"flat_map", 1, [](Sources& s) { return std::move(s.a).flat_map(with_negative); },
@@ -255,7 +255,7 @@ std::vector<Operator> operators_that_read_ahead() {
        [](Sources& s) { return std::move(s.a).flat_map(with_negative, s.count()); },
        [](const Plan& a, const Plan&, int) {
          Model model{{}, a.fails(), true};
-         for (const int x : a.elements) model.lanes.push_back({x + 1, -x - 1});
+         for (const int x : a.elements) model.sequences.push_back({x + 1, -x - 1});
          return model;
        }},
   };
@@ -291,7 +291,7 @@ std::vector<Operator> joins() {
          const Plan& shorter = a_is_shorter ? a : b;
          Model model{{Ints()}, shorter.fails()};
          for (std::size_t i = 0; i < shorter.elements.size(); ++i)
-           model.lanes[0].push_back(1000 * a.elements[i] + b.elements[i]);
+           model.sequences[0].push_back(1000 * a.elements[i] + b.elements[i]);
          if (a.elements.size() == b.elements.size() && a.fails() != b.fails()) model.fails.reset();
          return model;
        }},
@@ -321,7 +321,8 @@ std::vector<Operator> forks() {
        [](const Plan& a, const Plan&, int n) {
          Model model{{}, a.fails(), true};
          for (int i = 1; i <= n; ++i)
-           model.lanes.push_back(changed(a.elements, [i](int x) { return Ints{x + 1000 * i}; }));
+           model.sequences.push_back(
+               changed(a.elements, [i](int x) { return Ints{x + 1000 * i}; }));
          return model;
        }},
       {"broadcast whose other readers have gone", 1 + 256,
@@ -336,7 +337,9 @@ std::vector<Operator> forks() {
          return numbered(
              std::move(s.a).partition(s.count(), Key([n = s.n](int x) { return x % n; })));
        },
-       [](const Plan& a, const Plan&, int n) { return in_lanes(a, [n](int x) { return x % n; }); }},
+       [](const Plan& a, const Plan&, int n) {
+         return in_sequences(a, [n](int x) { return x % n; });
+       }},
       {"group_by", 4 + 1,
        [](Sources& s) {
          return numbered(
@@ -344,9 +347,9 @@ std::vector<Operator> forks() {
              s.count());
        },
        [](const Plan& a, const Plan&, int n) {
-         std::map<int, int> lanes;
-         Model model = in_lanes(a, [&](int x) {
-           return lanes.try_emplace(x % n, static_cast<int>(lanes.size())).first->second;
+         std::map<int, int> sequences;
+         Model model = in_sequences(a, [&](int x) {
+           return sequences.try_emplace(x % n, static_cast<int>(sequences.size())).first->second;
          });
          model.is_merge = false;
          return model;
@@ -391,16 +394,17 @@ Task<Status> read_some(ReceiveContext& ctx, Stream<int> input, std::size_t limit
   co_return input.status();
 }
 
-// Returns the number of elements that the lanes have left, or -1 if `seen` does not follow them.
-int left_after(const Ints& seen, std::vector<Ints> lanes) {
+// Returns the number of elements that the sequences have left, or -1 if `seen` does not follow
+// them.
+int left_after(const Ints& seen, std::vector<Ints> sequences) {
   for (const int x : seen) {
-    const auto lane = std::ranges::find_if(
-        lanes, [x](const Ints& rest) { return !rest.empty() && rest.front() == x; });
-    if (lane == lanes.end()) return -1;
-    lane->erase(lane->begin());
+    const auto sequence = std::ranges::find_if(
+        sequences, [x](const Ints& rest) { return !rest.empty() && rest.front() == x; });
+    if (sequence == sequences.end()) return -1;
+    sequence->erase(sequence->begin());
   }
   std::size_t left = 0;
-  for (const Ints& rest : lanes) left += rest.size();
+  for (const Ints& rest : sequences) left += rest.size();
   return static_cast<int>(left);
 }
 
@@ -452,7 +456,7 @@ void compare_with_model(TestKit& kit, const Operator& tested, const Pid& doubler
   if (cancellation != Cancellation::by_stop) reading.stop();
 
   const Status& status = *reading.status;
-  const int left = left_after(reading.seen, model.lanes);
+  const int left = left_after(reading.seen, model.sequences);
   CHECK(left >= 0);
   if (!status && cancellation == Cancellation::by_stop &&
       status.error().is(ErrorCode::request_canceled))

@@ -145,7 +145,7 @@ TEST_CASE_FIXTURE(Fixture, "retries back off, and a skipped element becomes a de
   const OnError retry = OnError::retry(3, 10s, 25s);
   CHECK(read(stream::from({1, 2, 3}).map(refuse_two, retry.then_skip())) == Ints{1, 3});
   CHECK(others == Ints{0, 10, 30, 55});
-  const Deadletter letter = kit.expect_dead_letter<int>();
+  const DeadLetter letter = kit.expect_dead_letter<int>();
   CHECK(*letter.message->as<int>() == 2);
   CHECK(letter.reason == "not two");
   CHECK(read_error(stream::from({1, 2, 3}).map(refuse_two, retry)).type_name() == "test.Two");

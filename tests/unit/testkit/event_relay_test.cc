@@ -1,4 +1,4 @@
-#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/testkit/cluster/test_cluster.h"
 

@@ -1,6 +1,6 @@
 #include "goakt/actor/ports/remote.h"
-#include "goakt/remote/client.h"
 #include "goakt/remote/client_remote_nodes.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/stream_refs/drain.h"
 #include "goakt/remote/wire/stream_messages.h"
 #include "goakt/streams.h"

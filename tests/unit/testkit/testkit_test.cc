@@ -286,7 +286,7 @@ TEST_CASE("dead letters are visible, and explain a failed expectation") {
   kit.tell(static_cast<const Pid&>(relay), Pong{5});  // the relay does not handle it
   CHECK(has(failure_of([&] { probe.expect<Pong>(); }),
             "dead letter: testkit_test::Pong to \"relay\": unhandled"));
-  const goakt::Deadletter letter = kit.expect_dead_letter<Pong>();
+  const goakt::DeadLetter letter = kit.expect_dead_letter<Pong>();
   CHECK(letter.message->as<Pong>()->number == 5);
   CHECK(has(failure_of([&] { kit.expect_dead_letter<Pong>(1s); }), "got none within 1 s"));
 

@@ -5,7 +5,7 @@
 #include "goakt/actor/internal/origin.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/message/type.h"
-#include "goakt/actor/quarantine/screening.h"
+#include "goakt/actor/quarantine/quarantine_filter.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/limits.h"
 #include "goakt/durable/projections/projection.h"

@@ -112,13 +112,13 @@ Status passivate_blocking(const Pid& pid, std::chrono::nanoseconds timeout) {
 }
 
 void replay_dead_letters_if(ActorSystem& system,
-                            const std::function<bool(const Deadletter&)>& chosen,
-                            const std::function<bool(const Deadletter&)>& replay) {
-  for (Deadletter& letter : internal::System::of(system).dead_letters.take_if(chosen))
+                            const std::function<bool(const DeadLetter&)>& chosen,
+                            const std::function<bool(const DeadLetter&)>& replay) {
+  for (DeadLetter& letter : internal::System::of(system).dead_letters.take_if(chosen))
     if (!replay(letter)) internal::System::of(system).dead_letters.put_back(std::move(letter));
 }
 
-Status tell_again(const ActorSystem& system, const Deadletter& letter) {
+Status tell_again(const ActorSystem& system, const DeadLetter& letter) {
   const auto named = [&](std::string_view address) {
     return find_actor(system, address, NameMatch::exact, ActorScope::user).value_or(Pid());
   };
@@ -201,8 +201,8 @@ MemoryStatus inspect_memory(const ActorSystem& system) {
   return {evictor.memory_limit(), evictor.memory_in_use(), evictor.is_memory_exhausted()};
 }
 
-std::vector<DeadletterCount> dead_letters_by_cause(const ActorSystem& system) {
-  std::vector<DeadletterCount> counts;
+std::vector<DeadLetterCount> dead_letters_by_cause(const ActorSystem& system) {
+  std::vector<DeadLetterCount> counts;
   for (const auto& [cause, count] : internal::System::of(system).dead_letters.by_cause())
     counts.push_back({cause, count});
   return counts;
@@ -225,10 +225,10 @@ void set_system_threads(ActorSystem& system, std::size_t threads) {
   internal::System::of(system).dispatcher.set_system_threads(threads);
 }
 
-Result<std::size_t> ActorSystem::replay_dead_letters(const DeadletterQuery& query) {
+Result<std::size_t> ActorSystem::replay_dead_letters(const DeadLetterQuery& query) {
   if (!system_->running()) return fail(ErrorCode::actor_system_not_started);
   std::size_t sent = 0;
-  for (Deadletter& letter : system_->dead_letters.take(query)) {
+  for (DeadLetter& letter : system_->dead_letters.take(query)) {
     if (tell_again(*this, letter))
       ++sent;
     else

@@ -64,12 +64,12 @@ passivate_blocking(const Pid& pid, std::chrono::nanoseconds timeout = std::chron
 // Takes the dead letters for which `chosen` returns true, and calls `replay` for each. Those for
 // which that returns false are kept.
 GOAKT_API void replay_dead_letters_if(ActorSystem& system,
-                                      const std::function<bool(const Deadletter&)>& chosen,
-                                      const std::function<bool(const Deadletter&)>& replay);
+                                      const std::function<bool(const DeadLetter&)>& chosen,
+                                      const std::function<bool(const DeadLetter&)>& replay);
 // Sends a copy of a dead letter's message as a tell to the actor that now has the receiver's
 // address, or to its grain. After an error, the caller keeps the letter. Errors: invalid_message,
 // actor_not_found, grain_not_registered, and those of a tell.
-[[nodiscard]] GOAKT_API Status tell_again(const ActorSystem& system, const Deadletter& letter);
+[[nodiscard]] GOAKT_API Status tell_again(const ActorSystem& system, const DeadLetter& letter);
 
 // Measures how long a control message to the user guardian takes. Errors: dead if the system is not
 // running, request_timeout.
@@ -124,13 +124,13 @@ GOAKT_API MemoryStatus inspect_memory(const ActorSystem& system);
 
 // Number of dead letters since the start for one cause: "dead", "unhandled", ..., or "refused" if a
 // handler has rejected the message.
-struct DeadletterCount {
+struct DeadLetterCount {
   std::string_view cause;
   std::uint64_t count = 0;
 };
 
 // Always returns the same causes in the same order.
-GOAKT_API std::vector<DeadletterCount> dead_letters_by_cause(const ActorSystem& system);
+GOAKT_API std::vector<DeadLetterCount> dead_letters_by_cause(const ActorSystem& system);
 
 // Returns the number of asks that were dropped before their handler, because their callers no
 // longer waited.

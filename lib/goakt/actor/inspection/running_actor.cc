@@ -10,7 +10,7 @@
 #include "goakt/actor/message/type.h"
 #include "goakt/actor/quarantine/construction.h"
 #include "goakt/actor/quarantine/crash_log.h"
-#include "goakt/actor/quarantine/screening.h"
+#include "goakt/actor/quarantine/quarantine_filter.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/durable/activities/attempt.h"
 

@@ -47,7 +47,7 @@ class Waiter {
     if (completion_) completion_->finish(when_gone_ ? Status(fail(*when_gone_)) : Status());
   }
 
-  // Hands the duty to finish the completion to the caller.
+  // Hands the obligation to finish the completion to the caller.
   CompletionPtr release() { return std::move(completion_); }
 
  private:

@@ -49,7 +49,7 @@ std::vector<std::pair<std::string_view, std::uint64_t>> DeadLetters::by_cause() 
   return counts;
 }
 
-void DeadLetters::add(Deadletter letter) {
+void DeadLetters::add(DeadLetter letter) {
   total_.fetch_add(1, std::memory_order_relaxed);
   MutexLock lock(mutex_);
   ++by_cause_[cause_of(letter.reason)];
@@ -60,12 +60,12 @@ void DeadLetters::add(Deadletter letter) {
   keep(std::move(letter));
 }
 
-void DeadLetters::put_back(Deadletter letter) {
+void DeadLetters::put_back(DeadLetter letter) {
   MutexLock lock(mutex_);
   keep(std::move(letter));
 }
 
-void DeadLetters::keep(Deadletter letter) {
+void DeadLetters::keep(DeadLetter letter) {
   if (capacity_ == 0) return;
   if (at_limit(Limit::dead_letters, ring_.size() >= capacity_)) ring_.pop_front();
   ring_.push_back(std::move(letter));
@@ -84,7 +84,7 @@ bool matches_path(std::string_view path, std::string_view wanted) {
   return wanted.empty() || path == wanted || exact_name(path) == wanted;
 }
 
-bool matches(const Deadletter& letter, const DeadletterQuery& query) {
+bool matches(const DeadLetter& letter, const DeadLetterQuery& query) {
   return matches_path(letter.receiver, query.receiver) &&
          matches_path(letter.sender, query.sender) &&
          (query.type.empty() || letter.type == query.type) &&
@@ -99,7 +99,7 @@ bool is_too_large(const Message& message) {
   return !bytes || bytes->size() > DeadLetters::kMaxBody;
 }
 
-void record(System& system, Deadletter letter) {
+void record(System& system, DeadLetter letter) {
   // Nothing is lost with these, because replicators repair their differences.
   if (letter.receiver.ends_with("/" + std::string(names::kReplicator))) return;
   letter.reason = errors::in_one_line(letter.reason);
@@ -119,10 +119,10 @@ void record(System& system, Deadletter letter) {
 
 }  // namespace
 
-std::vector<Deadletter> DeadLetters::take_if(const std::function<bool(const Deadletter&)>& chosen) {
-  std::vector<Deadletter> taken;
+std::vector<DeadLetter> DeadLetters::take_if(const std::function<bool(const DeadLetter&)>& chosen) {
+  std::vector<DeadLetter> taken;
   MutexLock lock(mutex_);
-  std::erase_if(ring_, [&](Deadletter& letter) {
+  std::erase_if(ring_, [&](DeadLetter& letter) {
     if (!chosen(letter)) return false;
     taken.push_back(std::move(letter));
     return true;
@@ -130,8 +130,8 @@ std::vector<Deadletter> DeadLetters::take_if(const std::function<bool(const Dead
   return taken;
 }
 
-std::vector<Deadletter> DeadLetters::kept(const DeadletterQuery& query) const {
-  std::vector<Deadletter> found;
+std::vector<DeadLetter> DeadLetters::kept(const DeadLetterQuery& query) const {
+  std::vector<DeadLetter> found;
   {
     MutexLock lock(mutex_);
     for (auto it = ring_.rbegin(); it != ring_.rend() && found.size() < query.limit; ++it)
@@ -141,9 +141,9 @@ std::vector<Deadletter> DeadLetters::kept(const DeadletterQuery& query) const {
   return found;
 }
 
-std::vector<Deadletter> DeadLetters::take(const DeadletterQuery& query) {
-  std::vector<Deadletter> found;
-  std::deque<Deadletter> others;
+std::vector<DeadLetter> DeadLetters::take(const DeadLetterQuery& query) {
+  std::vector<DeadLetter> found;
+  std::deque<DeadLetter> others;
   MutexLock lock(mutex_);
   while (!ring_.empty()) {
     if (found.size() < query.limit && matches(ring_.back(), query))
@@ -182,7 +182,7 @@ void dead_letter(System& system, std::string receiver, Envelope* message, std::s
   if (is_exempt(*message->type)) return delete_envelope(message);
   const Pid sender = sender_of(message->origin);
   if (message->type == &message_type<WatchGrain>()) fail_grain_lookup(sender, receiver);
-  Deadletter letter;
+  DeadLetter letter;
   letter.sender = sender ? sender.path() : path_of(*system.no_sender);
   letter.receiver = std::move(receiver);
   message->next = nullptr;
@@ -199,7 +199,7 @@ void dead_letter(System& system, std::string_view sender, std::string_view recei
                  std::string_view type, std::string_view reason) {
   // The second is its name on the wire (remote/internal/payloads.cc).
   if (type == message_type<WakeUp>().name || type == "goakt::WakeUp") return;
-  Deadletter letter;
+  DeadLetter letter;
   letter.sender = sender;
   letter.receiver = receiver;
   letter.message = std::make_shared<Message>(Message::make<NoMessage>());

@@ -33,28 +33,28 @@ class DeadLetters {
 
   explicit DeadLetters(std::size_t capacity) : capacity_(capacity) {}
 
-  void add(Deadletter letter);
+  void add(DeadLetter letter);
 
   std::uint64_t total() const { return total_.load(std::memory_order_relaxed); }
 
   std::uint64_t count_for(std::string_view receiver) const;
   std::vector<std::pair<std::string_view, std::uint64_t>> by_cause() const;
   // Returns the matching letters, the newest last.
-  std::vector<Deadletter> kept(const DeadletterQuery& query = {}) const;
+  std::vector<DeadLetter> kept(const DeadLetterQuery& query = {}) const;
   // Removes the matching letters and returns them.
-  std::vector<Deadletter> take(const DeadletterQuery& query);
-  std::vector<Deadletter> take_if(const std::function<bool(const Deadletter&)>& chosen);
+  std::vector<DeadLetter> take(const DeadLetterQuery& query);
+  std::vector<DeadLetter> take_if(const std::function<bool(const DeadLetter&)>& chosen);
   // Keeps a letter that was taken, without counting it again.
-  void put_back(Deadletter letter);
+  void put_back(DeadLetter letter);
 
  private:
-  void keep(Deadletter letter) GOAKT_REQUIRES(mutex_);
+  void keep(DeadLetter letter) GOAKT_REQUIRES(mutex_);
 
   const std::size_t capacity_;
   std::atomic<std::uint64_t> total_{0};
   mutable Mutex mutex_;
   std::array<std::uint64_t, kCauses> by_cause_ GOAKT_GUARDED_BY(mutex_){};
-  std::deque<Deadletter> ring_ GOAKT_GUARDED_BY(mutex_);
+  std::deque<DeadLetter> ring_ GOAKT_GUARDED_BY(mutex_);
   std::map<std::string, std::uint64_t, std::less<>> by_receiver_ GOAKT_GUARDED_BY(mutex_);
 };
 

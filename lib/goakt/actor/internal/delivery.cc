@@ -55,7 +55,7 @@ template <Refused kThen>
     return deliver_specially(to, flags, message, kThen);
   if (this_thread.worker == nullptr && (flags & kDirectTell) == 0) {
     WorkerPool& pool = cell->system->dispatcher.normal();
-    if (Lane* lane = pool.lane()) {
+    if (SubmissionLane* lane = pool.lane()) {
       if (GOAKT_UNLIKELY((flags & kAdmission) != 0)) {
         bool accepted;
         if (Status room = reserve_room(*cell, generation, message, accepted); !room)

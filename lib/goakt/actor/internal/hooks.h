@@ -289,7 +289,7 @@ class QuarantineHooks {
 
   // A top-level actor is being spawned.
   virtual Status admit_actor(std::string_view name) const = 0;
-  // Called before each handler while System::screens_messages is set.
+  // Called before each handler while System::filters_messages is set.
   virtual Status admit_message(const Cell& cell, const Envelope& message) const = 0;
 };
 

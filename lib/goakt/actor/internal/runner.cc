@@ -184,18 +184,19 @@ void call_without_entry(Cell& cell, ReceiveContext& ctx, Envelope& message);
 }
 
 // Returns why the handler must not get the message, or null.
-[[gnu::noinline]] std::unique_ptr<Error> screen(const Cell& cell, const Envelope& message) {
+[[gnu::noinline]] std::unique_ptr<Error> apply_quarantine(const Cell& cell,
+                                                          const Envelope& message) {
   Status admitted = cell.system->hooks.quarantine->admit_message(cell, message);
   return admitted ? nullptr : std::make_unique<Error>(std::move(admitted).error());
 }
 
-bool screens_messages(const Cell& cell) {
-  return cell.system->screens_messages.load(std::memory_order_relaxed);
+bool filters_messages(const Cell& cell) {
+  return cell.system->filters_messages.load(std::memory_order_relaxed);
 }
 
 // Returns true if the message has been refused, and has become a dead letter.
 bool drop_if_held_off(Cell& cell, Envelope* message) {
-  const auto refusal = screen(cell, *message);
+  const auto refusal = apply_quarantine(cell, *message);
   if (!refusal) return false;
   fail_ask(*message, refusal->clone());
   dead_letter(cell, message, refusal->message());
@@ -208,8 +209,8 @@ void handle_timer(Cell& cell, ReceiveContext& ctx, Envelope& fired) {
   if (x == nullptr || !x->timers) return;
   Message message = x->timers->take(cell, *static_cast<TimerFired*>(fired.value()));
   if (!message) return;
-  if (screens_messages(cell))
-    if (const auto refusal = screen(cell, *message.get()))
+  if (filters_messages(cell))
+    if (const auto refusal = apply_quarantine(cell, *message.get()))
       return dead_letter(cell, message.release(), refusal->message());
   note_handling(&message.type());
   // From here on it is as if the actor had received this message.
@@ -309,7 +310,8 @@ void Runner::handle_durable(Cell& cell, Transactions& transactions, Envelope* me
   transactions.set_context(message->context);
   Access::envelope(ctx_) = message;
   Access::outcome(ctx_) = 0;
-  if (GOAKT_UNLIKELY(screens_messages(cell))) Access::rejection(ctx_) = screen(cell, *message);
+  if (GOAKT_UNLIKELY(filters_messages(cell)))
+    Access::rejection(ctx_) = apply_quarantine(cell, *message);
   if (GOAKT_LIKELY(Access::rejection(ctx_) == nullptr)) {
     const GateScope gated(transactions.gate());
     call_behaviour(cell, ctx_, *message);
@@ -356,7 +358,7 @@ template <bool kPlain>
   Envelope* const message = next_message(cell);
   if (message == nullptr) return false;
   if (drop_unwanted(cell, message)) return true;
-  if (!kPlain && GOAKT_UNLIKELY(screens_messages(cell)) && drop_if_held_off(cell, message))
+  if (!kPlain && GOAKT_UNLIKELY(filters_messages(cell)) && drop_if_held_off(cell, message))
     return true;
   if (GOAKT_LIKELY(message->type != kPostStart)) count_processed(cell);
   state_.handling.store(message->type, std::memory_order_release);
@@ -726,7 +728,7 @@ void drain_to_dead_letters(Cell& cell, Envelope* closed_inbox, std::string_view 
 void drain_mailbox(Cell& cell, Envelope* closed_inbox, const std::function<void(Envelope*)>& take) {
   CellExtension* extension = extension_or_null(cell);
   Admission* admission = extension == nullptr ? nullptr : extension->admission.get();
-  auto bury = [&](Envelope* message) {
+  auto dead_letter = [&](Envelope* message) {
     if (message->type == kPostStart) return delete_envelope(message);
     if (admission != nullptr) free_places(*admission, 1);
     take(message);
@@ -738,13 +740,13 @@ void drain_mailbox(Cell& cell, Envelope* closed_inbox, const std::function<void(
   while (Envelope* message = cell.local_head) {
     cell.local_head = message->next;
     count_shared(cell, -1);
-    bury(message);
+    dead_letter(message);
   }
   if (extension != nullptr && extension->queue != nullptr)
     while (Envelope* message = pop_queue(cell, *extension)) take(message);
   while (Envelope* message = closed_inbox) {
     closed_inbox = message->next;
-    bury(message);
+    dead_letter(message);
   }
   cell.local_tail = nullptr;
   if (admission == nullptr) cell.local_count.store(0, std::memory_order_relaxed);

@@ -237,7 +237,7 @@ Status System::start() {
                         Directive::escalate);
   death_watch = &make_guardian(*this, system_guardian, names::kDeathWatch,
                                std::make_unique<Guardian>(), nothing, Directive::escalate);
-  dead_letter_actor = &make_guardian(*this, system_guardian, names::kDeadletter,
+  dead_letter_actor = &make_guardian(*this, system_guardian, names::kDeadLetter,
                                      std::make_unique<Guardian>(), nothing, Directive::resume);
   hooks.notify(&Feature::on_start);
   passivator.start();

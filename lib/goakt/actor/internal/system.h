@@ -100,7 +100,7 @@ class System {
       "goakt://" + name + "@" + options.host + ":" + std::to_string(options.port) + "/";
   // Turns do more than call handlers: they are timed or traced, or they screen messages.
   std::atomic<bool> is_instrumented{options.metrics || options.tracer != nullptr};
-  std::atomic<bool> screens_messages{false};  // see QuarantineHooks
+  std::atomic<bool> filters_messages{false};  // see QuarantineHooks
   // For the features. The core only keeps them for as long as its cells and timers exist.
   const std::shared_ptr<const ClusterPorts> ports_owner;
   const ClusterPorts& ports = *ports_owner;
@@ -112,9 +112,9 @@ class System {
 
   bool running() const { return state.load(std::memory_order_acquire) == State::running; }
 
-  void screen_messages(bool screens) {
-    screens_messages = screens;
-    is_instrumented = screens || options.metrics || options.tracer != nullptr;
+  void filter_messages(bool filters) {
+    filters_messages = filters;
+    is_instrumented = filters || options.metrics || options.tracer != nullptr;
   }
 
   // Milliseconds since the construction of the system, coarse.

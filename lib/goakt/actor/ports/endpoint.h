@@ -27,7 +27,7 @@ class FlowEndpoint {
     created,
     running,   // entered by each start and restart, and when a move is given up
     settling,  // the actor is about to move
-    hurrying,  // the move no longer waits for is_settled()
+    forced,    // the move no longer waits for is_settled()
     ended,     // the actor has stopped, or runs on another node
   };
 

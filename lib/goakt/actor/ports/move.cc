@@ -44,18 +44,18 @@ void stay(Cell& cell, Error why) {
   take_departure(cell)->report(unexpected(std::move(why)));
 }
 
-// Returns true if the actor has no work left that cannot move. From `hurry_at` on, the rest of a
+// Returns true if the actor has no work left that cannot move. From `force_at` on, the rest of a
 // long mailbox is left to the new node.
-Result<bool> finish_work(Cell& cell, const MailboxMark& mark, TimePoint hurry_at) {
+Result<bool> finish_work(Cell& cell, const MailboxMark& mark, TimePoint force_at) {
   const CellExtension& x = extension_of(cell);
   if (departure_of(cell)->is_reported()) return fail(ErrorCode::request_timeout);
   if (cell.has(kStopping)) return fail(ErrorCode::dead);
   if (cell.has(kSuspended)) return fail(ErrorCode::suspended);
-  const bool hurries = cell.system->clock.now() >= hurry_at;
-  if (mark.is_reached(cell) || hurries) cell.masked |= kMaskDeparting;
-  enter_flow_phase(cell, hurries ? FlowEndpoint::Phase::hurrying : FlowEndpoint::Phase::settling);
+  const bool is_forced = cell.system->clock.now() >= force_at;
+  if (mark.is_reached(cell) || is_forced) cell.masked |= kMaskDeparting;
+  enter_flow_phase(cell, is_forced ? FlowEndpoint::Phase::forced : FlowEndpoint::Phase::settling);
   return cell.masked == kMaskDeparting && x.async == nullptr && x.requests == nullptr &&
-         (!x.flow || hurries || x.flow->is_settled());
+         (!x.flow || is_forced || x.flow->is_settled());
 }
 
 // Each descendant holds `token` until it has had a turn.
@@ -105,7 +105,7 @@ void move_unstarted(Cell& cell) {
   cell.system->hooks.moves->on_stopped_for_move(cell);
 }
 
-void depart(Cell& cell, const std::shared_ptr<Departure>& departure, TimePoint hurry_at) {
+void depart(Cell& cell, const std::shared_ptr<Departure>& departure, TimePoint force_at) {
   if (cell.has(kDeparting)) {
     departure->report(fail(ErrorCode::relocation_in_progress, "the actor is moving already"));
     return;
@@ -117,8 +117,8 @@ void depart(Cell& cell, const std::shared_ptr<Departure>& departure, TimePoint h
   // Before the mark is taken, so that it includes the last message for a consumer.
   enter_flow_phase(cell, FlowEndpoint::Phase::settling);
   poll_in_turn(
-      cell, [mark = MailboxMark(cell), hurry_at, probe = DescendantProbe()](Cell& actor) mutable {
-        auto is_ready = finish_work(actor, mark, hurry_at);
+      cell, [mark = MailboxMark(cell), force_at, probe = DescendantProbe()](Cell& actor) mutable {
+        auto is_ready = finish_work(actor, mark, force_at);
         if (is_ready && !(*is_ready && probe.have_all_responded(actor))) return false;
         if (is_ready)
           stop_for_move(actor);
@@ -208,9 +208,9 @@ std::function<void()> begin_move(const Pid& actor, Duration grace,
     if (!departure->has_begun) departure->report(fail(ErrorCode::dead));
   });
   internal::post(actor, [departure, finally = std::move(finally),
-                         hurry_at = time_after(now, grace / 2)](Cell& cell) {
+                         force_at = time_after(now, grace / 2)](Cell& cell) {
     departure->has_begun = true;
-    internal::depart(cell, departure, hurry_at);
+    internal::depart(cell, departure, force_at);
   });
   return [departure] { departure->report(fail(ErrorCode::request_canceled)); };
 }

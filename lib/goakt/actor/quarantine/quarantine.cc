@@ -33,7 +33,7 @@ void Quarantine::change(const std::function<void(CrashLog&)>& apply) {
   log_ = std::move(changed);
   judge();
   lock.unlock();
-  if (is_kept()) keeper_.on_change();
+  if (is_kept()) store_.on_change();
 }
 
 void Quarantine::merge(const CrashLog& other) {
@@ -59,7 +59,7 @@ bool Quarantine::was_taken_over_last(const NodeProcess& process, WallTime time) 
 void Quarantine::release(std::string_view name, Done done) {
   change([&](CrashLog& log) { log.release(name); });
   if (is_kept())
-    keeper_.share(std::move(done));
+    store_.share(std::move(done));
   else if (done)
     done();
 }
@@ -71,7 +71,7 @@ void Quarantine::refresh() {
 
 void Quarantine::judge() {
   verdicts_ =
-      std::make_shared<const std::vector<Verdict>>(log_.verdicts(keeper_.here, clock_.wall()));
+      std::make_shared<const std::vector<Verdict>>(log_.verdicts(store_.here, clock_.wall()));
   has_verdicts_.store(!verdicts_->empty(), std::memory_order_release);
   std::uint64_t types = 0;
   for (const Verdict& verdict : *verdicts_)
@@ -125,7 +125,7 @@ Status Quarantine::admit_taken_over(const NodeProcess& process, std::uint32_t co
   for (const Verdict& verdict : *verdicts_)
     if (verdict.scope == Verdict::Scope::takeovers && verdict.note.process == process &&
         time >= verdict.note.takeovers_since &&
-        clock_.wall() < end_of_takeover_delay(verdict.note, count, keeper_.here))
+        clock_.wall() < end_of_takeover_delay(verdict.note, count, store_.here))
       return unexpected(verdict.error());
   return {};
 }

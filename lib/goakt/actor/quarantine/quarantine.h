@@ -20,14 +20,14 @@ namespace goakt {
 class ActorSystem;
 
 // The crash log of a node, and the verdicts that follow from it. The runtime asks it before it runs
-// the code of an actor; the node stores the log and shares it (node/crash_keeper.h).
+// the code of an actor; the node stores the log and shares it (node/crash_log_store.h).
 // Thread-safe, and no function blocks.
 class GOAKT_API Quarantine {
  public:
   using Done = std::function<void()>;
 
   // What stores the log. No function may block.
-  struct Keeper {
+  struct StoreHooks {
     std::string here;  // the remoting address of this node
     // Called after each change of the log.
     std::function<void()> on_change;
@@ -42,18 +42,18 @@ class GOAKT_API Quarantine {
   Quarantine(const Clock& clock, std::function<void(bool)> has_verdicts_on_messages);
 
   // Call it once, before the system starts.
-  void open(Keeper keeper) { keeper_ = std::move(keeper); }
+  void open(StoreHooks store) { store_ = std::move(store); }
 
   // Returns false if the log ends with the process, as in programs that embed the library.
-  bool is_kept() const { return keeper_.share != nullptr; }
+  bool is_kept() const { return store_.share != nullptr; }
 
   // From `done` until the next call of either function, the end of this process counts as a crash
   // of that actor. `done` is not called while the node stops. Both require is_kept().
   void begin_attempt(Blame blame, Done done) {
-    keeper_.begin_attempt(std::move(blame), std::move(done));
+    store_.begin_attempt(std::move(blame), std::move(done));
   }
 
-  void end_attempt() { keeper_.end_attempt(); }
+  void end_attempt() { store_.end_attempt(); }
 
   // -- The log
 
@@ -95,7 +95,7 @@ class GOAKT_API Quarantine {
 
   const Clock& clock_;
   const std::function<void(bool)> has_verdicts_on_messages_;
-  Keeper keeper_;
+  StoreHooks store_;
   std::atomic<bool> has_verdicts_{false};
   // Has a bit for each type with a verdict, so that most other messages need no lock.
   std::atomic<std::uint64_t> types_{0};

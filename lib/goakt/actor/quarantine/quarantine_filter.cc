@@ -1,4 +1,4 @@
-#include "goakt/actor/quarantine/screening.h"
+#include "goakt/actor/quarantine/quarantine_filter.h"
 
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/actor/internal/extension.h"
@@ -11,17 +11,17 @@
 
 namespace goakt::internal {
 
-Screening::Screening(System& system)
-    : quarantine(system.clock, [&system](bool screens) { system.screen_messages(screens); }) {}
+QuarantineFilter::QuarantineFilter(System& system)
+    : quarantine(system.clock, [&system](bool filters) { system.filter_messages(filters); }) {}
 
-Status Screening::admit_message(const Cell& cell, const Envelope& message) const {
+Status QuarantineFilter::admit_message(const Cell& cell, const Envelope& message) const {
   return quarantine.admit_message(cell.kind->name, message.type->name, [&] {
     return has_history(cell, 0) ? std::string() : digest_of_message(message);
   });
 }
 
 Quarantine& quarantine_of(const System& system) {
-  return static_cast<Screening&>(*system.hooks.quarantine).quarantine;
+  return static_cast<QuarantineFilter&>(*system.hooks.quarantine).quarantine;
 }
 
 bool has_history(const Cell& cell, std::uint64_t current) noexcept {

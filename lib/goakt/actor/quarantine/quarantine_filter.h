@@ -14,9 +14,9 @@ namespace goakt::internal {
 class System;
 
 // Applies the verdicts of the Quarantine to the actors of a system.
-class Screening final : public QuarantineHooks {
+class QuarantineFilter final : public QuarantineHooks {
  public:
-  explicit Screening(System& system);
+  explicit QuarantineFilter(System& system);
 
   Status admit_actor(std::string_view name) const override { return quarantine.admit(name); }
 

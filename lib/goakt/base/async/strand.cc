@@ -96,12 +96,12 @@ Task<> Strand::sleep(Duration duration) {
   co_await elapsed;
 }
 
-void Wakeup::set() {
+void Notification::set() {
   state_->is_set = true;
   state_->signal.notify(strand_);
 }
 
-Task<> Wakeup::wait_for(Duration timeout) {
+Task<> Notification::wait_for(Duration timeout) {
   const std::uint64_t wait = ++state_->waits;
   if (!state_->is_set) {
     strand_.after(timeout, [&strand = strand_, state = state_, wait] {

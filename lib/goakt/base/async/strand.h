@@ -292,9 +292,9 @@ class Waiters {
 };
 
 // Lets one coroutine wait, for a limited time, until something has happened.
-class Wakeup {
+class Notification {
  public:
-  explicit Wakeup(Strand& strand) : strand_(strand) {}
+  explicit Notification(Strand& strand) : strand_(strand) {}
 
   // Ends the current wait or, if there is none, the next one.
   void set();

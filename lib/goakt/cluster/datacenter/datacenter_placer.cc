@@ -5,7 +5,7 @@
 #include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/cluster/datacenter/endpoint_search.h"
 #include "goakt/remote/actor_calls.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 
 #include <chrono>
 #include <cstddef>

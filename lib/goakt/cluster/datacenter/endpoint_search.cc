@@ -4,7 +4,7 @@
 #include "goakt/base/async/first_result.h"
 #include "goakt/base/async/strand.h"
 #include "goakt/base/random.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
 
 #include <algorithm>
@@ -40,7 +40,7 @@ constexpr std::size_t kMaxAttempts = 32;
 struct EndpointSearch {
   std::weak_ptr<remote::Client> client;
   wire::FindActor request;
-  coro::Wakeup responded;
+  coro::Notification responded;
   std::size_t open = 0;
   // The first response that is final.
   std::optional<Result<SearchResult>> result = {};
@@ -100,8 +100,8 @@ void search_endpoints(std::weak_ptr<remote::Client> client, controlplane::Record
     if (const auto open = client.lock()) open->runtime().after(delay, std::move(task));
   };
   const auto strand = std::make_shared<coro::Strand>(sender->runtime().clock(), timers.inlined());
-  const auto search = std::make_shared<EndpointSearch>(
-      EndpointSearch{std::move(client), {std::move(actor), datacenter.id}, coro::Wakeup(*strand)});
+  const auto search = std::make_shared<EndpointSearch>(EndpointSearch{
+      std::move(client), {std::move(actor), datacenter.id}, coro::Notification(*strand)});
   // A system that stops drops its timers, and with them the strand.
   const auto outcome = std::make_shared<CertainResult<SearchResult>>(std::move(done));
   strand->serve<SearchResult>(std::bind_front(&FirstResult<SearchResult>::report, outcome), [&] {

@@ -1,4 +1,4 @@
-#include "goakt/cluster/dmap/session.h"
+#include "goakt/cluster/dmap/resp_session.h"
 
 #include "goakt/base/limits.h"
 #include "goakt/base/text.h"

@@ -3,7 +3,7 @@
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/limits.h"
 #include "goakt/cluster/members/io/membership.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
 
 namespace goakt::cluster {

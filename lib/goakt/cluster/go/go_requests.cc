@@ -11,7 +11,7 @@
 
 namespace goakt::cluster {
 
-coro::Task<Status> spawn_on_go_node(wire::Caller& peers, NodeAddress node, std::string record,
+coro::Task<Status> spawn_on_go_node(wire::RpcClient& peers, NodeAddress node, std::string record,
                                     bool may_run_elsewhere, Duration timeout) {
   coro::Strand& strand = coro::Strand::current();
   internalpb::Actor actor;
@@ -40,7 +40,7 @@ coro::Task<Status> spawn_on_go_node(wire::Caller& peers, NodeAddress node, std::
   co_return co_await response;
 }
 
-coro::Task<Result<std::vector<Address>>> list_go_actors(wire::Caller& peers, NodeAddress node,
+coro::Task<Result<std::vector<Address>>> list_go_actors(wire::RpcClient& peers, NodeAddress node,
                                                         Duration timeout) {
   coro::Strand& strand = coro::Strand::current();
   const std::array<std::string_view, 2> parents{names::kSingletonManager, names::kUserGuardian};
@@ -55,7 +55,7 @@ coro::Task<Result<std::vector<Address>>> list_go_actors(wire::Caller& peers, Nod
   co_return std::move(actors);
 }
 
-Result<std::vector<Address>> await_go_actors(wire::Caller& peers, const NodeAddress& node,
+Result<std::vector<Address>> await_go_actors(wire::RpcClient& peers, const NodeAddress& node,
                                              Duration timeout) {
   return coro::block_on([&] { return list_go_actors(peers, node, timeout); });
 }

@@ -16,14 +16,14 @@ namespace goakt::cluster {
 
 // Lets the node start an actor from its encoded record, whose name must be free. GoAkt chooses the
 // node of a singleton itself, so a singleton remains one only with `may_run_elsewhere`.
-coro::Task<Status> spawn_on_go_node(wire::Caller& peers, NodeAddress node, std::string record,
+coro::Task<Status> spawn_on_go_node(wire::RpcClient& peers, NodeAddress node, std::string record,
                                     bool may_run_elsewhere, Duration timeout);
 
 // Returns the singletons and the top-level actors that run on the node.
-coro::Task<Result<std::vector<Address>>> list_go_actors(wire::Caller& peers, NodeAddress node,
+coro::Task<Result<std::vector<Address>>> list_go_actors(wire::RpcClient& peers, NodeAddress node,
                                                         Duration timeout);
 // The same, but blocks.
-GOAKT_API Result<std::vector<Address>> await_go_actors(wire::Caller& peers, const NodeAddress& node,
-                                                       Duration timeout);
+GOAKT_API Result<std::vector<Address>> await_go_actors(wire::RpcClient& peers,
+                                                       const NodeAddress& node, Duration timeout);
 
 }  // namespace goakt::cluster

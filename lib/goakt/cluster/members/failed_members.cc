@@ -11,39 +11,39 @@ namespace goakt::cluster {
 
 namespace {
 
-bool is_in_cluster(Sighting::State state) {
-  return state == Sighting::State::alive || state == Sighting::State::suspect;
+bool is_in_cluster(Observation::State state) {
+  return state == Observation::State::alive || state == Observation::State::suspect;
 }
 
-bool is_listed(const Absence& entry) {
-  return entry.state == Absence::State::failed;
+bool is_listed(const FailureRecord& entry) {
+  return entry.state == FailureRecord::State::failed;
 }
 
-template <class SightingOrAbsence>
-std::pair<std::string, std::int64_t> id_and_birthdate(const SightingOrAbsence& member) {
+template <class ObservationOrRecord>
+std::pair<std::string, std::int64_t> id_and_birthdate(const ObservationOrRecord& member) {
   return {member.node.peers_address(), member.birthdate};
 }
 
 // Returns true if `member` is a later process at the address, or with the name, of `entry`.
-bool is_successor(const Sighting& member, const Absence& entry) {
+bool is_successor(const Observation& member, const FailureRecord& entry) {
   if (member.node.peers_address() == entry.node.peers_address())
     return member.birthdate != entry.birthdate;
   return !entry.node.name.empty() && member.node.name == entry.node.name;
 }
 
-bool shares_name(const Sighting& member, std::span<const Sighting> members) {
-  return !member.node.name.empty() && std::ranges::any_of(members, [&](const Sighting& other) {
+bool shares_name(const Observation& member, std::span<const Observation> members) {
+  return !member.node.name.empty() && std::ranges::any_of(members, [&](const Observation& other) {
     return &other != &member && is_in_cluster(other.state) && other.node.name == member.node.name;
   });
 }
 
 // Both are about the same process.
-void merge_absence(Absence& ours, const Absence& theirs) {
-  const auto absence_of = [](const Absence& entry) {
-    return std::pair(entry.state == Absence::State::left, entry.round);
+void merge_record(FailureRecord& ours, const FailureRecord& theirs) {
+  const auto failure_of = [](const FailureRecord& entry) {
+    return std::pair(entry.state == FailureRecord::State::left, entry.round);
   };
-  if (absence_of(ours) < absence_of(theirs)) ours = theirs;
-  if (absence_of(ours) != absence_of(theirs)) return;
+  if (failure_of(ours) < failure_of(theirs)) ours = theirs;
+  if (failure_of(ours) != failure_of(theirs)) return;
   ours.state = std::max(ours.state, theirs.state);
   ours.since = std::min(ours.since, theirs.since);
   ours.cluster_size = std::max(ours.cluster_size, theirs.cluster_size);
@@ -52,9 +52,9 @@ void merge_absence(Absence& ours, const Absence& theirs) {
 
 }  // namespace
 
-void FailedMembers::observe(std::span<const Sighting> members, WallTime now) {
+void FailedMembers::observe(std::span<const Observation> members, WallTime now) {
   std::map<Process, Seen> seen;
-  for (const Sighting& member : members) {
+  for (const Observation& member : members) {
     const Process process = id_and_birthdate(member);
     const auto known = seen_.find(process);
     const Seen before = known != seen_.end()
@@ -70,92 +70,93 @@ void FailedMembers::observe(std::span<const Sighting> members, WallTime now) {
   trim(now);
   dismiss_replaced(members);
   const std::uint32_t size = count(members);
-  for (const Sighting& member : members)
-    if (member.state == Sighting::State::alive)
+  for (const Observation& member : members)
+    if (member.state == Observation::State::alive)
       seen[id_and_birthdate(member)] = {member.state, size, shares_name(member, members)};
   seen_ = std::move(seen);
 }
 
-void FailedMembers::note_change(const Sighting& member, const Seen& before) {
-  Absence* const entry = find(id_and_birthdate(member));
+void FailedMembers::note_change(const Observation& member, const Seen& before) {
+  FailureRecord* const entry = find(id_and_birthdate(member));
   if (is_in_cluster(member.state)) {
-    if (entry != nullptr) entry->state = std::max(entry->state, Absence::State::returned);
+    if (entry != nullptr) entry->state = std::max(entry->state, FailureRecord::State::returned);
     return;
   }
-  Absence absence{.node = member.node,
-                  .birthdate = member.birthdate,
-                  .since = member.since.time_since_epoch().count(),
-                  .state = member.state == Sighting::State::left ? Absence::State::left
-                                                                 : Absence::State::failed,
-                  .cluster_size = before.cluster_size};
-  if (before.shares_name) absence.node.name.clear();
-  if (entry == nullptr) return entries_.push_back(std::move(absence));
-  absence.round = entry->round + (entry->state == Absence::State::returned ? 1 : 0);
-  merge_absence(*entry, absence);
+  FailureRecord record{.node = member.node,
+                       .birthdate = member.birthdate,
+                       .since = member.since.time_since_epoch().count(),
+                       .state = member.state == Observation::State::left
+                                    ? FailureRecord::State::left
+                                    : FailureRecord::State::failed,
+                       .cluster_size = before.cluster_size};
+  if (before.shares_name) record.node.name.clear();
+  if (entry == nullptr) return entries_.push_back(std::move(record));
+  record.round = entry->round + (entry->state == FailureRecord::State::returned ? 1 : 0);
+  merge_record(*entry, record);
 }
 
-void FailedMembers::dismiss_replaced(std::span<const Sighting> members) {
+void FailedMembers::dismiss_replaced(std::span<const Observation> members) {
   for (auto entry = entries_.begin(); entry != entries_.end(); ++entry) {
-    const auto succeeds = [&](const Sighting& member) {
+    const auto succeeds = [&](const Observation& member) {
       return is_in_cluster(member.state) && is_successor(member, *entry);
     };
     // The successor may have come and gone while this copy was out of date.
-    const auto has_succeeded = [&](const Absence& later) {
+    const auto has_succeeded = [&](const FailureRecord& later) {
       return later.birthdate > entry->birthdate &&
              later.node.peers_address() == entry->node.peers_address();
     };
     if (is_listed(*entry) && (std::ranges::any_of(members, succeeds) ||
                               std::any_of(std::next(entry), entries_.end(), has_succeeded)))
-      entry->state = Absence::State::dismissed;
+      entry->state = FailureRecord::State::dismissed;
   }
   // A member that only makes up for an orderly leave does not raise the count above what it was.
-  for (Absence& entry : entries_)
+  for (FailureRecord& entry : entries_)
     if (is_listed(entry) && count(members) > entry.cluster_size)
-      entry.state = Absence::State::dismissed;
+      entry.state = FailureRecord::State::dismissed;
 }
 
-std::uint32_t FailedMembers::count(std::span<const Sighting> members) {
+std::uint32_t FailedMembers::count(std::span<const Observation> members) {
   std::set<std::string> ids;
-  for (const Absence& entry : entries_)
+  for (const FailureRecord& entry : entries_)
     if (is_listed(entry)) ids.insert(entry.node.peers_address());
-  for (const Sighting& member : members) {
+  for (const Observation& member : members) {
     // The entries can be ahead of gossip, and behind it.
-    const Absence* const entry = find(id_and_birthdate(member));
-    if (member.state != Sighting::State::left &&
-        (entry == nullptr || entry->state == Absence::State::returned))
+    const FailureRecord* const entry = find(id_and_birthdate(member));
+    if (member.state != Observation::State::left &&
+        (entry == nullptr || entry->state == FailureRecord::State::returned))
       ids.insert(member.node.peers_address());
   }
   return static_cast<std::uint32_t>(ids.size());
 }
 
-void FailedMembers::merge(std::span<const Absence> theirs, WallTime now) {
-  for (const Absence& absence : theirs) {
-    if (Absence* const entry = find(id_and_birthdate(absence)))
-      merge_absence(*entry, absence);
+void FailedMembers::merge(std::span<const FailureRecord> theirs, WallTime now) {
+  for (const FailureRecord& record : theirs) {
+    if (FailureRecord* const entry = find(id_and_birthdate(record)))
+      merge_record(*entry, record);
     else
-      entries_.push_back(absence);
+      entries_.push_back(record);
   }
   trim(now);
 }
 
 bool FailedMembers::forget(std::string_view id) {
   bool is_found = false;
-  for (Absence& entry : entries_) {
+  for (FailureRecord& entry : entries_) {
     if (!is_listed(entry) || entry.node.peers_address() != id) continue;
-    entry.state = Absence::State::dismissed;
+    entry.state = FailureRecord::State::dismissed;
     is_found = true;
   }
   return is_found;
 }
 
-std::vector<Absence> FailedMembers::failed() const {
-  std::vector<Absence> listed;
+std::vector<FailureRecord> FailedMembers::failed() const {
+  std::vector<FailureRecord> listed;
   std::ranges::copy_if(entries_, std::back_inserter(listed), is_listed);
   return listed;
 }
 
-Absence* FailedMembers::find(const Process& process) {
-  const auto found = std::ranges::find_if(entries_, [&](const Absence& entry) {
+FailureRecord* FailedMembers::find(const Process& process) {
+  const auto found = std::ranges::find_if(entries_, [&](const FailureRecord& entry) {
     return entry.birthdate == process.second && entry.node.peers_address() == process.first;
   });
   return found == entries_.end() ? nullptr : &*found;
@@ -165,10 +166,10 @@ void FailedMembers::trim(WallTime now) {
   const std::int64_t expired = (now - kRetention).time_since_epoch().count();
   // An entry from a clock that is far ahead would never expire, and would crowd out the others.
   const std::int64_t implausible = (now + kRetention).time_since_epoch().count();
-  std::erase_if(entries_, [&](const Absence& entry) {
+  std::erase_if(entries_, [&](const FailureRecord& entry) {
     return entry.since <= expired || entry.since > implausible || entry.node.host.empty();
   });
-  std::ranges::sort(entries_, {}, [](const Absence& entry) {
+  std::ranges::sort(entries_, {}, [](const FailureRecord& entry) {
     return std::tuple(entry.since, entry.birthdate, entry.node.peers_address());
   });
   while (entries_.size() > kMaxEntries) {

@@ -17,7 +17,7 @@
 namespace goakt::cluster {
 
 // What gossip says about one process at one moment.
-struct Sighting {
+struct Observation {
   enum class State : std::uint8_t { alive, suspect, failed, left };
 
   NodeMeta node;
@@ -31,7 +31,7 @@ struct Sighting {
 };
 
 // What has become of a process that gossip has lost. Plain value.
-struct Absence {
+struct FailureRecord {
   // Within one round, a later state overrides an earlier one. `left` overrides all rounds.
   enum class State : std::uint8_t {
     failed,
@@ -53,7 +53,7 @@ struct Absence {
   // The number of members, present or failed, when the process last responded.
   std::uint32_t cluster_size = 0;
 
-  bool operator==(const Absence&) const = default;
+  bool operator==(const FailureRecord&) const = default;
 };
 
 // The members that have failed and that operators should still see
@@ -69,17 +69,17 @@ class GOAKT_API FailedMembers {
   static constexpr std::size_t kMaxEntries = 64;
 
   // Takes all members that gossip knows. Call it after each change, with views in their order.
-  void observe(std::span<const Sighting> members, WallTime now);
+  void observe(std::span<const Observation> members, WallTime now);
   // Adds what another member knows.
-  void merge(std::span<const Absence> theirs, WallTime now);
+  void merge(std::span<const FailureRecord> theirs, WallTime now);
   // Returns false if no member with that id has failed.
   bool forget(std::string_view id);
 
   // Returns the members that have failed, the earliest failure first.
-  std::vector<Absence> failed() const;
+  std::vector<FailureRecord> failed() const;
 
   // Returns what other members merge.
-  const std::vector<Absence>& entries() const { return entries_; }
+  const std::vector<FailureRecord>& entries() const { return entries_; }
 
  private:
   // The id and the birthdate.
@@ -87,21 +87,21 @@ class GOAKT_API FailedMembers {
 
   // What the last observations have shown of a process.
   struct Seen {
-    Sighting::State state = Sighting::State::alive;
+    Observation::State state = Observation::State::alive;
     // These are from the last one in which it was not suspect: a member that has joined afterwards
     // may be its replacement.
     std::uint32_t cluster_size = 0;
     bool shares_name = false;
   };
 
-  Absence* find(const Process& process);
-  void note_change(const Sighting& member, const Seen& before);
-  void dismiss_replaced(std::span<const Sighting> members);
+  FailureRecord* find(const Process& process);
+  void note_change(const Observation& member, const Seen& before);
+  void dismiss_replaced(std::span<const Observation> members);
   // Returns the number of members that are present or have failed.
-  std::uint32_t count(std::span<const Sighting> members);
+  std::uint32_t count(std::span<const Observation> members);
   void trim(WallTime now);
 
-  std::vector<Absence> entries_;  // the oldest first
+  std::vector<FailureRecord> entries_;  // the oldest first
   std::map<Process, Seen> seen_;
 };
 

@@ -9,9 +9,9 @@
 
 namespace goakt::cluster {
 
-// Whether a member can run actors and perform duties, as this node sees it
-// (docs/design/030-member-health-and-duties.md). It decides who does the work. It never decides who
-// owns a name, so an outdated value costs time but causes no duplicate.
+// Whether a member can run actors and coordinate, as this node sees it
+// (docs/design/030-member-health-and-the-coordinator.md). It decides who does the work. It never
+// decides who owns a name, so an outdated value costs time but causes no duplicate.
 enum class MemberHealth : std::uint8_t {
   working,
   // It is starting, or its lease in the store has lapsed.

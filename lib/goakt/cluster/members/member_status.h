@@ -58,7 +58,7 @@ struct GOAKT_API MemberStatus {
   bool is_overloaded = false;
 
   // Its FailedMembers::entries(). Set only while the status is in transit.
-  std::vector<Absence> absences = {};
+  std::vector<FailureRecord> absences = {};
 
   // Returns false if these are the defaults, so that its kinds of grains are unknown.
   bool has_reported() const { return sequence != 0; }

@@ -5,7 +5,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/members/heartbeat.h"
 #include "goakt/cluster/names/record_checksums.h"
-#include "goakt/cluster/names/session.h"
+#include "goakt/cluster/names/registry_session.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/store.h"
 

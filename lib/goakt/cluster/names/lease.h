@@ -104,7 +104,7 @@ class Lease {
   bool is_suspended_ = false;
   // The calls of renew() that wait for the next request.
   coro::Waiters<NodeSession> renewals_;
-  coro::Wakeup wakeup_{*strand_};
+  coro::Notification wakeup_{*strand_};
   std::string last_error_;
 };
 

@@ -7,7 +7,7 @@
 #include "goakt/base/export.h"
 #include "goakt/cluster/names/address_cache.h"
 #include "goakt/cluster/names/claims.h"
-#include "goakt/cluster/names/session.h"
+#include "goakt/cluster/names/registry_session.h"
 #include "goakt/cluster/store/store.h"
 
 #include <cstddef>

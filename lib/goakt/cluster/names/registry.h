@@ -10,7 +10,7 @@
 #include "goakt/cluster/names/address_cache.h"
 #include "goakt/cluster/names/claims.h"
 #include "goakt/cluster/names/lookup.h"
-#include "goakt/cluster/names/session.h"
+#include "goakt/cluster/names/registry_session.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/store/store.h"

@@ -1,4 +1,4 @@
-#include "goakt/cluster/names/session.h"
+#include "goakt/cluster/names/registry_session.h"
 
 #include "goakt/base/assert.h"
 #include "goakt/base/limits.h"

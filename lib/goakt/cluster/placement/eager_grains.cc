@@ -48,7 +48,8 @@ std::vector<GrainBatch> share_grains(std::vector<StoreEntry> entries,
 }
 
 // Returns the failures of the last target.
-coro::Task<std::vector<wire::NotRelocated>> activate_batch(wire::Caller& peers, GrainBatch batch) {
+coro::Task<std::vector<wire::NotRelocated>> activate_batch(wire::RpcClient& peers,
+                                                           GrainBatch batch) {
   std::vector<wire::NotRelocated> failures;
   for (const NodeAddress& target : batch.targets) {
     if (batch.records.empty()) break;
@@ -74,7 +75,7 @@ coro::Task<std::vector<wire::NotRelocated>> activate_batch(wire::Caller& peers, 
 }  // namespace
 
 coro::Task<std::vector<wire::NotRelocated>> activate_eager_grains(
-    wire::Caller& peers, std::vector<StoreEntry> entries, std::vector<NodeAddress> go_nodes) {
+    wire::RpcClient& peers, std::vector<StoreEntry> entries, std::vector<NodeAddress> go_nodes) {
   std::vector<wire::NotRelocated> failures;
   // One after another, so that no request times out while it waits for the others.
   auto batches = share_grains(std::move(entries), std::move(go_nodes), peers.max_batch_bytes());

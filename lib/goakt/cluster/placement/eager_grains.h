@@ -17,6 +17,6 @@ namespace goakt::cluster {
 // GoAkt replaces the record of each grain, or removes it if the activation fails. Therefore only
 // grains whose requests have not arrived remain released.
 coro::Task<std::vector<wire::NotRelocated>> activate_eager_grains(
-    wire::Caller& peers, std::vector<StoreEntry> entries, std::vector<NodeAddress> go_nodes);
+    wire::RpcClient& peers, std::vector<StoreEntry> entries, std::vector<NodeAddress> go_nodes);
 
 }  // namespace goakt::cluster

@@ -146,12 +146,12 @@ bool shares_grains(const KnownMember& member) {
          member.host.status.has_reported();
 }
 
-coro::Task<Result<std::vector<GrainHost>>> survey_grains(wire::Caller& peers,
-                                                         std::vector<KnownMember> members) {
+coro::Task<Result<std::vector<GrainHost>>> query_grain_loads(wire::RpcClient& peers,
+                                                             std::vector<KnownMember> members) {
   std::erase_if(members, [](const KnownMember& member) { return !shares_grains(member); });
   std::vector<coro::Pending<Result<std::vector<wire::GrainLoad>>>> responses;
   for (const KnownMember& member : members)
-    responses.push_back(peers.call(member.address(), wire::GetGrainLoads(), kSurveyTimeout)
+    responses.push_back(peers.call(member.address(), wire::GetGrainLoads(), kLoadQueryTimeout)
                             .on(coro::Strand::current()));
   std::vector<GrainHost> hosts;
   for (std::size_t i = 0; i < members.size(); ++i) {

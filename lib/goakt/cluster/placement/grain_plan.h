@@ -3,8 +3,8 @@
 #include "goakt/base/async/strand.h"
 #include "goakt/base/export.h"
 #include "goakt/cluster/placement/host.h"
+#include "goakt/cluster/placement/load_query.h"
 #include "goakt/cluster/placement/placement_rules.h"
-#include "goakt/cluster/placement/survey.h"
 #include "goakt/remote/wire/member_requests.h"
 
 #include <cstdint>
@@ -53,7 +53,7 @@ GOAKT_API bool shares_grains(const KnownMember& member);
 
 // Asks the members that share grains for their loads, and returns those that respond in time. Does
 // not fail.
-GOAKT_API coro::Task<Result<std::vector<GrainHost>>> survey_grains(
-    wire::Caller& peers, std::vector<KnownMember> members);
+GOAKT_API coro::Task<Result<std::vector<GrainHost>>> query_grain_loads(
+    wire::RpcClient& peers, std::vector<KnownMember> members);
 
 }  // namespace goakt::cluster

@@ -1,4 +1,4 @@
-#include "goakt/cluster/placement/survey.h"
+#include "goakt/cluster/placement/load_query.h"
 
 #include "goakt/cluster/timing.h"
 
@@ -8,7 +8,7 @@ namespace goakt::cluster {
 
 namespace {
 
-coro::Task<Result<Host>> survey_host(wire::Caller& peers, Host host, Duration timeout) {
+coro::Task<Result<Host>> query_load(wire::RpcClient& peers, Host host, Duration timeout) {
   coro::Strand& strand = coro::Strand::current();
   const NodeAddress& node = host.status.remoting;
   auto load = peers.call(node, wire::GetLoad(), timeout).on(strand);
@@ -20,7 +20,7 @@ coro::Task<Result<Host>> survey_host(wire::Caller& peers, Host host, Duration ti
 
 }  // namespace
 
-std::optional<Duration> duty_delay(const std::vector<KnownMember>& members) {
+std::optional<Duration> standby_delay(const std::vector<KnownMember>& members) {
   Duration delay = Duration::zero();
   for (const KnownMember& member : members) {
     if (!member.is_working() || !member.host.is_goaktd ||
@@ -32,13 +32,13 @@ std::optional<Duration> duty_delay(const std::vector<KnownMember>& members) {
   return std::nullopt;
 }
 
-coro::Task<Result<std::vector<Host>>> survey_hosts(wire::Caller& peers,
-                                                   std::vector<KnownMember> members,
-                                                   Duration timeout) {
+coro::Task<Result<std::vector<Host>>> query_loads(wire::RpcClient& peers,
+                                                  std::vector<KnownMember> members,
+                                                  Duration timeout) {
   std::vector<coro::Pending<Result<Host>>> answers;
   for (const KnownMember& member : members)
     if (member.is_working() && member.host.is_active())
-      answers.push_back(coro::Strand::current().spawn(survey_host(peers, member.host, timeout)));
+      answers.push_back(coro::Strand::current().spawn(query_load(peers, member.host, timeout)));
   std::vector<Host> hosts;
   for (auto& answer : answers)
     if (auto host = co_await answer) hosts.push_back(*std::move(host));

@@ -29,15 +29,15 @@ struct KnownMember {
 
 // Returns for how long this node leaves work that one goaktd does for the whole cluster to older
 // members, or nothing if it cannot do such work. The goaktd that are working and are not shutting
-// down form a line. The oldest is on duty and has no delay. The others stand by, each for
+// down form a line. The oldest is the coordinator and has no delay. The others stand by, each for
 // kStandbyDelay longer than the one before it. `members` begin with the oldest. Several nodes may
-// act at the same time, so a duty must be safe without being exclusive.
-GOAKT_API std::optional<Duration> duty_delay(const std::vector<KnownMember>& members);
+// act at the same time, so their work must be safe without being exclusive.
+GOAKT_API std::optional<Duration> standby_delay(const std::vector<KnownMember>& members);
 
 // Asks the active members that are working for their kinds and loads, and returns those that
 // respond in time, in the order of `members`. Does not fail.
-coro::Task<Result<std::vector<Host>>> survey_hosts(wire::Caller& peers,
-                                                   std::vector<KnownMember> members,
-                                                   Duration timeout);
+coro::Task<Result<std::vector<Host>>> query_loads(wire::RpcClient& peers,
+                                                  std::vector<KnownMember> members,
+                                                  Duration timeout);
 
 }  // namespace goakt::cluster

@@ -55,7 +55,7 @@ struct Mover::Batch {
   NodeAddress source;
   Host target;
   // An error if the target has not told its kinds.
-  Status surveyed;
+  Status kinds_queried;
   const Duration grace;
   const Duration start_timeout;
 
@@ -68,11 +68,11 @@ struct Mover::Batch {
 
   std::vector<std::optional<Status>> outcomes;
   std::size_t undecided;
-  coro::Wakeup all_stopped;
-  coro::Wakeup all_decided;
+  coro::Notification all_stopped;
+  coro::Notification all_decided;
 };
 
-Mover::Mover(Executor executor, Store& store, wire::Caller& peers, Node node)
+Mover::Mover(Executor executor, Store& store, wire::RpcClient& peers, Node node)
     : node_(std::move(node)),
       strand_(std::make_shared<coro::Strand>(node_.names->clock, std::move(executor))),
       store_(store),
@@ -102,7 +102,7 @@ coro::Task<Result<std::vector<Status>>> Mover::move_batch(std::vector<std::strin
   if (auto kinds = co_await response)
     batch->target.kinds = *std::move(kinds);
   else
-    batch->surveyed = unexpected(std::move(kinds).error());
+    batch->kinds_queried = unexpected(std::move(kinds).error());
 
   for (std::size_t i = 0; i < names.size(); ++i)
     strand_->start(record_outcome(batch, names[i], batch->outcomes[i]));
@@ -222,7 +222,7 @@ Result<std::unique_ptr<MovableActor>> Mover::find_movable(const Batch& batch,
       return fail(ErrorCode::relocation_in_progress, "the actor is moving already");
     return unexpected(std::move(movable).error());
   }
-  if (!batch.surveyed) return unexpected(batch.surveyed.error().clone());
+  if (!batch.kinds_queried) return unexpected(batch.kinds_queried.error().clone());
   if (!batch.target.can_run(actor->kind(), {}))
     return fail(ErrorCode::type_not_registered,
                 batch.target.name() + " does not have the kind " + actor->kind());

@@ -69,7 +69,7 @@ class Mover {
   };
 
   // `store` and `peers` must exist until close().
-  Mover(Executor executor, Store& store, wire::Caller& peers, Node node);
+  Mover(Executor executor, Store& store, wire::RpcClient& peers, Node node);
   // Calls close().
   ~Mover();
   Mover(const Mover&) = delete;
@@ -121,7 +121,7 @@ class Mover {
   const Node node_;
   const std::shared_ptr<coro::Strand> strand_;
   Store& store_;
-  wire::Caller& peers_;
+  wire::RpcClient& peers_;
 };
 
 }  // namespace goakt::cluster

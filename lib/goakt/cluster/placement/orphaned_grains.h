@@ -23,7 +23,7 @@ namespace goakt::cluster {
 // begins after each failure. Further ones find the records that were written late or were being
 // moved; the more records of living nodes a sweep had to read, the later the next one begins.
 //
-// Runs inside the strand of the relocator, on the member on duty.
+// Runs inside the strand of the relocator, on the coordinator.
 class OrphanedGrains {
  public:
   OrphanedGrains(Store& store, std::function<void(const GrainId&)> activate);

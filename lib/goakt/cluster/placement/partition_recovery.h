@@ -3,7 +3,7 @@
 #include "goakt/base/async/strand.h"
 #include "goakt/base/clock.h"
 #include "goakt/cluster/placement/known_singletons.h"
-#include "goakt/cluster/placement/survey.h"
+#include "goakt/cluster/placement/load_query.h"
 #include "goakt/cluster/store/store.h"
 
 #include <cstddef>

@@ -22,10 +22,10 @@ NLOHMANN_JSON_SERIALIZE_ENUM(NodeState, {{NodeState::cordoned, "cordoned"},
                                          {NodeState::leaving, "leaving"}})
 
 // A state of a later version is read as the first one, so that nothing is listed by mistake.
-NLOHMANN_JSON_SERIALIZE_ENUM(Absence::State, {{Absence::State::dismissed, "dismissed"},
-                                              {Absence::State::failed, "failed"},
-                                              {Absence::State::returned, "returned"},
-                                              {Absence::State::left, "left"}})
+NLOHMANN_JSON_SERIALIZE_ENUM(FailureRecord::State, {{FailureRecord::State::dismissed, "dismissed"},
+                                                    {FailureRecord::State::failed, "failed"},
+                                                    {FailureRecord::State::returned, "returned"},
+                                                    {FailureRecord::State::left, "left"}})
 
 static void to_json(nlohmann::json& json, const NodeMeta& node) {
   json = node.to_json();
@@ -51,7 +51,7 @@ static void from_json(const nlohmann::json& json, NodeAddress& node) {
   node = NodeAddress(json.get<std::string>());
 }
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Absence, node, birthdate, since, state, round,
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(FailureRecord, node, birthdate, since, state, round,
                                                 cluster_size)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(MemberStatus, id, remoting, birthdate, sequence,
                                                 state, weight, app_version, reason, by, since,

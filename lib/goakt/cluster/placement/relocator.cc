@@ -15,7 +15,7 @@
 
 namespace goakt::cluster {
 
-Relocator::Relocator(Clock& clock, Executor executor, Store& store, wire::Caller& peers,
+Relocator::Relocator(Clock& clock, Executor executor, Store& store, wire::RpcClient& peers,
                      RelocatorOptions options)
     : strand_(std::make_shared<coro::Strand>(clock, std::move(executor))),
       store_(store),
@@ -53,7 +53,7 @@ void Relocator::close() {
 
 RelocatorStatus Relocator::status(std::size_t examples) const {
   return strand_->access([&] {
-    if (!is_on_duty()) return RelocatorStatus();
+    if (!is_coordinator()) return RelocatorStatus();
     RelocatorStatus status{.waiting = relocation_.missing_count(),
                            .examples = relocation_.first_missing(examples, strand_->now()),
                            .error = look_error_};
@@ -78,9 +78,9 @@ coro::Task<Duration> Relocator::step() {
   // A session may have begun and ended since the last look.
   if (std::exchange(have_members_changed_, false)) note_change();
   take_responses();
-  const bool was_on_duty = is_on_duty();
+  const bool was_coordinator = is_coordinator();
   delay_ = find_delay();
-  if (!delay_ || was_on_duty != is_on_duty()) {
+  if (!delay_ || was_coordinator != is_coordinator()) {
     relocation_.clear();
     grains_.suspect_all();
     note_change();
@@ -99,8 +99,8 @@ coro::Task<Duration> Relocator::step() {
   if (!looked) co_return kBusyRelocatorInterval;
   co_await start_missing();
   report();
-  const bool is_busy =
-      (is_on_duty() && relocation_.is_busy()) || relocation_.is_due() || relocation_.has_backlog();
+  const bool is_busy = (is_coordinator() && relocation_.is_busy()) || relocation_.is_due() ||
+                       relocation_.has_backlog();
   const TimePoint now = strand_->now();
   co_return std::min(now + (is_busy ? kBusyRelocatorInterval : kIdleRelocatorInterval),
                      std::max(next_look(), next_read())) -
@@ -110,7 +110,7 @@ coro::Task<Duration> Relocator::step() {
 // -- The members
 
 std::optional<Duration> Relocator::find_delay() const {
-  const std::optional<Duration> delay = duty_delay(view_.members);
+  const std::optional<Duration> delay = standby_delay(view_.members);
   if (!view_.has_quorum || (options_.trusts_gossip && delay != Duration::zero()))
     return std::nullopt;
   return delay;
@@ -159,7 +159,7 @@ TimePoint Relocator::next_read() const {
     return doubling_up_to(kGraceReadInterval);
   if (relocation_.has_missing()) return doubling_up_to(kRetryReadInterval);
   const Duration cost = kIdleTimePerRecord * (record_count_ + grain_count_);
-  if (!is_on_duty() || unchanged_for >= kUnsettledTime)
+  if (!is_coordinator() || unchanged_for >= kUnsettledTime)
     return *read_at_ + std::max(kIdleReadInterval, cost);
   // If no entries move and no session has ended, the last read has hardly missed a record.
   if (store_.partitioning().count == 0 && *read_at_ >= ended_at_ + kUnsettledTime)
@@ -168,7 +168,7 @@ TimePoint Relocator::next_read() const {
 }
 
 TimePoint Relocator::next_look() const {
-  if (!is_on_duty()) return looked_at_ + *delay_;
+  if (!is_coordinator()) return looked_at_ + *delay_;
   // Responses end the wait more often than the sessions need to be read.
   return std::min(looked_at_ + kBusyRelocatorInterval, next_read());
 }
@@ -230,7 +230,7 @@ coro::Task<Status> Relocator::read_records() {
   const auto departed =
       relocation_.update(records, sessions_, present_, strand_->now(), options_.check_restart);
   const bool has_stalled = departed.empty() && relocation_.missing_count() == were_missing;
-  if (is_on_duty()) {
+  if (is_coordinator()) {
     report_missing(departed);
     if (options_.activate_grain)
       grains_.update(sessions_in(sessions_), present_, !present_go_nodes().empty());
@@ -241,7 +241,7 @@ coro::Task<Status> Relocator::read_records() {
   read_at_ = strand_->now();
   // Those of a session that has ended during the read may have been omitted.
   if (lacks_records) note_change();
-  if (is_on_duty()) co_await remove_ended_controllers(records);
+  if (is_coordinator()) co_await remove_ended_controllers(records);
   co_return Status();
 }
 
@@ -308,7 +308,7 @@ coro::Task<> Relocator::activate_grains(std::vector<StoreEntry> grains,
 coro::Task<Status> Relocator::register_go_actors(std::vector<StoreEntry>& records) {
   std::vector<coro::Pending<Result<std::vector<Address>>>> lists;
   for (const NodeAddress& node : present_go_nodes())
-    lists.push_back(strand_->spawn(list_go_actors(peers_, node, kSurveyTimeout)));
+    lists.push_back(strand_->spawn(list_go_actors(peers_, node, kLoadQueryTimeout)));
   if (lists.empty()) co_return Status();
   // A node that does not respond is asked again with the next read.
   std::vector<Address> running;
@@ -327,7 +327,7 @@ coro::Task<Status> Relocator::register_go_actors(std::vector<StoreEntry>& record
 coro::Task<> Relocator::start_missing() {
   std::vector<Host> targets;
   if (relocation_.is_due()) {
-    auto hosts = co_await survey_hosts(peers_, view_.members, kRelocationSurveyTimeout);
+    auto hosts = co_await query_loads(peers_, view_.members, kRelocationLoadQueryTimeout);
     targets = *std::move(hosts);
   }
   // Without targets, the actors remain due.
@@ -385,14 +385,14 @@ void Relocator::take_responses() {
 
 void Relocator::report() {
   for (const auto& [departed, failures] : relocation_.take_failures()) {
-    if (!is_on_duty()) break;
+    if (!is_coordinator()) break;
     options_.on_failed(failures.size());
     for (const auto& [name, reason] : failures)
       options_.log.warn("an actor of a node that has left could not be started",
                         {{"node", name_of(departed)}, {"actor", name}, {"reason", reason}});
   }
   for (Relocation::Summary& summary : relocation_.take_summaries()) {
-    if (!is_on_duty() && summary.relocated == 0) continue;
+    if (!is_coordinator() && summary.relocated == 0) continue;
     const std::string departed = id_of(summary.departed);
     summary.lost_partitions = recovery_.recently_lost();
     const bool is_complete = summary.failures.empty() && summary.lost_partitions == 0;

@@ -7,11 +7,11 @@
 #include "goakt/cluster/go/departed_go_nodes.h"
 #include "goakt/cluster/members/node_names.h"
 #include "goakt/cluster/placement/known_singletons.h"
+#include "goakt/cluster/placement/load_query.h"
 #include "goakt/cluster/placement/orphaned_grains.h"
 #include "goakt/cluster/placement/partition_recovery.h"
 #include "goakt/cluster/placement/relocation.h"
 #include "goakt/cluster/placement/singleton_reporter.h"
-#include "goakt/cluster/placement/survey.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/remote/wire/member_requests.h"
 
@@ -78,15 +78,15 @@ struct RelocatorOptions {
 };
 
 // Frees the names of nodes that have failed, and starts the actors of nodes that have left or
-// failed on other members, while this node is on duty (duty_delay) and the quorum is present. The
-// leader of the cluster can be a GoAkt (Go) node, which then does this for the other nodes of
-// GoAkt; what it has left after a minute is done here. So is what Go nodes omit: to register an
-// actor again whose name a goaktd has taken during a split.
+// failed on other members, while this node is the coordinator (standby_delay) and the quorum is
+// present. The leader of the cluster can be a GoAkt (Go) node, which then does this for the other
+// nodes of GoAkt; what it has left after a minute is done here. So is what Go nodes omit: to
+// register an actor again whose name a goaktd has taken during a split.
 //
-// The member on duty may be unable to start an actor without any other member knowing it, because
+// The coordinator may be unable to start an actor without any other member knowing it, because
 // only some of its links work. With etcd, the other members therefore stand by: each looks at the
-// store once per duty_delay(), and starts the missing actors if two reads in a row have found the
-// same ones. It reports only what it has started. With the map, such a member isolates itself.
+// store once per standby_delay(), and starts the missing actors if two reads in a row have found
+// the same ones. It reports only what it has started. With the map, such a member isolates itself.
 //
 // On every node, it also reports the singletons to the other members.
 //
@@ -96,7 +96,7 @@ struct RelocatorOptions {
 class Relocator {
  public:
   // `store` and `peers` must exist until close().
-  Relocator(Clock& clock, Executor executor, Store& store, wire::Caller& peers,
+  Relocator(Clock& clock, Executor executor, Store& store, wire::RpcClient& peers,
             RelocatorOptions options);
   // Calls close().
   ~Relocator();
@@ -121,10 +121,10 @@ class Relocator {
   // Returns the time until the next step.
   coro::Task<Duration> step();
 
-  // Returns nothing if this node is neither on duty nor stands by.
+  // Returns nothing if this node is neither the coordinator nor stands by.
   std::optional<Duration> find_delay() const;
 
-  bool is_on_duty() const { return delay_ == Duration::zero(); }
+  bool is_coordinator() const { return delay_ == Duration::zero(); }
 
   std::vector<NodeAddress> present_nodes() const;
   bool is_goaktd(const NodeAddress& node) const;
@@ -170,7 +170,7 @@ class Relocator {
 
   const std::shared_ptr<coro::Strand> strand_;
   Store& store_;
-  wire::Caller& peers_;
+  wire::RpcClient& peers_;
   const RelocatorOptions options_;
 
   SingletonReporter reporter_;
@@ -180,7 +180,7 @@ class Relocator {
   // Of the current step.
   ClusterView view_;
   std::optional<Duration> delay_;
-  coro::Wakeup wakeup_;
+  coro::Notification wakeup_;
   bool have_members_changed_ = false;
   std::size_t open_requests_ = 0;
   bool is_activating_grains_ = false;

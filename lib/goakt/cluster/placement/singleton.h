@@ -9,7 +9,7 @@
 namespace goakt::cluster {
 
 // A singleton is an actor like others: its name belongs to at most one actor in the cluster, and
-// the member on duty starts it again when its node has left. What is special is where it runs, and
+// the coordinator starts it again when its node has left. What is special is where it runs, and
 // that a second spawn returns it. These are the rules for that.
 
 // Returns true if a spawn of a singleton that has failed may succeed later.

@@ -4,7 +4,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/log.h"
 #include "goakt/cluster/placement/known_singletons.h"
-#include "goakt/cluster/placement/survey.h"
+#include "goakt/cluster/placement/load_query.h"
 #include "goakt/remote/wire/member_requests.h"
 
 #include <cstdint>
@@ -18,7 +18,7 @@ namespace goakt::cluster {
 // cluster at rest sends nothing. Is used inside a strand.
 class SingletonReporter {
  public:
-  SingletonReporter(coro::Strand& strand, wire::Caller& peers, const KnownSingletons& singletons,
+  SingletonReporter(coro::Strand& strand, wire::RpcClient& peers, const KnownSingletons& singletons,
                     Logger log)
       : strand_(strand), peers_(peers), singletons_(singletons), log_(std::move(log)) {}
 
@@ -39,7 +39,7 @@ class SingletonReporter {
   coro::Task<> inform(NodeAddress node, Receiver& receiver);
 
   coro::Strand& strand_;
-  wire::Caller& peers_;
+  wire::RpcClient& peers_;
   const KnownSingletons& singletons_;
   const Logger log_;
   std::map<Process, Receiver> receivers_;

@@ -5,8 +5,8 @@
 #include "goakt/base/backoff.h"
 #include "goakt/base/random.h"
 #include "goakt/cluster/placement/choose_node.h"
+#include "goakt/cluster/placement/load_query.h"
 #include "goakt/cluster/placement/recent_starts.h"
-#include "goakt/cluster/placement/survey.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/remote/wire/member_requests.h"
 
@@ -33,7 +33,7 @@ struct NewActor : PlacedActor {
 struct SpawnEnvironment {
   // Has the round-robin counters. May be null unless the actor is a singleton.
   Store* store;
-  wire::Caller& peers;
+  wire::RpcClient& peers;
   Rng& random;
   RecentStarts& recent_starts;
   // The oldest first.

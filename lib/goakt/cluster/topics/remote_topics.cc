@@ -8,7 +8,7 @@
 #include "goakt/base/address.h"
 #include "goakt/base/names.h"
 #include "goakt/base/uuid.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 
 #include <internal/remoting.pb.h>
 #include <string>

@@ -6,9 +6,9 @@
 #include "goakt/base/result.h"
 #include "goakt/durable/projections/projection.h"
 #include "goakt/durable/storage/activation.h"
-#include "goakt/durable/storage/client.h"
 #include "goakt/durable/storage/feed.h"
 #include "goakt/durable/storage/projection_position.h"
+#include "goakt/durable/storage/storage_client.h"
 
 #include <cstddef>
 #include <cstdint>

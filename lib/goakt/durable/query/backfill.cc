@@ -4,7 +4,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/durable/query/index_set.h"
 #include "goakt/durable/query/state_upgrade.h"
-#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/storage/transaction_size.h"
 
 #include <algorithm>

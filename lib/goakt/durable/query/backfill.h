@@ -106,7 +106,7 @@ class Backfill {
   const std::shared_ptr<coro::Strand> strand_;
 
   // Inside the strand.
-  coro::Wakeup has_work_{*strand_};
+  coro::Notification has_work_{*strand_};
   IndexStatus status_;
   std::optional<Standstill> standstill_;
 

@@ -8,7 +8,7 @@
 #include "goakt/actor/receive_context.h"
 #include "goakt/durable/query/query_plan.h"
 #include "goakt/durable/query/state_upgrade.h"
-#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 
 #include <algorithm>

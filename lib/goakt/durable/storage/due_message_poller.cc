@@ -1,4 +1,4 @@
-#include "goakt/durable/storage/waker.h"
+#include "goakt/durable/storage/due_message_poller.h"
 
 #include "goakt/base/grain_id.h"
 #include "goakt/base/limits.h"
@@ -56,7 +56,7 @@ std::string kind_of_receiver(const std::string& id) {
 
 // -- Inputs
 
-void Waker::add_kind(std::string kind) {
+void DueMessagePoller::add_kind(std::string kind) {
   post([this, kind = std::move(kind)] {
     if (std::ranges::count(kinds_, kind) == 0) kinds_.push_back(kind);
     MutexLock lock(mutex_);
@@ -64,21 +64,21 @@ void Waker::add_kind(std::string kind) {
   });
 }
 
-void Waker::start_polling() {
+void DueMessagePoller::start_polling() {
   post([this] {
     next_poll_ = TimePoint::min();
     refill();
   });
 }
 
-void Waker::wake(std::string id) {
+void DueMessagePoller::wake(std::string id) {
   post([this, id = std::move(id)] {
     enqueue({id});
     refill();
   });
 }
 
-void Waker::take_receivers(Save& save) const {
+void DueMessagePoller::take_receivers(Save& save) const {
   if (is_retired_ || is_behind_) return;
   std::vector<std::string_view> taken;
   for (Effect& effect : save.effects) {
@@ -91,7 +91,7 @@ void Waker::take_receivers(Save& save) const {
   }
 }
 
-void Waker::on_commit(const Save& save) {
+void DueMessagePoller::on_commit(const Save& save) {
   std::vector<std::string> receivers;
   bool has_others = false;
   for (const Effect& effect : save.effects) {
@@ -110,7 +110,7 @@ void Waker::on_commit(const Save& save) {
 }
 
 // Placement knows best which members have a kind, so one of the receivers is woken as a probe.
-void Waker::on_backlog(std::vector<Backlog::Kind> kinds) {
+void DueMessagePoller::on_backlog(std::vector<Backlog::Kind> kinds) {
   post([this, kinds = std::move(kinds)] {
     for (const Backlog::Kind& waiting : kinds) {
       const bool is_own = std::ranges::count(kinds_, kind_of_receiver(waiting.first_id)) != 0;
@@ -126,20 +126,20 @@ void Waker::on_backlog(std::vector<Backlog::Kind> kinds) {
   });
 }
 
-WakerMetrics Waker::metrics() const {
+PollerMetrics DueMessagePoller::metrics() const {
   MutexLock lock(mutex_);
   return metrics_;
 }
 
 // -- The windows
 
-void Waker::enqueue(Queued wake_up) {
+void DueMessagePoller::enqueue(Queued wake_up) {
   if (!at_limit(Limit::wake_ups, queue_.size() == kMaxQueued) &&
       queued_ids_.insert(wake_up.id).second)
     queue_.push_back(std::move(wake_up));
 }
 
-void Waker::refill() {
+void DueMessagePoller::refill() {
   const TimePoint now = host_.clock.now();
   while (!queue_.empty() && direct_.room(now) > 0) {
     const Queued next = std::move(queue_.front());
@@ -152,7 +152,7 @@ void Waker::refill() {
 }
 
 // A regular poll is sent even without room, because it also maintains the feed and the tables.
-void Waker::poll_if_due(TimePoint now) {
+void DueMessagePoller::poll_if_due(TimePoint now) {
   const bool is_regular = now >= next_poll_;
   if (!is_regular && (!has_more_ || !has_progress_ || next_poll_ == TimePoint::max())) return;
   const std::size_t limit = is_retired_ || !host_.can_run() ? 0 : polled_.room(now);
@@ -162,14 +162,14 @@ void Waker::poll_if_due(TimePoint now) {
   if (limit > 0) has_more_ = has_progress_ = false;
   // Each kind is the first in turn, in case they are more than the limit.
   if (!kinds_.empty()) std::ranges::rotate(kinds_, kinds_.begin() + 1);
-  send_poll_({kinds_, limit}, [this, limit, now](Result<std::vector<WakeUp>> polled) {
-    const auto result = std::make_shared<Result<std::vector<WakeUp>>>(std::move(polled));
+  send_poll_({kinds_, limit}, [this, limit, now](Result<std::vector<DueActor>> polled) {
+    const auto result = std::make_shared<Result<std::vector<DueActor>>>(std::move(polled));
     post([this, result, limit, now] { on_polled(*result, limit, now); });
   });
 }
 
-void Waker::on_polled(const Result<std::vector<WakeUp>>& polled, std::size_t limit,
-                      TimePoint began) {
+void DueMessagePoller::on_polled(const Result<std::vector<DueActor>>& polled, std::size_t limit,
+                                 TimePoint began) {
   const TimePoint now = host_.clock.now();
   const Duration delay = polled ? Duration(kPollInterval) : kDelayAfterFailedPoll;
   next_poll_ = now + delay;
@@ -186,11 +186,11 @@ void Waker::on_polled(const Result<std::vector<WakeUp>>& polled, std::size_t lim
     metrics_.polled += polled->size();
   }
   has_more_ |= limit > 0 && polled->size() >= limit;
-  for (const WakeUp& wake_up : *polled) begin(wake_up, polled_, 0);
+  for (const DueActor& wake_up : *polled) begin(wake_up, polled_, 0);
   refill();
 }
 
-void Waker::begin(const WakeUp& wake_up, WakeWindow& window, unsigned failures) {
+void DueMessagePoller::begin(const DueActor& wake_up, WakeWindow& window, unsigned failures) {
   const TimePoint now = host_.clock.now();
   const auto [open, is_new] = open_.try_emplace(wake_up.id, Open{&window, now, failures});
   open->second.needs_another = !is_new;
@@ -202,7 +202,7 @@ void Waker::begin(const WakeUp& wake_up, WakeWindow& window, unsigned failures) 
   });
 }
 
-void Waker::end(const std::string& id, std::optional<ErrorCode> error) {
+void DueMessagePoller::end(const std::string& id, std::optional<ErrorCode> error) {
   const Open ended = open_.extract(id).mapped();
   ended.window->end(ended.began, host_.clock.now(), !error);
   has_progress_ |= !error && ended.window == &polled_;
@@ -221,12 +221,12 @@ void Waker::end(const std::string& id, std::optional<ErrorCode> error) {
 
 // -- Kinds that no member has
 
-bool Waker::is_missing(const std::string& id) const {
+bool DueMessagePoller::is_missing(const std::string& id) const {
   MutexLock lock(mutex_);
   return !metrics_.missing_kinds.empty() && metrics_.missing_kinds.contains(kind_of_receiver(id));
 }
 
-void Waker::set_missing(const std::string& id, bool is_now_missing) {
+void DueMessagePoller::set_missing(const std::string& id, bool is_now_missing) {
   if (is_now_missing) last_refusals_[kind_of_receiver(id)] = host_.clock.now();
   if (is_now_missing == is_missing(id)) return;
   const std::string kind = kind_of_receiver(id);

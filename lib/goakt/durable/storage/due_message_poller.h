@@ -25,8 +25,8 @@
 
 namespace goakt::storage {
 
-// What a Waker has observed.
-struct WakerMetrics {
+// What a DueMessagePoller has observed.
+struct PollerMetrics {
   std::uint64_t polled = 0;             // the wake-ups that polls have taken since the start
   std::set<std::string> missing_kinds;  // Messages wait for them, and no member can run them.
 };
@@ -41,7 +41,7 @@ struct WakerMetrics {
 //   direct   They spare the receivers of a commit the wait for a poll, and repeat what has failed.
 //
 // Thread-safe. Its state belongs to the tasks of Host::workers.
-class GOAKT_API Waker {
+class GOAKT_API DueMessagePoller {
  public:
   static constexpr auto kPollInterval = std::chrono::milliseconds(250);
   // Further receivers of one commit are left to the polls of all nodes.
@@ -49,24 +49,25 @@ class GOAKT_API Waker {
   // Of direct wake-ups. A poll makes up for those that are dropped.
   static constexpr std::size_t kMaxQueued = 16'384;
 
-  // What the waker needs from its actor system.
+  // What the poller needs from its actor system.
   struct Host {
     const Clock& clock;
     Logger logger;
     // Runs tasks in line with the turns of actors, so that a node whose workers are behind takes no
-    // wake-ups. Must not run them after the end of the waker.
+    // wake-ups. Must not run them after the end of the poller.
     Executor workers;
     // Activates the actor if necessary. Calls `done` on any thread when it has fetched its due
     // messages, or at the latest after kWakeInterval.
-    std::function<void(const WakeUp&, Callback<void> done)> wake;
+    std::function<void(const DueActor&, Callback<void> done)> wake;
     // Returns false while no actor of this node can run.
     std::function<bool()> can_run;
   };
 
   // Sends the request to the database, and calls back on any thread.
-  using SendPoll = std::function<void(Poll, Callback<std::vector<WakeUp>>)>;
+  using SendPoll = std::function<void(Poll, Callback<std::vector<DueActor>>)>;
 
-  Waker(Host host, SendPoll send_poll) : host_(std::move(host)), send_poll_(std::move(send_poll)) {}
+  DueMessagePoller(Host host, SendPoll send_poll)
+      : host_(std::move(host)), send_poll_(std::move(send_poll)) {}
 
   // Polls take the wake-ups of these kinds only. `kind` is in lower case.
   void add_kind(std::string kind);
@@ -85,14 +86,14 @@ class GOAKT_API Waker {
   // Finds out which of the kinds that no poll serves no member has.
   void on_backlog(std::vector<Backlog::Kind> kinds);
 
-  WakerMetrics metrics() const;
+  PollerMetrics metrics() const;
 
  private:
   // A direct wake-up that waits for room.
   struct Queued {
     std::string id;
     unsigned failures = 0;
-    bool is_repeated = false;  // see WakeUp
+    bool is_repeated = false;  // see DueActor
   };
 
   // A wake-up that has no result yet. An actor has at most one.
@@ -108,8 +109,8 @@ class GOAKT_API Waker {
   void enqueue(Queued wake_up);
   void refill();
   void poll_if_due(TimePoint now);
-  void on_polled(const Result<std::vector<WakeUp>>& polled, std::size_t limit, TimePoint began);
-  void begin(const WakeUp& wake_up, WakeWindow& window, unsigned failures);
+  void on_polled(const Result<std::vector<DueActor>>& polled, std::size_t limit, TimePoint began);
+  void begin(const DueActor& wake_up, WakeWindow& window, unsigned failures);
   void end(const std::string& id, std::optional<ErrorCode> error);
   bool is_missing(const std::string& id) const;
   void set_missing(const std::string& id, bool is_now_missing);
@@ -134,7 +135,7 @@ class GOAKT_API Waker {
   std::unordered_map<std::string, TimePoint> last_refusals_;  // by missing kind
 
   mutable Mutex mutex_;
-  WakerMetrics metrics_ GOAKT_GUARDED_BY(mutex_);
+  PollerMetrics metrics_ GOAKT_GUARDED_BY(mutex_);
 };
 
 }  // namespace goakt::storage

@@ -205,7 +205,7 @@ struct Poll {
 };
 
 // An actor that has a due message.
-struct WakeUp {
+struct DueActor {
   std::string id;  // KIND/NAME
   // A poll or a sender has taken its wake-up before, and it has had due messages ever since.
   bool is_repeated = false;
@@ -334,7 +334,7 @@ class Connection {
   // Returns distinct actors. If they are fewer than the limit, no others are due, except for those
   // that concurrent requests hold. Also gives new events their positions, and removes some expired
   // events, keys and tombstones.
-  virtual Result<std::vector<WakeUp>> poll(const Poll& poll) = 0;
+  virtual Result<std::vector<DueActor>> poll(const Poll& poll) = 0;
 
   // -- Requests for indexes; see index.h. They neither fence an actor nor change its version.
 

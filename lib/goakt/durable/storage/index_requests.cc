@@ -12,7 +12,7 @@
 namespace goakt::storage {
 
 template <class T>
-void IndexRequests::send(Lane& lane, std::function<Result<T>(Connection&)> request,
+void IndexRequests::send(Queue& queue, std::function<Result<T>(Connection&)> request,
                          Callback<T> done) {
   const auto result = std::make_shared<std::optional<Result<T>>>();
   auto execute = [admit = options_.admit, request = std::move(request),
@@ -28,19 +28,19 @@ void IndexRequests::send(Lane& lane, std::function<Result<T>(Connection&)> reque
               "the request has waited for longer than state.timeout behind queries"));
   };
   MutexLock lock(mutex_);
-  if (at_limit(Limit::waiting_queries, lane.waiting.size() == kMaxWaiting)) {
+  if (at_limit(Limit::waiting_queries, queue.waiting.size() == kMaxWaiting)) {
     lock.unlock();
     return done(fail(ErrorCode::state_unavailable,
                      std::to_string(kMaxWaiting) + " queries are waiting; try again later"));
   }
-  lane.waiting.push_back({clock_.now(), std::move(execute), std::move(finish)});
+  queue.waiting.push_back({clock_.now(), std::move(execute), std::move(finish)});
   dispatch();
 }
 
 void IndexRequests::query(IndexQuery query, Callback<IndexPage> done) {
-  Lane& lane = query.output == IndexQuery::Output::count ? counts_ : pages_;
+  Queue& queue = query.output == IndexQuery::Output::count ? counts_ : pages_;
   send<IndexPage>(
-      lane, [query = std::move(query)](Connection& connection) { return connection.query(query); },
+      queue, [query = std::move(query)](Connection& connection) { return connection.query(query); },
       std::move(done));
 }
 
@@ -61,23 +61,23 @@ void IndexRequests::reindex(std::vector<Reindex> rows, Callback<std::int64_t> do
 void IndexRequests::dispatch() {
   const auto running = [this] { return backfill_.running + counts_.running + pages_.running; };
   // A backfill sends one request at a time, so counts get their turns between two of them.
-  for (Lane* lane : {&backfill_, &counts_})
-    if (!lane->waiting.empty() && running() == pages_.running && running() < kConnections)
-      start_next(*lane);
+  for (Queue* queue : {&backfill_, &counts_})
+    if (!queue->waiting.empty() && running() == pages_.running && running() < kConnections)
+      start_next(*queue);
   while (!pages_.waiting.empty() && running() < kConnections) start_next(pages_);
 }
 
-void IndexRequests::start_next(Lane& lane) {
-  Waiting next = std::move(lane.waiting.front());
-  lane.waiting.pop_front();
+void IndexRequests::start_next(Queue& queue) {
+  Waiting next = std::move(queue.waiting.front());
+  queue.waiting.pop_front();
   // Its caller has probably given up, and the time is better spent on those behind it.
   if (clock_.now() > time_after(next.since, options_.timeout)) next.execute = [](Connection&) {};
-  ++lane.running;
+  ++queue.running;
   Pool& pool = options_.index_pool ? *options_.index_pool : *options_.pool;
-  pool.run(std::move(next.execute), [this, &lane, finish = std::move(next.finish)] {
+  pool.run(std::move(next.execute), [this, &queue, finish = std::move(next.finish)] {
     {
       MutexLock lock(mutex_);
-      --lane.running;
+      --queue.running;
       dispatch();
     }
     finish();

@@ -19,7 +19,7 @@ namespace goakt::storage {
 class IndexRequests {
  public:
   static constexpr std::size_t kConnections = 2;
-  static constexpr std::size_t kMaxWaiting = 1'024;  // in each lane
+  static constexpr std::size_t kMaxWaiting = 1'024;  // in each queue
 
   // Uses `options.index_pool`, or else `options.pool`. Both arguments must outlive it, and the pool
   // must be closed before its end.
@@ -37,21 +37,21 @@ class IndexRequests {
     std::function<void()> finish;
   };
 
-  struct Lane {
+  struct Queue {
     std::size_t running = 0;
     std::deque<Waiting> waiting = {};
   };
 
   template <class T>
-  void send(Lane& lane, std::function<Result<T>(Connection&)> request, Callback<T> done);
+  void send(Queue& queue, std::function<Result<T>(Connection&)> request, Callback<T> done);
   void dispatch() GOAKT_REQUIRES(mutex_);
-  void start_next(Lane& lane) GOAKT_REQUIRES(mutex_);
+  void start_next(Queue& queue) GOAKT_REQUIRES(mutex_);
 
   const Options& options_;
   const Clock& clock_;
   Mutex mutex_;
   // The mutex guards their members.
-  Lane backfill_, counts_, pages_;
+  Queue backfill_, counts_, pages_;
 };
 
 }  // namespace goakt::storage

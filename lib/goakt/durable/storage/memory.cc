@@ -152,7 +152,7 @@ class MemoryConnection final : public Connection {
     return results;
   }
 
-  Result<std::vector<WakeUp>> poll(const Poll& poll) override {
+  Result<std::vector<DueActor>> poll(const Poll& poll) override {
     MutexLock lock(db_->mutex);
     const Duration retention = db_->options.event_retention;
     while (retention.count() > 0 && !db_->events.empty() &&

@@ -14,12 +14,12 @@ class MemoryMessages::Polling final : public DueWakeUps {
   Polling(MemoryMessages& messages, WallTime now) : messages_(messages), now_(now) {}
 
  private:
-  std::vector<WakeUp> find(const std::string& kind, Order order, std::size_t limit) override {
+  std::vector<DueActor> find(const std::string& kind, Order order, std::size_t limit) override {
     const ByTime& index =
         order == Order::oldest ? messages_.by_time_ : messages_.reminders_by_time_;
     auto first = index.lower_bound({kind, WallTime::min(), std::string()});
     auto last = index.lower_bound({kind, now_ + Duration(1), std::string()});
-    std::vector<WakeUp> found;
+    std::vector<DueActor> found;
     for (std::size_t left = limit; left != 0 && first != last; --left) {
       const std::string& id = std::get<2>(order == Order::oldest ? *first++ : *--last);
       found.push_back({id, messages_.wake_ups_.at(id).was_taken});
@@ -149,7 +149,7 @@ void MemoryMessages::store(const std::string& id, const std::optional<StoredWake
   if (wake_up->is_reminder) reminders_by_time_.emplace(kind, wake_up->at, id);
 }
 
-std::vector<WakeUp> MemoryMessages::poll(const Poll& poll, WallTime now) {
+std::vector<DueActor> MemoryMessages::poll(const Poll& poll, WallTime now) {
   return Polling(*this, now).take(poll);
 }
 

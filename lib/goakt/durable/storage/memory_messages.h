@@ -33,7 +33,7 @@ class MemoryMessages {
   // -- Other requests
 
   bool retry(const std::string& id, std::int64_t number, WallTime now);
-  std::vector<WakeUp> poll(const Poll& poll, WallTime now);
+  std::vector<DueActor> poll(const Poll& poll, WallTime now);
   std::vector<DueMessage> fetch(const Verify& verify, WallTime now) const;
   std::vector<StoredReminder> reminders_of(const std::string& id) const;
   std::vector<MessageRow> list(const MessageQuery& query) const;

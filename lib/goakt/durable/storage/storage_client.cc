@@ -1,4 +1,4 @@
-#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/storage_client.h"
 
 #include "goakt/base/checked_time.h"
 #include "goakt/base/grain_id.h"
@@ -35,11 +35,11 @@ Status unavailable(const std::string& reason) {
 
 }  // namespace
 
-Client::Client(Options options, Host host, Waker::Host of_waker)
+Client::Client(Options options, Host host, DueMessagePoller::Host of_poller)
     : options_(std::move(options)),
       host_(std::move(host)),
-      waker_(std::move(of_waker), std::bind_front(&Client::send_poll, this)),
-      projections_({host_.clock, std::bind_front(&Waker::wake, &waker_),
+      poller_(std::move(of_poller), std::bind_front(&Client::send_poll, this)),
+      projections_({host_.clock, std::bind_front(&DueMessagePoller::wake, &poller_),
                     std::bind_front(&Client::send_background<ProjectionMonitor::Statuses>, this,
                                     std::ref(projection_reading_))}),
       batcher_(options_.timeout, options_.connections),
@@ -55,7 +55,7 @@ void Client::close() {
 }
 
 CallPtr Client::submit(Request request, Call::Done done) {
-  if (auto* save = std::get_if<Save>(&request)) waker_.take_receivers(*save);
+  if (auto* save = std::get_if<Save>(&request)) poller_.take_receivers(*save);
   auto call = std::make_shared<Call>(std::move(request), std::move(done));
   MutexLock lock(mutex_);
   const TimePoint now = host_.clock.now();
@@ -98,7 +98,7 @@ void Client::finish(Batch batch, TimePoint began) {
   EventWatchers::Ids recorders;
   for (auto& [call, result] : finished) {
     if (const auto* save = std::get_if<Save>(&call->request); save != nullptr && result) {
-      waker_.on_commit(*save);
+      poller_.on_commit(*save);
       if (std::ranges::count(save->effects, Effect::Op::event, &Effect::op) != 0)
         recorders.push_back(save->id);
     }
@@ -228,19 +228,19 @@ Status Client::background_health() const {
 void Client::start_polling() {
   if (is_polling_.exchange(true)) return;
   probe_if_silent();
-  waker_.start_polling();
+  poller_.start_polling();
   read_backlog();
 }
 
-void Client::send_poll(Poll poll, Callback<std::vector<WakeUp>> done) {
-  send_background<std::vector<WakeUp>>(
+void Client::send_poll(Poll poll, Callback<std::vector<DueActor>> done) {
+  send_background<std::vector<DueActor>>(
       poll_, [poll = std::move(poll)](Connection& connection) { return connection.poll(poll); },
       std::move(done));
 }
 
 void Client::add_projection(const std::string& id) {
   projections_.add(id);
-  if (is_polling_) waker_.wake(id);
+  if (is_polling_) poller_.wake(id);
 }
 
 void Client::read_backlog() {
@@ -248,7 +248,7 @@ void Client::read_backlog() {
   send_background<Backlog>(backlog_reading_, &Connection::backlog, [this](Result<Backlog> backlog) {
     host_.timers(backlog ? kBacklogInterval : kBackgroundRetryDelay, [this] { read_backlog(); });
     if (!backlog) return;
-    waker_.on_backlog(backlog->kinds);
+    poller_.on_backlog(backlog->kinds);
     MutexLock lock(mutex_);
     // A reading that began before a loss may not show it.
     if (backlog->lost_actors != 0 || backlog_reading_.began > last_loss_)

@@ -9,12 +9,12 @@
 #include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
 #include "goakt/durable/storage/batcher.h"
+#include "goakt/durable/storage/due_message_poller.h"
 #include "goakt/durable/storage/event_watchers.h"
 #include "goakt/durable/storage/feed.h"
 #include "goakt/durable/storage/index_requests.h"
 #include "goakt/durable/storage/pool.h"
 #include "goakt/durable/storage/projections.h"
-#include "goakt/durable/storage/waker.h"
 
 #include <atomic>
 #include <cstddef>
@@ -49,7 +49,7 @@ struct ClientMetrics {
 // request succeeds for a moment, a Probe finds out.
 class GOAKT_API Client {
  public:
-  static constexpr auto kPollInterval = Waker::kPollInterval;
+  static constexpr auto kPollInterval = DueMessagePoller::kPollInterval;
   static constexpr std::size_t kMaxPendingBytes = 64 << 20;
 
   // What the client needs from its actor system.
@@ -60,14 +60,14 @@ class GOAKT_API Client {
   };
 
   // Uses `options.pool`, not the engine.
-  Client(Options options, Host host, Waker::Host of_waker);
+  Client(Options options, Host host, DueMessagePoller::Host of_poller);
   ~Client();
 
   const Options& options() const { return options_; }
 
-  Waker& waker() { return waker_; }
+  DueMessagePoller& poller() { return poller_; }
 
-  const Waker& waker() const { return waker_; }
+  const DueMessagePoller& poller() const { return poller_; }
 
   // Applies Options::user_budget. A token is a byte.
   RateLimit& user_budgets() { return user_budgets_; }
@@ -143,14 +143,14 @@ class GOAKT_API Client {
                        Callback<T> done);
   void record_background(BackgroundRequest& background, const Error* error, TimePoint began);
   Status health_of(const BackgroundRequest& background) const GOAKT_REQUIRES(mutex_);
-  void send_poll(Poll poll, Callback<std::vector<WakeUp>> done);
+  void send_poll(Poll poll, Callback<std::vector<DueActor>> done);
   void read_backlog();
   void send_next_read();
   void probe_if_silent();
 
   const Options options_;
   const Host host_;
-  Waker waker_;
+  DueMessagePoller poller_;
   EventWatchers watchers_;
   ProjectionMonitor projections_;
   IndexRequests index_requests_{options_, host_.clock};

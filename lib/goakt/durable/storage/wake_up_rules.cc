@@ -31,7 +31,7 @@ std::optional<StoredWakeUp> next_wake_up(const Outlook& outlook, const StoredWak
   return next;
 }
 
-std::vector<WakeUp> DueWakeUps::take(const Poll& poll) {
+std::vector<DueActor> DueWakeUps::take(const Poll& poll) {
   // The kinds with the fewest wake-ups go first, so that the others get what they leave.
   std::vector<std::pair<std::size_t, std::string>> kinds;
   for (const std::string& name : poll.kinds) {
@@ -41,10 +41,10 @@ std::vector<WakeUp> DueWakeUps::take(const Poll& poll) {
   }
   std::ranges::stable_sort(kinds, {}, [](const auto& entry) { return entry.first; });
 
-  std::vector<WakeUp> taken;
+  std::vector<DueActor> taken;
   const auto take_some = [&](const std::string& kind, Order order, std::size_t limit) {
-    std::vector<WakeUp> found = find(kind, order, limit);
-    for (WakeUp& wake_up : found)
+    std::vector<DueActor> found = find(kind, order, limit);
+    for (DueActor& wake_up : found)
       if (postpone(wake_up.id)) taken.push_back(std::move(wake_up));
     return found.size() == limit;
   };

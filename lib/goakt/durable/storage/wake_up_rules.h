@@ -22,7 +22,7 @@ GOAKT_API std::string wake_up_kind(std::string_view id);
 struct StoredWakeUp {
   WallTime at{};             // from when a poll returns the actor
   bool is_reminder = false;  // A reminder becomes due at that time.
-  bool was_taken = false;    // see WakeUp::is_repeated
+  bool was_taken = false;    // see DueActor::is_repeated
 
   bool operator==(const StoredWakeUp&) const = default;
 };
@@ -52,11 +52,11 @@ class GOAKT_API DueWakeUps {
   virtual ~DueWakeUps() = default;
 
   // Returns the actors of a poll.
-  std::vector<WakeUp> take(const Poll& poll);
+  std::vector<DueActor> take(const Poll& poll);
 
  private:
   // Returns the first wake-ups of a kind.
-  virtual std::vector<WakeUp> find(const std::string& kind, Order order, std::size_t limit) = 0;
+  virtual std::vector<DueActor> find(const std::string& kind, Order order, std::size_t limit) = 0;
   // Replaces the actor's wake-up with the next one, at most kWakeInterval later. Returns false if
   // the actor has no due message, as after a step of the clock.
   virtual bool postpone(const std::string& id) = 0;

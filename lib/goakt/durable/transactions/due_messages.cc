@@ -78,7 +78,7 @@ void Durability::pass_on_wake_ups() {
   if (!owes_messages_) return;
   // Otherwise the next activation would end in the same way, again and again.
   const bool continues = cell_.system->running() && !has_ended_in_vain(cell_);
-  if (continues) client_->waker().wake(id_);
+  if (continues) client_->poller().wake(id_);
   for (const std::uint64_t origin : wake_ups_) {
     if (continues)
       complete(origin, Message::make<Ack>().release());
@@ -94,7 +94,7 @@ void Durability::pass_on_wake_ups() {
 
 bool Durability::is_due_message_next(bool may_have_mail) {
   return has_due_message() &&
-         alternation_.is_due_message_next(*activation_, may_have_mail, cell_.system->clock.now());
+         time_slicer_.is_due_message_next(*activation_, may_have_mail, cell_.system->clock.now());
 }
 
 // All actors with a backlog together get all workers but one, and take turns. Otherwise each of
@@ -103,7 +103,7 @@ void Durability::rest_after_slice() {
   if (!has_due_message()) return;
   System& system = *cell_.system;
   const TimePoint now = system.clock.now();
-  const std::optional<Duration> busy = alternation_.busy_slice(now);
+  const std::optional<Duration> busy = time_slicer_.busy_slice(now);
   if (!busy) return;
   const auto workers = static_cast<Duration::rep>(system.dispatcher.normal().size());
   const Duration cost = *busy / std::max<Duration::rep>(workers - 1, 1);
@@ -113,12 +113,12 @@ void Durability::rest_after_slice() {
     end = std::max(before, now - *busy) + cost;
   } while (!used_until.compare_exchange_weak(before, end));
   if (end <= now) return;
-  alternation_.rest_until(end);
+  time_slicer_.rest_until(end);
   system.timers.at(end, [self = pid_of(cell_)] { post(self, [](Cell&) {}); });
 }
 
 bool Durability::has_used_due_slice() const {
-  return alternation_.has_used_due_slice(cell_.system->clock.now());
+  return time_slicer_.has_used_due_slice(cell_.system->clock.now());
 }
 
 Envelope* Durability::begin_due_message() {
@@ -148,7 +148,7 @@ Envelope* Durability::begin_due_message() {
   }
   // A refusal would count as an attempt, although the message may be innocent.
   if (System& system = *cell_.system;
-      system.screens_messages && !system.hooks.quarantine->admit_message(cell_, *message->get())) {
+      system.filters_messages && !system.hooks.quarantine->admit_message(cell_, *message->get())) {
     constexpr auto kCheckInterval = std::chrono::milliseconds(500);
     activation_->put_back(std::move(due));
     is_held_off_ = true;

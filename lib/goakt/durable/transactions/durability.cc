@@ -187,7 +187,7 @@ void Durability::end_activation(const Error& cause) {
   });
   activation_.reset();
   follower_.reset();
-  alternation_ = {};
+  time_slicer_ = {};
   looked_up_.reset();
   count_pending(0);
   cell_.masked &= static_cast<std::uint8_t>(~kMaskUnconfirmed);
@@ -277,7 +277,7 @@ Envelope* Durability::begin_message(Envelope* envelope) {
   GOAKT_ASSERT(activation_);
   if (cell_.system->hooks.grains->pass_to_newer_member(cell_, envelope)) return nullptr;
   Message message(envelope);
-  alternation_.on_mail();
+  time_slicer_.on_mail();
   Status served = health();
   if (!served && origin_kind(envelope->origin) == OriginKind::slot) {
     fail_ask(*envelope, std::move(served).error());
@@ -360,7 +360,7 @@ void Durability::note_effect_on_release(std::uint64_t origin) {
 
 void Durability::before_wait() {
   if (!handling_) return;
-  alternation_.on_wait();
+  time_slicer_.on_wait();
   if (handling_->has_changes())
     throw Error(ErrorCode::invalid_argument,
                 "a durable grain must not co_await after a change; wait first and then call "

@@ -10,14 +10,14 @@
 #include "goakt/durable/durable.h"
 #include "goakt/durable/projections/feed_follower.h"
 #include "goakt/durable/storage/activation.h"
-#include "goakt/durable/storage/client.h"
 #include "goakt/durable/storage/expiry.h"
 #include "goakt/durable/storage/known_keys.h"
 #include "goakt/durable/storage/message_body.h"
-#include "goakt/durable/transactions/alternation.h"
+#include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/output_gate.h"
 #include "goakt/durable/transactions/reminders.h"
 #include "goakt/durable/transactions/state_audit.h"
+#include "goakt/durable/transactions/time_slicer.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -222,7 +222,7 @@ class Durability final : public Transactions, public Gate, private GrainActiviti
   std::uint64_t calls_ = 0;                  // identifies it
   std::size_t pending_bytes_ = 0;            // what the client counts for this actor
   std::optional<TimePoint> drain_deadline_;  // set while a stop waits
-  Alternation alternation_;
+  TimeSlicer time_slicer_;
   std::vector<std::uint64_t> wake_ups_;  // the origins of those that wait for a fetch
   // The actor has been woken or has fetched messages, and may not have settled all of them.
   bool owes_messages_ = false;

@@ -8,9 +8,9 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/base/text.h"
 #include "goakt/durable/projections/projection.h"
-#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/durability.h"
-#include "goakt/durable/transactions/lone_attempts.h"
+#include "goakt/durable/transactions/isolated_retries.h"
 
 #include <functional>
 #include <string>
@@ -68,12 +68,13 @@ std::shared_ptr<storage::Client> make_state_client(System& system) {
     else
       system.timers.after(delay, in_turn);
   };
-  const auto attempts = std::make_shared<LoneAttempts>(system, workers);
+  const auto attempts = std::make_shared<IsolatedRetries>(system, workers);
   return std::make_shared<storage::Client>(
       std::move(options), storage::Client::Host{system.clock, system.options.logger, timers},
-      storage::Waker::Host{system.clock, system.options.logger, workers,
-                           std::bind_front(&LoneAttempts::wake, attempts),
-                           [&system] { return system.running() && !system.pause.has_begun(); }});
+      storage::DueMessagePoller::Host{system.clock, system.options.logger, workers,
+                                      std::bind_front(&IsolatedRetries::wake, attempts), [&system] {
+                                        return system.running() && !system.pause.has_begun();
+                                      }});
 }
 
 }  // namespace
@@ -101,7 +102,7 @@ Status DurableGrains::admit(std::string_view name, const DurableKind& kind,
     return invalid("is durable, and cannot have a stash or reentrancy");
   if (kind.followed_types != nullptr && kind.followed_types->empty())
     return invalid("is a projection, and needs a handler of a goakt::Recorded");
-  client_->waker().add_kind(std::string(GrainId(name, "0").kind()));
+  client_->poller().add_kind(std::string(GrainId(name, "0").kind()));
   if (kind.followed_types != nullptr)
     client_->add_projection(std::string(kind.name).append("/").append(kProjectionName));
   // Polling delivers stored reminders to grains that are not active. It starts after a delay, so

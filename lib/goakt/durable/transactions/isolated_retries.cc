@@ -1,4 +1,4 @@
-#include "goakt/durable/transactions/lone_attempts.h"
+#include "goakt/durable/transactions/isolated_retries.h"
 
 #include "goakt/actor/grains/grain_admission.h"
 #include "goakt/actor/grains/grains.h"
@@ -6,9 +6,9 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/ports/remote.h"
-#include "goakt/actor/quarantine/screening.h"
+#include "goakt/actor/quarantine/quarantine_filter.h"
 #include "goakt/base/limits.h"
-#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/durability.h"
 #include "goakt/durable/transactions/state_access.h"
 
@@ -22,7 +22,7 @@ namespace goakt::internal {
 namespace {
 
 // A poll makes up for the wake-ups that are dropped.
-constexpr std::size_t kMaxLoneAttempts = 16'384;
+constexpr std::size_t kMaxIsolatedRetries = 16'384;
 constexpr std::size_t kShortLine = 64;
 // An attempt ends when the grain has handled its messages, or between two of them after the first
 // of these times. After the second, it ends in any case.
@@ -46,12 +46,12 @@ bool is_projection(const System& system, const GrainId& id) {
 
 }  // namespace
 
-void LoneAttempts::wake(const storage::WakeUp& wake_up, Callback<void> done) {
+void IsolatedRetries::wake(const storage::DueActor& wake_up, Callback<void> done) {
   const GrainId id(wake_up.id);
   const bool is_repeated = wake_up.is_repeated || is_projection(system_, id);
   if (!is_repeated || !quarantine_of(system_).is_kept()) return send(id, std::move(done));
   if (const TimePoint now = system_.clock.now();
-      now - known_since_ > kCrashWindow || exempt_.size() >= kMaxLoneAttempts) {
+      now - known_since_ > kCrashWindow || exempt_.size() >= kMaxIsolatedRetries) {
     exempt_.clear();
     known_since_ = now;
   }
@@ -71,7 +71,7 @@ void LoneAttempts::wake(const storage::WakeUp& wake_up, Callback<void> done) {
     decide(false);
 }
 
-void LoneAttempts::send(const GrainId& id, Callback<void> done) {
+void IsolatedRetries::send(const GrainId& id, Callback<void> done) {
   if (!system_.running()) return done(fail(ErrorCode::system_shutting_down));
   const Ref receiver = id.kind() == kOutboxKind ? Ref(id.name()) : Ref(id);
   RemoteAccess(*system_.facade)
@@ -81,14 +81,14 @@ void LoneAttempts::send(const GrainId& id, Callback<void> done) {
                  });
 }
 
-Status LoneAttempts::enqueue(const GrainId& id) {
+Status IsolatedRetries::enqueue(const GrainId& id) {
   GOAKT_CHECK(admit_attempt(system_, id));
   if (const auto& directory = system_.ports.grains; directory && !directory->is_eligible(id)) {
     // The poll of another member should take it. If it comes back, placement has to decide.
     if (!is_projection(system_, id)) exempt_.insert(id);
     return fail(ErrorCode::no_eligible_node);
   }
-  if (at_limit(Limit::lone_attempts, line_.size() == kMaxLoneAttempts) ||
+  if (at_limit(Limit::isolated_retries, line_.size() == kMaxIsolatedRetries) ||
       !waiting_.insert(id).second)
     return fail(ErrorCode::held_off);
   line_.push_back(id);
@@ -98,7 +98,7 @@ Status LoneAttempts::enqueue(const GrainId& id) {
   return {};
 }
 
-std::function<void()> LoneAttempts::in_attempt(std::function<void()> step, Duration delay) {
+std::function<void()> IsolatedRetries::in_attempt(std::function<void()> step, Duration delay) {
   return [this, workers = workers_, attempt = ended_attempts_, step = std::move(step), delay] {
     workers(delay, [this, attempt, step] {
       if (attempt == ended_attempts_) step();
@@ -106,7 +106,7 @@ std::function<void()> LoneAttempts::in_attempt(std::function<void()> step, Durat
   };
 }
 
-void LoneAttempts::begin_next() {
+void IsolatedRetries::begin_next() {
   // A later poll returns those that cannot be tried now.
   for (; !line_.empty() && !admit_attempt(system_, line_.front()); line_.pop_front())
     waiting_.erase(line_.front());
@@ -125,7 +125,7 @@ void LoneAttempts::begin_next() {
 
 // The note is that of this process, so the grain must start here, whatever its placement. If it
 // cannot, the wake-up finds it a place, or the reason why there is none.
-void LoneAttempts::activate(const GrainId& id) {
+void IsolatedRetries::activate(const GrainId& id) {
   const auto wake_up = in_attempt([this, id] {
     const auto fetched = in_attempt([this, id] { await_messages(id, system_.clock.now()); });
     send(id, [fetched](const Status&) { fetched(); });
@@ -136,7 +136,7 @@ void LoneAttempts::activate(const GrainId& id) {
     wake_up();
 }
 
-void LoneAttempts::await_messages(const GrainId& id, TimePoint began) {
+void IsolatedRetries::await_messages(const GrainId& id, TimePoint began) {
   const Pid grain = grains_of(system_).find(id);
   if (!grain) return end_attempt(id);
   post(grain, [began, end = in_attempt([this, id] { end_attempt(id); })](Cell& cell) {
@@ -149,7 +149,7 @@ void LoneAttempts::await_messages(const GrainId& id, TimePoint began) {
              kFirstAttemptCheck + (system_.clock.now() - began) / 4)();
 }
 
-void LoneAttempts::end_attempt(const GrainId& id) {
+void IsolatedRetries::end_attempt(const GrainId& id) {
   ++ended_attempts_;
   exempt_.insert(id);
   waiting_.erase(id);

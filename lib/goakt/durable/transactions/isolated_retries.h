@@ -22,13 +22,14 @@ class System;
 // process survives it. Other wake-ups pass at once.
 //
 // Its state belongs to the tasks of `workers`, which also call wake().
-class LoneAttempts {
+class IsolatedRetries {
  public:
   // `workers` must not run tasks after the end of this object.
-  LoneAttempts(System& system, Executor workers) : system_(system), workers_(std::move(workers)) {}
+  IsolatedRetries(System& system, Executor workers)
+      : system_(system), workers_(std::move(workers)) {}
 
-  // See storage::Waker::Host::wake. A wake-up that joins a short line counts as done.
-  void wake(const storage::WakeUp& wake_up, Callback<void> done);
+  // See storage::DueMessagePoller::Host::wake. A wake-up that joins a short line counts as done.
+  void wake(const storage::DueActor& wake_up, Callback<void> done);
 
  private:
   void send(const GrainId& id, Callback<void> done);

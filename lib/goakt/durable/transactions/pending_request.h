@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/actor/receive_context.h"
-#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/storage_client.h"
 
 #include <coroutine>
 

@@ -2,7 +2,7 @@
 
 #include "goakt/actor/internal/control.h"
 #include "goakt/actor/internal/system.h"
-#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/durability.h"
 #include "goakt/durable/transactions/durable_grains.h"
 
@@ -16,7 +16,7 @@ storage::Client* state_client(const ActorSystem& system) {
 }
 
 void wake_durable(ActorSystem& system, std::string_view id) {
-  if (storage::Client* const client = state_client(system)) client->waker().wake(std::string(id));
+  if (storage::Client* const client = state_client(system)) client->poller().wake(std::string(id));
 }
 
 std::optional<UnreadableState> recent_unreadable_state(const ActorSystem& system, Duration period) {

@@ -19,7 +19,7 @@ namespace goakt::internal {
 //
 // An actor sees the responses of the database only between its handlers. Without the second phase,
 // a reply would wait for one more slow message with each request that it needs.
-class Alternation {
+class TimeSlicer {
  public:
   static constexpr auto kMailboxSlice = std::chrono::milliseconds(100);
   static constexpr auto kDueSlice = std::chrono::milliseconds(10);

@@ -1,4 +1,4 @@
-#include "goakt/net/etcd/client.h"
+#include "goakt/net/etcd/etcd_client.h"
 
 #include "goakt/net/etcd/internal/lane.h"
 #include "goakt/net/etcd/internal/messages.h"

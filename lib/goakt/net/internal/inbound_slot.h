@@ -96,7 +96,7 @@ class InboundSlot : public std::enable_shared_from_this<InboundSlot> {
 
  private:
   // So few silent connections are ordinary clients that are about to speak.
-  static constexpr std::size_t kSpared = 16;
+  static constexpr std::size_t kExempt = 16;
 
   struct Table {
     Mutex mutex;  // guards the rest, and position_ of all slots
@@ -118,7 +118,7 @@ class InboundSlot : public std::enable_shared_from_this<InboundSlot> {
       for (InboundPort* other : all.with_silent)
         if (other->silent.size() > most->silent.size()) most = other;
     }
-    return most->silent.size() > kSpared ? most : nullptr;
+    return most->silent.size() > kExempt ? most : nullptr;
   }
 
   void displace(Table& all) {

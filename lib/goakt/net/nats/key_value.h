@@ -2,7 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
-#include "goakt/net/nats/client.h"
+#include "goakt/net/nats/nats_client.h"
 
 #include <chrono>
 #include <cstdint>

@@ -1,4 +1,4 @@
-#include "goakt/net/nats/client.h"
+#include "goakt/net/nats/nats_client.h"
 
 #include "goakt/base/backoff.h"
 #include "goakt/base/host_port.h"

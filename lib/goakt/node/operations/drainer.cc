@@ -203,7 +203,7 @@ std::size_t Drainer::count_movable_actors() const {
 cluster::MovePlan Drainer::plan_for(const std::vector<cluster::PlacedActor>& actors,
                                     const DrainRequest& request) const {
   if (actors.empty()) return {};
-  return cluster::plan_evacuation(actors, parts_.placement.survey(), *parts_.rules.cached(),
+  return cluster::plan_evacuation(actors, parts_.placement.query_loads(), *parts_.rules.cached(),
                                   {.to = request.to,
                                    .moves_pinned = request.is_forced,
                                    .moves_singletons = request.leaves,

@@ -5,7 +5,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/cluster/names/io/actor_directory.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
 
 #include <chrono>

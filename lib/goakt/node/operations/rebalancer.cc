@@ -7,11 +7,11 @@
 #include "goakt/cluster/placement/io/known_members.h"
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
-#include "goakt/cluster/placement/survey.h"
+#include "goakt/cluster/placement/load_query.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/config/reload.h"
 #include "goakt/node/operations/move_operation.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 
 #include <algorithm>
 #include <future>
@@ -62,7 +62,7 @@ std::vector<cluster::GrainHost> survey_patiently(const Operation& operation, con
     const auto expected = std::ranges::count_if(
         cluster::known_members(parts.membership, parts.placement.states().get()),
         cluster::shares_grains);
-    std::vector<cluster::GrainHost> hosts = parts.placement.survey_grains();
+    std::vector<cluster::GrainHost> hosts = parts.placement.query_grain_loads();
     if (std::ssize(hosts) >= expected || survey == kSurveys || operation.is_cancelled())
       return hosts;
   }
@@ -88,12 +88,12 @@ Rebalancer::Rebalancer(const Parts& parts, coro::Strand& strand)
 Result<cluster::MovePlan> Rebalancer::plan(const RebalanceOptions& options) const {
   GOAKT_TRY(const PlacementRules rules, parts_.rules.read());
   GOAKT_TRY(auto actors, parts_.placement.find_actors());
-  const std::vector<cluster::Host> hosts = parts_.placement.survey();
+  const std::vector<cluster::Host> hosts = parts_.placement.query_loads();
   cluster::MovePlan ideal = cluster::plan_rebalance(actors, hosts, rules, options);
   if (ideal.moves.empty()) return ideal;
 
   GOAKT_TRY(const auto spared,
-            parts_.placement.find_spared(actors, hosts, {options.min_age_ms, kBusyMailboxDepth}));
+            parts_.placement.find_exempt(actors, hosts, {options.min_age_ms, kBusyMailboxDepth}));
   for (cluster::PlacedActor& actor : actors)
     if (spared.contains(actor.name)) actor.is_relocatable = false;
   cluster::MovePlan plan = cluster::plan_rebalance(actors, hosts, rules, options);
@@ -105,7 +105,8 @@ Result<cluster::MovePlan> Rebalancer::plan(const RebalanceOptions& options) cons
 
 cluster::GrainPlan Rebalancer::plan_grains(RebalanceOptions options, std::uint64_t actors) const {
   options.max_moves -= std::min(actors, options.max_moves);
-  return cluster::plan_grains(parts_.placement.survey_grains(), *parts_.rules.cached(), options);
+  return cluster::plan_grains(parts_.placement.query_grain_loads(), *parts_.rules.cached(),
+                              options);
 }
 
 bool Rebalancer::is_own(const RebalanceClaim& claim) const {
@@ -130,7 +131,7 @@ bool Rebalancer::is_turn_to_resume(const RebalanceClaim& claim) {
   if (std::exchange(abandoned_, claim) != claim) abandoned_at_ = now;
   const Duration grace =
       owner == MemberHealth::gone ? Duration::zero() : cluster::kLostSessionGrace;
-  const std::optional<Duration> delay = cluster::duty_delay(
+  const std::optional<Duration> delay = cluster::standby_delay(
       cluster::known_members(parts_.membership, parts_.placement.states().get()));
   return delay && now >= abandoned_at_ + grace + *delay;
 }

@@ -20,8 +20,8 @@ namespace goakt::operations {
 
 // Runs rebalances, one at a time in the whole cluster (cluster::RebalanceClaim). If the member that
 // runs one fails or stops working, another one continues with a new operation
-// (cluster::duty_delay). A drain of any member ends it. Thread-safe; all calls except is_joining()
-// wait for the store.
+// (cluster::standby_delay). A drain of any member ends it. Thread-safe; all calls except
+// is_joining() wait for the store.
 class GOAKT_API Rebalancer {
  public:
   // `parts` must outlive it. The strand must be closed before it is destroyed.

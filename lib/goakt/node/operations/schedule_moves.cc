@@ -4,7 +4,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/placement/io/placement_service.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/placement_handler.h"
 
 #include <algorithm>
@@ -57,7 +57,7 @@ SchedulePlan plan_schedules(const Parts& parts, const ScheduleScope& scope) {
   const std::vector<ScheduleOrigin> schedules = ScheduleAccess(parts.system).origins();
   if (std::ranges::none_of(schedules, &ScheduleOrigin::is_by_operator))
     return plan_schedules(schedules, {}, {});
-  std::vector<cluster::Host> members = parts.placement.survey();
+  std::vector<cluster::Host> members = parts.placement.query_loads();
   std::erase_if(members, [&](const cluster::Host& member) {
     return !member.is_goaktd || member.id() == parts.membership.id() ||
            (!scope.to.empty() && std::ranges::count(scope.to, member.id()) == 0);

@@ -12,7 +12,7 @@
 #include "goakt/node/operations/lookup.h"
 #include "goakt/plugin/hosting.h"
 #include "goakt/remote/actor_calls.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
 
 #include <thread>

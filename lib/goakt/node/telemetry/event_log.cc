@@ -72,7 +72,7 @@ struct ToRecord {
     return {0, e.timestamp, "relocation.failed", e.name, {}, e.error};
   }
 
-  EventRecord operator()(const Deadletter& e) const {
+  EventRecord operator()(const DeadLetter& e) const {
     return {0, e.send_time, "deadletter", e.receiver, {}, e.reason};
   }
 

@@ -8,9 +8,9 @@
 #include "goakt/base/problem/ask_outcome.h"
 #include "goakt/net/loop.h"
 #include "goakt/net/tls.h"
-#include "goakt/remote/client.h"
 #include "goakt/remote/client/internal/node_list.h"
 #include "goakt/remote/client_call.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/socket_dialer.h"
 
 #include <algorithm>

@@ -4,7 +4,7 @@
 #include "goakt/remote/idle_connection.h"
 #include "goakt/remote/internal/call_at.h"
 #include "goakt/remote/internal/duplex_stream.h"
-#include "goakt/remote/session.h"
+#include "goakt/remote/legacy_session.h"
 
 #include <utility>
 

@@ -2,7 +2,7 @@
 
 #include "goakt/base/assert.h"
 #include "goakt/base/clock.h"
-#include "goakt/remote/internal/outbox.h"
+#include "goakt/remote/internal/tell_buffer.h"
 #include "goakt/remote/wire/batch.h"
 #include "goakt/remote/wire/payload.h"
 
@@ -29,29 +29,29 @@ class Backlog {
   // The peer parks at most this number of the tells.
   static constexpr std::size_t kMessagesPerFrame = 2048;
 
-  Backlog(std::uint64_t id, const Outbox::Limits& limits, TimePoint now)
-      : id_(id), outbox_(with_large_frames(limits), kResentTellType), sampled_at_(now) {}
+  Backlog(std::uint64_t id, const TellBuffer::Limits& limits, TimePoint now)
+      : id_(id), buffer_(with_large_frames(limits), kResentTellType), sampled_at_(now) {}
 
   std::uint64_t id() const { return id_; }
 
   // Returns false if senders should get back-pressure. add() has no limit, because its tells have
   // been accepted already.
-  bool has_room(std::size_t bytes) const { return outbox_.has_room(bytes); }
+  bool has_room(std::size_t bytes) const { return buffer_.has_room(bytes); }
 
   void add(const wire::RemoteMessage& message, std::span<const wire::Header> headers) {
     const Status added =
-        outbox_.add(message.sender, message.receiver,
+        buffer_.add(message.sender, message.receiver,
                     wire::OutgoingPayload::raw_view(message.payload), headers, false);
     GOAKT_ASSERT(added.has_value());
     last_by_sender_.insert_or_assign(std::string(message.sender), ++added_);
   }
 
   // Returns the next frame, or null if there is none.
-  std::shared_ptr<TellFrame> take() { return outbox_.take(); }
+  std::shared_ptr<TellFrame> take() { return buffer_.take(); }
 
   // Notes that all frames from take() have been delivered or lost.
   void finish_taken(TimePoint now) {
-    finished_ = added_ - outbox_.messages();
+    finished_ = added_ - buffer_.messages();
     std::erase_if(last_by_sender_, [this](const auto& entry) { return entry.second <= finished_; });
     if (finished_ < sample_) return;
     sample_ = added_;
@@ -73,16 +73,16 @@ class Backlog {
   TimePoint waiting_since() const { return sampled_at_; }
 
   // Without the frame in flight.
-  std::size_t bytes() const { return outbox_.bytes(); }
+  std::size_t bytes() const { return buffer_.bytes(); }
 
  private:
-  static Outbox::Limits with_large_frames(Outbox::Limits limits) {
+  static TellBuffer::Limits with_large_frames(TellBuffer::Limits limits) {
     limits.messages_per_frame = kMessagesPerFrame;
     return limits;
   }
 
   const std::uint64_t id_;
-  Outbox outbox_;
+  TellBuffer buffer_;
   std::uint64_t added_ = 0;
   std::uint64_t finished_ = 0;
   std::map<std::string, std::uint64_t, std::less<>> last_by_sender_;

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/actor/ports/remote.h"
-#include "goakt/remote/client.h"
 #include "goakt/remote/internal/duplex_connection.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/transport.h"
 
 #include <atomic>

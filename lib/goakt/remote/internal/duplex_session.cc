@@ -49,7 +49,7 @@ class DuplexSession::Call final : public IncomingAsk, public ResponseWriter {
  public:
   explicit Call(DuplexSession& session) : IncomingAsk(*session.options_.node), session_(session) {}
 
-  // Passes the duty to respond, and with it `owner`, to the result.
+  // Passes the obligation to respond, and with it `owner`, to the result.
   Responder responder() {
     return Responder({std::move(owner), static_cast<ResponseWriter*>(this)});
   }
@@ -157,7 +157,7 @@ void DuplexSession::handle_ask(const duplex::Message& ask) {
     if (allowed) allowed = check_client_message(ask.sender, ask.receiver, ask.payload);
     if (!allowed) return refuse(call, wire::to_remote_whole(allowed.error()));
   }
-  const LocalNode& node = *options_.node;
+  const HandlerContext& node = *options_.node;
   if (auto enabled = node.check_enabled(); !enabled) {
     // The grain may have left this node long before it began to stop.
     if (ask.serializer == duplex::Serializer::returnable)

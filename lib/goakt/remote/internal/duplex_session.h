@@ -5,8 +5,8 @@
 #include "goakt/net/connection.h"
 #include "goakt/remote/duplex/channel.h"
 #include "goakt/remote/internal/duplex_stream.h"
+#include "goakt/remote/internal/handler_context.h"
 #include "goakt/remote/internal/handlers/connection_handles.h"
-#include "goakt/remote/internal/local_node.h"
 #include "goakt/remote/internal/tell_stream.h"
 #include "goakt/remote/request.h"
 #include "goakt/remote/transport.h"
@@ -30,7 +30,7 @@ class DuplexSession final : public net::ConnectionHandler,
                             private duplex::Receiver {
  public:
   struct Options {
-    LocalNode* node;  // the handlers keep it alive
+    HandlerContext* node;  // the handlers keep it alive
     std::uint32_t max_request_size;
     net::Endpoint peer;
     bool is_client;  // see PeerIdentity

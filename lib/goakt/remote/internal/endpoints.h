@@ -2,7 +2,7 @@
 
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/mutex.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/transport.h"
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-#include "goakt/remote/internal/local_node.h"
+#include "goakt/remote/internal/handler_context.h"
 
 #include "goakt/actor/grains/grain_directory.h"
 #include "goakt/actor/message/context.h"
@@ -46,14 +46,14 @@ class NoRoute final : public RemoteRoute {
 
 }  // namespace
 
-LocalNode::LocalNode(ActorSystem& actor_system, ServiceOptions given)
+HandlerContext::HandlerContext(ActorSystem& actor_system, ServiceOptions given)
     : system(actor_system),
       runtime(actor_system),
       options(complete(std::move(given))),
       prefix_(runtime.prefix()),
       host_port_(join_host_port(runtime.options().host, runtime.options().port)) {}
 
-Pid LocalNode::find(std::string_view address) const {
+Pid HandlerContext::find(std::string_view address) const {
   if (!address.starts_with(prefix_)) return {};
   std::string_view name = address.substr(prefix_.size());
   std::string_view parent;
@@ -69,7 +69,7 @@ Pid LocalNode::find(std::string_view address) const {
   return runtime.find(parent, name);
 }
 
-LocalNode::Receiver LocalNode::find_receiver(std::string_view address) const {
+HandlerContext::Receiver HandlerContext::find_receiver(std::string_view address) const {
   if (const Pid pid = find(address)) return {pid};
   if (!runtime.ports().directory || !address.starts_with(prefix_)) return {};
   // In the order in which an actor that arrives passes these states.
@@ -80,14 +80,14 @@ LocalNode::Receiver LocalNode::find_receiver(std::string_view address) const {
   return {started ? started : runtime.find_moved(name)};
 }
 
-std::optional<GrainId> LocalNode::forget_grain_at(std::string_view address) const {
+std::optional<GrainId> HandlerContext::forget_grain_at(std::string_view address) const {
   if (!address.starts_with(prefix_)) return std::nullopt;
   auto grain = GrainId::from_path(address.substr(prefix_.size()));
   if (grain && runtime.ports().grains) runtime.ports().grains->forget(*grain);
   return grain;
 }
 
-Pid LocalNode::sender(std::string_view address) {
+Pid HandlerContext::sender(std::string_view address) {
   if (address.empty()) return {};
   if (const Pid local = find_receiver(address).pid) return local;
   const auto parsed = Address::parse(address);
@@ -99,30 +99,30 @@ Pid LocalNode::sender(std::string_view address) {
   return senders_.find_or_add(parsed->text(), without_route).value_or(Pid());
 }
 
-TokenHolder LocalNode::token_holder(const Request& request) const {
+TokenHolder HandlerContext::token_holder(const Request& request) const {
   const wire::Header* const header = wire::find_header(request.metadata.headers, "authorization");
   if (header == nullptr || !options.identify_token) return {};
   return options.identify_token(header->value);
 }
 
-RequestResult<void> LocalNode::check_enabled() const {
+RequestResult<void> HandlerContext::check_enabled() const {
   if (asks.is_closed() || !system.is_running())
     return reject(RemoteCode::failed_precondition, Error(ErrorCode::remoting_disabled));
   return {};
 }
 
-RequestResult<void> LocalNode::check_host(std::string_view host, std::int32_t port) const {
+RequestResult<void> HandlerContext::check_host(std::string_view host, std::int32_t port) const {
   return check_address(join_host_port(host, port));
 }
 
-RequestResult<void> LocalNode::check_address(std::string_view host_port) const {
+RequestResult<void> HandlerContext::check_address(std::string_view host_port) const {
   if (host_port != host_port_)
     return reject(RemoteCode::invalid_argument, Error(ErrorCode::invalid_host));
   return {};
 }
 
-RequestResult<ContextRef> LocalNode::context_of(std::span<const wire::Header> headers,
-                                                bool is_from_goaktd) const {
+RequestResult<ContextRef> HandlerContext::context_of(std::span<const wire::Header> headers,
+                                                     bool is_from_goaktd) const {
   if (headers.empty() && !options.extract) return ContextRef();
   // They belong to the message, whichever headers the application wants in its context.
   auto attributes = wire::attributes_of(headers);

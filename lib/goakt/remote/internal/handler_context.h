@@ -6,8 +6,8 @@
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/async/quota.h"
-#include "goakt/remote/client.h"
 #include "goakt/remote/internal/tell_stream.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/request.h"
 #include "goakt/remote/service.h"
 #include "goakt/remote/wire/remote_error.h"
@@ -37,9 +37,9 @@ inline tl::unexpected<wire::RemoteError> reject(RemoteCode code, std::string tex
 
 // This node as request handlers see it: its actors by address, and the checks that all requests
 // have in common. Handlers that continue on another thread share it. Thread-safe.
-class LocalNode : public std::enable_shared_from_this<LocalNode> {
+class HandlerContext : public std::enable_shared_from_this<HandlerContext> {
  public:
-  LocalNode(ActorSystem& system, ServiceOptions options);
+  HandlerContext(ActorSystem& system, ServiceOptions options);
 
   ActorSystem& system;
   const RemoteAccess runtime;
@@ -104,23 +104,23 @@ class LocalNode : public std::enable_shared_from_this<LocalNode> {
 };
 
 // Each registers the handlers of one group of requests.
-void add_message_requests(Handlers& handlers, LocalNode& node);
-void add_actor_requests(Handlers& handlers, LocalNode& node);
-void add_grain_requests(Handlers& handlers, LocalNode& node);
-void add_spawn_requests(Handlers& handlers, LocalNode& node);
-void add_client_requests(Handlers& handlers, LocalNode& node);
-void add_member_requests(Handlers& handlers, LocalNode& node);
-void add_placement_requests(Handlers& handlers, LocalNode& node);
-void add_delivery_requests(Handlers& handlers, LocalNode& node);
-void add_system_requests(Handlers& handlers, LocalNode& node);
+void add_message_requests(Handlers& handlers, HandlerContext& node);
+void add_actor_requests(Handlers& handlers, HandlerContext& node);
+void add_grain_requests(Handlers& handlers, HandlerContext& node);
+void add_spawn_requests(Handlers& handlers, HandlerContext& node);
+void add_client_requests(Handlers& handlers, HandlerContext& node);
+void add_member_requests(Handlers& handlers, HandlerContext& node);
+void add_placement_requests(Handlers& handlers, HandlerContext& node);
+void add_delivery_requests(Handlers& handlers, HandlerContext& node);
+void add_system_requests(Handlers& handlers, HandlerContext& node);
 
 // The time for a stop or restart: until the request's deadline, at most the shutdown timeout.
-Duration time_left(const LocalNode& node, const Request& request);
+Duration time_left(const HandlerContext& node, const Request& request);
 // Reinstates an actor of this node. Returns when it accepts messages again, or after a second if it
 // is blocked. As with a Go node, a message that is sent after the response finds it running.
 void reinstate_blocking(const Pid& pid);
 
 // Returns true while other nodes must not start top-level actors here.
-bool is_cordoned(const LocalNode& node);
+bool is_cordoned(const HandlerContext& node);
 
 }  // namespace goakt::remote

@@ -3,10 +3,10 @@
 #include "goakt/actor/ports/remote.h"
 #include "goakt/net/function.h"
 #include "goakt/net/link.h"
-#include "goakt/remote/client.h"
 #include "goakt/remote/internal/client_connection.h"
 #include "goakt/remote/internal/connector.h"
 #include "goakt/remote/internal/outgoing_ask.h"
+#include "goakt/remote/peer_client.h"
 
 #include <atomic>
 #include <cstddef>

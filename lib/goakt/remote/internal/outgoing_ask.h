@@ -6,8 +6,8 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 #include "goakt/net/bytes.h"
-#include "goakt/remote/client.h"
 #include "goakt/remote/duplex/message.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/buffer.h"
 #include "goakt/remote/wire/serializers.h"
 

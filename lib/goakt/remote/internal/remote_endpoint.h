@@ -1,12 +1,12 @@
 #pragma once
 
 #include "goakt/actor/ports/remote.h"
-#include "goakt/remote/client.h"
 #include "goakt/remote/internal/client_connection.h"
 #include "goakt/remote/internal/connector.h"
 #include "goakt/remote/internal/link.h"
 #include "goakt/remote/internal/system_messages.h"
 #include "goakt/remote/internal/tell_sender.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/transport.h"
 #include "goakt/remote/wire/buffer.h"
 #include "goakt/remote/wire/metadata.h"

@@ -3,11 +3,11 @@
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/mutex.h"
 #include "goakt/net/alarm.h"
-#include "goakt/remote/client.h"
 #include "goakt/remote/duplex/message.h"
 #include "goakt/remote/internal/client_connection.h"
 #include "goakt/remote/internal/link.h"
 #include "goakt/remote/internal/tell_sender.h"
+#include "goakt/remote/peer_client.h"
 
 #include <atomic>
 #include <cstddef>

@@ -1,4 +1,4 @@
-#include "goakt/remote/internal/outbox.h"
+#include "goakt/remote/internal/tell_buffer.h"
 
 #include "goakt/base/limits.h"
 #include "goakt/remote/wire/payload.h"
@@ -7,9 +7,9 @@
 
 namespace goakt::remote {
 
-Status Outbox::add(std::string_view sender, std::string_view receiver,
-                   const wire::OutgoingPayload& payload, std::span<const wire::Header> headers,
-                   bool is_limited) {
+Status TellBuffer::add(std::string_view sender, std::string_view receiver,
+                       const wire::OutgoingPayload& payload, std::span<const wire::Header> headers,
+                       bool is_limited) {
   if (is_limited && at_limit(Limit::tells_for_node, !has_room(payload.size())))
     return fail(ErrorCode::remote_send_backpressure);
   for (;;) {
@@ -30,7 +30,7 @@ Status Outbox::add(std::string_view sender, std::string_view receiver,
   return {};
 }
 
-void Outbox::finish_frame() {
+void TellBuffer::finish_frame() {
   // Cannot fail, because add() keeps the frame within the maximum size.
   static_cast<void>(partial_->writer.finish());
   partial_->frame->messages = partial_->writer.count();
@@ -39,14 +39,14 @@ void Outbox::finish_frame() {
   partial_.reset();
 }
 
-std::shared_ptr<TellFrame> Outbox::empty_frame() {
+std::shared_ptr<TellFrame> TellBuffer::empty_frame() {
   if (spare_frames_.empty()) return std::make_shared<TellFrame>();
   auto frame = std::move(spare_frames_.back());
   spare_frames_.pop_back();
   return frame;
 }
 
-void Outbox::recycle(std::shared_ptr<TellFrame> frame) {
+void TellBuffer::recycle(std::shared_ptr<TellFrame> frame) {
   if (frame.use_count() != 1 || spare_frames_.size() >= kMaxSpareFrames ||
       frame->bytes.capacity() > 2 * limits_.bytes_per_frame)
     return;
@@ -55,7 +55,7 @@ void Outbox::recycle(std::shared_ptr<TellFrame> frame) {
   spare_frames_.push_back(std::move(frame));
 }
 
-std::shared_ptr<TellFrame> Outbox::take() {
+std::shared_ptr<TellFrame> TellBuffer::take() {
   if (full_.empty()) {
     if (!partial_) return nullptr;
     finish_frame();

@@ -24,7 +24,7 @@ struct TellFrame {
 
 // The tells that a node has yet to send to one peer. Each message is serialized directly into the
 // frame in which it will be sent. Not thread-safe.
-class Outbox {
+class TellBuffer {
  public:
   struct Limits {
     std::size_t messages_per_frame = 256;
@@ -34,8 +34,8 @@ class Outbox {
     std::size_t bytes = 32 * 1024 * 1024;
   };
 
-  // `type` is the name in the frames, and must outlive the outbox.
-  explicit Outbox(const Limits& limits, std::string_view type = wire::kTellType)
+  // `type` is the name in the frames, and must outlive the tell buffer.
+  explicit TellBuffer(const Limits& limits, std::string_view type = wire::kTellType)
       : limits_(limits), type_(type) {}
 
   // Returns true if the limits admit a further message with a payload of that size.
@@ -43,14 +43,14 @@ class Outbox {
     return messages_ < limits_.messages && full_bytes_ + bytes <= limits_.bytes;
   }
 
-  // Errors: remote_send_backpressure if the outbox is full and `is_limited`, and those of
+  // Errors: remote_send_backpressure if the tell buffer is full and `is_limited`, and those of
   // wire::BatchWriter::add.
   [[nodiscard]] Status add(std::string_view sender, std::string_view receiver,
                            const wire::OutgoingPayload& payload,
                            std::span<const wire::Header> headers, bool is_limited = true);
 
   // Removes and returns the oldest frame, which may be one that is not full. Returns null if the
-  // outbox is empty.
+  // tell buffer is empty.
   std::shared_ptr<TellFrame> take();
   // Reuses the memory of an acknowledged frame for a later one.
   void recycle(std::shared_ptr<TellFrame> frame);

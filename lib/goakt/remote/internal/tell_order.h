@@ -50,7 +50,7 @@ class TellOrder {
 
   // Keeps the request until the tells of the slot have finished, or until it expires.
   void hold(std::size_t slot, Request request) {
-    hold_at({kOutbox, last_tell_[slot]}, std::move(request));
+    hold_at({kTellBuffer, last_tell_[slot]}, std::move(request));
   }
 
   // The same for a tell in a backlog, whose id is not 0.
@@ -61,9 +61,9 @@ class TellOrder {
   bool holds_requests() const { return !held_.empty(); }
 
   // Returns true if requests for the actors without a backlog should fail. Backlogs matter only at
-  // a sum that a single one cannot reach, even if all requests behind the outbox move to it.
+  // a sum that a single one cannot reach, even if all requests behind the tell buffer move to it.
   bool is_full() const {
-    return load_of(kOutbox).reaches(kMaxLoad) || behind_backlogs_.reaches(kMaxLoadWithOverflow);
+    return load_of(kTellBuffer).reaches(kMaxLoad) || behind_backlogs_.reaches(kMaxLoadWithOverflow);
   }
 
   // The same for the actor that has this backlog.
@@ -75,7 +75,7 @@ class TellOrder {
   // Notes that tells have been acknowledged or lost. Returns the requests that may now be sent.
   std::vector<Request> finish(std::size_t tells) {
     finished_ += tells;
-    return take_until({kOutbox, finished_});
+    return take_until({kTellBuffer, finished_});
   }
 
   // The same for the tells of a backlog up to that number.
@@ -105,7 +105,7 @@ class TellOrder {
     }
   };
 
-  static constexpr std::uint64_t kOutbox = 0;
+  static constexpr std::uint64_t kTellBuffer = 0;
   static constexpr std::size_t kSlots = 1024;
   static constexpr Load kMaxLoad{65'536, 256 * 1024 * 1024};
   static constexpr Load kMaxBacklogLoad{kMaxLoad.requests / 4, kMaxLoad.bytes / 4};
@@ -120,7 +120,7 @@ class TellOrder {
   void account(std::uint64_t queue, const Request& request, std::ptrdiff_t sign) {
     if (!request.is_limited) return;
     const Load change{sign, sign * static_cast<std::ptrdiff_t>(request.bytes)};
-    if (queue != kOutbox) behind_backlogs_.add(change);
+    if (queue != kTellBuffer) behind_backlogs_.add(change);
     Load& load = loads_[queue];
     load.add(change);
     if (load.requests == 0) loads_.erase(queue);

@@ -34,8 +34,8 @@ struct SharedFrame {
   std::size_t size() const { return frame->bytes.size(); }
 };
 
-Outbox::Limits limits_of(const ClientOptions& options) {
-  Outbox::Limits limits;
+TellBuffer::Limits limits_of(const ClientOptions& options) {
+  TellBuffer::Limits limits;
   limits.max_frame_size = options.max_frame_size;
   limits.messages_per_frame = options.messages_per_frame;
   return limits;
@@ -84,7 +84,7 @@ TellSender::TellSender(const RemoteAccess& runtime, const ClientOptions& options
       timeout_(options.tell_timeout),
       connector_(std::move(connector)),
       link_(std::move(link)),
-      outbox_(limits_) {}
+      buffer_(limits_) {}
 
 Status TellSender::tell(const Address& to, const Pid& sender, const wire::OutgoingPayload& payload,
                         std::span<const wire::Header> headers, bool is_limited) {
@@ -100,7 +100,7 @@ Status TellSender::tell(const Address& to, const Pid& sender, const wire::Outgoi
       last_sender_ = sender;
       last_sender_path_ = sender.path();
     }
-    GOAKT_CHECK(outbox_.add(last_sender_path_, to.text(), payload, headers, is_limited));
+    GOAKT_CHECK(buffer_.add(last_sender_path_, to.text(), payload, headers, is_limited));
     order_.add_tell(slot);
     if (!claim_flush()) return {};
   }
@@ -117,7 +117,7 @@ void TellSender::tell_accepted(std::string_view body) {
       const auto to = Address::parse(message.receiver);
       const auto payload = wire::OutgoingPayload::raw_view(message.payload);
       if (to &&
-          outbox_.add(message.sender, message.receiver, payload, batch.headers_of(message), false))
+          buffer_.add(message.sender, message.receiver, payload, batch.headers_of(message), false))
         order_.add_tell(TellOrder::slot_of(*to));
     }
     if (!claim_flush()) return;
@@ -130,8 +130,8 @@ void TellSender::tell_accepted(std::string_view body) {
 bool TellSender::claim_flush() {
   if (is_flushing_) return false;
   is_flushing_ = frames_in_flight_ == 0
-                     ? !outbox_.is_empty()
-                     : frames_in_flight_ < max_frames_in_flight_ && outbox_.full_frames() != 0;
+                     ? !buffer_.is_empty()
+                     : frames_in_flight_ < max_frames_in_flight_ && buffer_.full_frames() != 0;
   return is_flushing_;
 }
 
@@ -169,7 +169,7 @@ void TellSender::flush(ClientConnection& connection) {
         return request_flush();
       }
       connection_ = &connection;
-      frame = outbox_.take();
+      frame = buffer_.take();
       ++frames_in_flight_;
     }
     if (!connection.is_duplex()) connector_->on_legacy_use();
@@ -197,7 +197,7 @@ void TellSender::on_acknowledged(ClientConnection& connection, FramePtr frame,
     for (TellOrder::Request& request : due) request.resume();
     lock.lock();
   }
-  outbox_.recycle(std::move(frame));
+  buffer_.recycle(std::move(frame));
   --frames_in_flight_;
   const std::vector<std::string> resends = std::exchange(resends_, {});
   const bool is_flush_due = claim_flush();
@@ -374,7 +374,7 @@ void TellSender::dead_letter_queued(const Error& why) {
   std::vector<FramePtr> lost;
   {
     MutexLock lock(mutex_);
-    while (auto frame = outbox_.take()) lost.push_back(std::move(frame));
+    while (auto frame = buffer_.take()) lost.push_back(std::move(frame));
   }
   for (const FramePtr& frame : lost) {
     dead_letter(*frame, why);
@@ -404,7 +404,7 @@ void TellSender::dead_letter(const TellFrame& frame, const Error& why) {
 bool TellSender::release_if_idle() {
   MutexLock lock(mutex_);
   if (is_flushing_ || is_in_flight() || order_.pending_tells() != 0) return false;
-  outbox_.free_spare_frames();
+  buffer_.free_spare_frames();
   order_.free_slots();
   return true;
 }
@@ -425,7 +425,7 @@ void TellSender::drain(TimePoint deadline) {
   is_draining_ = true;
   const auto left = std::max(deadline - runtime_.clock().now(), Duration::zero());
   frames_done_.wait_for(lock, left, [this]() GOAKT_REQUIRES(mutex_) {
-    return outbox_.is_empty() && !is_in_flight();
+    return buffer_.is_empty() && !is_in_flight();
   });
 }
 

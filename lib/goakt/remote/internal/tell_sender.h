@@ -3,14 +3,14 @@
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/address.h"
 #include "goakt/base/mutex.h"
-#include "goakt/remote/client.h"
 #include "goakt/remote/duplex/message.h"
 #include "goakt/remote/internal/backlog.h"
 #include "goakt/remote/internal/client_connection.h"
 #include "goakt/remote/internal/connector.h"
 #include "goakt/remote/internal/link.h"
-#include "goakt/remote/internal/outbox.h"
+#include "goakt/remote/internal/tell_buffer.h"
 #include "goakt/remote/internal/tell_order.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/metadata.h"
 #include "goakt/remote/wire/payload.h"
 
@@ -40,7 +40,7 @@ class TellSender final : public std::enable_shared_from_this<TellSender> {
   TellSender(const RemoteAccess& runtime, const ClientOptions& options,
              std::shared_ptr<Connector> connector, std::shared_ptr<Link> link);
 
-  // Errors: those of Outbox::add; remoting_disabled after drain().
+  // Errors: those of TellBuffer::add; remoting_disabled after drain().
   [[nodiscard]] Status tell(const Address& to, const Pid& sender,
                             const wire::OutgoingPayload& payload,
                             std::span<const wire::Header> headers, bool is_limited);
@@ -91,14 +91,15 @@ class TellSender final : public std::enable_shared_from_this<TellSender> {
   // Takes the request and returns true if the backlog of its receiver has tells that precede it.
   bool hold_behind_backlog(TellOrder::Request& request) GOAKT_REQUIRES(mutex_);
 
-  // Notes that tells of the outbox have ended, and returns the requests that may follow them now.
+  // Notes that tells of the tell buffer have ended, and returns the requests that may follow them
+  // now.
   Requests take_due_requests(std::size_t finished_tells) GOAKT_REQUIRES(mutex_);
   void schedule_expiry() GOAKT_REQUIRES(mutex_);
   void dead_letter_queued(const Error& why);
   void dead_letter(const TellFrame& frame, const Error& why);
 
   const RemoteAccess runtime_;
-  const Outbox::Limits limits_;
+  const TellBuffer::Limits limits_;
   const std::size_t max_frames_in_flight_;
   const Duration timeout_;
   const std::shared_ptr<Connector> connector_;
@@ -107,16 +108,16 @@ class TellSender final : public std::enable_shared_from_this<TellSender> {
 
   Mutex mutex_;
   CondVar frames_done_;
-  Outbox outbox_ GOAKT_GUARDED_BY(mutex_);
+  TellBuffer buffer_ GOAKT_GUARDED_BY(mutex_);
   // The path of the most recent sender, because consecutive messages often have the same one.
   Pid last_sender_ GOAKT_GUARDED_BY(mutex_);
   std::string last_sender_path_ GOAKT_GUARDED_BY(mutex_);
   // All frames in flight are on this connection. It is only compared.
   const ClientConnection* connection_ GOAKT_GUARDED_BY(mutex_) = nullptr;
-  std::size_t frames_in_flight_ GOAKT_GUARDED_BY(mutex_) = 0;  // of the outbox
+  std::size_t frames_in_flight_ GOAKT_GUARDED_BY(mutex_) = 0;  // of the tell buffer
   TellOrder order_ GOAKT_GUARDED_BY(mutex_);
   // By the address of the receiver. Each has one frame in flight or is in `resends_`, which is
-  // empty unless a frame of the outbox is in flight.
+  // empty unless a frame of the tell buffer is in flight.
   std::map<std::string, Backlog, std::less<>> backlogs_ GOAKT_GUARDED_BY(mutex_);
   std::vector<std::string> resends_ GOAKT_GUARDED_BY(mutex_);
   std::size_t backlog_bytes_ GOAKT_GUARDED_BY(mutex_) = 0;

@@ -2,7 +2,7 @@
 
 #include "goakt/base/async/quota.h"
 #include "goakt/base/thread_role.h"
-#include "goakt/remote/internal/local_node.h"
+#include "goakt/remote/internal/handler_context.h"
 
 #include <functional>
 #include <memory>
@@ -58,7 +58,7 @@ using BlockingWork = std::function<RequestResult<Response>()>;
 // the request; the work that it returns runs in `kPool`, because it runs or waits for start or
 // stop hooks of users. The result is reported to ServiceOptions::on_change as `action`.
 template <class Query, class Response, ThreadPool kPool = ThreadPool::requests, class F>
-void handle_change(Handlers& handlers, LocalNode& node, std::string_view action, F function) {
+void handle_change(Handlers& handlers, HandlerContext& node, std::string_view action, F function) {
   handlers.set(Query::descriptor()->full_name(), [&node, action, function = std::move(function)](
                                                      const Request& request, Responder responder) {
     Query query;
@@ -100,8 +100,8 @@ enum Check : unsigned {
 };
 
 template <class Query>
-RequestResult<void> check_request(const LocalNode& node, const Query& query, const Request& request,
-                                  unsigned checks) {
+RequestResult<void> check_request(const HandlerContext& node, const Query& query,
+                                  const Request& request, unsigned checks) {
   if (auto enabled = node.check_enabled(); !enabled) return enabled;
   if ((checks & kContext) != 0)
     if (auto context = node.context_of(request.metadata.headers); !context)
@@ -110,12 +110,12 @@ RequestResult<void> check_request(const LocalNode& node, const Query& query, con
 }
 
 RequestResult<void> check_user_name(std::string_view name);
-RequestResult<Pid> find_named(const LocalNode& node, std::string_view name, unsigned checks);
+RequestResult<Pid> find_named(const HandlerContext& node, std::string_view name, unsigned checks);
 
 // Checks the request and returns the actor that it names.
 template <class Query>
-RequestResult<Pid> named_actor(const LocalNode& node, const Query& query, const Request& request,
-                               unsigned checks) {
+RequestResult<Pid> named_actor(const HandlerContext& node, const Query& query,
+                               const Request& request, unsigned checks) {
   if (auto checked = check_request(node, query, request, checks); !checked)
     return tl::unexpected<wire::RemoteError>(checked.error());
   return find_named(node, query.name(), checks);

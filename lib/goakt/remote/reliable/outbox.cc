@@ -5,9 +5,9 @@
 #include "goakt/base/assert.h"
 #include "goakt/base/limits.h"
 #include "goakt/durable/durable.h"
-#include "goakt/durable/storage/client.h"
 #include "goakt/durable/storage/failed_attempt.h"
 #include "goakt/durable/storage/message_body.h"
+#include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/pending_request.h"
 #include "goakt/durable/transactions/state_access.h"
 
@@ -200,7 +200,7 @@ Status Outbox::pre_start(Context& context) {
   if (flow == nullptr || flow->delivery().role == Delivery::Role::consumer)
     return fail(ErrorCode::invalid_argument,
                 "an outbox needs the option Delivery::to or Delivery::to_workers");
-  database->waker().add_kind(std::string(internal::kOutboxKind));
+  database->poller().add_kind(std::string(internal::kOutboxKind));
   relay_ = std::make_unique<Relay>(*database, context.actor_name());
   return {};
 }

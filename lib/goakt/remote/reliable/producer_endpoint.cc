@@ -15,7 +15,7 @@ namespace {
 
 // Handlers that wait for demand would keep their actor from moving, so they continue until this
 // many messages wait, which it takes along.
-constexpr std::size_t kMaxHurried = 1000;
+constexpr std::size_t kMaxPooledWhenForced = 1000;
 // Begins a snapshot that has messages. An earlier version of the actor may have been no producer.
 constexpr std::string_view kPackedMark = "\xff\xfegoaktd.flow\n";
 
@@ -49,7 +49,8 @@ Result<std::string> ProducerEndpoint::encode(const Message& message) const {
 }
 
 bool ProducerEndpoint::has_room() const {
-  return core_->wants_message() || (phase_ == Phase::hurrying && core_->pooled() < kMaxHurried);
+  return core_->wants_message() ||
+         (phase_ == Phase::forced && core_->pooled() < kMaxPooledWhenForced);
 }
 
 std::optional<Status> ProducerEndpoint::try_produce(std::string& id, std::string& frame,

@@ -1,7 +1,7 @@
 #include "goakt/remote/stream_refs/reader.h"
 
 #include "goakt/base/limits.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/stream/stream.h"
 
 #include <algorithm>

@@ -2,8 +2,8 @@
 
 #include "goakt/actor/ports/remote.h"
 #include "goakt/remote/actor_calls.h"
-#include "goakt/remote/client.h"
 #include "goakt/remote/client_remote_nodes.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
 
 #include <atomic>

@@ -1,6 +1,6 @@
 #include "goakt/remote/stream_refs/writer.h"
 
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 
 #include <algorithm>
 #include <chrono>

@@ -31,7 +31,7 @@ namespace goakt::wire {
 template <class Request>
 struct OpenCall;
 
-// A call in progress, for a Caller that need not know the type of its request.
+// A call in progress, for an RpcClient that need not know the type of its request.
 class AnyCall {
  public:
   virtual ~AnyCall() = default;
@@ -40,7 +40,7 @@ class AnyCall {
   // Ends the call. Success means that the response of encode() has been filled in.
   virtual void finish(Status received) = 0;
 
-  // For a Caller that responds without messages. Returns null if the request has another type.
+  // For an RpcClient that responds without messages. Returns null if the request has another type.
   template <class Request>
   OpenCall<Request>* as() {
     return dynamic_cast<OpenCall<Request>*>(this);
@@ -82,9 +82,9 @@ class Call;
 // Errors of all calls: those of the node, converted by from_remote(), among them address_not_found
 // for an actor that does not exist; unreachable, connection_lost, request_timeout and
 // invalid_response. A request that has timed out may still be executed.
-class GOAKT_API Caller {
+class GOAKT_API RpcClient {
  public:
-  virtual ~Caller() = default;
+  virtual ~RpcClient() = default;
 
   // `node` must be the address in the node's configuration: it rejects requests that name another
   // one, even if they reach it.
@@ -100,8 +100,8 @@ class GOAKT_API Caller {
   // for their encoding and the other fields.
   virtual std::size_t max_batch_bytes() const { return kLargestMaxFrameSize / 2; }
 
-  // Called before a thread blocks for a response. A Caller without threads of its own works here
-  // until the response is ready, and returns false if that does not happen in time.
+  // Called before a thread blocks for a response. An RpcClient without threads of its own works
+  // here until the response is ready, and returns false if that does not happen in time.
   virtual bool prepare_wait(const std::function<bool()>& /*is_ready*/, Duration /*timeout*/) {
     return true;
   }
@@ -114,7 +114,7 @@ class [[nodiscard]] Call {
  public:
   using Response = typename Request::Response;
 
-  Call(Caller& caller, HostPort node, Request request, Duration timeout)
+  Call(RpcClient& caller, HostPort node, Request request, Duration timeout)
       : caller_(caller), node_(std::move(node)), request_(std::move(request)), timeout_(timeout) {}
 
   // Calls `done` once, on any thread, possibly before it returns.
@@ -149,7 +149,7 @@ class [[nodiscard]] Call {
   }
 
  private:
-  Caller& caller_;
+  RpcClient& caller_;
   HostPort node_;
   Request request_;
   Duration timeout_;

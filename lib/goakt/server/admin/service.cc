@@ -128,15 +128,15 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
   GOAKT_TRY(service->provider_,
             IdentityProvider::open(settings, node.health(), node.options().log.named("admin")));
   node::Remoting* const remoting = node.remoting();
-  const RequestPipeline::Parts parts{node.local(),
-                                     node.health(),
-                                     node.audit_log(),
-                                     service->router_,
-                                     service->startup_routes_,
-                                     service->admin_metrics_,
-                                     service->provider_.get(),
-                                     remoting != nullptr && remoting->trusts_nodes()};
-  GOAKT_TRY(service->pipeline_, RequestPipeline::open(settings, parts));
+  const RequestPipeline::Dependencies dependencies{node.local(),
+                                                   node.health(),
+                                                   node.audit_log(),
+                                                   service->router_,
+                                                   service->startup_routes_,
+                                                   service->admin_metrics_,
+                                                   service->provider_.get(),
+                                                   remoting != nullptr && remoting->trusts_nodes()};
+  GOAKT_TRY(service->pipeline_, RequestPipeline::open(settings, dependencies));
   if (!settings.text("admin.tls.cert").empty()) {
     GOAKT_TRY(service->tls_, open_tls(settings));
     service->admin_metrics_.set_tls(service->tls_);

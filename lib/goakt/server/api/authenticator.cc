@@ -163,8 +163,9 @@ server::OrProblem<server::Credential> Authenticator::identify(
   if (!credential && issuer_ && server::has_form_of_jwt(token)) return issuer_->authenticate(token);
   // Credentials decide if there are any, so that a limited token is limited on loopback, too.
   if (!credential && authorization.empty() && request.listener == server::ListenerKind::loopback)
-    if (const auto warrant = loopback_.get())
-      credential = server::Credential{server::Grant{server::Role::caller}, Caller(), {warrant}};
+    if (const auto revocation_token = loopback_.get())
+      credential =
+          server::Credential{server::Grant{server::Role::caller}, Caller(), {revocation_token}};
   if (!credential || credential->grant.role == server::Role::none)
     return problem(server::missing_credentials(request).with_hint(
         issuer_ ? "send Authorization: Bearer TOKEN"

@@ -77,7 +77,7 @@ class Authenticator {
   const std::vector<std::string> names_;
   const bool is_tls_;
   Guarded<std::vector<std::string>> origins_;
-  // The warrant of the callers without credentials, or null if they are refused.
+  // The revocation token of the callers without credentials, or null if they are refused.
   Guarded<std::shared_ptr<const void>> loopback_{nullptr};
   RateLimit service_rate_;
   RateLimit user_rate_;

@@ -23,7 +23,8 @@ struct Counters {
   std::atomic<std::size_t> call_bytes = 0;  // of their bodies or messages
 };
 
-// A request that occupies no thread, and the duty to answer it once. Move-only, for any thread.
+// A request that occupies no thread, and the obligation to answer it once. Move-only, for any
+// thread.
 class Exchange {
  public:
   Exchange(server::Request&& received, http::server::Responder responder,

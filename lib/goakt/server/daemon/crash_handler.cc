@@ -5,7 +5,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/node/crash_keeper.h"
+#include "goakt/node/crash_log_store.h"
 #include "goakt/server/daemon/crash_line.h"
 #include "goakt/server/daemon/exit_codes.h"
 
@@ -188,14 +188,14 @@ void handle_fatal_signals(LogFormat format, const std::string& log_file) {
                 &the_crash.earlier_actions[static_cast<std::size_t>(signal.number)]);
 }
 
-CrashReporter::CrashReporter(node::CrashKeeper& keeper, Logger log)
-    : thread_([&keeper, log = std::move(log)] {
+CrashReporter::CrashReporter(node::CrashLogStore& store, Logger log)
+    : thread_([&store, log = std::move(log)] {
         name_thread("goakt-crashes", ThreadRole::application);
         while (::sem_wait(&the_crash.wakes_reporter) != 0) {
         }
         if (!the_crash.is_described) return;
         if (!the_crash.actor.root.empty())
-          keeper.note_crash(blame_for(the_crash.actor, the_crash.signal_name));
+          store.note_crash(blame_for(the_crash.actor, the_crash.signal_name));
         log.flush();
         the_crash.is_reported = true;
       }) {}

@@ -7,7 +7,7 @@
 #include <thread>
 
 namespace goakt::node {
-class CrashKeeper;
+class CrashLogStore;
 }
 
 // What the process does when it crashes (docs/design/020-crashing-actors.md).
@@ -25,8 +25,8 @@ void handle_fatal_signals(LogFormat format, const std::string& log_file);
 // log, and flushes the log of the node. At most one may exist.
 class CrashReporter {
  public:
-  // `keeper` must outlive it.
-  CrashReporter(node::CrashKeeper& keeper, Logger log);
+  // `store` must outlive it.
+  CrashReporter(node::CrashLogStore& store, Logger log);
   ~CrashReporter();
   CrashReporter(const CrashReporter&) = delete;
   CrashReporter& operator=(const CrashReporter&) = delete;

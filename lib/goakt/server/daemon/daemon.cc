@@ -4,7 +4,7 @@
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/config/data_directory.h"
 #include "goakt/config/settings.h"
-#include "goakt/node/crash_keeper.h"
+#include "goakt/node/crash_log_store.h"
 #include "goakt/node/node.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/telemetry/audit_log.h"
@@ -181,7 +181,7 @@ std::optional<Status> stop_node(const Running& running, StopRequest& request) {
     running.manager.alive();
     const int signal = running.signals.wait(kStopInterval);
     if (signal == SIGQUIT) running.log.write_stacks();
-    if (ends_node(signal) && request.is_hurried(SystemClock::instance().now())) {
+    if (ends_node(signal) && request.is_escalation(SystemClock::instance().now())) {
       operations::Drainer* const drainer = drainer_of(running.node);
       if (drainer != nullptr && drainer->hurry()) {
         request = StopRequest(SystemClock::instance().now());
@@ -258,7 +258,7 @@ std::optional<int> start_actors(const Running& running,
   StopRequest request(SystemClock::instance().now());
   // Stopping the node also ends the calls that a start hook may be waiting for.
   const auto stopped = stop_node(running, request);
-  running.signals.end_at_once(request.hurry_from());
+  running.signals.end_at_once(request.escalates_from());
   if (!stopped || !*stopped)
     exit_uncleanly(
         is_cancelled ? kNotClean : kFailed, running,
@@ -401,7 +401,7 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
                    {{"signal", signal_of(cause)}, {"actors", (*node)->system().num_actors()}});
   // Stop the system before the admin API: that ends asks for which admin requests may be waiting.
   const auto stopped = stop_node(running, request);
-  signals.end_at_once(request.hurry_from());
+  signals.end_at_once(request.escalates_from());
   if (!stopped) exit_uncleanly(kNotClean, running, "a second signal ended the wait for actors");
   admin->reset();
   events.reset();

@@ -63,7 +63,7 @@ EventLogger::EventLogger(ActorSystem& system, const Logger& log)
   SubscribeOptions options;
   options.filter = [log = log_](const Event& event) {
     return is_always_logged(event) ||
-           (log.enabled(LogLevel::debug) && !std::holds_alternative<Deadletter>(event));
+           (log.enabled(LogLevel::debug) && !std::holds_alternative<DeadLetter>(event));
   };
   auto events = system.subscribe(std::move(options));
   if (!events) return;  // The system has stopped, so there will be no events.

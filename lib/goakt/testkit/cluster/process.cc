@@ -9,15 +9,15 @@
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/cluster_services.h"
 #include "goakt/node/remoting.h"
 #include "goakt/node/system_options.h"
 #include "goakt/plugin/application.h"
 #include "goakt/plugin/hosting.h"
-#include "goakt/remote/client.h"
 #include "goakt/remote/client_remote_nodes.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/service.h"
 #include "goakt/remote/stream_refs/drain.h"
 
@@ -239,7 +239,7 @@ void Process::halt() {
 // -- End
 
 Status Process::prepare_stop() {
-  if (storage::Client* const client = state_client(kit_->system())) client->waker().retire();
+  if (storage::Client* const client = state_client(kit_->system())) client->poller().retire();
   services_->relocator()->stop();
   return application_->stop(HookTime::before_drain, kit_->system());
 }

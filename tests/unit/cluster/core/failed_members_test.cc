@@ -14,7 +14,7 @@ namespace failed_members_test {
 using namespace goakt;
 using namespace goakt::cluster;
 using namespace std::chrono_literals;
-using State = Sighting::State;
+using State = Observation::State;
 
 // One member: its view of gossip, and its copy of the list. A node is known by its host.
 struct Observer {
@@ -24,8 +24,9 @@ struct Observer {
     observe();
   }
 
-  Sighting started(const std::string& host, const std::string& name, std::int64_t birthdate) const {
-    Sighting member;
+  Observation started(const std::string& host, const std::string& name,
+                      std::int64_t birthdate) const {
+    Observation member;
     member.node.host = host;
     member.node.peers_port = 1;
     member.node.goaktd = NodeMeta::Mark{};
@@ -35,14 +36,14 @@ struct Observer {
     return member;
   }
 
-  Sighting& find(const std::string& host) {
-    return *std::ranges::find(view, host, [](const Sighting& one) { return one.node.host; });
+  Observation& find(const std::string& host) {
+    return *std::ranges::find(view, host, [](const Observation& one) { return one.node.host; });
   }
 
   void observe() { list.observe(view, now); }
 
   void remove(const std::string& host) {
-    std::erase_if(view, [&](const Sighting& one) { return one.node.host == host; });
+    std::erase_if(view, [&](const Observation& one) { return one.node.host == host; });
   }
 
   void join(const std::string& host, const std::string& name = {}) {
@@ -70,12 +71,12 @@ struct Observer {
 
   std::string failed() const {
     std::string hosts;
-    for (const Absence& one : list.failed()) hosts += one.node.host;
+    for (const FailureRecord& one : list.failed()) hosts += one.node.host;
     return hosts;
   }
 
   WallTime now = WallTime(1000h);
-  std::vector<Sighting> view;
+  std::vector<Observation> view;
   FailedMembers list;
 };
 
@@ -197,7 +198,7 @@ TEST_CASE("entries from the far future, or without a node, are not taken") {
   b.now += 48h;
   b.set("c", State::failed);
   a.hear_from(b);
-  a.list.merge(std::vector{Absence{.since = a.now.time_since_epoch().count()}}, a.now);
+  a.list.merge(std::vector{FailureRecord{.since = a.now.time_since_epoch().count()}}, a.now);
   CHECK(a.list.entries().empty());
 }
 

@@ -22,7 +22,7 @@ using namespace goakt::cluster;
 namespace {
 
 // Notes the messages that it gets.
-struct GoNode final : wire::Caller {
+struct GoNode final : wire::RpcClient {
   void begin(const HostPort& node, std::shared_ptr<wire::AnyCall> open, Duration) override {
     const auto messages = open->encode(node);
     REQUIRE(messages);

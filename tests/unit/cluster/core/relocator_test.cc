@@ -39,7 +39,7 @@ std::string grain(const std::string& id, bool is_eager, const std::string& host 
 }
 
 // The relocator of a:1, whose only goaktd peer is b:1. Requests to start actors wait for the test.
-struct Leader final : wire::Caller {
+struct Leader final : wire::RpcClient {
   Leader() {
     for (const char* node : {"a:1", "b:1"})
       view.members.push_back({.host = {{.id = node, .remoting = NodeAddress(node)}}});
@@ -227,7 +227,7 @@ TEST_CASE("members that stand by start the actors that remain missing, the oldes
   }
 }
 
-TEST_CASE("a member that stands by does nothing while the one on duty makes progress") {
+TEST_CASE("a member that stands by does nothing while the coordinator makes progress") {
   Leader member;
   member.add_elder("old:1");
   const std::vector<std::string> names{"a", "b", "c", "d"};
@@ -242,7 +242,7 @@ TEST_CASE("a member that stands by does nothing while the one on duty makes prog
   CHECK(member.reports.empty());
 }
 
-TEST_CASE("only the member on duty reports an actor that no member can start") {
+TEST_CASE("only the coordinator reports an actor that no member can start") {
   Leader member;
   member.add_elder("old:1");
   const ActorRecord record{.address = *Address::parse("goakt://sys@gone:1/x"),

@@ -1,7 +1,6 @@
-#include "goakt/cluster/dmap/session.h"
-
 #include "goakt/base/clock.h"
 #include "goakt/base/text.h"
+#include "goakt/cluster/dmap/resp_session.h"
 
 #include <doctest/doctest.h>
 

@@ -1,5 +1,4 @@
-#include "goakt/server/admin/client/client.h"
-
+#include "goakt/server/admin/client/admin_client.h"
 #include "tests/skip.h"
 #include "tests/unit/server/admin/support.h"
 

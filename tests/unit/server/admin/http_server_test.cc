@@ -366,7 +366,7 @@ struct LiveServer {
   }
 
   Response respond(Request& request) {
-    request.validity.warrant = warrant;
+    request.validity.revocation_token = revocation_token;
     return server::LiveBody::respond(
         *server::ObjectWriter::open(request, streams),
         [this](server::LiveBody made) { begun.set_value(std::move(made)); });
@@ -377,7 +377,7 @@ struct LiveServer {
   }
 
   Quota streams{Limit::admin_streams, 1};
-  std::shared_ptr<const void> warrant = std::make_shared<int>();
+  std::shared_ptr<const void> revocation_token = std::make_shared<int>();
   const std::shared_ptr<std::atomic<int>> changes = std::make_shared<std::atomic<int>>(0);
   std::promise<server::LiveBody> begun;
   ServerPtr server = serve([this](Request& request) { return respond(request); }, {.write = 1h});
@@ -400,7 +400,7 @@ TEST_CASE("a live body has no room until its client has read") {
 
 TEST_CASE("a live body sends no object after its credential was revoked") {
   LiveServer live;
-  live.warrant.reset();
+  live.revocation_token.reset();
   live.body->put(R"({"secret":1})");
   const std::string rest = live.client.read_until("\r\n0\r\n\r\n");
   CHECK(contains(rest, R"({"type":"end","reason":"unauthenticated"})"));

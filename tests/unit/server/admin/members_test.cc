@@ -1,6 +1,6 @@
 #include "goakt/node/remoting.h"
 #include "goakt/remote/admin_request.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "tests/unit/server/admin/running_node.h"
 
 #include <fstream>

@@ -23,7 +23,7 @@ struct Worker;
 //
 // While an envelope is in the ring, its `next` holds the target: the cell and the low half of its
 // generation.
-class alignas(64) Lane {
+class alignas(64) SubmissionLane {
  public:
   static constexpr std::uint32_t kCapacity = 4096;
   static constexpr std::chrono::nanoseconds kMaxWait = std::chrono::microseconds(400);

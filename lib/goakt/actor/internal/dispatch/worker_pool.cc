@@ -61,7 +61,7 @@ WorkerPool::~WorkerPool() {
   // Threads may have put messages into their lanes while the system stopped.
   for (const auto& lane : lane_storage_)
     while (!lane->empty())
-      lane->drain(Lane::kCapacity,
+      lane->drain(SubmissionLane::kCapacity,
                   [](Cell*, std::uint64_t, Envelope* oldest, Envelope*, std::uint32_t count) {
                     while (count-- > 0) delete_envelope(std::exchange(oldest, oldest->next));
                   });
@@ -277,7 +277,7 @@ WorkerPool::Pending WorkerPool::pending(const Worker& worker) const {
   auto result = Pending::nothing;
   const std::uint32_t lanes = lane_count_.load(std::memory_order_acquire);
   for (std::uint32_t i = 0; i < lanes; ++i) {
-    const Lane& lane = *lanes_[i].load(std::memory_order_relaxed);
+    const SubmissionLane& lane = *lanes_[i].load(std::memory_order_relaxed);
     if (lane.empty()) continue;
     if (busy_drainer_of(lane) == nullptr) return Pending::unclaimed;
     result = Pending::claimed;
@@ -435,7 +435,7 @@ bool WorkerPool::monitor_lanes(Worker& worker) {
     park(worker, kMonitorPeriod);
     is_needed = is_roused(worker) || stopping_.load(std::memory_order_relaxed);
     for (std::uint32_t i = 0; i < lanes; ++i) {
-      Lane& lane = *lanes_[i].load(std::memory_order_relaxed);
+      SubmissionLane& lane = *lanes_[i].load(std::memory_order_relaxed);
       if (lane.empty() || lane.drained_count() != drained[i]) continue;
       lane.last_drainer.store(&worker, std::memory_order_relaxed);
       is_needed = true;

@@ -78,7 +78,7 @@ struct ThreadState {
   bool gone = false;             // that actor has ended during the turn: its cell is not ours now
   bool ends_turn = false;        // a control task has asked to leave the rest to a later turn
   std::uint64_t lane_owner = 0;  // id of the pool that `lane` belongs to
-  Lane* lane = nullptr;
+  SubmissionLane* lane = nullptr;
   const MessageType* handling = nullptr;  // what `running` is handling; null in control tasks
   bool has_signal_stack = false;
   bool avoids_lanes = false;          // it runs a job, whose next turn may be on another thread
@@ -191,11 +191,11 @@ class WorkerPool final : private polling::Scheduler {
   // -- Lanes
 
   // Returns the calling thread's lane, or null if the pool has none to give.
-  Lane* lane() {
+  SubmissionLane* lane() {
     return GOAKT_LIKELY(this_thread.lane_owner == id_) ? this_thread.lane : find_lane();
   }
 
-  // Call after Lane::append(): wakes a worker if none is going to drain the lane.
+  // Call after SubmissionLane::append(): wakes a worker if none is going to drain the lane.
   void lane_filled() {
     light_fence();
     const std::uint32_t idle = idle_.load(std::memory_order_relaxed);
@@ -206,7 +206,7 @@ class WorkerPool final : private polling::Scheduler {
 
   // Returns when the calling thread's lane has space again. Waits a moment for a worker to drain
   // it, then drains it itself.
-  void wait_for_lane_space(Lane& lane);
+  void wait_for_lane_space(SubmissionLane& lane);
   // Delivers everything that the calling thread has put into its lane.
   void flush_lane();
   // Delivers what all lanes hold.
@@ -243,7 +243,7 @@ class WorkerPool final : private polling::Scheduler {
   };
 
   // The busy worker that is going to drain the lane, or null.
-  static const Worker* busy_drainer_of(const Lane& lane) {
+  static const Worker* busy_drainer_of(const SubmissionLane& lane) {
     const Worker* worker = lane.last_drainer.load(std::memory_order_relaxed);
     return worker != nullptr && worker->busy.load(std::memory_order_relaxed) ? worker : nullptr;
   }
@@ -268,11 +268,11 @@ class WorkerPool final : private polling::Scheduler {
   Cell* steal(Worker& worker);
   bool drain_some_lane(Worker& worker, std::uint32_t limit);
   void push_global(std::span<Cell* const> cells);
-  void empty_lane(Lane& lane);
+  void empty_lane(SubmissionLane& lane);
   Pending pending(const Worker& worker) const;
   void published();
   void wake_one();
-  Lane* find_lane();
+  SubmissionLane* find_lane();
 
   bool keep(polling::Poller& poller, polling::Job& job) override;
   void wake() override;
@@ -318,9 +318,9 @@ class WorkerPool final : private polling::Scheduler {
   // The lanes that exist. They are never removed; a lane whose thread has ended serves the next
   // one.
   alignas(64) std::atomic<std::uint32_t> lane_count_{0};
-  std::atomic<Lane*> lanes_[kMaxLanes] = {};
+  std::atomic<SubmissionLane*> lanes_[kMaxLanes] = {};
   Mutex lane_mutex_;
-  std::vector<std::shared_ptr<Lane>> lane_storage_ GOAKT_GUARDED_BY(lane_mutex_);
+  std::vector<std::shared_ptr<SubmissionLane>> lane_storage_ GOAKT_GUARDED_BY(lane_mutex_);
   std::vector<std::shared_ptr<std::atomic<bool>>> lane_users_ GOAKT_GUARDED_BY(lane_mutex_);
   const bool with_lanes_;
 };

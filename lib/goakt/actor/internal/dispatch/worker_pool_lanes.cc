@@ -63,7 +63,7 @@ Cell* deliver_chain(Cell* cell, std::uint64_t generation16, Envelope* oldest, En
 bool WorkerPool::drain_some_lane(Worker& worker, std::uint32_t limit) {
   const std::uint32_t lanes = lane_count_.load(std::memory_order_acquire);
   for (std::uint32_t i = 0; i < lanes; ++i) {
-    Lane* lane = lanes_[(worker.next_lane + i) % lanes].load(std::memory_order_relaxed);
+    SubmissionLane* lane = lanes_[(worker.next_lane + i) % lanes].load(std::memory_order_relaxed);
     if (const Worker* other = busy_drainer_of(*lane); other != nullptr && other != &worker)
       continue;
     const std::uint32_t taken =
@@ -90,7 +90,7 @@ namespace {
 struct LaneOwner {
   struct Lease {
     std::uint64_t pool;
-    std::shared_ptr<Lane> lane;
+    std::shared_ptr<SubmissionLane> lane;
     std::shared_ptr<std::atomic<bool>> in_use;
   };
 
@@ -107,9 +107,9 @@ thread_local LaneOwner lane_owner;
 
 }  // namespace
 
-Lane* WorkerPool::find_lane() {
+SubmissionLane* WorkerPool::find_lane() {
   if (!with_lanes_ || this_thread.avoids_lanes) return nullptr;
-  Lane* found = nullptr;
+  SubmissionLane* found = nullptr;
   for (const auto& lease : lane_owner.leases)
     if (lease.pool == id_) found = lease.lane.get();
   if (found == nullptr) {
@@ -118,7 +118,7 @@ Lane* WorkerPool::find_lane() {
     while (index < lane_users_.size() && lane_users_[index]->load(std::memory_order_acquire))
       ++index;
     if (index == lane_users_.size() && index < kMaxLanes) {
-      lane_storage_.push_back(std::make_shared<Lane>());
+      lane_storage_.push_back(std::make_shared<SubmissionLane>());
       lane_users_.push_back(std::make_shared<std::atomic<bool>>(false));
       lanes_[index].store(lane_storage_.back().get(), std::memory_order_release);
       lane_count_.store(static_cast<std::uint32_t>(index + 1), std::memory_order_release);
@@ -134,7 +134,7 @@ Lane* WorkerPool::find_lane() {
   return found;
 }
 
-void WorkerPool::empty_lane(Lane& lane) {
+void WorkerPool::empty_lane(SubmissionLane& lane) {
   std::array<Cell*, 256> activated;
   while (!lane.empty()) {
     std::size_t count = 0;
@@ -150,7 +150,7 @@ void WorkerPool::empty_lane(Lane& lane) {
   }
 }
 
-void WorkerPool::wait_for_lane_space(Lane& lane) {
+void WorkerPool::wait_for_lane_space(SubmissionLane& lane) {
   // Waiting keeps the messages in flight within the caches, and a worker drains the lane better
   // than this thread does because it also runs the actors. Workers with a backlog take little from
   // lanes, so their turns count as progress too: delivering meanwhile would add to the backlog, and
@@ -166,8 +166,8 @@ void WorkerPool::wait_for_lane_space(Lane& lane) {
   auto progressed = start;
   for (;;) {
     for (int i = 0; i < 32; ++i) {
-      if (lane.size() <= Lane::kCapacity - Lane::kCapacity / 4) {
-        lane.max_wait = Lane::kMaxWait;
+      if (lane.size() <= SubmissionLane::kCapacity - SubmissionLane::kCapacity / 4) {
+        lane.max_wait = SubmissionLane::kMaxWait;
         return;
       }
       spin_pause();
@@ -180,10 +180,10 @@ void WorkerPool::wait_for_lane_space(Lane& lane) {
       progressed = now;
     }
     if (now - progressed >= lane.max_wait) {
-      lane.max_wait = std::max(lane.max_wait / 2, Lane::kMaxWait / 64);
+      lane.max_wait = std::max(lane.max_wait / 2, SubmissionLane::kMaxWait / 64);
       break;
     }
-    if (now - start >= Lane::kMaxWait * 8) break;
+    if (now - start >= SubmissionLane::kMaxWait * 8) break;
     sched_yield();
   }
   empty_lane(lane);

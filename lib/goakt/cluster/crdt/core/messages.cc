@@ -59,7 +59,7 @@ Result<bool> apply_tombstone(Store& store, const internalpb::CRDTTombstone& tomb
   GOAKT_TRY(const Type type, read_type(tombstone.key()));
   if (tombstone.has_age_nanos()) age = std::max(Duration(tombstone.age_nanos()), Duration::zero());
   const WallTime deleted_at{Duration(tombstone.deleted_at_nanos())};
-  return store.open(tombstone.key().id())->bury({type, deleted_at, age});
+  return store.open(tombstone.key().id())->apply_tombstone({type, deleted_at, age});
 }
 
 Result<bool> apply_response(Store& store, const internalpb::CRDTReadResponse& response) {

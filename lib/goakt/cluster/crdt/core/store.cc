@@ -139,19 +139,19 @@ Result<bool> Entry::merge(const Value& value, bool is_go_delta) {
 }
 
 Status Entry::erase() {
-  GOAKT_CHECK(bury({.deleted_at = store_->clock.wall()}, Origin::local));
+  GOAKT_CHECK(apply_tombstone({.deleted_at = store_->clock.wall()}, Origin::local));
   return {};
 }
 
-Result<bool> Entry::bury(const Tombstone& tombstone) {
+Result<bool> Entry::apply_tombstone(const Tombstone& tombstone) {
   // Copies of a tombstone expire at slightly different times. If a node accepted one to the very
   // end, it could return to a node on which the key is already in use again.
   const Duration ttl = store_->options.tombstone_ttl;
   if (tombstone.age >= ttl - ttl / 100) return false;
-  return bury(tombstone, Origin::remote);
+  return apply_tombstone(tombstone, Origin::remote);
 }
 
-Result<bool> Entry::bury(const Tombstone& tombstone, Origin origin) {
+Result<bool> Entry::apply_tombstone(const Tombstone& tombstone, Origin origin) {
   Announcement announcement(*this);
   MutexLock lock(mutex_);
   const TimePoint deleted = store_->clock.now() - tombstone.age;

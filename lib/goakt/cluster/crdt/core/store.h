@@ -92,7 +92,7 @@ class Entry {
   Content read_to_publish();
   // These return true if the content has changed. A deleted key ignores values.
   Result<bool> merge(const Value& value, bool is_go_delta = false);
-  Result<bool> bury(const Tombstone& tombstone);
+  Result<bool> apply_tombstone(const Tombstone& tombstone);
 
  private:
   enum class Origin : bool { local, remote };
@@ -102,7 +102,7 @@ class Entry {
   bool is_deleted() GOAKT_REQUIRES(mutex_);
   Status prepare(Type type) GOAKT_REQUIRES(mutex_);
   Status occupy() GOAKT_REQUIRES(mutex_);
-  Result<bool> bury(const Tombstone& tombstone, Origin origin);
+  Result<bool> apply_tombstone(const Tombstone& tombstone, Origin origin);
   void changed(Origin origin, Announcement& announcement) GOAKT_REQUIRES(mutex_);
 
   const std::string id_;

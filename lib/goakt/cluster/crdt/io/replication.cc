@@ -11,7 +11,7 @@
 #include "goakt/cluster/crdt/io/replicator_finder.h"
 #include "goakt/cluster/crdt/replica.h"
 #include "goakt/cluster/members/io/membership.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
 
 #include <algorithm>

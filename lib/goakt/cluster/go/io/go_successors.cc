@@ -8,7 +8,7 @@
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/store/store.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
 
 #include <algorithm>

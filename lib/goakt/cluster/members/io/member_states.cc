@@ -3,7 +3,7 @@
 #include "goakt/base/limits.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
 
 #include <algorithm>
@@ -58,7 +58,7 @@ void MemberStates::change_own(const std::function<void(MemberStatus&)>& change) 
 
 void MemberStates::change_failed(const std::function<void(FailedMembers&)>& change) {
   MutexLock lock(mutex_);
-  const std::vector<Absence> before = failed_.entries();
+  const std::vector<FailureRecord> before = failed_.entries();
   change(failed_);
   if (failed_.entries() != before) ++own_.sequence;
 }

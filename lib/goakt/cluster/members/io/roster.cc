@@ -11,36 +11,36 @@ namespace goakt::cluster {
 
 namespace {
 
-Sighting::State sighted_state(gossip::State state) {
-  if (state == gossip::State::alive) return Sighting::State::alive;
-  if (state == gossip::State::suspect) return Sighting::State::suspect;
-  return state == gossip::State::dead ? Sighting::State::failed : Sighting::State::left;
+Observation::State sighted_state(gossip::State state) {
+  if (state == gossip::State::alive) return Observation::State::alive;
+  if (state == gossip::State::suspect) return Observation::State::suspect;
+  return state == gossip::State::dead ? Observation::State::failed : Observation::State::left;
 }
 
-std::vector<Sighting> sightings_of(const std::vector<MemberInfo>& members) {
-  std::vector<Sighting> sightings;
+std::vector<Observation> observations_of(const std::vector<MemberInfo>& members) {
+  std::vector<Observation> observations;
   for (const MemberInfo& member : members)
     if (member.node)
-      sightings.push_back({*member.node, member.birthdate.time_since_epoch().count(),
-                           sighted_state(member.state), member.since, member.self});
-  return sightings;
+      observations.push_back({*member.node, member.birthdate.time_since_epoch().count(),
+                              sighted_state(member.state), member.since, member.self});
+  return observations;
 }
 
-MemberInfo failed_member(const Absence& absence, const std::vector<MemberInfo>& others) {
+MemberInfo failed_member(const FailureRecord& record, const std::vector<MemberInfo>& others) {
   MemberInfo member;
-  member.id = absence.node.peers_address();
+  member.id = record.node.peers_address();
   member.gossip =
-      net::Endpoint::parse(absence.node.host, absence.node.discovery_port).value_or(member.gossip);
+      net::Endpoint::parse(record.node.host, record.node.discovery_port).value_or(member.gossip);
   member.state = gossip::State::dead;
-  member.since = WallTime(Duration(absence.since));
-  member.node = absence.node;
-  member.birthdate = WallTime(Duration(absence.birthdate));
+  member.since = WallTime(Duration(record.since));
+  member.node = record.node;
+  member.birthdate = WallTime(Duration(record.birthdate));
   member.health = MemberHealth::gone;
   // As in NodeNames, which knows only the members that this process has seen.
   const auto has_its_name = [&](const MemberInfo& other) {
-    return other.is_present() && other.node && other.node->name == absence.node.name;
+    return other.is_present() && other.node && other.node->name == record.node.name;
   };
-  if (std::ranges::none_of(others, has_its_name)) member.known_name = absence.node.name;
+  if (std::ranges::none_of(others, has_its_name)) member.known_name = record.node.name;
   return member;
 }
 
@@ -53,17 +53,17 @@ Roster::Roster(const Membership& membership, std::shared_ptr<MemberStates> state
 std::vector<MemberInfo> Roster::members() {
   MutexLock lock(observing_);
   std::vector<MemberInfo> members = membership_.members();
-  std::vector<Absence> failures;
+  std::vector<FailureRecord> failures;
   states_->change_failed([&](FailedMembers& list) {
-    list.observe(sightings_of(members), SystemClock::instance().wall());
+    list.observe(observations_of(members), SystemClock::instance().wall());
     failures = list.failed();
   });
   // The entries take their place, because those are the same on all members.
   std::erase_if(members,
                 [](const MemberInfo& member) { return member.has_failed() && member.node; });
-  for (const Absence& absence : failures)
-    if (std::ranges::count(members, absence.node.peers_address(), &MemberInfo::id) == 0)
-      members.push_back(failed_member(absence, members));
+  for (const FailureRecord& record : failures)
+    if (std::ranges::count(members, record.node.peers_address(), &MemberInfo::id) == 0)
+      members.push_back(failed_member(record, members));
   std::ranges::stable_sort(members, {}, &MemberInfo::birthdate);
   return members;
 }

@@ -15,7 +15,7 @@
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remote/actor_calls.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/call.h"
 #include "goakt/remote/wire/member_requests.h"
 

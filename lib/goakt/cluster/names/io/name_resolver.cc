@@ -5,7 +5,7 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/names.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/call.h"
 #include "goakt/remote/wire/member_requests.h"
 

@@ -9,7 +9,7 @@
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/reliable/flows.h"
 
 #include <utility>
@@ -51,7 +51,7 @@ class LocalActor final : public MovableActor {
   std::function<void()> cancel_ = [] {};
 };
 
-Mover::Node node_of(ActorSystem& system, const ClusterParts& cluster) {
+Mover::Node node_of(ActorSystem& system, const PlacementDependencies& cluster) {
   Mover::Node node;
   node.names = cluster.directory->locator_environment();
   node.find = [&system, &cluster](const std::string& name) -> std::unique_ptr<MovableActor> {
@@ -71,7 +71,7 @@ Mover::Node node_of(ActorSystem& system, const ClusterParts& cluster) {
 
 }  // namespace
 
-ActorMover::ActorMover(ActorSystem& system, Executor bulk, ClusterParts cluster)
+ActorMover::ActorMover(ActorSystem& system, Executor bulk, PlacementDependencies cluster)
     : system_(system),
       cluster_(std::move(cluster)),
       bulk_(std::move(bulk)),

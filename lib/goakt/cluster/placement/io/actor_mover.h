@@ -5,7 +5,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/node_meta.h"
-#include "goakt/cluster/placement/io/cluster_parts.h"
+#include "goakt/cluster/placement/io/placement_dependencies.h"
 #include "goakt/cluster/placement/mover.h"
 
 #include <atomic>
@@ -24,7 +24,7 @@ namespace goakt::cluster {
 class GOAKT_API ActorMover {
  public:
   // `system` and the executor `bulk` must outlive it. The directory must be open.
-  ActorMover(ActorSystem& system, Executor bulk, ClusterParts cluster);
+  ActorMover(ActorSystem& system, Executor bulk, PlacementDependencies cluster);
 
   // As Mover::move(), from any thread.
   void begin_move(std::vector<std::string> names, const NodeMeta& target, MoveOptions options,
@@ -39,7 +39,7 @@ class GOAKT_API ActorMover {
 
  private:
   ActorSystem& system_;
-  const ClusterParts cluster_;
+  const PlacementDependencies cluster_;
   std::atomic<bool> is_closed_{false};
   std::atomic<int> running_{0};
   const Executor bulk_;

@@ -10,7 +10,7 @@
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remote/actor_calls.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
 
 #include <chrono>
@@ -69,13 +69,13 @@ ActorPlacer::ActorPlacer(SpawnHere spawn_here) : spawn_here_(std::move(spawn_her
 
 ActorPlacer::~ActorPlacer() = default;
 
-void ActorPlacer::open(ClusterParts cluster) {
+void ActorPlacer::open(PlacementDependencies cluster) {
   MutexLock lock(mutex_);
-  cluster_ = std::make_shared<const ClusterParts>(std::move(cluster));
+  cluster_ = std::make_shared<const PlacementDependencies>(std::move(cluster));
 }
 
 void ActorPlacer::close() {
-  std::shared_ptr<const ClusterParts> closed;  // destroyed without the mutex
+  std::shared_ptr<const PlacementDependencies> closed;  // destroyed without the mutex
   MutexLock lock(mutex_);
   closed = std::exchange(cluster_, nullptr);
   closed_.notify_all();
@@ -98,7 +98,7 @@ std::uint64_t ActorPlacer::count_here(const std::string& counter) {
   return ++own_counters_[counter];
 }
 
-std::shared_ptr<const ClusterParts> ActorPlacer::cluster() {
+std::shared_ptr<const PlacementDependencies> ActorPlacer::cluster() {
   MutexLock lock(mutex_);
   return cluster_;
 }

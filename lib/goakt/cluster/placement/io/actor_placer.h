@@ -5,7 +5,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
-#include "goakt/cluster/placement/io/cluster_parts.h"
+#include "goakt/cluster/placement/io/placement_dependencies.h"
 #include "goakt/cluster/placement/recent_starts.h"
 
 #include <cstdint>
@@ -33,7 +33,7 @@ class GOAKT_API ActorPlacer final : public Placer {
 
   // Without a cluster, all actors are spawned on this node. Without a store, it counts for
   // `round_robin` by itself.
-  void open(ClusterParts cluster);
+  void open(PlacementDependencies cluster);
   // Spawns that are in progress continue with the cluster.
   void close();
 
@@ -43,7 +43,7 @@ class GOAKT_API ActorPlacer final : public Placer {
   [[nodiscard]] Status check(const SpawnOnOptions& options);
 
  private:
-  std::shared_ptr<const ClusterParts> cluster();
+  std::shared_ptr<const PlacementDependencies> cluster();
   std::uint64_t count_here(const std::string& counter);
   // Fails if the placer was closed meanwhile.
   Status wait(Duration duration);
@@ -52,7 +52,7 @@ class GOAKT_API ActorPlacer final : public Placer {
   RecentStarts recent_starts_;
   Mutex mutex_;
   CondVar closed_;
-  std::shared_ptr<const ClusterParts> cluster_ GOAKT_GUARDED_BY(mutex_);
+  std::shared_ptr<const PlacementDependencies> cluster_ GOAKT_GUARDED_BY(mutex_);
   std::map<std::string, std::uint64_t> own_counters_ GOAKT_GUARDED_BY(mutex_);
 };
 

@@ -7,7 +7,7 @@
 #include "goakt/cluster/placement/io/grain_hand_over.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 
 #include <algorithm>
 #include <chrono>
@@ -26,7 +26,7 @@ constexpr std::uint64_t kBatchesPerSecond = 5;
 
 }  // namespace
 
-GrainBalancer::GrainBalancer(ClusterParts cluster, Executor executor, Options options)
+GrainBalancer::GrainBalancer(PlacementDependencies cluster, Executor executor, Options options)
     : cluster_(std::move(cluster)),
       options_(options),
       strand_(std::make_shared<coro::Strand>(cluster_.client->runtime().clock(),
@@ -56,7 +56,7 @@ void GrainBalancer::consider_spreading() {
     spread_at_ = time_after(strand_->now(), options_.delay);
   if (!spread_at_ || strand_->now() < *spread_at_ || is_spreading_ || is_operator_at_work()) return;
   spread_at_.reset();
-  if (options_.rate != 0 && participants_.size() > 1 && duty_delay(members_) == Duration::zero())
+  if (options_.rate != 0 && participants_.size() > 1 && standby_delay(members_) == Duration::zero())
     strand_->start(spread());
 }
 
@@ -74,7 +74,8 @@ bool GrainBalancer::may_continue() const {
 coro::Task<> GrainBalancer::spread() {
   is_spreading_ = true;
   for (int plans = 0; plans < kPlansPerChange && may_continue(); ++plans) {
-    const Result<std::vector<GrainHost>> hosts = co_await survey_grains(*cluster_.client, members_);
+    const Result<std::vector<GrainHost>> hosts =
+        co_await query_grain_loads(*cluster_.client, members_);
     if (!may_continue()) break;
     if (!hosts || hosts->size() != participants_.size()) {
       spread_at_ = time_after(strand_->now(), options_.delay);

@@ -5,8 +5,8 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/cluster/placement/grain_plan.h"
-#include "goakt/cluster/placement/io/cluster_parts.h"
-#include "goakt/cluster/placement/survey.h"
+#include "goakt/cluster/placement/io/placement_dependencies.h"
+#include "goakt/cluster/placement/load_query.h"
 
 #include <cstdint>
 #include <memory>
@@ -21,7 +21,7 @@ namespace goakt::cluster {
 // (docs/design/040-spreading-grains.md). There are two occasions:
 //
 // - The members that can take grains have changed, and have then stayed the same for a while. The
-//   member on duty spreads the grains of the whole cluster evenly, and does nothing afterwards.
+//   coordinator spreads the grains of the whole cluster evenly, and does nothing afterwards.
 // - This node has lost its database, and another member has not. It evacuates its durable grains.
 //
 // Thread-safe.
@@ -38,7 +38,7 @@ class GOAKT_API GrainBalancer {
   };
 
   // `executor` must run until close().
-  GrainBalancer(ClusterParts cluster, Executor executor, Options options);
+  GrainBalancer(PlacementDependencies cluster, Executor executor, Options options);
   ~GrainBalancer();
 
   // Takes the current members. Call it periodically.
@@ -65,7 +65,7 @@ class GOAKT_API GrainBalancer {
   std::vector<std::string> stranded_kinds() const;
   coro::Task<> evacuate();
 
-  const ClusterParts cluster_;
+  const PlacementDependencies cluster_;
   const Options options_;
   const std::shared_ptr<coro::Strand> strand_;
 

@@ -16,8 +16,8 @@
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/spawn.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/remote/client.h"
 #include "goakt/remote/grain_calls.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/grain_message.h"
 
 #include <algorithm>
@@ -94,7 +94,7 @@ bool lacks_kind(const Error& error) {
 // What exists while the node is a member. The coroutines for a grain run on strand_of() its id.
 class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
  public:
-  explicit Protocol(ClusterParts given)
+  explicit Protocol(PlacementDependencies given)
       : cluster(std::move(given)),
         runtime_(cluster.client->runtime()),
         grains_(runtime_.system()),
@@ -109,7 +109,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
                Rng(seeds())};
   }
 
-  const ClusterParts cluster;
+  const PlacementDependencies cluster;
 
   // The functions before the first coroutine are thread-safe.
   coro::Strand& strand_of(const GrainId& id) { return *shard_of(id).strand; }
@@ -444,7 +444,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
 GrainPlacer::GrainPlacer() = default;
 GrainPlacer::~GrainPlacer() = default;
 
-void GrainPlacer::open(ClusterParts cluster) {
+void GrainPlacer::open(PlacementDependencies cluster) {
   auto opened = std::make_shared<Protocol>(std::move(cluster));
   MutexLock lock(mutex_);
   owned_states_ = opened->cluster.states;

@@ -3,7 +3,7 @@
 #include "goakt/actor/grains/grain_directory.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
-#include "goakt/cluster/placement/io/cluster_parts.h"
+#include "goakt/cluster/placement/io/placement_dependencies.h"
 
 #include <atomic>
 #include <functional>
@@ -26,7 +26,7 @@ class GOAKT_API GrainPlacer final : public GrainDirectory {
 
   // Blocks until the gossip thread responds. The system of the client must exist until close().
   // Call it once.
-  void open(ClusterParts cluster);
+  void open(PlacementDependencies cluster);
   // Lets open calls fail with system_shutting_down.
   void close();
 

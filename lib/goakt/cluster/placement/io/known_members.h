@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/cluster/placement/survey.h"
+#include "goakt/cluster/placement/load_query.h"
 
 #include <vector>
 
@@ -17,8 +17,8 @@ std::vector<KnownMember> known_members(const MemberList& membership, const Membe
 std::vector<KnownMember> known_members(const std::vector<MemberInfo>& members,
                                        const MemberStates* states);
 
-// As survey_hosts(), but blocks.
-std::vector<Host> await_survey(wire::Caller& peers, std::vector<KnownMember> members,
-                               Duration timeout);
+// As query_loads(), but blocks.
+std::vector<Host> query_loads_blocking(wire::RpcClient& peers, std::vector<KnownMember> members,
+                                       Duration timeout);
 
 }  // namespace goakt::cluster

@@ -26,7 +26,7 @@ class Store;
 
 // What the placers, the mover and the relocator of a member work with. In a cluster without a
 // registry, only the first two are set.
-struct ClusterParts {
+struct PlacementDependencies {
   std::shared_ptr<const MemberList> membership;
   std::shared_ptr<remote::Client> client;
   std::shared_ptr<Store> store = {};

@@ -16,7 +16,7 @@
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/remote/actor_calls.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 
 #include <algorithm>
 #include <chrono>
@@ -91,7 +91,7 @@ Status stop_and_start(const std::string& name, const NodeMeta& from, const NodeM
   };
   Status started = spawn_on(to);
   if (started || spawn_on(from)) return started;
-  // With a session that has ended, the record lets the member on duty try again.
+  // With a session that has ended, the record lets the coordinator try again.
   if (record->relocatable)
     GOAKT_CHECK(coro::block_on([&] {
       return write_changes(cluster.store,
@@ -149,18 +149,18 @@ std::string PlacementService::name_of(std::string_view address) const {
   return open ? open->membership.name_of(address) : unnamed(address);
 }
 
-std::vector<Host> PlacementService::survey() const {
+std::vector<Host> PlacementService::query_loads() const {
   const auto cluster = this->cluster();
   if (!cluster) return {};
-  return await_survey(cluster->client, known_members(cluster->membership, states_.get()),
-                      kSurveyTimeout);
+  return query_loads_blocking(cluster->client, known_members(cluster->membership, states_.get()),
+                              kLoadQueryTimeout);
 }
 
-std::vector<GrainHost> PlacementService::survey_grains() const {
+std::vector<GrainHost> PlacementService::query_grain_loads() const {
   const auto open = cluster();
   if (!open) return {};
   const std::vector<KnownMember> members = known_members(open->membership, states_.get());
-  return *coro::block_on([&] { return goakt::cluster::survey_grains(open->client, members); });
+  return *coro::block_on([&] { return goakt::cluster::query_grain_loads(open->client, members); });
 }
 
 void PlacementService::evacuate_some_grains(Duration grace) const {
@@ -216,27 +216,27 @@ Result<std::map<std::string, std::string>> PlacementService::locate_actors() con
   return places;
 }
 
-Result<std::set<std::string>> PlacementService::find_spared(const std::vector<PlacedActor>& actors,
+Result<std::set<std::string>> PlacementService::find_exempt(const std::vector<PlacedActor>& actors,
                                                             const std::vector<Host>& hosts,
                                                             remote::SpareLimits limits) const {
   const auto cluster = this->cluster();
   if (!cluster) return fail(ErrorCode::system_shutting_down);
   std::map<std::string, std::vector<std::string>> names;
   for (const PlacedActor& actor : actors) names[actor.node].push_back(actor.name);
-  std::set<std::string> spared;
+  std::set<std::string> exempt;
   for (const Host& host : hosts) {
     if (!host.is_goaktd) continue;
     const std::vector<std::string>& own = names[host.id()];
     for (auto name = own.begin(); name != own.end();) {
-      remote::FindSpared request{limits};
-      while (name != own.end() && request.names.size() < remote::FindSpared::kMaxNames)
+      remote::FindExempt request{limits};
+      while (name != own.end() && request.names.size() < remote::FindExempt::kMaxNames)
         request.names.push_back(*name++);
       GOAKT_TRY(const auto found,
-                cluster->client.call(host.status.remoting, request, kSurveyTimeout).get());
-      spared.insert(found.begin(), found.end());
+                cluster->client.call(host.status.remoting, request, kLoadQueryTimeout).get());
+      exempt.insert(found.begin(), found.end());
     }
   }
-  return spared;
+  return exempt;
 }
 
 Result<std::vector<Status>> PlacementService::try_move(const MoveBatch& batch, Duration grace,
@@ -298,7 +298,7 @@ std::optional<remote::Substitute> PlacementService::find_substitute(
                            .role = actor.role,
                            .is_singleton = actor.is_singleton,
                            .needs_go = actor.needs_go};
-  const auto host = choose_substitute(placed, self->host, survey(), *cluster->rules.cached());
+  const auto host = choose_substitute(placed, self->host, query_loads(), *cluster->rules.cached());
   const auto address = host ? parse_host_port(host->status.remoting.text()) : std::nullopt;
   if (!address) return std::nullopt;
   return remote::Substitute{*address, host->is_goaktd};

@@ -74,7 +74,7 @@ class GOAKT_API PlacementService final : public remote::PlacementHandler {
 
   // Asks the active members for their kinds and loads, and returns those that respond, the oldest
   // first. Blocks for two seconds at most.
-  std::vector<Host> survey() const;
+  std::vector<Host> query_loads() const;
   // Returns the actors of all present members according to the store; with a name, only that one.
   // Blocks. Errors: those of the store.
   [[nodiscard]] Result<std::vector<PlacedActor>> find_actors(const std::string& name = {}) const;
@@ -83,7 +83,7 @@ class GOAKT_API PlacementService final : public remote::PlacementHandler {
   [[nodiscard]] Result<std::map<std::string, std::string>> locate_actors() const;
   // Asks the goaktd among `hosts` which of their `actors` are outside the limits, and returns the
   // names. Blocks. Errors: those of remoting.
-  [[nodiscard]] Result<std::set<std::string>> find_spared(const std::vector<PlacedActor>& actors,
+  [[nodiscard]] Result<std::set<std::string>> find_exempt(const std::vector<PlacedActor>& actors,
                                                           const std::vector<Host>& hosts,
                                                           remote::SpareLimits limits) const;
   // Moves actors of any member, and returns a result for each. Those of a GoAkt (Go) node are
@@ -92,8 +92,8 @@ class GOAKT_API PlacementService final : public remote::PlacementHandler {
   std::vector<Status> move(const MoveBatch& batch, Duration grace,
                            const std::function<bool()>& is_cancelled);
 
-  // As cluster::survey_grains(). Blocks for two seconds at most.
-  std::vector<GrainHost> survey_grains() const;
+  // As cluster::query_grain_loads(). Blocks for two seconds at most.
+  std::vector<GrainHost> query_grain_loads() const;
   // See GrainHandOver::evacuate_some.
   void evacuate_some_grains(Duration grace) const;
 

@@ -15,7 +15,7 @@
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/relocator.h"
 #include "goakt/cluster/timing.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
 
 #include <algorithm>
@@ -39,7 +39,8 @@ std::string describe_failures(const std::vector<wire::NotRelocated>& failures) {
 
 }  // namespace
 
-RelocationService::RelocationService(ActorSystem& system, Executor bulk, ClusterParts cluster)
+RelocationService::RelocationService(ActorSystem& system, Executor bulk,
+                                     PlacementDependencies cluster)
     : system_(system),
       clock_(RemoteAccess(system).clock()),
       cluster_(std::move(cluster)),
@@ -114,9 +115,9 @@ void RelocationService::hand_over_singletons() {
   std::erase_if(singletons,
                 [](const Pid& actor) { return !actor.is_singleton() || is_moving(actor); });
   if (singletons.empty()) return;
-  const std::vector<Host> hosts =
-      await_survey(*cluster_.client, known_members(*cluster_.membership, cluster_.states.get()),
-                   kRelocationSurveyTimeout);
+  const std::vector<Host> hosts = query_loads_blocking(
+      *cluster_.client, known_members(*cluster_.membership, cluster_.states.get()),
+      kRelocationLoadQueryTimeout);
   // At the same time, so that a slow start delays no other. If the process cannot have another
   // thread, a call is deferred.
   std::vector<std::future<void>> transfers;

@@ -4,7 +4,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/cluster/placement/io/cluster_parts.h"
+#include "goakt/cluster/placement/io/placement_dependencies.h"
 #include "goakt/cluster/placement/io/waiting_actors.h"
 #include "goakt/cluster/placement/relocator.h"
 
@@ -28,7 +28,7 @@ struct RelocatorOptions;
 class GOAKT_API RelocationService {
  public:
   // `system` must outlive it. `bulk` runs the relocator.
-  RelocationService(ActorSystem& system, Executor bulk, ClusterParts cluster);
+  RelocationService(ActorSystem& system, Executor bulk, PlacementDependencies cluster);
   ~RelocationService();
 
   // Looks for missing actors at once, because the members have changed.
@@ -61,7 +61,7 @@ class GOAKT_API RelocationService {
 
   ActorSystem& system_;
   Clock& clock_;
-  const ClusterParts cluster_;
+  const PlacementDependencies cluster_;
   std::atomic<std::uint64_t> relocated_{0};
   std::atomic<std::uint64_t> failed_{0};
   std::atomic<std::uint64_t> lost_partitions_{0};

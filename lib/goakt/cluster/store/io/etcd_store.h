@@ -5,7 +5,7 @@
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/store/io/shared_leases.h"
 #include "goakt/cluster/store/store.h"
-#include "goakt/net/etcd/client.h"
+#include "goakt/net/etcd/etcd_client.h"
 
 #include <cstdint>
 #include <functional>

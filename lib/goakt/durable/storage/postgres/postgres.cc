@@ -151,7 +151,7 @@ class ServerConnection final : public Connection {
     return results;
   }
 
-  Result<std::vector<WakeUp>> poll(const Poll& poll) override {
+  Result<std::vector<DueActor>> poll(const Poll& poll) override {
     Array kinds(Type::text);
     for (const std::string& kind : poll.kinds) kinds.add(text(kind));
     GOAKT_TRY(
@@ -160,7 +160,7 @@ class ServerConnection final : public Connection {
                 row_limit(poll.limit), in_milliseconds(kWakeInterval),
                 in_milliseconds(std::max<Duration>(options_.event_retention, Duration::zero())),
                 row_limit(kMaxExpiredKeys)));
-    std::vector<WakeUp> wake_ups;
+    std::vector<DueActor> wake_ups;
     std::unordered_set<std::string_view> seen;
     for (int i = 0; i < rows.rows(); ++i)
       if (seen.insert(rows.bytes(i, 0)).second)

@@ -5,8 +5,8 @@
 #include "goakt/durable/storage/sqlite/internal/events.h"
 #include "goakt/durable/storage/sqlite/internal/files.h"
 #include "goakt/durable/storage/sqlite/internal/indexes.h"
-#include "goakt/durable/storage/sqlite/internal/layout.h"
 #include "goakt/durable/storage/sqlite/internal/messages.h"
+#include "goakt/durable/storage/sqlite/internal/migrations.h"
 #include "goakt/durable/storage/sqlite/internal/writer_queue.h"
 
 #include <algorithm>
@@ -223,7 +223,7 @@ class FileConnection final : public Connection {
     });
   }
 
-  Result<std::vector<WakeUp>> poll(const Poll& poll) override {
+  Result<std::vector<DueActor>> poll(const Poll& poll) override {
     const Duration retention = store_->options.event_retention;
     const auto last_expired = [retention](Database& db, std::int64_t limit) -> std::int64_t {
       if (retention <= Duration::zero()) return 0;
@@ -238,7 +238,7 @@ class FileConnection final : public Connection {
                        last_expired(db, 1) != 0;
               }));
     if (!has_work) return {};
-    return write<std::vector<WakeUp>>([&](Database& db) {
+    return write<std::vector<DueActor>>([&](Database& db) {
       if (const std::int64_t last = last_expired(db, kMaxExpired)) Events(db).expire(last);
       db.run(
           "DELETE FROM replies WHERE rowid IN "

@@ -1,6 +1,6 @@
 #include "goakt/net/http/server/responder.h"
 
-#include "goakt/net/http/server/internal/session.h"
+#include "goakt/net/http/server/internal/http_session.h"
 
 #include <utility>
 

@@ -49,7 +49,7 @@ class Stream {
   std::shared_ptr<internal::Session> session_;
 };
 
-// The duty to answer one request. A move-only handle for any thread, one at a time, which may
+// The obligation to answer one request. A move-only handle for any thread, one at a time, which may
 // outlive the server. No method blocks, calls a handler or fails: if the client has gone, the
 // response is dropped. Destroying it without a response sends status 500.
 class Responder {

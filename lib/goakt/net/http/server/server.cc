@@ -1,6 +1,6 @@
 #include "goakt/net/http/server/server.h"
 
-#include "goakt/net/http/server/internal/session.h"
+#include "goakt/net/http/server/internal/http_session.h"
 #include "goakt/net/listener.h"
 #include "goakt/net/loop.h"
 #include "goakt/net/reactor.h"

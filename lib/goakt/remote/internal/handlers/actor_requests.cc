@@ -28,7 +28,7 @@ RequestResult<void> check_user_name(std::string_view name) {
   return {};
 }
 
-RequestResult<Pid> find_named(const LocalNode& node, std::string_view name, unsigned checks) {
+RequestResult<Pid> find_named(const HandlerContext& node, std::string_view name, unsigned checks) {
   if ((checks & kUserName) != 0)
     if (auto checked = check_user_name(name); !checked)
       return tl::unexpected<wire::RemoteError>(checked.error());
@@ -107,7 +107,7 @@ RequestResult<RemoteLookupResponse> location_of(const Pid& pid) {
   return response;
 }
 
-void flush(const LocalNode& node, const RequestResult<Pid>& actor, Duration timeout,
+void flush(const HandlerContext& node, const RequestResult<Pid>& actor, Duration timeout,
            Responder responder) {
   if (!actor) return responder.fail(actor.error());
   node.runtime.command(
@@ -119,7 +119,7 @@ void flush(const LocalNode& node, const RequestResult<Pid>& actor, Duration time
 }
 
 // A member of a cluster knows the top-level actors of all nodes.
-void add_lookup(Handlers& handlers, LocalNode& node) {
+void add_lookup(Handlers& handlers, HandlerContext& node) {
   handlers.set(RemoteLookupRequest::descriptor()->full_name(), [&node](const Request& request,
                                                                        Responder responder) {
     RemoteLookupRequest query;
@@ -153,7 +153,8 @@ void add_lookup(Handlers& handlers, LocalNode& node) {
 }
 
 // The responses are those that GoAkt (Go) gives to the same request: see wire::HasActor.
-RequestResult<RemoteStateResponse> has_actor(const LocalNode& node, const RemoteStateRequest& query,
+RequestResult<RemoteStateResponse> has_actor(const HandlerContext& node,
+                                             const RemoteStateRequest& query,
                                              const Request& request) {
   if (auto checked = check_request(node, query, request, kNothing); !checked)
     return tl::unexpected<wire::RemoteError>(checked.error());
@@ -165,7 +166,7 @@ RequestResult<RemoteStateResponse> has_actor(const LocalNode& node, const Remote
   return response;
 }
 
-void add_queries(Handlers& handlers, LocalNode& node) {
+void add_queries(Handlers& handlers, HandlerContext& node) {
   handle<RemoteChildrenRequest>(
       handlers, [&node](const auto& q, const Request& r) -> RequestResult<RemoteChildrenResponse> {
         GOAKT_REQUEST_TRY(const Pid pid, named_actor(node, q, r, kRunning));
@@ -248,7 +249,7 @@ RequestResult<void> check_watched_name(std::string_view name) {
   return check_user_name(name);
 }
 
-void add_watches(Handlers& handlers, LocalNode& node) {
+void add_watches(Handlers& handlers, HandlerContext& node) {
   handle<RemoteWatchRequest>(
       handlers, [&node](const auto& q, const Request& r) -> RequestResult<RemoteWatchResponse> {
         if (auto ok = check_request(node, q, r, kNothing); !ok)
@@ -279,7 +280,7 @@ void add_watches(Handlers& handlers, LocalNode& node) {
       });
 }
 
-void add_changes(Handlers& handlers, LocalNode& node) {
+void add_changes(Handlers& handlers, HandlerContext& node) {
   handle_change<RemoteReinstateRequest, RemoteReinstateResponse>(
       handlers, node, "reinstate",
       [&node](const auto& q,
@@ -322,7 +323,7 @@ void add_changes(Handlers& handlers, LocalNode& node) {
 
 }  // namespace
 
-Duration time_left(const LocalNode& node, const Request& request) {
+Duration time_left(const HandlerContext& node, const Request& request) {
   const Duration longest = node.runtime.options().shutdown_timeout;
   if (!request.deadline) return longest;
   const Duration left = *request.deadline - node.runtime.clock().now();
@@ -336,7 +337,7 @@ void reinstate_blocking(const Pid& pid) {
   for (int i = 0; i < 5000 && pid.is_suspended(); ++i) std::this_thread::sleep_for(kInterval);
 }
 
-void add_actor_requests(Handlers& handlers, LocalNode& node) {
+void add_actor_requests(Handlers& handlers, HandlerContext& node) {
   add_lookup(handlers, node);
   add_queries(handlers, node);
   add_watches(handlers, node);

@@ -14,7 +14,7 @@ namespace {
 // while an ask is pending, by that ask.
 class AskBatchRunner final : public IncomingAsk {
  public:
-  AskBatchRunner(LocalNode& node, AskBatch batch, Responder responder)
+  AskBatchRunner(HandlerContext& node, AskBatch batch, Responder responder)
       : IncomingAsk(node),
         node_owner_(node.shared_from_this()),
         batch_(std::move(batch)),
@@ -55,7 +55,7 @@ class AskBatchRunner final : public IncomingAsk {
     delete this;
   }
 
-  const std::shared_ptr<LocalNode> node_owner_;
+  const std::shared_ptr<HandlerContext> node_owner_;
   const AskBatch batch_;
   Responder responder_;
   std::vector<Message> replies_;
@@ -63,7 +63,7 @@ class AskBatchRunner final : public IncomingAsk {
 
 }  // namespace
 
-void run_ask_batch(LocalNode& node, AskBatch batch, Responder responder) {
+void run_ask_batch(HandlerContext& node, AskBatch batch, Responder responder) {
   (new AskBatchRunner(node, std::move(batch), std::move(responder)))->step();
 }
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/remote/internal/local_node.h"
+#include "goakt/remote/internal/handler_context.h"
 #include "goakt/remote/wire/batch.h"
 
 #include <memory>
@@ -21,6 +21,6 @@ struct AskBatch {
 
 // Runs the asks one after the other, each with the full timeout, and responds with all replies or
 // with the first error. Does not block: it continues on the threads on which the replies arrive.
-void run_ask_batch(LocalNode& node, AskBatch batch, Responder responder);
+void run_ask_batch(HandlerContext& node, AskBatch batch, Responder responder);
 
 }  // namespace goakt::remote

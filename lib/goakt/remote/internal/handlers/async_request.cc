@@ -3,7 +3,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/checked_time.h"
-#include "goakt/remote/internal/local_node.h"
+#include "goakt/remote/internal/handler_context.h"
 
 #include <google/protobuf/empty.pb.h>
 
@@ -18,7 +18,7 @@ namespace {
 // Is owned by its ask, and deletes itself when that has ended.
 class AsyncResponder final : public RemoteAskHandler {
  public:
-  AsyncResponder(LocalNode& node, const Pid& requester, std::string correlation_id)
+  AsyncResponder(HandlerContext& node, const Pid& requester, std::string correlation_id)
       : RemoteAskHandler(&node.asks),
         node_(node.shared_from_this()),
         requester_(requester),
@@ -41,13 +41,13 @@ class AsyncResponder final : public RemoteAskHandler {
         wire::AsyncResponse{correlation_id_, std::move(reply), std::move(error)}));
   }
 
-  const std::shared_ptr<LocalNode> node_;
+  const std::shared_ptr<HandlerContext> node_;
   const Pid requester_;
   const std::string correlation_id_;
 };
 
 template <class Receiver>
-bool answer_request_to(LocalNode& node, const Receiver& receiver, wire::AsyncRequest request,
+bool answer_request_to(HandlerContext& node, const Receiver& receiver, wire::AsyncRequest request,
                        ContextRef context) {
   if (request.reply_kind != wire::ReplyKind::actor) return false;
   const Pid requester = node.sender(request.reply_to);
@@ -66,12 +66,12 @@ bool answer_request_to(LocalNode& node, const Receiver& receiver, wire::AsyncReq
 
 }  // namespace
 
-bool answer_async_request(LocalNode& node, const Pid& receiver, wire::AsyncRequest request,
+bool answer_async_request(HandlerContext& node, const Pid& receiver, wire::AsyncRequest request,
                           ContextRef context) {
   return answer_request_to(node, receiver, std::move(request), std::move(context));
 }
 
-bool answer_async_request(LocalNode& node, const GrainId& receiver, wire::AsyncRequest request,
+bool answer_async_request(HandlerContext& node, const GrainId& receiver, wire::AsyncRequest request,
                           ContextRef context) {
   return answer_request_to(node, receiver, std::move(request), std::move(context));
 }

@@ -28,7 +28,7 @@ using goaktd::v1::ClientSpawnRequest;
 namespace {
 
 // Lets the client try another node.
-RequestResult<void> check_serves_clients(const LocalNode& node) {
+RequestResult<void> check_serves_clients(const HandlerContext& node) {
   const auto refuse = [](const Error& why) {
     wire::RemoteError error = wire::to_remote_whole(why);
     error.code = RemoteCode::unavailable;
@@ -40,19 +40,19 @@ RequestResult<void> check_serves_clients(const LocalNode& node) {
   return {};
 }
 
-ClientResponse empty_response(const LocalNode& node) {
+ClientResponse empty_response(const HandlerContext& node) {
   ClientResponse response;
   response.set_is_cordoned(is_cordoned(node));
   return response;
 }
 
-void acknowledge_call(const LocalNode& node, Responder& responder, const Status& status) {
+void acknowledge_call(const HandlerContext& node, Responder& responder, const Status& status) {
   if (status) return responder.send(empty_response(node));
   responder.fail(wire::to_remote_whole(status.error()));
 }
 
 // Refuses a key that the receiver would not honour, or leaves that to the node that has its kind.
-Result<Message> with_checked_key(const LocalNode& node, const ClientMessageRequest& query,
+Result<Message> with_checked_key(const HandlerContext& node, const ClientMessageRequest& query,
                                  Message message) {
   if (message.idempotency_key().empty()) return message;
   const GrainAccess grains(node.system);
@@ -65,7 +65,7 @@ Result<Message> with_checked_key(const LocalNode& node, const ClientMessageReque
   return std::move(message).with_attributes(std::move(attributes));
 }
 
-Result<Message> read_client_message(const LocalNode& node, const ClientMessageRequest& query,
+Result<Message> read_client_message(const HandlerContext& node, const ClientMessageRequest& query,
                                     const Request& request) {
   GOAKT_CHECK(check_client_payload(query.message()));
   GOAKT_CHECK(check_client_headers(request.metadata.headers));
@@ -76,8 +76,8 @@ Result<Message> read_client_message(const LocalNode& node, const ClientMessageRe
 }
 
 template <class Receiver>
-void ask_for_client(LocalNode& node, const Receiver& receiver, Message message, Duration timeout,
-                    Responder responder) {
+void ask_for_client(HandlerContext& node, const Receiver& receiver, Message message,
+                    Duration timeout, Responder responder) {
   const auto respond = [&node](Result<Message> reply, Responder& to) -> Status {
     GOAKT_TRY(const Message value, std::move(reply));
     GOAKT_TRY(const wire::OutgoingPayload payload, encode(node.serializers(), value));
@@ -91,7 +91,7 @@ void ask_for_client(LocalNode& node, const Receiver& receiver, Message message, 
                    *new PendingAsk(node, std::move(responder), true, respond));
 }
 
-void call_grain(LocalNode& node, const GrainId& id, Message message, Duration ask_timeout,
+void call_grain(HandlerContext& node, const GrainId& id, Message message, Duration ask_timeout,
                 Responder responder) {
   if (Status valid = id.validate(); !valid) return acknowledge_call(node, responder, valid);
   if (ask_timeout > Duration::zero())
@@ -103,7 +103,7 @@ void call_grain(LocalNode& node, const GrainId& id, Message message, Duration as
 }
 
 // Finds a top-level actor of this cluster, without blocking.
-void find_for_client(const LocalNode& node, const std::string& name,
+void find_for_client(const HandlerContext& node, const std::string& name,
                      const std::function<void(Result<Pid>)>& done) {
   if (Status valid = names::check_user_actor(name); !valid)
     return done(unexpected(std::move(valid).error()));
@@ -115,8 +115,8 @@ void find_for_client(const LocalNode& node, const std::string& name,
 }
 
 // The same as ActorSystem::tell and ask do with a name, without blocking.
-void call_actor(LocalNode& node, const std::string& name, Message message, Duration ask_timeout,
-                Responder responder) {
+void call_actor(HandlerContext& node, const std::string& name, Message message,
+                Duration ask_timeout, Responder responder) {
   const auto deliver = [&node, owner = node.shared_from_this(), name, ask_timeout,
                         held = std::make_shared<Message>(std::move(message)),
                         to = std::make_shared<Responder>(std::move(responder))](Result<Pid> actor) {
@@ -136,7 +136,7 @@ void call_actor(LocalNode& node, const std::string& name, Message message, Durat
   find_for_client(node, name, deliver);
 }
 
-void call_for_client(LocalNode& node, const Request& request, Responder responder) {
+void call_for_client(HandlerContext& node, const Request& request, Responder responder) {
   ClientMessageRequest query;
   if (!query.ParseFromArray(request.body.data(), static_cast<int>(request.body.size())))
     return responder.abort();
@@ -153,7 +153,7 @@ void call_for_client(LocalNode& node, const Request& request, Responder responde
   call_grain(node, grain, *std::move(message), ask_timeout, std::move(responder));
 }
 
-RequestResult<ClientResponse> spawn_for_client(const LocalNode& node,
+RequestResult<ClientResponse> spawn_for_client(const HandlerContext& node,
                                                const ClientSpawnRequest& query) {
   const Result<Pid> actor = node.system.spawn_on(query.actor_name(), query.kind());
   if (!actor) return tl::unexpected(wire::to_remote_whole(actor.error()));
@@ -162,7 +162,7 @@ RequestResult<ClientResponse> spawn_for_client(const LocalNode& node,
   return response;
 }
 
-void look_up_for_client(LocalNode& node, const Request& request, Responder responder) {
+void look_up_for_client(HandlerContext& node, const Request& request, Responder responder) {
   ClientLookupRequest query;
   if (!query.ParseFromArray(request.body.data(), static_cast<int>(request.body.size())))
     return responder.abort();
@@ -188,8 +188,8 @@ Status check_operator(const TokenHolder& holder, std::string_view action) {
 }
 
 // Blocks.
-Status command_for_client(const LocalNode& node, const std::string& name, RemoteCommand command,
-                          Duration timeout) {
+Status command_for_client(const HandlerContext& node, const std::string& name,
+                          RemoteCommand command, Duration timeout) {
   GOAKT_TRY(const Pid actor,
             await_call<Pid>([&](auto done) { find_for_client(node, name, done); }));
   if (command == RemoteCommand::stop) return actor.stop_blocking(timeout);
@@ -202,7 +202,7 @@ Status command_for_client(const LocalNode& node, const std::string& name, Remote
 }
 
 template <class Query>
-void add_client_command(Handlers& handlers, LocalNode& node, std::string_view action,
+void add_client_command(Handlers& handlers, HandlerContext& node, std::string_view action,
                         RemoteCommand command) {
   using Work = BlockingWork<ClientResponse>;
   handle_change<Query, ClientResponse>(
@@ -223,7 +223,7 @@ void add_client_command(Handlers& handlers, LocalNode& node, std::string_view ac
 
 }  // namespace
 
-void add_client_requests(Handlers& handlers, LocalNode& node) {
+void add_client_requests(Handlers& handlers, HandlerContext& node) {
   handlers.set(ClientMessageRequest::descriptor()->full_name(),
                [&node](const Request& request, Responder responder) {
                  call_for_client(node, request, std::move(responder));

@@ -1,5 +1,5 @@
-#include "goakt/remote/client.h"
 #include "goakt/remote/internal/typed_handlers.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/reliable/endpoint.h"
 #include "goakt/remote/reliable/flows.h"
 #include "goakt/remote/reliable/network.h"
@@ -68,7 +68,7 @@ class FlowNetwork final : public reliable::Network {
 
 // The texts of the errors are GoAkt's.
 RequestResult<GetReliableCompanionResponse> find_controller(
-    const LocalNode& node, const GetReliableCompanionRequest& query, const Request& request) {
+    const HandlerContext& node, const GetReliableCompanionRequest& query, const Request& request) {
   if (auto ok = check_request(node, query, request, kNothing); !ok)
     return tl::unexpected<wire::RemoteError>(ok.error());
   if (query.role() != RELIABLE_CONTROLLER_ROLE_PRODUCER &&
@@ -96,7 +96,7 @@ RequestResult<GetReliableCompanionResponse> find_controller(
 
 }  // namespace
 
-void add_delivery_requests(Handlers& handlers, LocalNode& node) {
+void add_delivery_requests(Handlers& handlers, HandlerContext& node) {
   if (node.options.client)
     reliable::Flows::of(node.system).connect(std::make_shared<FlowNetwork>(node.options));
   handle<GetReliableCompanionRequest>(

@@ -66,7 +66,7 @@ struct GrainMessage {
 };
 
 template <class Query>
-RequestResult<GrainMessage> read_grain_message(const LocalNode& node, const Query& query,
+RequestResult<GrainMessage> read_grain_message(const HandlerContext& node, const Query& query,
                                                const Request& request) {
   const internalpb::Grain& grain = query.grain();
   if (auto ok = node.check_enabled().and_then(
@@ -95,7 +95,7 @@ RequestResult<GrainMessage> read_grain_message(const LocalNode& node, const Quer
 
 // Sets the handler void function(const Query&, const Request&, GrainMessage, Responder).
 template <class Query, class F>
-void handle_grain(Handlers& handlers, LocalNode& node, F function) {
+void handle_grain(Handlers& handlers, HandlerContext& node, F function) {
   handlers.set(Query::descriptor()->full_name(), [&node, function](const Request& request,
                                                                    Responder responder) {
     Query query;
@@ -107,13 +107,13 @@ void handle_grain(Handlers& handlers, LocalNode& node, F function) {
   });
 }
 
-TimePoint limit_of(const LocalNode& node, const Request& request, Duration timeout) {
+TimePoint limit_of(const HandlerContext& node, const Request& request, Duration timeout) {
   const TimePoint limit =
       time_after(node.runtime.clock().now(), std::max(timeout, Duration::zero()));
   return std::min(limit, request.deadline.value_or(limit));
 }
 
-void ask_grain(LocalNode& node, const internalpb::RemoteAskGrainRequest& query,
+void ask_grain(HandlerContext& node, const internalpb::RemoteAskGrainRequest& query,
                const Request& request, GrainMessage call, Responder responder) {
   const auto respond = [&node](Result<Message> reply, Responder& to) -> Status {
     GOAKT_TRY(const Message message, std::move(reply));
@@ -129,7 +129,7 @@ void ask_grain(LocalNode& node, const internalpb::RemoteAskGrainRequest& query,
 }
 
 // GoAkt acknowledges a tell when the grain has handled it, unless it is one-way.
-void tell_grain(LocalNode& node, const internalpb::RemoteTellGrainRequest& query,
+void tell_grain(HandlerContext& node, const internalpb::RemoteTellGrainRequest& query,
                 const Request& request, GrainMessage call, Responder responder) {
   using Response = internalpb::RemoteTellGrainResponse;
   if (auto* const asynchronous = call.message.as<wire::AsyncRequest>()) {
@@ -147,7 +147,7 @@ void tell_grain(LocalNode& node, const internalpb::RemoteTellGrainRequest& query
   responder.send(Response());
 }
 
-void activate_grain(LocalNode& node, const internalpb::RemoteActivateGrainRequest& query,
+void activate_grain(HandlerContext& node, const internalpb::RemoteActivateGrainRequest& query,
                     const Request& request, GrainMessage call, Responder responder) {
   using Response = internalpb::RemoteActivateGrainResponse;
   // After any error, GoAkt removes the record. So a grain that is merely busy must not be asked.
@@ -169,7 +169,7 @@ void activate_grain(LocalNode& node, const internalpb::RemoteActivateGrainReques
 
 }  // namespace
 
-void add_grain_requests(Handlers& handlers, LocalNode& node) {
+void add_grain_requests(Handlers& handlers, HandlerContext& node) {
   handle_grain<internalpb::RemoteAskGrainRequest>(handlers, node, &ask_grain);
   handle_grain<internalpb::RemoteTellGrainRequest>(handlers, node, &tell_grain);
   handle_grain<internalpb::RemoteActivateGrainRequest>(handlers, node, &activate_grain);

@@ -55,9 +55,9 @@ void IncomingAsk::start(const duplex::Message& ask, const Terms& terms, Connecti
   node_.runtime.ask(receiver->pid, *std::move(message), *sender, limit_, *this);
 }
 
-RequestResult<LocalNode::Receiver> IncomingAsk::find_receiver(const duplex::Message& ask,
-                                                              HandlesByEntry& known) const {
-  if (const Pid kept = known.find(ask.receiver_entry)) return LocalNode::Receiver{kept};
+RequestResult<HandlerContext::Receiver> IncomingAsk::find_receiver(const duplex::Message& ask,
+                                                                   HandlesByEntry& known) const {
+  if (const Pid kept = known.find(ask.receiver_entry)) return HandlerContext::Receiver{kept};
   if (const auto found = node_.find_receiver(ask.receiver); found.pid) {
     known.keep(ask.receiver_entry, found.pid);
     return found;

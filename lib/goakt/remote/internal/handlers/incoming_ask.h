@@ -3,8 +3,8 @@
 #include "goakt/actor/message/context.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/remote/duplex/message.h"
+#include "goakt/remote/internal/handler_context.h"
 #include "goakt/remote/internal/handlers/connection_handles.h"
-#include "goakt/remote/internal/local_node.h"
 #include "goakt/remote/wire/remote_error.h"
 
 #include <optional>
@@ -29,7 +29,7 @@ class IncomingAsk : public RemoteAskHandler {
   void start(const duplex::Message& ask, const Terms& terms, ConnectionHandles& known);
 
  protected:
-  explicit IncomingAsk(LocalNode& node) : RemoteAskHandler(&node.asks), node_(node) {}
+  explicit IncomingAsk(HandlerContext& node) : RemoteAskHandler(&node.asks), node_(node) {}
 
   virtual void on_success(Message reply) = 0;
   virtual void on_failure(const wire::RemoteError& error) = 0;
@@ -37,11 +37,11 @@ class IncomingAsk : public RemoteAskHandler {
   // Calls on_failure() for a reply that cannot be sent.
   void fail_to_reply(const Error& why);
 
-  LocalNode& node_;
+  HandlerContext& node_;
 
  private:
-  RequestResult<LocalNode::Receiver> find_receiver(const duplex::Message& ask,
-                                                   HandlesByEntry& known) const;
+  RequestResult<HandlerContext::Receiver> find_receiver(const duplex::Message& ask,
+                                                        HandlesByEntry& known) const;
   Result<Pid> find_sender(const duplex::Message& ask, HandlesByEntry& known) const;
   void on_reply(Result<Message> reply) final;
 

@@ -5,7 +5,7 @@
 #include "goakt/actor/quarantine/quarantine.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/type_names.h"
-#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/remote/internal/typed_handlers.h"
 
@@ -25,7 +25,7 @@ using namespace internalpb;
 namespace {
 
 template <class Query>
-RequestResult<void> check_member(const LocalNode& node, const Query& query) {
+RequestResult<void> check_member(const HandlerContext& node, const Query& query) {
   if (!node.options.kinds)
     return reject(RemoteCode::failed_precondition, Error(ErrorCode::cluster_disabled));
   return node.check_address(query.node_address());
@@ -33,7 +33,7 @@ RequestResult<void> check_member(const LocalNode& node, const Query& query) {
 
 }  // namespace
 
-void add_member_requests(Handlers& handlers, LocalNode& node) {
+void add_member_requests(Handlers& handlers, HandlerContext& node) {
   handle<GetNodeMetricRequest>(
       handlers, [&node](const auto& query, const Request&) -> RequestResult<GetNodeMetricResponse> {
         if (auto ok = check_member(node, query); !ok)

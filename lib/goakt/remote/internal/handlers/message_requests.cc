@@ -4,9 +4,9 @@
 #include "goakt/base/limits.h"
 #include "goakt/base/mutex.h"
 #include "goakt/remote/internal/backlog.h"
+#include "goakt/remote/internal/handler_context.h"
 #include "goakt/remote/internal/handlers/ask_batch.h"
 #include "goakt/remote/internal/handlers/async_request.h"
-#include "goakt/remote/internal/local_node.h"
 #include "goakt/remote/internal/payloads.h"
 #include "goakt/remote/internal/tell_stream.h"
 #include "goakt/remote/wire/batch.h"
@@ -48,7 +48,7 @@ void acknowledge_tells(Responder& responder, const std::vector<std::string>& mis
 class TellBatchDelivery {
  public:
   // Adds the names of the cluster that this node does not have to `missing`.
-  TellBatchDelivery(LocalNode& node, bool is_from_goaktd, const ContextRef& context,
+  TellBatchDelivery(HandlerContext& node, bool is_from_goaktd, const ContextRef& context,
                     std::vector<std::string>& missing)
       : node_(node), is_from_goaktd_(is_from_goaktd), context_(context), missing_(missing) {}
 
@@ -177,13 +177,13 @@ class TellBatchDelivery {
       node_.runtime.record_dead_letter(remote.sender, remote.receiver, named->type_name, reason);
   }
 
-  LocalNode& node_;
+  HandlerContext& node_;
   const bool is_from_goaktd_;
   const ContextRef& context_;
   std::vector<std::string>& missing_;
   std::string_view receiver_name_;
   std::string_view sender_name_;
-  LocalNode::Receiver receiver_;
+  HandlerContext::Receiver receiver_;
   std::optional<GrainId> grain_;  // if it has no actor here
   Pid sender_;
 };
@@ -198,7 +198,7 @@ wire::RemoteError replaced_connection() {
 class ParkedTells final : public std::enable_shared_from_this<ParkedTells> {
  public:
   // The body must be a valid batch, of which the messages before `next` have been delivered.
-  ParkedTells(LocalNode& node, const Request& request, ContextRef context, std::size_t next,
+  ParkedTells(HandlerContext& node, const Request& request, ContextRef context, std::size_t next,
               std::vector<std::string> missing, Responder responder)
       : node_(node.shared_from_this()),
         body_(request.body),
@@ -269,7 +269,7 @@ class ParkedTells final : public std::enable_shared_from_this<ParkedTells> {
     return true;
   }
 
-  const std::shared_ptr<LocalNode> node_;
+  const std::shared_ptr<HandlerContext> node_;
   const std::string body_;
   wire::Batch batch_;  // has views into body_
   const bool is_from_goaktd_;
@@ -284,7 +284,7 @@ class ParkedTells final : public std::enable_shared_from_this<ParkedTells> {
 
 enum class Tells : std::uint8_t { first_sent, resent };
 
-void tell(LocalNode& node, Tells tells, const Request& request, Responder responder) {
+void tell(HandlerContext& node, Tells tells, const Request& request, Responder responder) {
   // Reused by all requests of the thread, to avoid allocations.
   static thread_local wire::Batch batch;
   if (!wire::parse_tell(request.body, batch)) return responder.abort();
@@ -311,7 +311,7 @@ void tell(LocalNode& node, Tells tells, const Request& request, Responder respon
       ->attempt();
 }
 
-void ask(LocalNode& node, const Request& request, Responder responder) {
+void ask(HandlerContext& node, const Request& request, Responder responder) {
   auto body = std::make_unique<std::string>(request.body);
   wire::Batch batch;
   if (!wire::parse_ask(*body, batch)) return responder.abort();
@@ -329,7 +329,7 @@ void ask(LocalNode& node, const Request& request, Responder responder) {
 
 }  // namespace
 
-void add_message_requests(Handlers& handlers, LocalNode& node) {
+void add_message_requests(Handlers& handlers, HandlerContext& node) {
   handlers.set(std::string(wire::kTellType), [&node](const Request& request, Responder responder) {
     tell(node, Tells::first_sent, request, std::move(responder));
   });

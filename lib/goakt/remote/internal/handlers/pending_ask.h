@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/actor/ports/remote.h"
-#include "goakt/remote/internal/local_node.h"
+#include "goakt/remote/internal/handler_context.h"
 #include "goakt/remote/request.h"
 
 #include <functional>
@@ -16,7 +16,7 @@ class PendingAsk final : public RemoteAskHandler {
   // Sends the response for a reply, or returns the error to send.
   using Respond = std::function<Status(Result<Message> reply, Responder&)>;
 
-  PendingAsk(LocalNode& node, Responder responder, bool is_from_goaktd, Respond respond)
+  PendingAsk(HandlerContext& node, Responder responder, bool is_from_goaktd, Respond respond)
       : RemoteAskHandler(&node.asks),
         node_(node.shared_from_this()),
         responder_(std::move(responder)),
@@ -32,7 +32,7 @@ class PendingAsk final : public RemoteAskHandler {
   }
 
  private:
-  const std::shared_ptr<LocalNode> node_;  // owns the group of the ask
+  const std::shared_ptr<HandlerContext> node_;  // owns the group of the ask
   Responder responder_;
   const bool is_from_goaktd_;
   const Respond respond_;

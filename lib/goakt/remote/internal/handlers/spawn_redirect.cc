@@ -1,8 +1,8 @@
 #include "goakt/remote/internal/handlers/spawn_redirect.h"
 
 #include "goakt/base/address.h"
-#include "goakt/remote/client.h"
-#include "goakt/remote/internal/local_node.h"
+#include "goakt/remote/internal/handler_context.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/placement_handler.h"
 
 #include <chrono>
@@ -34,7 +34,7 @@ struct RedirectSpawn {
   }
 };
 
-Result<RemoteSpawnResponse> spawn_at(const LocalNode& node, const HostPort& member,
+Result<RemoteSpawnResponse> spawn_at(const HandlerContext& node, const HostPort& member,
                                      RemoteSpawnRequest request) {
   return node.options.client->call(member, RedirectSpawn{std::move(request)}, kRedirectTimeout)
       .get();
@@ -56,7 +56,7 @@ RemoteSpawnRequest as_ordinary_actor(RemoteSpawnRequest request) {
 
 // A Go node would send the request for a singleton back to the oldest member, which is this one. So
 // it starts an ordinary actor, and only the record says that it is a singleton.
-Result<RemoteSpawnResponse> spawn_singleton_at_go_node(const LocalNode& node,
+Result<RemoteSpawnResponse> spawn_singleton_at_go_node(const HandlerContext& node,
                                                        const HostPort& member,
                                                        const RemoteSpawnRequest& request,
                                                        const RedirectedActor& actor) {
@@ -78,7 +78,7 @@ Result<RemoteSpawnResponse> spawn_singleton_at_go_node(const LocalNode& node,
 
 }  // namespace
 
-std::optional<Result<RemoteSpawnResponse>> redirect_spawn(const LocalNode& node,
+std::optional<Result<RemoteSpawnResponse>> redirect_spawn(const HandlerContext& node,
                                                           RemoteSpawnRequest request,
                                                           bool needs_go) {
   if (request.has_extension() || !node.options.client || !node.options.placement)

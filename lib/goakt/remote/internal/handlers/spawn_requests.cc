@@ -41,7 +41,7 @@ tl::unexpected<wire::RemoteError> spawn_failure(const Error& error) {
   return reject(RemoteCode::internal_error, error);
 }
 
-Error dependency_failure(const LocalNode& node, const std::string& type, const Error& error) {
+Error dependency_failure(const HandlerContext& node, const std::string& type, const Error& error) {
   SpawnOptions ignored;
   const bool is_actor = error.is(ErrorCode::dependency_type_not_registered) &&
                         node.options.make_actor && node.options.make_actor(type, ignored);
@@ -59,7 +59,7 @@ bool names_go_queue(const Q& query) {
 // Reads the options of a RemoteSpawnRequest, a RemoteSpawnChildRequest or an actor's record. `kind`
 // has those of the actor's kind.
 template <class Q>
-RequestResult<SpawnOnOptions> read_options(const LocalNode& node, const Q& query,
+RequestResult<SpawnOnOptions> read_options(const HandlerContext& node, const Q& query,
                                            const SpawnOptions& kind) {
   SpawnOnOptions requested;
   SpawnOptions& options = requested.actor;
@@ -102,7 +102,7 @@ RequestResult<SpawnOnOptions> read_options(const LocalNode& node, const Q& query
 }
 
 template <class Q>
-RequestResult<PreparedSpawn> prepare(const LocalNode& node, const Q& query) {
+RequestResult<PreparedSpawn> prepare(const HandlerContext& node, const Q& query) {
   if (!node.options.make_actor) return spawn_failure(Error(ErrorCode::type_not_registered));
   SpawnOptions kind;
   const auto make = [&] { return node.options.make_actor(query.actor_type(), kind); };
@@ -133,7 +133,7 @@ tl::unexpected<wire::RemoteError> cordoned() {
 }
 
 // Returns why this node cannot run the actor.
-RequestResult<PreparedSpawn> prepare_top_level(const LocalNode& node,
+RequestResult<PreparedSpawn> prepare_top_level(const HandlerContext& node,
                                                const RemoteSpawnRequest& query) {
   if (is_cordoned(node) && !query.has_singleton()) return cordoned();
   GOAKT_REQUEST_TRY(PreparedSpawn prepared, prepare(node, query));
@@ -142,7 +142,8 @@ RequestResult<PreparedSpawn> prepare_top_level(const LocalNode& node,
   return prepared;
 }
 
-RequestResult<RemoteSpawnResponse> spawn(const LocalNode& node, const RemoteSpawnRequest& query) {
+RequestResult<RemoteSpawnResponse> spawn(const HandlerContext& node,
+                                         const RemoteSpawnRequest& query) {
   auto prepared = prepare_top_level(node, query);
   if (prepared)
     return address_response<RemoteSpawnResponse>(
@@ -163,7 +164,7 @@ RequestResult<RemoteSpawnResponse> spawn(const LocalNode& node, const RemoteSpaw
   return spawn_failure(error);
 }
 
-RequestResult<RemoteSpawnChildResponse> spawn_child(const LocalNode& node, const Pid& parent,
+RequestResult<RemoteSpawnChildResponse> spawn_child(const HandlerContext& node, const Pid& parent,
                                                     const RemoteSpawnChildRequest& query) {
   GOAKT_REQUEST_TRY(PreparedSpawn prepared, prepare(node, query));
   return address_response<RemoteSpawnChildResponse>(internal::spawn_child(
@@ -171,7 +172,7 @@ RequestResult<RemoteSpawnChildResponse> spawn_child(const LocalNode& node, const
 }
 
 // Prepares an actor of a node that has left. Returns why this node cannot run it.
-RequestResult<PreparedSpawn> prepare_relocated(const LocalNode& node, const std::string& name,
+RequestResult<PreparedSpawn> prepare_relocated(const HandlerContext& node, const std::string& name,
                                                const internalpb::Actor& record) {
   SpawnOptions kind;
   auto recipe = construct_actor(node.system, name, record.type(),
@@ -184,7 +185,7 @@ RequestResult<PreparedSpawn> prepare_relocated(const LocalNode& node, const std:
 }
 
 // The names of a goaktd are free when its session has ended. GoAkt nodes have no sessions.
-Status release_go_records(const LocalNode& node, const RelocateBatchRequest& query) {
+Status release_go_records(const HandlerContext& node, const RelocateBatchRequest& query) {
   std::vector<std::string> actors;
   std::vector<std::string> grains;
   for (const internalpb::Actor& record : query.actors())
@@ -194,7 +195,7 @@ Status release_go_records(const LocalNode& node, const RelocateBatchRequest& que
   return node.options.release_go_records(query.departed_node(), actors, grains);
 }
 
-RequestResult<RelocateBatchResponse> relocate(const LocalNode& node,
+RequestResult<RelocateBatchResponse> relocate(const HandlerContext& node,
                                               const RelocateBatchRequest& query) {
   if (const Status released = release_go_records(node, query); !released)
     return reject(RemoteCode::unavailable, released.error());
@@ -244,13 +245,13 @@ RequestResult<RelocateBatchResponse> relocate(const LocalNode& node,
   return response;
 }
 
-std::shared_ptr<void> track_start(const LocalNode& node) {
+std::shared_ptr<void> track_start(const HandlerContext& node) {
   return node.options.placement ? node.options.placement->track_start() : nullptr;
 }
 
 }  // namespace
 
-void add_spawn_requests(Handlers& handlers, LocalNode& node) {
+void add_spawn_requests(Handlers& handlers, HandlerContext& node) {
   handle_change<RelocateBatchRequest, RelocateBatchResponse, ThreadPool::placement>(
       handlers, node, "relocate",
       [&node](const auto& q, const Request&) -> RequestResult<BlockingWork<RelocateBatchResponse>> {

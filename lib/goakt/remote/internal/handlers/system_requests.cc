@@ -124,7 +124,7 @@ class SystemInbox {
 
 }  // namespace
 
-void add_system_requests(Handlers& handlers, LocalNode& node) {
+void add_system_requests(Handlers& handlers, HandlerContext& node) {
   handle<goaktd::v1::SystemMessagesRequest>(
       handlers,
       [inbox = std::make_shared<SystemInbox>(handlers, node.runtime.clock())](

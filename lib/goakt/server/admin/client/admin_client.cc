@@ -1,4 +1,4 @@
-#include "goakt/server/admin/client/client.h"
+#include "goakt/server/admin/client/admin_client.h"
 
 #include "goakt/base/checked_time.h"
 #include "goakt/base/formats/json.h"

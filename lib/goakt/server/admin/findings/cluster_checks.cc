@@ -13,7 +13,7 @@
 #include "goakt/node/operations/metered_store.h"
 #include "goakt/node/remoting.h"
 #include "goakt/remote/admin_request.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
 #include "goakt/server/admin/findings/inspection.h"
 #include "goakt/server/admin/forwarding/member_request.h"

@@ -11,7 +11,7 @@
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/metered_store.h"
 #include "goakt/node/remoting.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/server/admin/forwarding/member_request.h"
 #include "goakt/server/admin/resources/grain_json.h"
 #include "goakt/server/common/query.h"

@@ -4,11 +4,11 @@
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/durable/activities/activity_metrics.h"
 #include "goakt/durable/query/backfill_host.h"
-#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/operations/health.h"
 #include "goakt/node/operations/local_node.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/reliable/flows.h"
 #include "goakt/server/admin/findings/inspection.h"
 
@@ -43,7 +43,7 @@ void inspect_durable_messages(Inspection& in, const storage::Client& database,
   if (backlog.failed > 0)
     in.add(FindingKind::messages_failed, {}, "durable messages or reminders have failed")
         .links_to("messages", "failed");
-  for (const std::string& kind : database.waker().metrics().missing_kinds)
+  for (const std::string& kind : database.poller().metrics().missing_kinds)
     in.add(FindingKind::kind_missing, kind,
            "durable messages wait for the kind " + kind + ", which no member has")
         .links_to("kind", kind);

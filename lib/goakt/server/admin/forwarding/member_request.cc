@@ -4,7 +4,7 @@
 #include "goakt/cluster/members/io/roster.h"
 #include "goakt/net/endpoint.h"
 #include "goakt/node/operations/local_node.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/server/admin/resources/members.h"
 #include "goakt/server/admin/resources/query_values.h"
 

@@ -21,7 +21,7 @@ namespace goakt::admin {
 
 // The node that a route asks, and how long it waits for each response.
 struct Peer {
-  wire::Caller& client;
+  wire::RpcClient& client;
   HostPort address;
   Duration timeout;
   std::string node_name;

@@ -7,7 +7,7 @@
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/spawner.h"
 #include "goakt/remote/actor_calls.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
 #include "goakt/server/admin/forwarding/member_request.h"
 #include "goakt/server/admin/forwarding/peer_actor.h"

@@ -10,7 +10,7 @@
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/metered_store.h"
 #include "goakt/node/remoting.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/server/admin/metrics/families.h"
 #include "goakt/server/admin/resources/members.h"
 

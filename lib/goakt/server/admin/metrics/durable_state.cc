@@ -1,6 +1,6 @@
 #include "goakt/durable/activities/activity_metrics.h"
 #include "goakt/durable/query/backfill_host.h"
-#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/server/admin/metrics/families.h"
@@ -83,7 +83,7 @@ void add_state_metrics(Exposition& out, const operations::LocalNode& node) {
   out.gauge("goakt_state_message_delay_seconds",
             "How long the oldest durable message or reminder of all nodes has been due.",
             std::chrono::duration<double>(seen.backlog.delay).count());
-  const storage::WakerMetrics woken = database->waker().metrics();
+  const storage::PollerMetrics woken = database->poller().metrics();
   out.counter("goakt_state_wake_ups_total",
               "Receivers of due messages that the polls of this node have taken.",
               static_cast<double>(woken.polled));

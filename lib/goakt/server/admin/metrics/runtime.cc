@@ -188,7 +188,7 @@ void add_runtime_metrics(Exposition& out, const operations::LocalNode& node) {
             std::chrono::duration<double>(node.system().uptime()).count());
   out.family("goakt_dead_letters_total", MetricType::counter,
              "Messages that could not be delivered or had no handler.");
-  for (const DeadletterCount& letters : dead_letters_by_cause(node.system()))
+  for (const DeadLetterCount& letters : dead_letters_by_cause(node.system()))
     out.sample({{"reason", letters.cause}}, static_cast<double>(letters.count));
   out.counter(
       "goakt_expired_asks_total",

@@ -41,27 +41,28 @@ std::string seconds_text(Duration wait) {
 }  // namespace
 
 Result<std::unique_ptr<RequestPipeline>> RequestPipeline::open(const config::Settings& settings,
-                                                               const Parts& parts) {
+                                                               const Dependencies& dependencies) {
   GOAKT_TRY(auto access, Access::open(settings));
-  return std::unique_ptr<RequestPipeline>(new RequestPipeline(settings, parts, std::move(access)));
+  return std::unique_ptr<RequestPipeline>(
+      new RequestPipeline(settings, dependencies, std::move(access)));
 }
 
-RequestPipeline::RequestPipeline(const config::Settings& settings, const Parts& parts,
+RequestPipeline::RequestPipeline(const config::Settings& settings, const Dependencies& dependencies,
                                  std::unique_ptr<Access> access)
-    : node_(parts.node),
-      health_(parts.health),
-      router_(parts.router),
-      admin_metrics_(parts.admin_metrics),
-      forwarder_(node_, parts.trusts_nodes, router_, admin_metrics_),
-      startup_routes_(parts.startup_routes),
+    : node_(dependencies.node),
+      health_(dependencies.health),
+      router_(dependencies.router),
+      admin_metrics_(dependencies.admin_metrics),
+      forwarder_(node_, dependencies.trusts_nodes, router_, admin_metrics_),
+      startup_routes_(dependencies.startup_routes),
       access_(std::move(access)),
-      provider_(parts.provider),
+      provider_(dependencies.provider),
       // Writes are limited to two fifths: 20 of the default 50 requests per second.
       rate_limit_(static_cast<double>(settings.number("admin.rate")),
                   static_cast<double>(settings.number("admin.rate")) * 0.4,
                   SystemClock::instance()),
       idempotency_(SystemClock::instance()),
-      audit_(parts.audit_log, admin_metrics_.unaudited_refusals, SystemClock::instance()) {
+      audit_(dependencies.audit_log, admin_metrics_.unaudited_refusals, SystemClock::instance()) {
   add_console_routes(console_routes_);
 }
 

@@ -34,7 +34,7 @@ namespace goakt::admin {
 class RequestPipeline {
  public:
   // All of these must outlive the pipeline.
-  struct Parts {
+  struct Dependencies {
     const operations::LocalNode& node;
     const operations::Health& health;
     telemetry::AuditLog& audit_log;
@@ -47,7 +47,7 @@ class RequestPipeline {
 
   // Errors: those of Access::open.
   [[nodiscard]] static Result<std::unique_ptr<RequestPipeline>> open(
-      const config::Settings& settings, const Parts& parts);
+      const config::Settings& settings, const Dependencies& dependencies);
 
   // Sets the caller and the role of a request whose body has not been read, and returns the
   // response if it is refused. Does not block.
@@ -70,7 +70,7 @@ class RequestPipeline {
   [[nodiscard]] Result<std::function<void()>> prepare_reload(const config::Settings& settings);
 
  private:
-  RequestPipeline(const config::Settings& settings, const Parts& parts,
+  RequestPipeline(const config::Settings& settings, const Dependencies& dependencies,
                   std::unique_ptr<Access> access);
 
   // Returns why the request has no role if its token is that of the identity provider.

@@ -4,7 +4,7 @@
 #include "goakt/cluster/datacenter/selection.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/operations/spawner.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 #include "goakt/server/admin/forwarding/peer_actor.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/members.h"

@@ -27,11 +27,11 @@ namespace {
 // Dead letters per second on this node in the last minute.
 double dead_letters_rate(const ActorSystem& system) {
   constexpr std::chrono::minutes kPeriod{1};
-  DeadletterQuery all;
+  DeadLetterQuery all;
   all.limit = SIZE_MAX;
   const auto letters = system.dead_letters(all);
   const WallTime begin = SystemClock::instance().wall() - kPeriod;
-  const auto recent = std::count_if(letters.begin(), letters.end(), [begin](const Deadletter& one) {
+  const auto recent = std::count_if(letters.begin(), letters.end(), [begin](const DeadLetter& one) {
     return one.send_time >= begin;
   });
   return static_cast<double>(recent) / static_cast<double>(std::chrono::seconds(kPeriod).count());

@@ -34,17 +34,17 @@ namespace goakt::admin {
 namespace {
 
 // The id of a dead letter, a hash of its contents, because the runtime does not number them.
-std::string id_of(const Deadletter& letter) {
+std::string id_of(const DeadLetter& letter) {
   return hex_encode(sha256(std::to_string(letter.send_time.time_since_epoch().count()) + '\n' +
                            letter.sender + '\n' + letter.receiver + '\n' + letter.type)
                         .substr(0, 10));
 }
 
-bool has_body(const Deadletter& letter) {
+bool has_body(const DeadLetter& letter) {
   return letter.message && *letter.message && !letter.message->is<NoMessage>();
 }
 
-Json letter_json(const Deadletter& letter, const operations::LocalNode& node,
+Json letter_json(const DeadLetter& letter, const operations::LocalNode& node,
                  const schema::CurrentTypes& types, Role role) {
   Json json;
   json.set("id", id_of(letter)).set("time", time_text(letter.send_time)).set("node", node.name());
@@ -65,7 +65,7 @@ struct LetterFilter {
   std::optional<WallTime> since;
   Role role;  // A search of the hidden text would reveal it letter by letter.
 
-  bool matches(const Deadletter& letter) const {
+  bool matches(const DeadLetter& letter) const {
     return to.matches(letter.receiver) && from.matches(letter.sender) &&
            (type.empty() || letter.type == type) &&
            (reason.empty() ||
@@ -74,20 +74,20 @@ struct LetterFilter {
   }
 };
 
-std::vector<Deadletter> all_letters(const operations::LocalNode& node) {
-  DeadletterQuery all;
+std::vector<DeadLetter> all_letters(const operations::LocalNode& node) {
+  DeadLetterQuery all;
   all.limit = SIZE_MAX;
   return node.system().dead_letters(all);
 }
 
 tl::expected<LetterFilter, ProblemDetails> filter_of(const Request& request,
                                                      const operations::LocalNode& node,
-                                                     const std::vector<Deadletter>& letters) {
+                                                     const std::vector<DeadLetter>& letters) {
   const auto since = query_time(request, "since");
   if (!since) return problem(since.error());
-  auto to = ActorSelector::of(request.query_value("to"), node, letters, &Deadletter::receiver);
+  auto to = ActorSelector::of(request.query_value("to"), node, letters, &DeadLetter::receiver);
   if (!to) return problem(std::move(to).error());
-  auto from = ActorSelector::of(request.query_value("from"), node, letters, &Deadletter::sender);
+  auto from = ActorSelector::of(request.query_value("from"), node, letters, &DeadLetter::sender);
   if (!from) return problem(std::move(from).error());
   return LetterFilter{*std::move(to),
                       *std::move(from),
@@ -113,7 +113,7 @@ class DeadLetterStream final : public ObjectStream {
       std::this_thread::sleep_for(std::chrono::milliseconds(50));
     const std::uint64_t now = node_.system().dead_letters_count();
     if (now == seen_) return true;
-    DeadletterQuery query;
+    DeadLetterQuery query;
     query.limit = static_cast<std::size_t>(now - std::exchange(seen_, now));
     const auto letters = node_.system().dead_letters(query);
     if (letters.size() < query.limit) {
@@ -121,7 +121,7 @@ class DeadLetterStream final : public ObjectStream {
       gap.set("type", "gap").set("missed", query.limit - letters.size());
       put(gap, {}, "gap");
     }
-    for (const Deadletter& letter : letters)
+    for (const DeadLetter& letter : letters)
       if (filter_.matches(letter))
         put(letter_json(letter, node_, types_, filter_.role), {}, "deadletter");
     return true;
@@ -136,14 +136,14 @@ class DeadLetterStream final : public ObjectStream {
 
 HandlerResult list_dead_letters(const Request& request, const operations::LocalNode& node,
                                 const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
-  const std::vector<Deadletter> letters = all_letters(node);
+  const std::vector<DeadLetter> letters = all_letters(node);
   auto filter = filter_of(request, node, letters);
   if (!filter) return problem(filter.error());
   if (wants_to_follow(request))
     return open_stream<DeadLetterStream>(request, admin_metrics, node, types, *std::move(filter));
   return newest_items(
-      request, letters, [&](const Deadletter& letter) { return filter->matches(letter); },
-      [&](const Deadletter& letter) { return letter_json(letter, node, types, request.role); });
+      request, letters, [&](const DeadLetter& letter) { return filter->matches(letter); },
+      [&](const DeadLetter& letter) { return letter_json(letter, node, types, request.role); });
 }
 
 Json counts_json(const std::map<std::string, std::uint64_t>& counts, const char* label) {
@@ -159,7 +159,7 @@ Json counts_json(const std::map<std::string, std::uint64_t>& counts, const char*
 HandlerResult stats(const Request& request, const operations::LocalNode& node) {
   std::map<std::string, std::uint64_t> reasons, types, receivers;
   const auto letters = all_letters(node);
-  for (const Deadletter& letter : letters) {
+  for (const DeadLetter& letter : letters) {
     ++reasons[visible_error(letter.reason, request.role)];
     ++types[letter.type];
     ++receivers[letter.receiver];
@@ -176,7 +176,7 @@ HandlerResult stats(const Request& request, const operations::LocalNode& node) {
 std::size_t count_sendable(const operations::LocalNode& node, const std::vector<std::string>& ids) {
   const std::unordered_set<std::string> wanted(ids.begin(), ids.end());
   std::size_t count = 0;
-  for (const Deadletter& letter : all_letters(node)) {
+  for (const DeadLetter& letter : all_letters(node)) {
     const bool can_send = has_body(letter) && letter.message->type().copy_construct != nullptr;
     if (!can_send || !wanted.contains(id_of(letter))) continue;
     if (GrainId::from_path(exact_name(letter.receiver)) ||
@@ -201,12 +201,12 @@ tl::expected<void, ProblemDetails> await_commit(const GrainId& to, Message messa
 // repeat a rejection after its cause is removed. Thread-safe.
 class ReplayKeys {
  public:
-  std::string key_of(const Deadletter& letter) {
+  std::string key_of(const DeadLetter& letter) {
     MutexLock lock(mutex_);
     return "replay-" + keys_.try_emplace(letter.message, Uuid::random()).first->second.to_string();
   }
 
-  void forget(const Deadletter& letter) {
+  void forget(const DeadLetter& letter) {
     MutexLock lock(mutex_);
     keys_.erase(letter.message);
   }
@@ -222,7 +222,7 @@ class ReplayKeys {
   std::map<std::weak_ptr<const Message>, Uuid, std::owner_less<>> keys_ GOAKT_GUARDED_BY(mutex_);
 };
 
-tl::expected<void, ProblemDetails> replay_letter(const Deadletter& letter,
+tl::expected<void, ProblemDetails> replay_letter(const DeadLetter& letter,
                                                  const operations::LocalNode& node,
                                                  ReplayKeys& keys) {
   const auto grain = GrainId::from_path(exact_name(letter.receiver));
@@ -259,8 +259,8 @@ Status replay_all(const operations::LocalNode& node, const std::vector<std::stri
   std::unordered_set<std::string> left(ids.begin(), ids.end());
   op.set_total(left.size());
   replay_dead_letters_if(
-      node.system(), [&](const Deadletter& letter) { return left.contains(id_of(letter)); },
-      [&](const Deadletter& letter) {
+      node.system(), [&](const DeadLetter& letter) { return left.contains(id_of(letter)); },
+      [&](const DeadLetter& letter) {
         const std::string id = id_of(letter);
         left.erase(id);
         if (op.is_cancelled()) return false;

@@ -57,7 +57,8 @@ Prepared prepare_move(ChosenMove move, const std::string& from, const operations
 
   const auto make_plan = [&maintenance, actors = std::move(move.actors),
                           options](const cluster::MoveProgress& progress) {
-    return cluster::plan_evacuation(progress.remaining(actors), maintenance.placement().survey(),
+    return cluster::plan_evacuation(progress.remaining(actors),
+                                    maintenance.placement().query_loads(),
                                     *maintenance.rules().cached(), options);
   };
   const cluster::MovePlan plan = make_plan(cluster::MoveProgress(1));

@@ -2,7 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/durable/projections/projection.h"
-#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/server/admin/resources/visibility.h"

@@ -1,7 +1,7 @@
-#include "goakt/durable/storage/client.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/recurrence.h"
 #include "goakt/durable/storage/repair.h"
+#include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/operations.h"

@@ -146,10 +146,10 @@ class Sampler {
 
 // Ranks the receivers of the dead letters that are kept.
 std::vector<Row> by_dead_letters(const operations::LocalNode& node, std::size_t most) {
-  DeadletterQuery all;
+  DeadLetterQuery all;
   all.limit = SIZE_MAX;
   std::unordered_set<std::string> receivers;
-  for (const Deadletter& letter : node.system().dead_letters(all))
+  for (const DeadLetter& letter : node.system().dead_letters(all))
     receivers.insert(letter.receiver);
   std::vector<Row> rows;
   for (const std::string& path : receivers) {

@@ -41,7 +41,8 @@ std::vector<std::string> Access::rule_problems(const config::Settings& settings)
   return problems;
 }
 
-Result<Access::Rules> Access::read(const config::Settings& settings, const Warrants& previous) {
+Result<Access::Rules> Access::read(const config::Settings& settings,
+                                   const RevocationTokens& previous) {
   Rules rules;
   parse_role(settings.text("admin.loopback-role"), rules.loopback);
   // Users who come through a proxy on this machine must not gain by omitting their token.
@@ -51,16 +52,16 @@ Result<Access::Rules> Access::read(const config::Settings& settings, const Warra
   rules.certificates = parse_rules(settings, problems);
   if (!problems.empty())
     return fail(ErrorCode::invalid_argument, "admin.tls.roles: " + problems.front());
-  const auto warrant_of = [&](const std::string& key) {
-    return rules.warrants.issue(key + "=" + settings.text(key), previous);
+  const auto revocation_token_of = [&](const std::string& key) {
+    return rules.revocation_tokens.issue(key + "=" + settings.text(key), previous);
   };
-  rules.of_loopback = warrant_of("admin.loopback-role");
-  rules.of_certificates = warrant_of("admin.tls.roles");
+  rules.of_loopback = revocation_token_of("admin.loopback-role");
+  rules.of_certificates = revocation_token_of("admin.tls.roles");
   const std::string& file = settings.text("admin.token-file");
   if (file.empty()) return rules;
   GOAKT_TRY(const std::vector<Token> tokens, read_tokens(file));
   for (const Token& token : tokens)
-    rules.tokens.push_back({token, rules.warrants.issue(token_line(token), previous),
+    rules.tokens.push_back({token, rules.revocation_tokens.issue(token_line(token), previous),
                             Caller::service("token:" + token.name)});
   return rules;
 }
@@ -74,7 +75,7 @@ Result<std::unique_ptr<Access>> Access::open(const config::Settings& settings) {
 
 Result<std::function<void()>> Access::prepare_reload(const config::Settings& settings) {
   const auto current = rules();
-  GOAKT_TRY(Rules fresh, read(settings, current ? current->warrants : Warrants()));
+  GOAKT_TRY(Rules fresh, read(settings, current ? current->revocation_tokens : RevocationTokens()));
   return [this, fresh = std::make_shared<const Rules>(std::move(fresh))] {
     MutexLock lock(mutex_);
     rules_ = fresh;
@@ -116,7 +117,7 @@ void Access::identify(Request& request) const {
   const std::string_view given = request.header("authorization");
   if (given.empty()) return;
   const KnownToken* const token = rules->find_token(given);
-  if (token != nullptr) raise(token->grant.role, "token:" + token->name, {token->warrant});
+  if (token != nullptr) raise(token->grant.role, "token:" + token->name, {token->revocation_token});
   if (token == nullptr || token->grant.role == Role::caller) request.role = Role::none;
 }
 
@@ -127,7 +128,7 @@ std::optional<Credential> Access::credential_of(const Request& request) const {
   if (!authorization.empty()) {
     const KnownToken* const token = rules->find_token(authorization);
     if (token == nullptr) return std::nullopt;
-    return Credential{token->grant, token->identity, {token->warrant}};
+    return Credential{token->grant, token->identity, {token->revocation_token}};
   }
   const RoleRule* const rule = rules->find_rule(request.certificate);
   if (rule == nullptr) return std::nullopt;

@@ -48,7 +48,7 @@ class Access {
 
  private:
   struct KnownToken : Token {
-    Warrant warrant;
+    RevocationToken revocation_token;
     Caller identity;
   };
 
@@ -56,9 +56,10 @@ class Access {
     Role loopback = Role::viewer;
     std::vector<KnownToken> tokens;
     std::vector<RoleRule> certificates;
-    Warrants warrants;
-    Warrant of_loopback;
-    Warrant of_certificates;  // One for all rules, because a new rule can shadow the others.
+    RevocationTokens revocation_tokens;
+    RevocationToken of_loopback;
+    RevocationToken
+        of_certificates;  // One for all rules, because a new rule can shadow the others.
 
     // Both return null if there is none.
     const KnownToken* find_token(std::string_view authorization) const;
@@ -68,7 +69,7 @@ class Access {
   static std::vector<RoleRule> parse_rules(const config::Settings& settings,
                                            std::vector<std::string>& problems);
   [[nodiscard]] static Result<Rules> read(const config::Settings& settings,
-                                          const Warrants& previous);
+                                          const RevocationTokens& previous);
   std::shared_ptr<const Rules> rules() const;
 
   mutable Mutex mutex_;

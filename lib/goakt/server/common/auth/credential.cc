@@ -6,15 +6,16 @@
 
 namespace goakt::server {
 
-Warrant Warrants::issue(const std::string& text, const Warrants& previous) {
+RevocationToken RevocationTokens::issue(const std::string& text, const RevocationTokens& previous) {
   const auto kept = previous.by_text_.find(text);
-  std::shared_ptr<const void>& warrant = by_text_[text];
-  if (!warrant) warrant = kept != previous.by_text_.end() ? kept->second : std::make_shared<char>();
-  return warrant;
+  std::shared_ptr<const void>& revocation_token = by_text_[text];
+  if (!revocation_token)
+    revocation_token = kept != previous.by_text_.end() ? kept->second : std::make_shared<char>();
+  return revocation_token;
 }
 
 bool Validity::holds() const {
-  if (warrant && warrant->expired()) return false;
+  if (revocation_token && revocation_token->expired()) return false;
   return until == WallTime::max() || SystemClock::instance().wall() < until;
 }
 

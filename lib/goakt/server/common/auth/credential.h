@@ -12,14 +12,16 @@
 namespace goakt::server {
 
 // The token, rule or key for which a caller was admitted. It expires when that is removed.
-using Warrant = std::weak_ptr<const void>;
+using RevocationToken = std::weak_ptr<const void>;
 
-// The warrants of one configuration or key set. They last as long as this object, unless its
-// successor takes them over. A revocation therefore needs no list of the requests that it concerns.
-class Warrants {
+// The revocation tokens of one configuration or key set. They last as long as this object, unless
+// its successor takes them over. A revocation therefore needs no list of the requests that it
+// concerns.
+class RevocationTokens {
  public:
-  // Returns the warrant that `text` describes, which is the one of `previous` if that has it.
-  Warrant issue(const std::string& text, const Warrants& previous);
+  // Returns the revocation token that `text` describes, which is the one of `previous` if that has
+  // it.
+  RevocationToken issue(const std::string& text, const RevocationTokens& previous);
 
  private:
   std::map<std::string, std::shared_ptr<const void>> by_text_;
@@ -28,7 +30,7 @@ class Warrants {
 // How long the credentials of a request are valid, and so its stream may last. A plain value, which
 // may outlive the port.
 struct Validity {
-  std::optional<Warrant> warrant = {};  // empty if nothing can revoke them
+  std::optional<RevocationToken> revocation_token = {};  // empty if nothing can revoke them
   WallTime until = WallTime::max();
 
   // Returns false once they have expired or were revoked. Takes no lock.

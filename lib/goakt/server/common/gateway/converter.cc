@@ -8,7 +8,7 @@
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/plugin/kinds.h"
 #include "goakt/remote/admin_request.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 
 #include <algorithm>
 #include <charconv>

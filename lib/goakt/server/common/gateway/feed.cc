@@ -2,8 +2,8 @@
 
 #include "goakt/base/limits.h"
 #include "goakt/base/random.h"
-#include "goakt/durable/storage/client.h"
 #include "goakt/durable/storage/feed.h"
+#include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/net/loop.h"
 #include "goakt/node/operations/local_node.h"

@@ -1,6 +1,6 @@
 #include "goakt/server/common/gateway/followers.h"
 
-#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/storage_client.h"
 
 #include <algorithm>
 #include <atomic>

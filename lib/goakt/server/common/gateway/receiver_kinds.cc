@@ -9,7 +9,7 @@
 #include "goakt/node/operations/lookup.h"
 #include "goakt/plugin/schema/message_json.h"
 #include "goakt/remote/actor_calls.h"
-#include "goakt/remote/client.h"
+#include "goakt/remote/peer_client.h"
 
 #include <utility>
 

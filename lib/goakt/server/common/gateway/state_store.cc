@@ -1,7 +1,7 @@
 #include "goakt/server/common/gateway/state_store.h"
 
 #include "goakt/base/text.h"
-#include "goakt/durable/storage/client.h"
+#include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/server/common/gateway/converter.h"

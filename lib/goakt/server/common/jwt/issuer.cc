@@ -87,7 +87,7 @@ Result<std::unique_ptr<Issuer>> Issuer::open(const config::Settings& settings,
 }
 
 Result<std::function<void()>> Issuer::prepare_reload() {
-  if (fetcher_) return [this] { fetcher_->hurry(); };
+  if (fetcher_) return [this] { fetcher_->refresh_now(); };
   GOAKT_TRY(KeySet fresh, read_key_file(source_, *keys_.get()));
   return [this, kept = std::make_shared<const KeySet>(std::move(fresh))] { keys_.set(kept); };
 }
@@ -106,7 +106,7 @@ OrProblem<Credential> Issuer::authenticate(std::string_view token) {
   const auto keys = keys_.get();
   auto verified = keys->verify(token);
   if (!verified && verified.error().is_key_unknown && fetcher_) {
-    fetcher_->hurry();
+    fetcher_->refresh_now();
     if (keys->size() == 0)
       return problem(
           ProblemDetails(Problem::starting, "the node has no key of the issuer yet").disclosed());
@@ -115,8 +115,9 @@ OrProblem<Credential> Issuer::authenticate(std::string_view token) {
   const Json claims = Json::parse(verified->payload).value_or(Json());
   auto user = user_of(claims);
   if (!user) return problem(Problem::unauthenticated, user.error().message());
-  Credential credential{Grant{Role::caller}, *std::move(user),
-                        Validity{verified->warrant, expiry_at(claims.number("exp").value_or(0))}};
+  Credential credential{
+      Grant{Role::caller}, *std::move(user),
+      Validity{verified->revocation_token, expiry_at(claims.number("exp").value_or(0))}};
   accepted_.add(token, credential);
   return credential;
 }

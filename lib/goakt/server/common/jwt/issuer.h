@@ -54,7 +54,7 @@ class Issuer {
                                                             const IssuerSettings& names, Logger log,
                                                             Observer observe);
 
-  // The returned function applies the keys that the file has now, or hurries the next fetch.
+  // The returned function applies the keys that the file has now, or fetches them soon.
   // Errors: those of check().
   [[nodiscard]] Result<std::function<void()>> prepare_reload();
 

@@ -53,9 +53,9 @@ KeyFetcher::~KeyFetcher() {
   thread_.join();
 }
 
-void KeyFetcher::hurry() {
+void KeyFetcher::refresh_now() {
   MutexLock lock(mutex_);
-  if (!std::exchange(is_hurried_, true)) changed_.notify_one();
+  if (!std::exchange(is_refresh_requested_, true)) changed_.notify_one();
 }
 
 void KeyFetcher::run() {
@@ -79,9 +79,10 @@ bool KeyFetcher::pause(Duration duration) {
   const Duration fixed = std::min(duration, kMinPause);
   MutexLock lock(mutex_);
   changed_.wait_for(lock, fixed, [this]() GOAKT_REQUIRES(mutex_) { return is_stopping_; });
-  changed_.wait_for(lock, duration - fixed,
-                    [this]() GOAKT_REQUIRES(mutex_) { return is_stopping_ || is_hurried_; });
-  is_hurried_ = false;
+  changed_.wait_for(lock, duration - fixed, [this]() GOAKT_REQUIRES(mutex_) {
+    return is_stopping_ || is_refresh_requested_;
+  });
+  is_refresh_requested_ = false;
   return !is_stopping_;
 }
 

@@ -27,7 +27,8 @@ struct KeyUrl {
 // Thread-safe.
 class KeyFetcher {
  public:
-  // Anybody can send a token with an unknown key, so hurry() keeps this distance between fetches.
+  // Anybody can send a token with an unknown key, so refresh_now() keeps this distance between
+  // fetches.
   static constexpr Duration kMinPause = std::chrono::seconds(5);
 
   // Gets each document or error, on that thread. Returns false if the fetch must be retried.
@@ -37,7 +38,7 @@ class KeyFetcher {
   ~KeyFetcher();
 
   // Makes the next fetch begin as soon as kMinPause permits.
-  void hurry();
+  void refresh_now();
 
  private:
   void run();
@@ -52,7 +53,7 @@ class KeyFetcher {
   http::Client client_;
   Mutex mutex_;
   CondVar changed_;
-  bool is_hurried_ GOAKT_GUARDED_BY(mutex_) = false;
+  bool is_refresh_requested_ GOAKT_GUARDED_BY(mutex_) = false;
   bool is_stopping_ GOAKT_GUARDED_BY(mutex_) = false;
   std::thread thread_;
 };

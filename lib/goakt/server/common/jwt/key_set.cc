@@ -137,7 +137,7 @@ struct KeySet::Key {
   std::string id;
   SignatureSizes algorithms;
   JosePtr<cjose_jwk_t> imported;
-  Warrant warrant;
+  RevocationToken revocation_token;
 };
 
 Result<KeySet> KeySet::parse(std::string_view json, Secrets secrets, const KeySet& previous) {
@@ -157,9 +157,9 @@ Result<KeySet> KeySet::parse(std::string_view json, Secrets secrets, const KeySe
         cjose_jwk_import(essentials->data(), essentials->size(), nullptr));
     ERR_clear_error();
     if (!imported) continue;
-    set.keys_.push_back(
-        std::make_shared<const Key>(Key{jwk.text("kid"), std::move(algorithms), std::move(imported),
-                                        set.warrants_.issue(*essentials, previous.warrants_)}));
+    set.keys_.push_back(std::make_shared<const Key>(
+        Key{jwk.text("kid"), std::move(algorithms), std::move(imported),
+            set.revocation_tokens_.issue(*essentials, previous.revocation_tokens_)}));
   }
   return set;
 }
@@ -201,7 +201,7 @@ tl::expected<KeySet::Verified, KeySet::Refusal> KeySet::verify(std::string_view 
   if (decoded->signature.size() != key->algorithms.at(algorithm) ||
       !is_signed_by(token, *key->imported))
     return Refused(Refusal{"the signature of the token is invalid"});
-  return Verified{std::move(decoded->payload), key->warrant};
+  return Verified{std::move(decoded->payload), key->revocation_token};
 }
 
 }  // namespace goakt::server

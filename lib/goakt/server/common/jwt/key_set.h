@@ -25,7 +25,7 @@ class KeySet {
 
   struct Verified {
     std::string payload;
-    Warrant warrant;  // of the key
+    RevocationToken revocation_token;  // of the key
   };
 
   struct Refusal {
@@ -34,7 +34,8 @@ class KeySet {
   };
 
   // Skips the keys that are not for signatures, of an unknown type, or too short. Takes over the
-  // warrants of those that `previous` has, too. Error: invalid_argument if it is no key set.
+  // revocation tokens of those that `previous` has, too. Error: invalid_argument if it is no key
+  // set.
   [[nodiscard]] static Result<KeySet> parse(std::string_view json, Secrets secrets,
                                             const KeySet& previous);
 
@@ -52,7 +53,7 @@ class KeySet {
   const Key* find(std::string_view id, std::string_view algorithm) const;
 
   std::vector<std::shared_ptr<const Key>> keys_;
-  Warrants warrants_;
+  RevocationTokens revocation_tokens_;
 };
 
 }  // namespace goakt::server

@@ -2,7 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/limits.h"
-#include "goakt/cluster/dmap/session.h"
+#include "goakt/cluster/dmap/resp_session.h"
 
 #include <algorithm>
 #include <chrono>

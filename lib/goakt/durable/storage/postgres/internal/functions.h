@@ -2,13 +2,13 @@
 
 namespace goakt::storage::postgres {
 
-// Statements of PL/pgSQL that create the functions of the current layout; see layout.h. They are
-// replaced only by a migration, so each change here needs a new layout.
+// Statements of PL/pgSQL that create the functions of the current layout; see migrations.h. They
+// are replaced only by a migration, so each change here needs a new layout.
 //
 // `caller` has the id of the store, the name of the actor system and the layout that the node
 // expects. Texts are escaped as values.h describes. The functions fix their plans, because one that
 // was made for empty tables would stay in the cache while they grow. COLLATE "POSIX" selects a
-// partial index; see layout.cc.
+// partial index; see migrations.cc.
 inline constexpr const char* kCreateFunctions = R"sql(
 CREATE FUNCTION after(milliseconds float8) RETURNS timestamptz STABLE
   RETURN now() + milliseconds * interval '1 millisecond';

@@ -1,4 +1,4 @@
-#include "goakt/durable/storage/postgres/internal/session.h"
+#include "goakt/durable/storage/postgres/internal/libpq_session.h"
 
 #include "goakt/base/thread_role.h"
 #include "goakt/durable/storage/engine.h"

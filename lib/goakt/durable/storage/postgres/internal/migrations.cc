@@ -1,4 +1,4 @@
-#include "goakt/durable/storage/postgres/internal/layout.h"
+#include "goakt/durable/storage/postgres/internal/migrations.h"
 
 #include "goakt/base/names.h"
 #include "goakt/durable/storage/postgres/internal/functions.h"
@@ -135,14 +135,14 @@ EXCEPTION WHEN insufficient_privilege THEN
 
 }  // namespace
 
-std::int64_t current_layout() {
+std::int64_t current_schema_version() {
   return std::ssize(kMigrations);
 }
 
 std::string migration_statement() {
   std::string sql = "DO $migration$ DECLARE f text; stored int := 0; wanted int := " +
-                    std::to_string(current_layout()) + "; functions name[] := '" + kFunctionNames +
-                    "'; BEGIN" + kBeginMigration;
+                    std::to_string(current_schema_version()) + "; functions name[] := '" +
+                    kFunctionNames + "'; BEGIN" + kBeginMigration;
   for (std::size_t i = 0; i < std::size(kMigrations); ++i)
     sql += "IF stored <= " + std::to_string(i) + " THEN" + kMigrations[i] + "END IF;\n";
   return sql + kCreateFunctions + kCreateIndexFunctions + kConfigureFunctions + kEndMigration +

@@ -10,7 +10,7 @@
 namespace goakt::storage::postgres {
 
 // The layout that this version uses. A schema without a store has layout 0.
-std::int64_t current_layout();
+std::int64_t current_schema_version();
 
 // Returns one statement, and thus one transaction, that brings a store from any older layout to the
 // current one. Several nodes may run it at once. It has the placeholder of in_schema().

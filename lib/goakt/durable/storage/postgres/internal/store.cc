@@ -1,6 +1,6 @@
 #include "goakt/durable/storage/postgres/internal/store.h"
 
-#include "goakt/durable/storage/postgres/internal/layout.h"
+#include "goakt/durable/storage/postgres/internal/migrations.h"
 
 #include <algorithm>
 
@@ -97,7 +97,7 @@ Status Store::prepare(Session& session, std::string_view system, Purpose purpose
     GOAKT_CHECK(execute(session, "SELECT {schema}.guard($1::uuid)", expected, deadline));
     return {};
   }
-  std::int64_t layout = current_layout();
+  std::int64_t layout = current_schema_version();
   if (purpose == Purpose::check)
     layout = std::min(layout, meta.layout);
   else if (meta.layout < layout)

@@ -4,8 +4,8 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/base/uuid.h"
-#include "goakt/durable/storage/postgres/internal/layout.h"
-#include "goakt/durable/storage/postgres/internal/session.h"
+#include "goakt/durable/storage/postgres/internal/libpq_session.h"
+#include "goakt/durable/storage/postgres/internal/migrations.h"
 
 #include <atomic>
 #include <cstddef>
@@ -20,7 +20,8 @@
 namespace goakt::storage::postgres {
 
 // Returns the first argument of the functions of the store; see functions.h.
-Parameter caller(Uuid store, std::string_view system, std::int64_t layout = current_layout());
+Parameter caller(Uuid store, std::string_view system,
+                 std::int64_t layout = current_schema_version());
 
 // Finds the server that has the store and accepts writes. The first store that it finds or creates
 // is the only one that it uses. Thread-safe.

@@ -119,13 +119,13 @@ void Messages::store(const std::string& id, const std::optional<StoredWakeUp>& w
     db_.run("DELETE FROM wake_ups WHERE id = ?", id);
 }
 
-std::vector<WakeUp> Messages::find(const std::string& kind, Order order, std::size_t limit) {
+std::vector<DueActor> Messages::find(const std::string& kind, Order order, std::size_t limit) {
   constexpr const char* kOldest =
       "SELECT id, was_taken FROM wake_ups WHERE kind = ? AND at <= ? ORDER BY at LIMIT ?";
   constexpr const char* kNewestReminders =
       "SELECT id, was_taken FROM wake_ups INDEXED BY wake_ups_of_reminders "
       "WHERE kind = ? AND is_reminder AND at <= ? ORDER BY at DESC LIMIT ?";
-  std::vector<WakeUp> found;
+  std::vector<DueActor> found;
   for (auto row = db_.query(order == Order::oldest ? kOldest : kNewestReminders, kind,
                             ticks_of(now_), row_limit(limit));
        row.next();)

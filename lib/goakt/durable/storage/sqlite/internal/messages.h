@@ -41,7 +41,7 @@ class Messages final : public DueWakeUps {
   Backlog backlog();
 
  private:
-  std::vector<WakeUp> find(const std::string& kind, Order order, std::size_t limit) override;
+  std::vector<DueActor> find(const std::string& kind, Order order, std::size_t limit) override;
   bool postpone(const std::string& id) override;
 
   void wake_now(const std::string& id, StoredWakeUp wake_up);

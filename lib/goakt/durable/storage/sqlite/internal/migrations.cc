@@ -1,4 +1,4 @@
-#include "goakt/durable/storage/sqlite/internal/layout.h"
+#include "goakt/durable/storage/sqlite/internal/migrations.h"
 
 #include <cstddef>
 #include <iterator>
@@ -93,17 +93,17 @@ CREATE INDEX entries_by_value ON index_entries (kind, field, value, id);
 )",
 };
 
-constexpr std::int64_t kLayout = std::ssize(kMigrations);
+constexpr std::int64_t kSchemaVersion = std::ssize(kMigrations);
 
 void migrate(Database& db, std::int64_t from) {
-  for (std::int64_t layout = from; layout < kLayout; ++layout)
+  for (std::int64_t layout = from; layout < kSchemaVersion; ++layout)
     db.run_script(kMigrations[static_cast<std::size_t>(layout)]);
 }
 
 }  // namespace
 
 bool Meta::is_up_to_date(std::string_view caller) const {
-  return layout == kLayout && (caller.empty() || !system.empty());
+  return layout == kSchemaVersion && (caller.empty() || !system.empty());
 }
 
 Result<Uuid> set_up(Database& db) {
@@ -114,7 +114,8 @@ Result<Uuid> set_up(Database& db) {
     db.run("BEGIN IMMEDIATE");
     if (!has_tables()) {
       migrate(db, 0);
-      db.run("INSERT INTO meta (store, layout) VALUES (?, ?)", Uuid::random().to_string(), kLayout);
+      db.run("INSERT INTO meta (store, layout) VALUES (?, ?)", Uuid::random().to_string(),
+             kSchemaVersion);
     }
   }
   const Uuid id = read_meta(db, {}, {}).store;
@@ -129,9 +130,9 @@ Meta read_meta(Database& db, Uuid store, std::string_view system) {
     meta = {Uuid::parse(row.bytes(0)).value_or(Uuid()), row.number(1)};
   if (meta.store.is_none())
     db.refuse("the table meta has no store id");
-  else if (meta.layout < 1 || meta.layout > kLayout)
+  else if (meta.layout < 1 || meta.layout > kSchemaVersion)
     db.refuse("the store has layout " + std::to_string(meta.layout) +
-              ", but this version supports only layout " + std::to_string(kLayout));
+              ", but this version supports only layout " + std::to_string(kSchemaVersion));
   else if (!store.is_none() && meta.store != store)
     db.refuse("the store has the id " + meta.store.to_string() + " instead of " +
               store.to_string());
@@ -148,7 +149,8 @@ Meta read_meta(Database& db, Uuid store, std::string_view system) {
 void bring_up_to_date(Database& db, const Meta& meta, std::string_view system) {
   if (db.has_failed()) return;
   migrate(db, meta.layout);
-  db.run("UPDATE meta SET layout = ?, system = iif(system = '', ?, system)", kLayout, system);
+  db.run("UPDATE meta SET layout = ?, system = iif(system = '', ?, system)", kSchemaVersion,
+         system);
 }
 
 }  // namespace goakt::storage::sqlite

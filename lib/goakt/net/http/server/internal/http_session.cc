@@ -1,4 +1,4 @@
-#include "goakt/net/http/server/internal/session.h"
+#include "goakt/net/http/server/internal/http_session.h"
 
 #include "goakt/base/limits.h"
 

@@ -1,7 +1,7 @@
 #include "goakt/net/http/server/internal/session_table.h"
 
 #include "goakt/base/limits.h"
-#include "goakt/net/http/server/internal/session.h"
+#include "goakt/net/http/server/internal/http_session.h"
 
 #include <algorithm>
 #include <utility>
