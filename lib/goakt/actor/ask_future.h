@@ -24,7 +24,7 @@ class System;
 // API, the cluster and the test kit; this header is not installed. All messages of the thread,
 // tells and asks, arrive in the order in which it sent them. Use a future on one thread at a time.
 // Destroying it ends the ask: its message is dropped unless a handler has begun.
-class GOAKT_API AskFuture {
+class GOAKT_INTERNAL_API AskFuture {
  public:
   // Sends the message. Errors: those of ActorSystem::ask that occur before the reply. For a grain,
   // get() returns all but those of a system that does not run.
@@ -44,7 +44,7 @@ class GOAKT_API AskFuture {
   AskFuture(internal::System& system, internal::ReplySlot& slot, RefView to, std::string type,
             std::chrono::nanoseconds timeout);
 
-  struct GOAKT_API DropSlot {
+  struct GOAKT_INTERNAL_API DropSlot {
     void operator()(internal::ReplySlot* slot) const noexcept;
   };
 

@@ -31,15 +31,16 @@ enum class ActorScope : std::uint8_t { user, all };
 // Finds a running or suspended actor; system actors only if the scope is `all`. Errors:
 // actor_not_found; ambiguous_name if several actors have that short name. Both errors list actors
 // that may have been meant. Thread-safe, like all functions of this file.
-[[nodiscard]] GOAKT_API Result<Pid> find_actor(const ActorSystem& system, std::string_view name,
-                                               NameMatch match, ActorScope scope = ActorScope::all);
+[[nodiscard]] GOAKT_INTERNAL_API Result<Pid> find_actor(const ActorSystem& system,
+                                                        std::string_view name, NameMatch match,
+                                                        ActorScope scope = ActorScope::all);
 
 // Returns the part of an address that identifies the actor on its node: "a" or "parent/a". Returns
 // any other text as it is. The result refers to `address`.
-GOAKT_API std::string_view exact_name(std::string_view address);
+GOAKT_INTERNAL_API std::string_view exact_name(std::string_view address);
 
 // Returns an address or an exact name as Ref::to_string() would, for logs and other texts that
 // people read: "a", "parent/a" or "grain/cart/4711".
-GOAKT_API std::string text_form(std::string_view address);
+GOAKT_INTERNAL_API std::string text_form(std::string_view address);
 
 }  // namespace goakt

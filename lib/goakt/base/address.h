@@ -21,7 +21,7 @@ namespace goakt {
 // The incarnation distinguishes successive actors of the same name. It is not part of the text and
 // is transmitted separately. A default-constructed address is GoAkt's NoSender. Constructors do not
 // check their arguments; use validate(). Immutable value.
-class GOAKT_API Address {
+class GOAKT_INTERNAL_API Address {
  public:
   struct Parts {
     std::string_view system;

@@ -13,41 +13,41 @@
 namespace goakt::errors {
 
 // "(actor=X) actor not found"
-GOAKT_API Error actor_not_found(std::string_view name);
+GOAKT_INTERNAL_API Error actor_not_found(std::string_view name);
 // "(actor address=X) address not found"
-GOAKT_API Error address_not_found(std::string_view address);
+GOAKT_INTERNAL_API Error address_not_found(std::string_view address);
 // "several actors are named X: a/X, b/X and 3 more". Lists some of `names`, which may itself be
 // only a part of the `total`.
-GOAKT_API Error ambiguous_name(std::string_view name, std::vector<std::string> names,
-                               std::size_t total);
+GOAKT_INTERNAL_API Error ambiguous_name(std::string_view name, std::vector<std::string> names,
+                                        std::size_t total);
 // "actor=(X) actor already exists"
-GOAKT_API Error actor_already_exists(std::string_view name);
+GOAKT_INTERNAL_API Error actor_already_exists(std::string_view name);
 // "name=(X) actor name is reserved"
-GOAKT_API Error reserved_name(std::string_view name);
+GOAKT_INTERNAL_API Error reserved_name(std::string_view name);
 // "unhandled message" and, in a second line, "the kind X has no handler for TYPE"
-GOAKT_API Error unhandled(std::string_view kind, std::string_view type);
+GOAKT_INTERNAL_API Error unhandled(std::string_view kind, std::string_view type);
 // "address=(X) invalid TCP address"
-GOAKT_API Error invalid_tcp_address(std::string_view address);
+GOAKT_INTERNAL_API Error invalid_tcp_address(std::string_view address);
 // "passivation strategy=(X) invalid passivation strategy, must be one of: ..."
-GOAKT_API Error invalid_passivation_strategy(std::string_view strategy);
+GOAKT_INTERNAL_API Error invalid_passivation_strategy(std::string_view strategy);
 
 // "panic: cause", "internal error: cause", ... Supervision rules can match these types by name.
-GOAKT_API Error panic(std::string_view cause);
-GOAKT_API Error internal(std::string_view cause);
-GOAKT_API Error spawn(std::string_view cause);
-GOAKT_API Error rebalancing(std::string_view cause);
+GOAKT_INTERNAL_API Error panic(std::string_view cause);
+GOAKT_INTERNAL_API Error internal(std::string_view cause);
+GOAKT_INTERNAL_API Error spawn(std::string_view cause);
+GOAKT_INTERNAL_API Error rebalancing(std::string_view cause);
 
 // "preStart failed\ncause", ... Error::is() finds both codes.
-GOAKT_API Error init_failure(Error cause);
-GOAKT_API Error invalid_message(Error cause);
-GOAKT_API Error remote_send_failure(Error cause);
+GOAKT_INTERNAL_API Error init_failure(Error cause);
+GOAKT_INTERNAL_API Error invalid_message(Error cause);
+GOAKT_INTERNAL_API Error remote_send_failure(Error cause);
 
 // The text of an error on one line. Wrapped errors, which are on lines of their own, follow a
 // colon.
-GOAKT_API std::string in_one_line(std::string_view message);
+GOAKT_INTERNAL_API std::string in_one_line(std::string_view message);
 
 // Adds the error of a step, if it has one, to those of the steps before it.
-GOAKT_API void add(Status& all, Status one);
+GOAKT_INTERNAL_API void add(Status& all, Status one);
 
 }  // namespace goakt::errors
 
@@ -56,7 +56,7 @@ namespace goakt {
 // What is known of an exception of an application.
 struct Thrown {
   // Describes the exception that is being handled. Call it within a catch block only.
-  GOAKT_API static Thrown current();
+  GOAKT_INTERNAL_API static Thrown current();
 
   const Error* error = nullptr;  // if an Error was thrown; valid until the catch block ends
   std::string what;

@@ -10,8 +10,8 @@
 namespace goakt {
 
 // Errors that only handlers cause (user, panic, unhandled) stay as they are.
-GOAKT_API Error mark_handler_error(Error error);
+GOAKT_INTERNAL_API Error mark_handler_error(Error error);
 // Returns true if the error has the mark.
-GOAKT_API bool is_handler_error(const Error& error);
+GOAKT_INTERNAL_API bool is_handler_error(const Error& error);
 
 }  // namespace goakt

@@ -15,7 +15,7 @@ namespace goakt {
 // Counts 64-bit values in 15 KB. Values below 32 have a bucket each; above, there are 32 buckets
 // per power of two, so that a percentile is too high by at most 1/32. Not thread-safe: use one per
 // thread and merge them.
-class GOAKT_API Histogram {
+class GOAKT_INTERNAL_API Histogram {
  public:
   static constexpr std::size_t kBuckets = 60 * 32;
 

@@ -20,14 +20,14 @@ struct HostPort {
 
 // Returns nothing if the host is empty, if the port is missing or not a number from 0 to 65535, or
 // if an IPv6 address is not in brackets, because its port would be ambiguous.
-GOAKT_API std::optional<HostPort> parse_host_port(std::string_view text);
+GOAKT_INTERNAL_API std::optional<HostPort> parse_host_port(std::string_view text);
 
 // Joins a host and a port; puts an IPv6 address in brackets, as Go's net.JoinHostPort does. The
 // port is printed as it is, so that a wrong one from the wire can be shown.
-GOAKT_API std::string join_host_port(std::string_view host, std::int64_t port);
+GOAKT_INTERNAL_API std::string join_host_port(std::string_view host, std::int64_t port);
 
 // Returns true if only programs on this machine can connect to the host: "localhost", an address in
 // 127.0.0.0/8, or ::1.
-GOAKT_API bool is_loopback(const std::string& host);
+GOAKT_INTERNAL_API bool is_loopback(const std::string& host);
 
 }  // namespace goakt

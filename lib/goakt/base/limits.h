@@ -134,7 +134,7 @@ enum class Limit : std::uint8_t {
 
 // Adds one to goakt_limit_reached_total. The counters belong to the process, so that protocol cores
 // need no reference to them; only metrics, findings and tests may read them. Thread-safe.
-[[gnu::cold]] GOAKT_API void count_limit(Limit limit) noexcept;
+[[gnu::cold]] GOAKT_INTERNAL_API void count_limit(Limit limit) noexcept;
 
 // Returns `is_reached`, and counts it if it is true.
 [[nodiscard]] inline bool at_limit(Limit limit, bool is_reached) noexcept {
@@ -142,7 +142,7 @@ enum class Limit : std::uint8_t {
   return is_reached;
 }
 
-GOAKT_API std::uint64_t times_reached(Limit limit) noexcept;
+GOAKT_INTERNAL_API std::uint64_t times_reached(Limit limit) noexcept;
 
 struct LimitInfo {
   Limit limit;
@@ -150,6 +150,6 @@ struct LimitInfo {
   std::string_view effect;
 };
 
-GOAKT_API std::vector<LimitInfo> all_limits();
+GOAKT_INTERNAL_API std::vector<LimitInfo> all_limits();
 
 }  // namespace goakt

@@ -54,22 +54,22 @@ constexpr bool is_word(std::string_view text, bool dot_allowed) noexcept {
 }
 
 // Checks the name of an actor system. It must not contain dots.
-[[nodiscard]] GOAKT_API Status check_system(std::string_view name);
+[[nodiscard]] GOAKT_INTERNAL_API Status check_system(std::string_view name);
 // Checks the name of an actor, which may be a system actor.
-[[nodiscard]] GOAKT_API Status check_actor(std::string_view name);
+[[nodiscard]] GOAKT_INTERNAL_API Status check_actor(std::string_view name);
 // Checks the name of a user's actor, which must not be reserved.
-[[nodiscard]] GOAKT_API Status check_user_actor(std::string_view name);
+[[nodiscard]] GOAKT_INTERNAL_API Status check_user_actor(std::string_view name);
 // Checks the id of an extension or a dependency.
-[[nodiscard]] GOAKT_API Status check_id(std::string_view id);
+[[nodiscard]] GOAKT_INTERNAL_API Status check_id(std::string_view id);
 // Checks the host and port of an actor's address. IPv6 addresses are invalid, because the text form
 // of addresses does not allow brackets.
-[[nodiscard]] GOAKT_API Status check_host_port(std::string_view host, std::int32_t port);
+[[nodiscard]] GOAKT_INTERNAL_API Status check_host_port(std::string_view host, std::int32_t port);
 
 // The maximum length of a node's name. It is that of a label in DNS, and so of the name of a pod.
 inline constexpr std::size_t kMaxNodeLength = 63;
 
 // Returns true if a node can have this name. Such a name needs no quoting in a shell, a URL or a
 // log, and cannot be mistaken for an address or for the words that select nodes.
-GOAKT_API bool is_node_name(std::string_view text);
+GOAKT_INTERNAL_API bool is_node_name(std::string_view text);
 
 }  // namespace goakt::names

@@ -15,15 +15,15 @@ namespace goakt {
 // An existing file keeps its owner, and of its mode what `most` allows. A new file gets mode 0600
 // and the owner of its directory, so that root can create files for the user that runs the node.
 // Errors: permission_denied, or internal, with the reason.
-[[nodiscard]] GOAKT_API Status replace_file(const std::string& path, std::string_view content,
-                                            mode_t most = 0640);
+[[nodiscard]] GOAKT_INTERNAL_API Status replace_file(const std::string& path,
+                                                     std::string_view content, mode_t most = 0640);
 
 // Locks a file against other programs that change it. Hold it from reading the old content until
 // the new one has been written, so that concurrent changes are all kept.
 //
 // Locks the directory, because the file itself is replaced. Has no effect if the directory does not
 // exist or its file system has no locks.
-class GOAKT_API FileLock {
+class GOAKT_INTERNAL_API FileLock {
  public:
   // Blocks until no other program holds the lock. Follows symbolic links.
   explicit FileLock(const std::string& path);

@@ -12,19 +12,19 @@
 namespace goakt::memory {
 
 // The total RAM of the machine.
-GOAKT_API std::uint64_t size();
+GOAKT_INTERNAL_API std::uint64_t size();
 // The unused RAM of the machine.
-GOAKT_API std::uint64_t free();
+GOAKT_INTERNAL_API std::uint64_t free();
 // The memory that this process has allocated and not freed.
-GOAKT_API std::uint64_t used();
+GOAKT_INTERNAL_API std::uint64_t used();
 // The part of this process that is in RAM (RSS).
-GOAKT_API std::uint64_t resident();
+GOAKT_INTERNAL_API std::uint64_t resident();
 // The part of resident() that belongs to no file, so that the kernel cannot drop it.
-GOAKT_API std::uint64_t anonymous();
+GOAKT_INTERNAL_API std::uint64_t anonymous();
 // An estimate of the part of anonymous() that is not free in the heap. It reads all free blocks.
-GOAKT_API std::uint64_t allocated();
+GOAKT_INTERNAL_API std::uint64_t allocated();
 // Returns the free pages of the heap to the kernel. Other threads may have to wait meanwhile.
-GOAKT_API void trim();
+GOAKT_INTERNAL_API void trim();
 
 // A control group with a memory limit, such as that of a container or a systemd unit.
 struct Cgroup {
@@ -34,18 +34,18 @@ struct Cgroup {
 
 // Returns the control group with the lowest limit that applies to this process, or nothing if there
 // is no limit. Supports cgroups v1 and v2. The parameters are for tests.
-GOAKT_API std::optional<Cgroup> cgroup(const std::string& membership = "/proc/self/cgroup",
-                                       const std::string& mount = "/sys/fs/cgroup");
+GOAKT_INTERNAL_API std::optional<Cgroup> cgroup(const std::string& membership = "/proc/self/cgroup",
+                                                const std::string& mount = "/sys/fs/cgroup");
 
 // The memory that this process may use: the limit of its control group or the RAM of the machine.
-GOAKT_API std::uint64_t limit();
+GOAKT_INTERNAL_API std::uint64_t limit();
 
 }  // namespace goakt::memory
 
 namespace goakt {
 
 // Returns the user and system CPU time of this process, in seconds.
-GOAKT_API double cpu_seconds();
+GOAKT_INTERNAL_API double cpu_seconds();
 
 // What the kernel knows about a thread.
 struct ThreadActivity {
@@ -54,6 +54,6 @@ struct ThreadActivity {
 };
 
 // Returns nothing if this process has no thread with that id, or if /proc is missing.
-GOAKT_API std::optional<ThreadActivity> thread_activity(int thread_id);
+GOAKT_INTERNAL_API std::optional<ThreadActivity> thread_activity(int thread_id);
 
 }  // namespace goakt

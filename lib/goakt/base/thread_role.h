@@ -27,10 +27,10 @@ extern constinit thread_local ThreadRole thread_role __attribute__((tls_model("i
 
 // Gives the calling thread its name, of at most 15 characters, and its role. Every thread of a
 // node begins with this call, and is listed in docs/threads.md.
-GOAKT_API void name_thread(const char* name, ThreadRole role);
+GOAKT_INTERNAL_API void name_thread(const char* name, ThreadRole role);
 
 // Returns the signal that makes a thread record its stack for diagnostics. No thread may block it.
-GOAKT_API int stack_signal();
+GOAKT_INTERNAL_API int stack_signal();
 
 // Returns true if name_thread() has given the role `control` to the calling thread.
 bool is_control_thread();

@@ -26,6 +26,6 @@ std::vector<ActorProblem> find_actor_problems(const std::string& actors);
 
 // Returns a spawn request for each actor of a valid value, in order: the JSON body of POST
 // /v1/actors, which `goaktctl spawn` sends as well.
-GOAKT_API std::vector<std::string> spawn_requests(const std::string& actors);
+GOAKT_INTERNAL_API std::vector<std::string> spawn_requests(const std::string& actors);
 
 }  // namespace goakt::config

@@ -9,7 +9,7 @@
 namespace goakt::config {
 
 // A configuration file with every key, its description and its default, all commented out.
-GOAKT_API std::string defaults_as_toml(const KeyTable& table = {});
+GOAKT_INTERNAL_API std::string defaults_as_toml(const KeyTable& table = {});
 
 struct ShowOptions {
   bool origin = false;  // Add a comment with the location of each value.
@@ -17,16 +17,17 @@ struct ShowOptions {
 };
 
 // The settings as a configuration file. Secrets are replaced by "<secret>".
-GOAKT_API std::string settings_as_toml(const Settings& settings, const ShowOptions& options = {});
+GOAKT_INTERNAL_API std::string settings_as_toml(const Settings& settings,
+                                                const ShowOptions& options = {});
 // A JSON object with a member for each key, which holds value, origin and place.
-GOAKT_API std::string settings_as_json(const Settings& settings);
+GOAKT_INTERNAL_API std::string settings_as_json(const Settings& settings);
 
 // The JSON Schema (2020-12) of configuration files.
-GOAKT_API std::string json_schema(const KeyTable& table = {});
+GOAKT_INTERNAL_API std::string json_schema(const KeyTable& table = {});
 
 // The content of docs/reference/configuration.md.
-GOAKT_API std::string reference_as_markdown();
+GOAKT_INTERNAL_API std::string reference_as_markdown();
 // The sections about keys of the man page goaktd.toml(5).
-GOAKT_API std::string reference_as_man_page();
+GOAKT_INTERNAL_API std::string reference_as_man_page();
 
 }  // namespace goakt::config

@@ -24,15 +24,14 @@ struct FileEntry {
 // settings in the order of their lines. Nested tables become dotted keys, except for the value of a
 // key of type `map`. Does not check that the keys exist or that their values are valid. Errors:
 // permission_denied; invalid_argument if the file cannot be read or parsed.
-[[nodiscard]] GOAKT_API Result<std::vector<FileEntry>> read_file(const std::string& path,
-                                                                 const Environment& environment,
-                                                                 const KeyTable& table = {});
+[[nodiscard]] GOAKT_INTERNAL_API Result<std::vector<FileEntry>> read_file(
+    const std::string& path, const Environment& environment, const KeyTable& table = {});
 
 // Returns the configuration files of a node in increasing precedence: the main file, then *.toml
 // and *.json in conf.d beside it, sorted by name. The main file is `path`; if that is empty,
 // $GOAKTD_CONFIG; if that is not set, FOLDER/goaktd.toml if it exists.
-[[nodiscard]] GOAKT_API std::vector<std::string> find_files(const std::string& path,
-                                                            const Environment& environment,
-                                                            const std::string& folder);
+[[nodiscard]] GOAKT_INTERNAL_API std::vector<std::string> find_files(const std::string& path,
+                                                                     const Environment& environment,
+                                                                     const std::string& folder);
 
 }  // namespace goakt::config

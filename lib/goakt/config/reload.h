@@ -35,7 +35,7 @@ using ReloadHook = std::function<Result<PreparedReload>(const Settings&)>;
 // A reload has two phases. The first one reads and checks everything: the settings, and what each
 // participant needs. Only if all of it is valid does the second one apply the changes. A dry run is
 // the first phase alone. Thread-safe; one reload runs at a time.
-class GOAKT_API Reloader {
+class GOAKT_INTERNAL_API Reloader {
  public:
   struct Options {
     // Reads the configuration again. If empty, the settings stay and a reload reads only the files

@@ -9,9 +9,9 @@ namespace goakt::config {
 // Returns true if the node exchanges messages with other nodes. The value "auto" of
 // remoting.enabled means: if the node is a member of a cluster, or if another key of remoting.* or
 // tls.* has been configured.
-GOAKT_API bool is_remoting_enabled(const Settings& settings);
+GOAKT_INTERNAL_API bool is_remoting_enabled(const Settings& settings);
 
 // Returns the value of remoting.goakt-version.
-GOAKT_API GoaktVersion goakt_version(const Settings& settings);
+GOAKT_INTERNAL_API GoaktVersion goakt_version(const Settings& settings);
 
 }  // namespace goakt::config

@@ -24,7 +24,7 @@ struct ConnectOptions {
 
 // A connect() in progress. Destroying it cancels the attempt; the callback is not called then,
 // unless it is running on the loop's thread already. Thread-safe.
-class GOAKT_API Connecting {
+class GOAKT_INTERNAL_API Connecting {
  public:
   Connecting() = default;
   explicit Connecting(std::shared_ptr<internal::Dial> dial);
@@ -45,15 +45,15 @@ class GOAKT_API Connecting {
 // returned, with a connection that is ready for Connection::start(). Errors: unreachable,
 // request_timeout, permission_denied, connection_lost if the TLS handshake fails,
 // system_shutting_down. If the loop has stopped already, `done` is not called. Thread-safe.
-[[nodiscard]] GOAKT_API Connecting connect(const Loop& loop, const Endpoint& to,
-                                           const ConnectOptions& options,
-                                           Function<void(Result<Connection>)> done);
+[[nodiscard]] GOAKT_INTERNAL_API Connecting connect(const Loop& loop, const Endpoint& to,
+                                                    const ConnectOptions& options,
+                                                    Function<void(Result<Connection>)> done);
 
 // Tests whether the endpoint accepts a TCP connection, and closes it. Otherwise like connect().
-GOAKT_API void try_connect(const Loop& loop, const Endpoint& to, Duration timeout,
-                           Function<void(Status)> done);
+GOAKT_INTERNAL_API void try_connect(const Loop& loop, const Endpoint& to, Duration timeout,
+                                    Function<void(Status)> done);
 
 // Returns true if this error of connect() says that no process listens at the endpoint.
-GOAKT_API bool is_refused(const Error& error);
+GOAKT_INTERNAL_API bool is_refused(const Error& error);
 
 }  // namespace goakt::net

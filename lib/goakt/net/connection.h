@@ -26,7 +26,7 @@ class ConnectionCore;
 // Receives the events of a connection. All methods are called on the thread of the connection's
 // loop, one at a time, and must not block. They are never called from within a method of
 // Connection.
-class GOAKT_API ConnectionHandler {
+class GOAKT_INTERNAL_API ConnectionHandler {
  public:
   ConnectionHandler() = default;
   ConnectionHandler(const ConnectionHandler&) = delete;
@@ -91,7 +91,7 @@ struct ConnectionOptions {
 // its handler, which usually owns the Connection; both are destroyed after on_close.
 //
 // Errors of the connection are reported once, by on_close. An idle connection has no buffers.
-class GOAKT_API Connection {
+class GOAKT_INTERNAL_API Connection {
  public:
   Connection();
   explicit Connection(std::shared_ptr<internal::ConnectionCore> core);

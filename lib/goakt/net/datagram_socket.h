@@ -30,7 +30,7 @@ struct DatagramOptions {
 // route, too large) is returned by its send() and does not affect the socket.
 //
 // open() and the destructor are thread-safe. Call all other methods on the loop's thread.
-class GOAKT_API DatagramSocket {
+class GOAKT_INTERNAL_API DatagramSocket {
  public:
   // Gets each datagram, on the loop's thread. The bytes are valid during the call.
   using Receive = Function<void(const Endpoint& from, std::string_view bytes)>;

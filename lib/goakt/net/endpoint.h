@@ -12,7 +12,7 @@
 namespace goakt::net {
 
 // An IP address and a port; by default 0.0.0.0:0. To connect to a host name, use resolve() first.
-class GOAKT_API Endpoint {
+class GOAKT_INTERNAL_API Endpoint {
  public:
   Endpoint() = default;
 

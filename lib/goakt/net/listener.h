@@ -35,7 +35,7 @@ struct ListenOptions {
 
 // Returns how many of the wanted connections one listener may have: 60 % of the limit on open
 // files. All listeners together have 75 %, so that outbound connections and files have the rest.
-GOAKT_API std::size_t connection_limit(std::size_t wanted);
+GOAKT_INTERNAL_API std::size_t connection_limit(std::size_t wanted);
 
 // Accepts connections. If the process has no descriptors or memory
 // left, it retries after increasing delays of 5 ms to 1 s. Only close() and the end of the loop
@@ -45,7 +45,7 @@ GOAKT_API std::size_t connection_limit(std::size_t wanted);
 // or, without TLS, has sent nothing. If there are only a few of those, clients wait in the backlog.
 //
 // A move-only handle. Thread-safe.
-class GOAKT_API Listener {
+class GOAKT_INTERNAL_API Listener {
  public:
   // Gets each connection, ready for Connection::start(), on the thread of its loop. Several loops
   // may call at the same time.

@@ -23,7 +23,7 @@ class LoopTable;
 //
 // A handle that is cheap to copy. The loop exists for as long as a handle, a resource or a task
 // refers to it. Thread-safe; the other classes of this folder document their own rules.
-class GOAKT_API Loop {
+class GOAKT_INTERNAL_API Loop {
  public:
   using Task = Function<void()>;
 
@@ -44,7 +44,7 @@ class GOAKT_API Loop {
 };
 
 // Loops of one reactor that stop together. Thread-safe.
-class GOAKT_API LoopGroup {
+class GOAKT_INTERNAL_API LoopGroup {
  public:
   explicit LoopGroup(std::shared_ptr<Reactor> reactor);
   // With a reactor of its own.
@@ -67,7 +67,7 @@ class GOAKT_API LoopGroup {
 };
 
 // A single loop with a reactor, and thus a thread, of its own. The destructor stops it.
-class GOAKT_API LoopThread : public Loop {
+class GOAKT_INTERNAL_API LoopThread : public Loop {
  public:
   explicit LoopThread(const ReactorOptions& options = {})
       : LoopThread(std::make_unique<LoopGroup>(options)) {}
@@ -84,7 +84,7 @@ class GOAKT_API LoopThread : public Loop {
 
 // Calls a function once after a delay. Call all methods on the loop. Destroying or
 // restarting the timer cancels the call.
-class GOAKT_API Timer {
+class GOAKT_INTERNAL_API Timer {
  public:
   explicit Timer(const Loop& loop);
   ~Timer();

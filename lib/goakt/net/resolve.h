@@ -17,7 +17,7 @@ namespace goakt::net {
 //
 // Each reactor resolves one name at a time. There is no timeout, and the end of the reactor waits
 // for the resolver; callers that cannot wait must have a timeout of their own.
-GOAKT_API void resolve(const Loop& loop, const std::string& name, std::uint16_t port,
-                       Function<void(Result<std::vector<Endpoint>>)> done);
+GOAKT_INTERNAL_API void resolve(const Loop& loop, const std::string& name, std::uint16_t port,
+                                Function<void(Result<std::vector<Endpoint>>)> done);
 
 }  // namespace goakt::net

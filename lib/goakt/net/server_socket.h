@@ -9,11 +9,11 @@
 namespace goakt::net {
 
 // Checks that a unix socket can have that path. Error: invalid_argument.
-[[nodiscard]] GOAKT_API Status check_socket_path(const std::string& path);
+[[nodiscard]] GOAKT_INTERNAL_API Status check_socket_path(const std::string& path);
 
 // A bound and listening socket, from which a Listener can accept. Owns the descriptor and, for a
 // unix socket, its file.
-class GOAKT_API ServerSocket {
+class GOAKT_INTERNAL_API ServerSocket {
  public:
   // The connections that can wait to be accepted, unless net.core.somaxconn is lower. A client
   // beyond them tries again after a second.

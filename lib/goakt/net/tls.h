@@ -48,7 +48,7 @@ struct TlsProblem {
 // version. Supports session resumption; a client keeps the latest sessions of 32 peers.
 //
 // Shared by listeners and connections. Thread-safe.
-class GOAKT_API TlsContext {
+class GOAKT_INTERNAL_API TlsContext {
  public:
   // Error: invalid_tls_configuration, with the first problem.
   [[nodiscard]] static Result<std::shared_ptr<TlsContext>> server(const TlsOptions& options);

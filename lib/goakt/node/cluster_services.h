@@ -69,7 +69,7 @@ void report_peers(remote::Client& client, const std::vector<cluster::NodeMeta>& 
 // It has no threads or sockets, and waits only on the clock of the actor system, so goaktd and the
 // nodes of a TestCluster run it alike. One thread calls open(), start_placement() and stop(), in
 // this order; between the last two, the class is thread-safe.
-class GOAKT_API ClusterServices {
+class GOAKT_INTERNAL_API ClusterServices {
  public:
   // What a real node and a simulated one provide in different ways.
   struct Environment {

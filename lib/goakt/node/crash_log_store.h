@@ -32,7 +32,7 @@ namespace goakt::node {
 // (docs/design/020-crashing-actors.md). It keeps the log in a file and in the store of names, and
 // sends it to the other members. All that follows changes of the log or the members, so a cluster
 // at rest does nothing. Thread-safe.
-class GOAKT_API CrashLogStore {
+class GOAKT_INTERNAL_API CrashLogStore {
  public:
   // What the log is shared with.
   struct Cluster {

@@ -85,7 +85,7 @@ struct NodeOptions {
 // Creates the parts of a node, connects them, and starts and stops them in order. It does nothing
 // else: whoever needs a part is given that part. The accessors are thread-safe, and what they
 // return exists from create() on.
-class GOAKT_API Node {
+class GOAKT_INTERNAL_API Node {
  public:
   // Binds the remoting port but does not listen yet. Errors: invalid_argument for a system name,
   // an option or a control plane that `kinds` lacks, address_in_use, invalid_tls_configuration.

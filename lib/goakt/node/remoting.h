@@ -46,7 +46,7 @@ remote::ClientOptions client_options(const config::Settings& settings);
 // Remoting of one node: the server that answers other nodes, and the client through which this
 // node's actors reach theirs. The port is bound before the actor system exists, because the
 // addresses of all actors contain it. Thread-safe after serve().
-class GOAKT_API Remoting {
+class GOAKT_INTERNAL_API Remoting {
  public:
   // Binds the port. If the default port is in use, any free one is taken instead. Errors:
   // address_in_use and others of net::Listener, invalid_tls_configuration.

@@ -17,11 +17,11 @@ class Engine;
 namespace goakt::node {
 
 // Returns true if a kind is durable, or if state.engine is set.
-GOAKT_API bool needs_state_engine(const config::Settings& settings, const Kinds& kinds);
+GOAKT_INTERNAL_API bool needs_state_engine(const config::Settings& settings, const Kinds& kinds);
 
 // Error: invalid_argument if the node needs an engine, and other members could not share it.
-[[nodiscard]] GOAKT_API Status check_state_engine(const config::Settings& settings,
-                                                  const Kinds& kinds);
+[[nodiscard]] GOAKT_INTERNAL_API Status check_state_engine(const config::Settings& settings,
+                                                           const Kinds& kinds);
 
 // Opens the engine. Creates the file of SQLite, but does not connect to PostgreSQL yet: `url` is
 // called for each connection. Error: state_unavailable.
@@ -30,7 +30,7 @@ GOAKT_API bool needs_state_engine(const config::Settings& settings, const Kinds&
 
 // Connects to the database, if the node needs one, and checks that the node could use it. Creates
 // no file, and neither migrates nor claims a store. Blocks.
-[[nodiscard]] GOAKT_API Status try_state_engine(const config::Settings& settings,
-                                                const Kinds& kinds);
+[[nodiscard]] GOAKT_INTERNAL_API Status try_state_engine(const config::Settings& settings,
+                                                         const Kinds& kinds);
 
 }  // namespace goakt::node

@@ -19,17 +19,17 @@
 namespace goakt::plugin {
 
 // Returns the errors in the settings of plugins, beyond those of single values.
-GOAKT_API std::vector<config::Diagnostic> check_application_settings(
+GOAKT_INTERNAL_API std::vector<config::Diagnostic> check_application_settings(
     const Kinds& kinds, const config::Settings& settings);
 
 // Returns true while code of a plugin runs for which a node has given up waiting. That code may use
 // the node, so the process must end without destroying it.
-GOAKT_API bool has_abandoned_calls();
+GOAKT_INTERNAL_API bool has_abandoned_calls();
 
 // The part of a node that its plugins have contributed besides actors: settings, extensions, hooks
 // and readiness checks. Their code may throw or hang, which is an error that names the plugin.
 // Thread-safe.
-class GOAKT_API Application {
+class GOAKT_INTERNAL_API Application {
  public:
   struct Options {
     Logger log = {};

@@ -19,7 +19,7 @@ namespace goakt::remote {
 // Gets the address of the new actor, or that of the actor that is running on that node under the
 // same name. Go nodes have no options of kinds: there, the actor is not passivated unless `options`
 // say so. Errors: type_not_registered, actor_already_exists.
-struct GOAKT_API RemoteSpawn {
+struct GOAKT_INTERNAL_API RemoteSpawn {
   using Response = Address;
   std::string name = {};
   std::string kind = {};
@@ -33,11 +33,11 @@ struct GOAKT_API RemoteSpawn {
 
 // Returns an encoded internalpb.Actor that has only these options, without the role. Empty if a
 // dependency cannot be marshalled, so that the actor cannot be spawned on another node.
-GOAKT_API std::optional<std::string> encode_options(const SpawnOptions& options,
-                                                    const std::optional<Singleton>& singleton = {});
+GOAKT_INTERNAL_API std::optional<std::string> encode_options(
+    const SpawnOptions& options, const std::optional<Singleton>& singleton = {});
 
 // Only a stop fails if the actor does not exist, as in GoAkt.
-struct GOAKT_API CommandActor {
+struct GOAKT_INTERNAL_API CommandActor {
   enum class Verb : std::uint8_t { stop, restart, reinstate };
 
   using Response = void;
@@ -55,41 +55,41 @@ enum class RemoteState : std::uint8_t {
   singleton = 5,
 };
 
-struct GOAKT_API IsInState {
+struct GOAKT_INTERNAL_API IsInState {
   using Response = bool;
   std::string name;
   RemoteState state;
   wire::Encoded<Response> encode(const HostPort& node) const;
 };
 
-struct GOAKT_API GetKind {
+struct GOAKT_INTERNAL_API GetKind {
   using Response = std::string;
   std::string name;
   wire::Encoded<Response> encode(const HostPort& node) const;
 };
 
 // Gets "" if the actor has no role.
-struct GOAKT_API GetRole {
+struct GOAKT_INTERNAL_API GetRole {
   using Response = std::string;
   std::string name;
   wire::Encoded<Response> encode(const HostPort& node) const;
 };
 
-struct GOAKT_API GetPassivation {
+struct GOAKT_INTERNAL_API GetPassivation {
   using Response = Passivation;
   std::string name;
   wire::Encoded<Response> encode(const HostPort& node) const;
 };
 
 // The protocol has no field for the size of the mailbox.
-struct GOAKT_API GetMetric {
+struct GOAKT_INTERNAL_API GetMetric {
   using Response = ActorMetric;
   std::string name;
   wire::Encoded<Response> encode(const HostPort& node) const;
 };
 
 // Gets the ids of the actor's dependencies.
-struct GOAKT_API GetDependencies {
+struct GOAKT_INTERNAL_API GetDependencies {
   using Response = std::vector<std::string>;
   std::string name;
   wire::Encoded<Response> encode(const HostPort& node) const;

@@ -27,7 +27,7 @@ struct AdminResponse {
 };
 
 // A node that does not know this request closes the connection.
-struct GOAKT_API AdminRequest {
+struct GOAKT_INTERNAL_API AdminRequest {
   using Response = AdminResponse;
   using Map = std::map<std::string, std::string, std::less<>>;
 

@@ -12,7 +12,7 @@ namespace goakt::remote {
 class Client;
 
 // The extension RemoteNodes of a node, which also gives streams the node's client. Thread-safe.
-class GOAKT_API ClientRemoteNodes final : public RemoteNodes {
+class GOAKT_INTERNAL_API ClientRemoteNodes final : public RemoteNodes {
  public:
   // Returns null while the system has no remoting.
   static std::shared_ptr<Client> client_of(const ActorSystem& system);

@@ -23,9 +23,9 @@ namespace goakt::remote {
 // has responded, nothing more is read, which applies back-pressure to the peer.
 //
 // Runs on its transport's thread; write() and abort() are thread-safe.
-class GOAKT_API Session final : public net::ConnectionHandler,
-                                public ResponseWriter,
-                                public std::enable_shared_from_this<Session> {
+class GOAKT_INTERNAL_API Session final : public net::ConnectionHandler,
+                                         public ResponseWriter,
+                                         public std::enable_shared_from_this<Session> {
  public:
   Session(std::shared_ptr<const Handlers> handlers, std::unique_ptr<Transport> transport,
           Clock& clock, std::uint32_t max_frame_size = wire::kLargestMaxFrameSize,

@@ -72,7 +72,7 @@ struct ClientStats {
 //
 // Thread-safe. The system must live until close() has returned. After that, the handles remain
 // valid but their sends fail.
-class GOAKT_API Client final : public wire::RpcClient {
+class GOAKT_INTERNAL_API Client final : public wire::RpcClient {
  public:
   // Beyond this number, unused handles are evicted (HandleTable).
   static constexpr std::size_t kKeptHandles = 262'144;

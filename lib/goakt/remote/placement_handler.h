@@ -23,7 +23,7 @@ namespace goakt::remote {
 
 // Calls PlacementHandler::move_away of another goaktd. After an error of the call, it is unknown
 // whether the actors have moved.
-struct GOAKT_API MoveRequest {
+struct GOAKT_INTERNAL_API MoveRequest {
   using Response = std::vector<Status>;
 
   static constexpr std::size_t kMaxNames = 500;
@@ -38,7 +38,7 @@ struct GOAKT_API MoveRequest {
 
 // Calls ScheduleAccess::adopt of another goaktd. Errors: those of that function; no_eligible_node
 // if the member is not active.
-struct GOAKT_API AdoptSchedule {
+struct GOAKT_INTERNAL_API AdoptSchedule {
   using Response = void;
   ScheduleSnapshot schedule;
   wire::Encoded<Response> encode(const HostPort& node) const;
@@ -51,7 +51,7 @@ struct SpareLimits {
 };
 
 // Gets those of the top-level actors of a goaktd that are outside the limits.
-struct GOAKT_API FindExempt {
+struct GOAKT_INTERNAL_API FindExempt {
   using Response = std::vector<std::string>;
 
   // Limits the time for which a request occupies the event loop of the receiver.

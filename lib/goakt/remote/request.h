@@ -55,7 +55,7 @@ class ResponseWriter {
 // Responds to one request, at once or later, from any thread. Only the first call has an effect. If
 // it is destroyed without a response, the connection is closed, as GoAkt does when a handler
 // panics.
-class GOAKT_API Responder {
+class GOAKT_INTERNAL_API Responder {
  public:
   explicit Responder(std::shared_ptr<ResponseWriter> writer) : writer_(std::move(writer)) {}
 
@@ -82,7 +82,7 @@ using Handler = std::function<void(const Request& request, Responder responder)>
 // The handlers of requests, by the full protobuf name of the request's type. A request without a
 // handler closes its connection. Set all handlers before the first connection; after that, the
 // object is only read, by all connections.
-class GOAKT_API Handlers {
+class GOAKT_INTERNAL_API Handlers {
  public:
   // Replaces an earlier handler of the type. A feature replaces the handler that reports it as
   // unsupported in this way.

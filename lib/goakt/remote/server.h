@@ -33,7 +33,7 @@ struct ServerOptions {
 
 // Accepts connections from other nodes and hands them to a Service, each with a loop of its own.
 // The loops must be stopped before the service is destroyed. Thread-safe.
-class GOAKT_API Server {
+class GOAKT_INTERNAL_API Server {
  public:
   // Binds the port before a service exists, because the addresses of a node's actors contain it.
   // Until serve() is called, connections are closed as soon as they are accepted. Errors: those of

@@ -104,7 +104,7 @@ struct ServiceOptions {
 // Handles the requests of other nodes about the actors of a system. Requests must name the system's
 // host and port. The system must outlive the service and its sessions. Thread-safe, except for
 // handlers().
-class GOAKT_API Service {
+class GOAKT_INTERNAL_API Service {
  public:
   Service(ActorSystem& system, ServiceOptions options = {});
   ~Service();

@@ -24,7 +24,7 @@ struct SocketDialerOptions {
 };
 
 // Connects by TCP. Each connection gets a new loop of the group, which must outlive the dialer.
-class GOAKT_API SocketDialer final : public Dialer {
+class GOAKT_INTERNAL_API SocketDialer final : public Dialer {
  public:
   SocketDialer(const net::LoopGroup& loops, SocketDialerOptions options);
 

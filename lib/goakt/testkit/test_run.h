@@ -28,7 +28,7 @@ struct TestRun {
   };
 
   // Also seeds what the runtime draws on this thread, such as the delays between tries.
-  GOAKT_API explicit TestRun(std::uint64_t chosen_seed);
+  GOAKT_INTERNAL_API explicit TestRun(std::uint64_t chosen_seed);
 
   // Returns the text of a TestFailure: `text`, the line and the seed.
   std::string describe(std::string text, TestLine at) const;

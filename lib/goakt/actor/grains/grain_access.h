@@ -37,7 +37,7 @@ struct GrainKindMetric {
 
 // What the cluster, remoting and the admin API need of the grains of this node. RemoteAccess sends
 // them messages. Thread-safe, and no function blocks.
-class GOAKT_API GrainAccess {
+class GOAKT_INTERNAL_API GrainAccess {
  public:
   // A page of the actors of grains, as ActorSystem::Page.
   struct Page {
@@ -96,6 +96,6 @@ class GOAKT_API GrainAccess {
 
 // Returns true if an actor has moved away or a message was forwarded to one within `period`, if a
 // forwarded ask is open, or if messages wait for a grain to be found.
-GOAKT_API bool is_forwarding(ActorSystem& system, Duration period);
+GOAKT_INTERNAL_API bool is_forwarding(ActorSystem& system, Duration period);
 
 }  // namespace goakt

@@ -40,44 +40,47 @@ struct ActorInfo {
 
 // Reads the information without interrupting the actor. Error: dead. Thread-safe, like all
 // functions of this file.
-[[nodiscard]] GOAKT_API Result<ActorInfo> inspect(const Pid& pid);
+[[nodiscard]] GOAKT_INTERNAL_API Result<ActorInfo> inspect(const Pid& pid);
 
 // When the actor handled its last message, in milliseconds since the start of the system, coarse.
 // Tools use it to skip actors that have done nothing since their last sample.
-GOAKT_API std::int64_t last_activity_ms(const Pid& pid);
+GOAKT_INTERNAL_API std::int64_t last_activity_ms(const Pid& pid);
 // The current time of the same clock.
-GOAKT_API std::int64_t activity_clock_ms(const ActorSystem& system);
+GOAKT_INTERNAL_API std::int64_t activity_clock_ms(const ActorSystem& system);
 
 // Returns up to `limit` children in no particular order, and sets `total` to their number. Unlike
 // Pid::children, it does not copy a million of them.
-GOAKT_API std::vector<Pid> some_children(const Pid& parent, std::size_t limit, std::size_t& total);
+GOAKT_INTERNAL_API std::vector<Pid> some_children(const Pid& parent, std::size_t limit,
+                                                  std::size_t& total);
 
 // As Pid::tell, but a message that another thread sends afterwards cannot overtake this one. For
 // servers that handle the requests of one client on different threads.
-[[nodiscard]] GOAKT_API Status tell_in_order(const Pid& pid, Message message);
+[[nodiscard]] GOAKT_INTERNAL_API Status tell_in_order(const Pid& pid, Message message);
 
 // Passivates the actor and waits until it has stopped. Errors: dead, shutdown_forbidden,
 // request_timeout.
-[[nodiscard]] GOAKT_API Status
+[[nodiscard]] GOAKT_INTERNAL_API Status
 passivate_blocking(const Pid& pid, std::chrono::nanoseconds timeout = std::chrono::minutes(1));
 
 // Takes the dead letters for which `chosen` returns true, and calls `replay` for each. Those for
 // which that returns false are kept.
-GOAKT_API void replay_dead_letters_if(ActorSystem& system,
-                                      const std::function<bool(const DeadLetter&)>& chosen,
-                                      const std::function<bool(const DeadLetter&)>& replay);
+GOAKT_INTERNAL_API void replay_dead_letters_if(
+    ActorSystem& system, const std::function<bool(const DeadLetter&)>& chosen,
+    const std::function<bool(const DeadLetter&)>& replay);
 // Sends a copy of a dead letter's message as a tell to the actor that now has the receiver's
 // address, or to its grain. After an error, the caller keeps the letter. Errors: invalid_message,
 // actor_not_found, grain_not_registered, and those of a tell.
-[[nodiscard]] GOAKT_API Status tell_again(const ActorSystem& system, const DeadLetter& letter);
+[[nodiscard]] GOAKT_INTERNAL_API Status tell_again(const ActorSystem& system,
+                                                   const DeadLetter& letter);
 
 // Measures how long a control message to the user guardian takes. Errors: dead if the system is not
 // running, request_timeout.
-[[nodiscard]] GOAKT_API Result<std::chrono::nanoseconds> ping(ActorSystem& system,
-                                                              std::chrono::nanoseconds timeout);
+[[nodiscard]] GOAKT_INTERNAL_API Result<std::chrono::nanoseconds> ping(
+    ActorSystem& system, std::chrono::nanoseconds timeout);
 
 // Error: invalid_argument if the system has no dispatcher of that name.
-[[nodiscard]] GOAKT_API Status check_dispatcher(const ActorSystem& system, std::string_view name);
+[[nodiscard]] GOAKT_INTERNAL_API Status check_dispatcher(const ActorSystem& system,
+                                                         std::string_view name);
 
 // The load of a ThreadPool.
 struct ThreadPoolStats {
@@ -98,10 +101,10 @@ struct DispatcherStats {
   std::vector<ThreadPoolStats> pools;
 };
 
-GOAKT_API DispatcherStats inspect_dispatcher(const ActorSystem& system);
+GOAKT_INTERNAL_API DispatcherStats inspect_dispatcher(const ActorSystem& system);
 
 // Returns true if no worker can run an actor, because all are stalled.
-GOAKT_API bool are_all_workers_stalled(const ActorSystem& system);
+GOAKT_INTERNAL_API bool are_all_workers_stalled(const ActorSystem& system);
 
 // A handler that has stalled its worker, or has waited for SystemOptions::wait_warning.
 struct SlowHandler {
@@ -111,7 +114,7 @@ struct SlowHandler {
 };
 
 // Returns those of all stalled workers, and then at most 100 that wait. Needs no worker.
-GOAKT_API std::vector<SlowHandler> slow_handlers(const ActorSystem& system);
+GOAKT_INTERNAL_API std::vector<SlowHandler> slow_handlers(const ActorSystem& system);
 
 // The last measurement for SystemOptions::memory. The sizes are zero if there has been none.
 struct MemoryStatus {
@@ -120,7 +123,7 @@ struct MemoryStatus {
   bool is_exhausted = false;  // no grains are activated
 };
 
-GOAKT_API MemoryStatus inspect_memory(const ActorSystem& system);
+GOAKT_INTERNAL_API MemoryStatus inspect_memory(const ActorSystem& system);
 
 // Number of dead letters since the start for one cause: "dead", "unhandled", ..., or "refused" if a
 // handler has rejected the message.
@@ -130,21 +133,21 @@ struct DeadLetterCount {
 };
 
 // Always returns the same causes in the same order.
-GOAKT_API std::vector<DeadLetterCount> dead_letters_by_cause(const ActorSystem& system);
+GOAKT_INTERNAL_API std::vector<DeadLetterCount> dead_letters_by_cause(const ActorSystem& system);
 
 // Returns the number of asks that were dropped before their handler, because their callers no
 // longer waited.
-GOAKT_API std::uint64_t expired_asks(const ActorSystem& system);
+GOAKT_INTERNAL_API std::uint64_t expired_asks(const ActorSystem& system);
 
 // -- Options that can be changed while the system runs
 
 // Changes SystemOptions::stall_warning. Applies from the next check of the workers on.
-GOAKT_API void set_stall_warning(ActorSystem& system, std::chrono::milliseconds limit);
+GOAKT_INTERNAL_API void set_stall_warning(ActorSystem& system, std::chrono::milliseconds limit);
 // Changes SystemOptions::mailbox_soft_limit. Applies from each actor's next turn on.
-GOAKT_API void set_mailbox_soft_limit(ActorSystem& system, std::uint64_t limit);
+GOAKT_INTERNAL_API void set_mailbox_soft_limit(ActorSystem& system, std::uint64_t limit);
 
 // Sets the number of threads for the runtime's own actors. The default is one. Call before start()
 // only.
-GOAKT_API void set_system_threads(ActorSystem& system, std::size_t threads);
+GOAKT_INTERNAL_API void set_system_threads(ActorSystem& system, std::size_t threads);
 
 }  // namespace goakt

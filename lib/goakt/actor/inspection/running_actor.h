@@ -28,9 +28,9 @@ struct RunningActor {
 
 // Returns the actor of the calling thread; all members are empty if there is none.
 // Async-signal-safe. Threads that run actors have an alternate signal stack.
-GOAKT_API RunningActor running_actor() noexcept;
+GOAKT_INTERNAL_API RunningActor running_actor() noexcept;
 
 // Returns what a crash of that actor is blamed on. Requires a `root`, and that the thread is held.
-GOAKT_API Blame blame_for(const RunningActor& actor, std::string_view signal);
+GOAKT_INTERNAL_API Blame blame_for(const RunningActor& actor, std::string_view signal);
 
 }  // namespace goakt

@@ -41,7 +41,7 @@ struct TappedMessage {
 //
 // At most Options::kept messages are kept; older ones are dropped and counted. Messages that the
 // actor handles with another behaviour (ctx.become) are not recorded. Thread-safe.
-class GOAKT_API Tap {
+class GOAKT_INTERNAL_API Tap {
  public:
   struct Options {
     std::size_t kept = 1'024;

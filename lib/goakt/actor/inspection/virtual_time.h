@@ -15,9 +15,10 @@ class ActorSystem;
 // false if `limit` has passed on that clock; everything that was due by then has happened.
 //
 // `done` is called before each turn and may throw.
-GOAKT_API bool run_until(ActorSystem& system, const std::function<bool()>& done, Duration limit);
+GOAKT_INTERNAL_API bool run_until(ActorSystem& system, const std::function<bool()>& done,
+                                  Duration limit);
 
 // Returns a time before which no timer of the system is due, or TimePoint::max() if it has none.
-GOAKT_API TimePoint next_timer(const ActorSystem& system);
+GOAKT_INTERNAL_API TimePoint next_timer(const ActorSystem& system);
 
 }  // namespace goakt

@@ -10,7 +10,7 @@ namespace goakt {
 // Asks of RemoteAccess::ask that can be ended together. Their timers end with the system, so
 // something else has to end them when it stops. The group keeps no list, so an ask takes no lock
 // for it. It must outlive its asks. Thread-safe.
-class GOAKT_API AskGroup {
+class GOAKT_INTERNAL_API AskGroup {
  public:
   explicit AskGroup(ErrorCode why_closed) : why_closed_(why_closed) {}
 

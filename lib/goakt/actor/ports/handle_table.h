@@ -24,7 +24,7 @@ namespace goakt {
 // second-chance algorithm. An evicted handle behaves like that of an actor that has stopped, and
 // its key gets a new handle. Handles outlive the table. Thread-safe; the users of different keys
 // rarely share a lock.
-class GOAKT_API HandleTable {
+class GOAKT_INTERNAL_API HandleTable {
  public:
   // A handle stays valid for at least this time after its last use, so that a flood of other keys
   // does not take it from a handler or from a message in a mailbox. The table grows instead.

@@ -12,7 +12,7 @@ namespace goakt {
 
 // Creates a dependency without data by `make` and gives it its marshalled form. Errors:
 // instance_not_dependency if `make` returns null, and those of Dependency::unmarshal.
-[[nodiscard]] GOAKT_API Result<std::shared_ptr<Dependency>> make_dependency(
+[[nodiscard]] GOAKT_INTERNAL_API Result<std::shared_ptr<Dependency>> make_dependency(
     const std::function<std::shared_ptr<Dependency>()>& make, std::string_view bytes);
 
 }  // namespace goakt

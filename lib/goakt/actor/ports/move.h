@@ -35,7 +35,7 @@ struct Arrival {
 };
 
 // Returns null unless the actor moves to this node. Call it while the actor starts.
-GOAKT_API const Arrival* arrival_of(const Pid& actor);
+GOAKT_INTERNAL_API const Arrival* arrival_of(const Pid& actor);
 
 // Lets a top-level actor handle the messages that it has, takes its snapshot, stops its children
 // and calls its post_stop. Later messages wait in its mailbox. Calls `done` once, on any thread, at
@@ -44,29 +44,29 @@ GOAKT_API const Arrival* arrival_of(const Pid& actor);
 // relocation_in_progress (it is moving already), suspended, dead, and those of save_snapshot.
 //
 // Returns a function that calls `done` with request_canceled, unless `done` has been called.
-GOAKT_API std::function<void()> begin_move(const Pid& actor, Duration grace,
-                                           std::function<void(Result<ActorSnapshot>)> done);
+GOAKT_INTERNAL_API std::function<void()> begin_move(
+    const Pid& actor, Duration grace, std::function<void(Result<ActorSnapshot>)> done);
 
 // The actor runs at `address` now. Its handles stay valid: its stash, its mailbox and all later
 // messages go to `route`, in order. Watchers get Terminated. Calls `done` when this node no longer
 // has an actor of that name.
-GOAKT_API void finish_move(const Pid& actor, std::string address,
-                           std::shared_ptr<RemoteRoute> route, std::function<void()> done);
+GOAKT_INTERNAL_API void finish_move(const Pid& actor, std::string address,
+                                    std::shared_ptr<RemoteRoute> route, std::function<void()> done);
 
 // The actor restarts on this node, with its snapshot.
-GOAKT_API void cancel_move(const Pid& actor);
+GOAKT_INTERNAL_API void cancel_move(const Pid& actor);
 
 // Returns true from begin_move() until the actor continues on this node, or for ever if it has
 // moved.
-GOAKT_API bool is_moving(const Pid& actor);
+GOAKT_INTERNAL_API bool is_moving(const Pid& actor);
 
 // Stops an actor because this node may no longer run it. Unlike Pid::stop, this has no effect on
 // an actor that has moved to another node, or whose move turns out to have succeeded. An actor
 // that is starting stops after its pre_start.
-GOAKT_API void stop_on_this_node(const Pid& actor);
+GOAKT_INTERNAL_API void stop_on_this_node(const Pid& actor);
 
 // Returns the number of messages for actors that have moved away which have not reached their
 // route yet.
-GOAKT_API std::uint64_t messages_to_forward(ActorSystem& system);
+GOAKT_INTERNAL_API std::uint64_t messages_to_forward(ActorSystem& system);
 
 }  // namespace goakt

@@ -13,7 +13,7 @@ struct PreparedSpawn {
 };
 
 // Applies the options of a spawn request to the recipe and the default options of a kind.
-GOAKT_API PreparedSpawn prepare_spawn(internal::ActorRecipe recipe, SpawnOptions defaults,
-                                      const SpawnOnOptions& requested);
+GOAKT_INTERNAL_API PreparedSpawn prepare_spawn(internal::ActorRecipe recipe, SpawnOptions defaults,
+                                               const SpawnOnOptions& requested);
 
 }  // namespace goakt

@@ -140,7 +140,7 @@ struct ClusterPorts {
 // What remoting needs of an actor system beyond its public interface. Thread-safe. Must not be used
 // after the end of the system. As with ActorSystem, the members that concern topics or the cluster
 // are defined in the folders of these.
-class GOAKT_API RemoteAccess {
+class GOAKT_INTERNAL_API RemoteAccess {
  public:
   // As ActorSystem::create, for a member of a cluster.
   [[nodiscard]] static Result<std::unique_ptr<ActorSystem>> create_system(std::string_view name,

@@ -10,7 +10,7 @@ namespace goakt {
 
 // While it exists, its thread runs the constructor of a top-level actor, which has no
 // control block yet that a crash could be blamed on. The texts must outlive it.
-class GOAKT_API Construction {
+class GOAKT_INTERNAL_API Construction {
  public:
   Construction(std::string_view its_name, std::string_view its_kind);
   ~Construction();

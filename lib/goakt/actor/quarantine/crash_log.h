@@ -92,14 +92,14 @@ struct Verdict {
   CrashNote note;
 
   // Returns a sentence that begins with the name.
-  GOAKT_API std::string describe() const;
+  GOAKT_INTERNAL_API std::string describe() const;
   // Returns quarantined or held_off.
-  GOAKT_API Error error() const;
+  GOAKT_INTERNAL_API Error error() const;
 };
 
 // The notes of all processes of a cluster, as far as they matter. Copies that have been changed
 // independently can be merged in any order. Plain value.
-class GOAKT_API CrashLog {
+class GOAKT_INTERNAL_API CrashLog {
  public:
   static constexpr std::size_t kMaxNotes = 256;
 
@@ -135,7 +135,7 @@ class GOAKT_API CrashLog {
 
 // Returns when an actor may start again that the process of `note` had just taken over, for the
 // `count`th time in a row.
-GOAKT_API WallTime end_of_takeover_delay(const CrashNote& note, std::uint32_t count,
-                                         const std::string& here);
+GOAKT_INTERNAL_API WallTime end_of_takeover_delay(const CrashNote& note, std::uint32_t count,
+                                                  const std::string& here);
 
 }  // namespace goakt

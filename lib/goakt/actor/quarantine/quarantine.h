@@ -22,7 +22,7 @@ class ActorSystem;
 // The crash log of a node, and the verdicts that follow from it. The runtime asks it before it runs
 // the code of an actor; the node stores the log and shares it (node/crash_log_store.h).
 // Thread-safe, and no function blocks.
-class GOAKT_API Quarantine {
+class GOAKT_INTERNAL_API Quarantine {
  public:
   using Done = std::function<void()>;
 
@@ -105,6 +105,6 @@ class GOAKT_API Quarantine {
   Verdicts verdicts_ GOAKT_GUARDED_BY(mutex_) = std::make_shared<const std::vector<Verdict>>();
 };
 
-GOAKT_API Quarantine& quarantine_of(const ActorSystem& system);
+GOAKT_INTERNAL_API Quarantine& quarantine_of(const ActorSystem& system);
 
 }  // namespace goakt

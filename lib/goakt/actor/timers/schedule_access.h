@@ -43,7 +43,7 @@ struct ScheduleSnapshot {
 
 // What the admin API and drains need of the schedules of this node. Thread-safe, and no function
 // blocks.
-class GOAKT_API ScheduleAccess {
+class GOAKT_INTERNAL_API ScheduleAccess {
  public:
   explicit ScheduleAccess(const ActorSystem& system);
 

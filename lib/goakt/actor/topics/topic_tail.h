@@ -22,7 +22,7 @@ struct TopicRecord;
 // Records the messages that are published to a topic while this object exists. For tools: it counts
 // as a subscriber, but not as a user's actor. At most 1,024 messages are kept; older ones are
 // dropped and counted. Thread-safe.
-class GOAKT_API TopicTail {
+class GOAKT_INTERNAL_API TopicTail {
  public:
   // Error: actor_system_not_started.
   [[nodiscard]] static Result<std::unique_ptr<TopicTail>> open(ActorSystem& system,

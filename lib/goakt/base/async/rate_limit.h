@@ -16,7 +16,7 @@ namespace goakt {
 
 // Limits the tokens that each caller spends per second (a token bucket). A request costs one token.
 // Writes have an additional, lower limit. Thread-safe.
-class GOAKT_API RateLimit {
+class GOAKT_INTERNAL_API RateLimit {
  public:
   // `rate` and `writes` are tokens per second, which a caller can save up for the time `burst`. A
   // `rate` of 0 disables the limit.

@@ -44,7 +44,7 @@ class [[nodiscard]] Pending {
 
 // Owns the coroutines of a protocol core, and runs them one at a time on its caller's thread.
 // Destroys those that have not ended.
-class GOAKT_API Scope {
+class GOAKT_INTERNAL_API Scope {
  public:
   explicit Scope(Clock& clock) : clock_(clock) {}
 

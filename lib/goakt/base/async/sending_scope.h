@@ -23,7 +23,7 @@ class Poller;
 // The destructor runs the first loop that the thread has activated meanwhile, so the code in the
 // scope must not block, and the thread must hold no lock that it would not hold while it waits.
 // Only threads with the role `application` do this; on others the scope has no effect.
-class GOAKT_API SendingScope {
+class GOAKT_INTERNAL_API SendingScope {
  public:
   SendingScope();
   ~SendingScope();

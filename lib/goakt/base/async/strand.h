@@ -29,12 +29,12 @@ namespace goakt::coro {
 // Timers and the results of calls are inputs that the executor runs, so no thread that delivers a
 // result ever waits for the strand. An inlined executor borrows that thread if the strand is free;
 // its coroutines yield() before a long step.
-class GOAKT_API Strand : public std::enable_shared_from_this<Strand> {
+class GOAKT_INTERNAL_API Strand : public std::enable_shared_from_this<Strand> {
  public:
   // The calling thread is inside the strand while this exists. Its destructor runs the coroutines
   // that were woken and the outputs that were added. If there are none, the caller may hold any
   // mutex.
-  class GOAKT_API Inside {
+  class GOAKT_INTERNAL_API Inside {
    public:
     explicit Inside(Strand& strand) : Inside(strand, std::unique_lock(strand.mutex_)) {}
 

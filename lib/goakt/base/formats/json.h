@@ -24,7 +24,7 @@ namespace goakt {
 // Members are found by dotted paths. Reading is lenient: a member that is missing or has another
 // type reads as empty, because a newer node may send something else. Use this class instead of
 // the JSON library, whose header adds seconds to the compile time of each file.
-class GOAKT_API Json {
+class GOAKT_INTERNAL_API Json {
  public:
   struct Entry;   // a member in an initializer list
   struct Member;  // a member of an object

@@ -35,7 +35,7 @@ struct Token {
 };
 
 // Reads an input token by token. The input must outlive the reader and its tokens.
-class GOAKT_API Reader {
+class GOAKT_INTERNAL_API Reader {
  public:
   explicit Reader(std::string_view input) noexcept : input_(input) {}
 
@@ -67,7 +67,7 @@ class GOAKT_API Reader {
 
 // Appends values to a string. Uses the old MessagePack specification, which has one format for
 // strings and bytes, and neither str8 nor bin.
-class GOAKT_API Writer {
+class GOAKT_INTERNAL_API Writer {
  public:
   explicit Writer(std::string& out) noexcept : out_(out) {}
 

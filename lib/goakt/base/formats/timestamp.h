@@ -14,10 +14,11 @@ namespace goakt {
 enum class Fraction { milliseconds, exact };
 
 // Returns the time in UTC, for example "2026-01-02T03:04:05.000Z".
-GOAKT_API std::string format_timestamp(WallTime time, Fraction fraction = Fraction::milliseconds);
+GOAKT_INTERNAL_API std::string format_timestamp(WallTime time,
+                                                Fraction fraction = Fraction::milliseconds);
 
 // Reads a time with any offset, such as "2026-01-02T05:04:05.25+02:00". Returns nothing if the text
 // is invalid or outside of the years 1678 to 2261, which is the range of WallTime.
-GOAKT_API std::optional<WallTime> parse_timestamp(std::string_view text);
+GOAKT_INTERNAL_API std::optional<WallTime> parse_timestamp(std::string_view text);
 
 }  // namespace goakt

@@ -39,7 +39,7 @@ struct Buckets {
 
 // Writes metrics in the Prometheus text format 0.0.4 or as OpenMetrics. Call family() first, then
 // sample() for each of its samples. Escapes label values, but neither names nor help texts.
-class GOAKT_API Exposition {
+class GOAKT_INTERNAL_API Exposition {
  public:
   enum class Type { counter, gauge, histogram };
   using Label = std::pair<std::string_view, std::string_view>;

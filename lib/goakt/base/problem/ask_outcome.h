@@ -16,9 +16,9 @@ enum class AskOutcome : std::uint8_t {
 };
 
 // Any error that is not known to be one of the others has an unknown outcome.
-GOAKT_API AskOutcome outcome_of(const Error& error);
+GOAKT_INTERNAL_API AskOutcome outcome_of(const Error& error);
 
 // Returns true if the error says only that the handler has succeeded without a reply.
-GOAKT_API bool is_success_without_reply(const Error& error);
+GOAKT_INTERNAL_API bool is_success_without_reply(const Error& error);
 
 }  // namespace goakt

@@ -25,10 +25,10 @@ struct KeyInfo {
 };
 
 // Returns the values and tombstones, ordered by key.
-GOAKT_API std::vector<KeyInfo> list_keys(ActorSystem& system);
-GOAKT_API std::optional<KeyInfo> find_key(ActorSystem& system, std::string_view key);
+GOAKT_INTERNAL_API std::vector<KeyInfo> list_keys(ActorSystem& system);
+GOAKT_INTERNAL_API std::optional<KeyInfo> find_key(ActorSystem& system, std::string_view key);
 // As Replicated::erase.
-GOAKT_API Status erase_key(ActorSystem& system, std::string_view key);
+GOAKT_INTERNAL_API Status erase_key(ActorSystem& system, std::string_view key);
 
 // How many keys have a value, and how many are deleted.
 struct KeyCounts {
@@ -36,7 +36,7 @@ struct KeyCounts {
   std::uint64_t tombstones = 0;
 };
 
-GOAKT_API KeyCounts count_keys(ActorSystem& system);
+GOAKT_INTERNAL_API KeyCounts count_keys(ActorSystem& system);
 
 struct ReplicationStatus {
   // The other members that have a replicator.
@@ -49,6 +49,6 @@ struct ReplicationStatus {
   std::string problem;
 };
 
-GOAKT_API ReplicationStatus replication_status(ActorSystem& system);
+GOAKT_INTERNAL_API ReplicationStatus replication_status(ActorSystem& system);
 
 }  // namespace goakt::crdt

@@ -16,7 +16,7 @@ class Datacenters;
 
 // Returns what finds actors in the other datacenters, drained ones included. It asks all of them at
 // the same time, for at most `timeout`, and takes the first actor that is found.
-GOAKT_API std::shared_ptr<cluster::OtherClusters> make_actor_finder(
+GOAKT_INTERNAL_API std::shared_ptr<cluster::OtherClusters> make_actor_finder(
     std::shared_ptr<const Datacenters> datacenters, std::weak_ptr<remote::Client> client,
     Duration timeout);
 

@@ -18,7 +18,7 @@ namespace goakt::datacenter {
 class Datacenters;
 
 // Spawns actors in the datacenter that SpawnOnOptions::datacenter selects. Thread-safe.
-class GOAKT_API DatacenterPlacer final : public Placer {
+class GOAKT_INTERNAL_API DatacenterPlacer final : public Placer {
  public:
   struct Options {
     // Places the actors that run in this datacenter.

@@ -33,7 +33,7 @@ struct DatacentersOptions {
 
 // A node's connection to the control plane: runs the Controller on a thread of its own, and answers
 // from its view without blocking. Thread-safe, except for start() and stop().
-class GOAKT_API Datacenters {
+class GOAKT_INTERNAL_API Datacenters {
  public:
   // Called on the thread of the controller, until stop() returns.
   struct Hooks {

@@ -32,8 +32,9 @@ struct SearchResult {
 //
 // Does not block. Calls `done` once within `timeout`, on any thread. Errors: unreachable (no member
 // has responded), and those of the member.
-GOAKT_API void search_endpoints(std::weak_ptr<remote::Client> client,
-                                controlplane::Record datacenter, std::string actor,
-                                Duration timeout, std::function<void(Result<SearchResult>)> done);
+GOAKT_INTERNAL_API void search_endpoints(std::weak_ptr<remote::Client> client,
+                                         controlplane::Record datacenter, std::string actor,
+                                         Duration timeout,
+                                         std::function<void(Result<SearchResult>)> done);
 
 }  // namespace goakt::datacenter

@@ -19,11 +19,11 @@ struct QualifiedName {
   std::string_view datacenter = {};
 };
 
-GOAKT_API QualifiedName split_name(std::string_view text);
+GOAKT_INTERNAL_API QualifiedName split_name(std::string_view text);
 
 bool matches(const DatacenterSelector& selector, const Record& record);
 // Returns a text like "region=eu,tier=gold".
-GOAKT_API std::string describe(const DatacenterSelector& selector);
+GOAKT_INTERNAL_API std::string describe(const DatacenterSelector& selector);
 
 // Returns the active datacenters that match. The order depends on the actor's name alone, so that
 // names are spread evenly and a repeated spawn reaches the same datacenter. Errors:
@@ -34,10 +34,10 @@ GOAKT_API std::string describe(const DatacenterSelector& selector);
 
 // Returns the datacenter with that id, or else the only one with that name. Errors:
 // datacenter_record_not_found, ambiguous_name.
-[[nodiscard]] GOAKT_API Result<Record> find_record(const std::vector<Record>& records,
-                                                   std::string_view name);
+[[nodiscard]] GOAKT_INTERNAL_API Result<Record> find_record(const std::vector<Record>& records,
+                                                            std::string_view name);
 
 // Returns why a stale snapshot cannot be used: datacenter_not_ready or datacenter_stale_records.
-GOAKT_API Error staleness_error(const Snapshot& snapshot);
+GOAKT_INTERNAL_API Error staleness_error(const Snapshot& snapshot);
 
 }  // namespace goakt::datacenter

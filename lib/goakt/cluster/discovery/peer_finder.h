@@ -48,7 +48,7 @@ struct ProviderStatus {
 // Finds the other nodes of the cluster for as long as it exists, and publishes this one, through
 // providers that each have a thread. Errors are retried for ever, with increasing delays and the
 // previous addresses. Host names are resolved again in each search. Thread-safe.
-class GOAKT_API PeerFinder {
+class GOAKT_INTERNAL_API PeerFinder {
  public:
   // Other nodes may connect to this one from now on.
   explicit PeerFinder(PeerFinderOptions options);

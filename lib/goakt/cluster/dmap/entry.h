@@ -15,7 +15,7 @@ namespace goakt::dmap {
 inline constexpr std::size_t kMaxKey = 255;
 
 // An entry of a map, as members store and exchange it. Refers to the bytes from which it was read.
-struct GOAKT_API Entry {
+struct GOAKT_INTERNAL_API Entry {
   std::string_view key = {};
   // When the entry expires, in milliseconds since 1970. 0: never.
   std::int64_t expiry = 0;

@@ -19,7 +19,7 @@ inline constexpr std::string_view kEventChannel = "cluster.events";
 enum class TableReason : std::uint8_t { bootstrap, node_join, node_left, node_update, periodic };
 
 // Returns the name that events use, for example "node-join".
-GOAKT_API std::string_view to_string(TableReason reason) noexcept;
+GOAKT_INTERNAL_API std::string_view to_string(TableReason reason) noexcept;
 
 // Who publishes an event, and when, in nanoseconds since 1970.
 struct EventSource {
@@ -30,17 +30,20 @@ struct EventSource {
   std::optional<std::uint64_t> generation = {};
 };
 
-GOAKT_API std::string node_join_event(const EventSource& source, const MemberRecord& member);
-GOAKT_API std::string node_left_event(const EventSource& source, const MemberRecord& member);
+GOAKT_INTERNAL_API std::string node_join_event(const EventSource& source,
+                                               const MemberRecord& member);
+GOAKT_INTERNAL_API std::string node_left_event(const EventSource& source,
+                                               const MemberRecord& member);
 // Only GoAkt 4.6 has it. `members` are those after the change, in any order.
-GOAKT_API std::string membership_change_event(const EventSource& source, TableReason reason,
-                                              const MemberRecord& member,
-                                              const std::vector<MemberRecord>& members);
+GOAKT_INTERNAL_API std::string membership_change_event(const EventSource& source,
+                                                       TableReason reason,
+                                                       const MemberRecord& member,
+                                                       const std::vector<MemberRecord>& members);
 // `epoch` is the signature of the routing table. `node` has joined, left or been updated.
-GOAKT_API std::string rebalance_start_event(const EventSource& source, std::uint64_t epoch,
-                                            TableReason reason, std::string_view node);
+GOAKT_INTERNAL_API std::string rebalance_start_event(const EventSource& source, std::uint64_t epoch,
+                                                     TableReason reason, std::string_view node);
 // `members` are those for which the table was computed. Only GoAkt 4.6 lists them.
-GOAKT_API std::string rebalance_complete_event(const EventSource& source, std::uint64_t epoch,
-                                               const std::vector<MemberRecord>& members = {});
+GOAKT_INTERNAL_API std::string rebalance_complete_event(
+    const EventSource& source, std::uint64_t epoch, const std::vector<MemberRecord>& members = {});
 
 }  // namespace goakt::dmap

@@ -24,7 +24,7 @@ namespace goakt::dmap {
 // is reclaimed when it exceeds that of the others.
 //
 // Not thread-safe.
-class GOAKT_API Fragment {
+class GOAKT_INTERNAL_API Fragment {
  public:
   // Keys with this prefix are also in an ordered index. A cluster has few of them among its names,
   // and lists them every few seconds.

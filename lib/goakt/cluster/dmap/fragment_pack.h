@@ -18,7 +18,7 @@ enum class CopyKind : std::uint8_t { primary = 1, backup = 2 };
 
 // Entries of one map in one partition on their way to another member: the argument of the command
 // internal.node.movefragment.
-struct GOAKT_API FragmentPack {
+struct GOAKT_INTERNAL_API FragmentPack {
   std::uint64_t partition = 0;
   CopyKind kind = CopyKind::primary;
   std::string map = {};

@@ -92,7 +92,7 @@ struct MapStatus {
 //   goaktd.leave MEMBER          to the coordinator: the member should have no partitions
 //
 // Not thread-safe: all calls, including those of Peers::Done, must be on one thread.
-class GOAKT_API Member {
+class GOAKT_INTERNAL_API Member {
  public:
   using Later = std::function<void(std::string reply)>;
 

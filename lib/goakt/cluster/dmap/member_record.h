@@ -14,7 +14,7 @@ namespace goakt::dmap {
 //
 // The oldest member is the coordinator. A member with an invalid record must therefore be ignored:
 // Olric would assume the birthdate 0 and take it for the oldest.
-struct GOAKT_API MemberRecord {
+struct GOAKT_INTERNAL_API MemberRecord {
   // HOST:PORT on which its distributed map listens.
   std::string name;
   std::uint64_t name_hash = 0;

@@ -23,13 +23,13 @@ inline constexpr std::size_t kMaxRequest = std::size_t{64} * 1024 * 1024;
 // Returns the number of its bytes, or 0 if it is incomplete. `arguments` is empty for an empty
 // line, to which there is no reply. Error: invalid_argument with the text for append_error(); the
 // connection cannot be used further.
-GOAKT_API Result<std::size_t> parse_request(std::string_view bytes, Arguments& arguments);
+GOAKT_INTERNAL_API Result<std::size_t> parse_request(std::string_view bytes, Arguments& arguments);
 
-GOAKT_API void append_request(std::string& out, const Arguments& arguments);
-GOAKT_API std::string encode_request(std::initializer_list<std::string_view> arguments);
+GOAKT_INTERNAL_API void append_request(std::string& out, const Arguments& arguments);
+GOAKT_INTERNAL_API std::string encode_request(std::initializer_list<std::string_view> arguments);
 
 // A reply. Plain value.
-struct GOAKT_API Reply {
+struct GOAKT_INTERNAL_API Reply {
   enum class Kind : std::uint8_t { simple, error, integer, bulk, null, array };
 
   Kind kind = Kind::null;
@@ -48,16 +48,16 @@ struct GOAKT_API Reply {
 
 // Parses the reply with which `bytes` begins. Returns the number of its bytes, or 0 if it is
 // incomplete. Error: invalid_response.
-GOAKT_API Result<std::size_t> parse_reply(std::string_view bytes, Reply& reply);
+GOAKT_INTERNAL_API Result<std::size_t> parse_reply(std::string_view bytes, Reply& reply);
 
 // These append a reply to `out`. Line breaks in simple strings and errors become spaces.
-GOAKT_API void append_simple(std::string& out, std::string_view text);
-GOAKT_API void append_error(std::string& out, std::string_view text);
-GOAKT_API void append_integer(std::string& out, std::int64_t value);
-GOAKT_API void append_bulk(std::string& out, std::string_view bytes);
-GOAKT_API void append_null(std::string& out);
+GOAKT_INTERNAL_API void append_simple(std::string& out, std::string_view text);
+GOAKT_INTERNAL_API void append_error(std::string& out, std::string_view text);
+GOAKT_INTERNAL_API void append_integer(std::string& out, std::int64_t value);
+GOAKT_INTERNAL_API void append_bulk(std::string& out, std::string_view bytes);
+GOAKT_INTERNAL_API void append_null(std::string& out);
 // The items follow.
-GOAKT_API void append_array(std::string& out, std::size_t size);
-GOAKT_API void append_reply(std::string& out, const Reply& reply);
+GOAKT_INTERNAL_API void append_array(std::string& out, std::size_t size);
+GOAKT_INTERNAL_API void append_reply(std::string& out, const Reply& reply);
 
 }  // namespace goakt::dmap

@@ -18,7 +18,7 @@ namespace goakt::dmap {
 // has subscriptions. Works without sockets. Not thread-safe.
 //
 // After its first subscription, a connection only accepts commands that concern subscriptions.
-class GOAKT_API Session {
+class GOAKT_INTERNAL_API Session {
  public:
   // Open requests of one connection. Further ones wait unread.
   static constexpr std::size_t kMaxRequests = 1024;

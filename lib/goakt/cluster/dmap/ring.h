@@ -11,7 +11,7 @@ namespace goakt::dmap {
 
 // Distributes partitions over members by consistent hashing with bounded loads: no member owns more
 // than 1.25 times the average. All members compute the same result from the same names.
-class GOAKT_API Ring {
+class GOAKT_INTERNAL_API Ring {
  public:
   // There must be at least one name, and no name twice. Their order has no influence on the
   // distribution.

@@ -27,7 +27,7 @@ struct Route {
 };
 
 // Which member has which partition. The coordinator computes it and sends it to all members.
-struct GOAKT_API RoutingTable {
+struct GOAKT_INTERNAL_API RoutingTable {
   // By partition.
   std::vector<Route> routes;
 
@@ -46,7 +46,7 @@ struct GOAKT_API RoutingTable {
 };
 
 // The response to a routing table: the partitions of which the member has entries.
-struct GOAKT_API LeftOverReport {
+struct GOAKT_INTERNAL_API LeftOverReport {
   // In ascending order.
   std::vector<std::uint64_t> primaries;
   std::vector<std::uint64_t> backups;

@@ -12,7 +12,7 @@
 namespace goakt::dmap {
 
 // Who gets the messages that are published on the channels of one member. Not thread-safe.
-class GOAKT_API Subscriptions {
+class GOAKT_INTERNAL_API Subscriptions {
  public:
   // Gets encoded replies. Its address identifies the subscriber. It must not subscribe or
   // unsubscribe anybody during the call.

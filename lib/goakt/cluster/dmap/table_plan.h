@@ -28,16 +28,16 @@ struct TablePlan {
 
 // Computes the next routing table from the previous one, which may have no routes, and the members
 // that are alive. `leaving` are the ids of members that get no partitions, unless all are.
-GOAKT_API TablePlan plan_table(const RoutingTable& previous,
-                               const std::vector<MemberRecord>& members, std::size_t partitions,
-                               std::size_t replicas,
-                               const std::unordered_set<std::uint64_t>& leaving = {});
+GOAKT_INTERNAL_API TablePlan plan_table(const RoutingTable& previous,
+                                        const std::vector<MemberRecord>& members,
+                                        std::size_t partitions, std::size_t replicas,
+                                        const std::unordered_set<std::uint64_t>& leaving = {});
 
-GOAKT_API void remove_holder(RoutingTable& table, const FormerHolder& holder);
+GOAKT_INTERNAL_API void remove_holder(RoutingTable& table, const FormerHolder& holder);
 
 // Adds what a member has reported to have: it becomes a former holder unless it is in the list.
 // Returns true if that changed the table.
-GOAKT_API bool add_leftovers(RoutingTable& table, const MemberRecord& member,
-                             const LeftOverReport& report);
+GOAKT_INTERNAL_API bool add_leftovers(RoutingTable& table, const MemberRecord& member,
+                                      const LeftOverReport& report);
 
 }  // namespace goakt::dmap

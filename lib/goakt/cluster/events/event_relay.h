@@ -25,7 +25,7 @@ class MemberList;
 // (docs/design/048-live-clients.md). Each member has at most one request in flight, and the grains
 // that commit meanwhile share the next one. Nothing is sent twice: the polls of the readers make up
 // for what is lost. Thread-safe.
-class GOAKT_API EventRelay : public std::enable_shared_from_this<EventRelay> {
+class GOAKT_INTERNAL_API EventRelay : public std::enable_shared_from_this<EventRelay> {
  public:
   // Of the grains that wait for the next request to one member.
   static constexpr std::size_t kMaxGrains = 1'024;

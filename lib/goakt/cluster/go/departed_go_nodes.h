@@ -26,7 +26,7 @@ namespace goakt::cluster {
 // removed, so that its next message activates it.
 //
 // Thread-safe.
-class GOAKT_API DepartedGoNodes {
+class GOAKT_INTERNAL_API DepartedGoNodes {
  public:
   // A change of an entry in the store.
   struct Change {

@@ -23,7 +23,8 @@ coro::Task<Status> spawn_on_go_node(wire::RpcClient& peers, NodeAddress node, st
 coro::Task<Result<std::vector<Address>>> list_go_actors(wire::RpcClient& peers, NodeAddress node,
                                                         Duration timeout);
 // The same, but blocks.
-GOAKT_API Result<std::vector<Address>> await_go_actors(wire::RpcClient& peers,
-                                                       const NodeAddress& node, Duration timeout);
+GOAKT_INTERNAL_API Result<std::vector<Address>> await_go_actors(wire::RpcClient& peers,
+                                                                const NodeAddress& node,
+                                                                Duration timeout);
 
 }  // namespace goakt::cluster

@@ -16,7 +16,7 @@ namespace goakt::gossip {
 // Messages to broadcast by gossip; memberlist's TransmitLimitedQueue. Each message is transmitted a
 // limited number of times. Messages with the fewest transmissions come first, then the longest,
 // then the newest. A message about a member replaces the queued one about the same member.
-class GOAKT_API BroadcastQueue {
+class GOAKT_INTERNAL_API BroadcastQueue {
  public:
   using Finished = std::function<void()>;
 

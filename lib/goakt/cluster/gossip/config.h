@@ -22,7 +22,7 @@ inline constexpr std::size_t kMaxLabel = 255;
 
 // Configuration of one member. The fields correspond to those of memberlist's Config, and the
 // defaults are its defaults for a LAN.
-struct GOAKT_API Config {
+struct GOAKT_INTERNAL_API Config {
   // The member's name, unique in the cluster.
   std::string name;
   // The address at which other members reach this one. An IPv4 address must have 4 bytes.

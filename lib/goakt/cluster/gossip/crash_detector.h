@@ -21,7 +21,7 @@ namespace goakt::gossip {
 // is paused, and a lost machine or network refuses nothing. A member that sees this asks others to
 // connect, too, and each one that is refused as well declares the member dead, so two have seen it.
 // If there are no others, one is enough.
-class GOAKT_API CrashDetector {
+class GOAKT_INTERNAL_API CrashDetector {
  public:
   CrashDetector(Context& context, Membership& membership, PacketSender& packets,
                 StreamSessions& streams)

@@ -12,10 +12,10 @@
 namespace goakt::gossip::lzw {
 
 // Returns the same bytes as Go's writer.
-GOAKT_API std::string compress(std::string_view input);
+GOAKT_INTERNAL_API std::string compress(std::string_view input);
 
 // Returns nothing if the input is truncated or invalid, or if the result would exceed `limit`
 // bytes: compressed data can expand a thousandfold.
-GOAKT_API std::optional<std::string> expand(std::string_view input, std::size_t limit);
+GOAKT_INTERNAL_API std::optional<std::string> expand(std::string_view input, std::size_t limit);
 
 }  // namespace goakt::gossip::lzw

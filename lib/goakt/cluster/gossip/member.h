@@ -17,7 +17,7 @@ namespace goakt::gossip {
 // The state of a member. The values are part of the wire format of push/pulls.
 enum class State : std::uint8_t { alive = 0, suspect = 1, dead = 2, left = 3 };
 
-GOAKT_API std::string_view state_name(State state) noexcept;
+GOAKT_INTERNAL_API std::string_view state_name(State state) noexcept;
 
 // The ranges of protocol versions that a member supports, and the versions that it uses: of
 // memberlist itself, and of the application on top of it (memberlist calls it the delegate).
@@ -33,8 +33,8 @@ struct Versions {
 
   // Reads the first six bytes. Returns kUnknownVersions for an empty field, and nothing if it has
   // fewer than six bytes.
-  GOAKT_API static std::optional<Versions> parse(const Blob& bytes);
-  GOAKT_API Blob bytes() const;
+  GOAKT_INTERNAL_API static std::optional<Versions> parse(const Blob& bytes);
+  GOAKT_INTERNAL_API Blob bytes() const;
 
   bool supports_tcp_ping() const { return protocol_max >= 3; }
 

@@ -31,7 +31,7 @@ namespace goakt::gossip {
 // invalid data from peers is dropped and counted.
 //
 // Not thread-safe. The delegate must outlive the object.
-class GOAKT_API Memberlist {
+class GOAKT_INTERNAL_API Memberlist {
  public:
   // The configuration must be valid (Config::validate).
   Memberlist(Config config, Delegate& delegate, std::uint64_t seed);

@@ -16,7 +16,7 @@ namespace goakt::gossip {
 // The state transitions of the member table (memberlist's state.go). The message with the highest
 // incarnation wins, and only a member itself increments its incarnation. Each accepted message is
 // queued once for broadcast.
-class GOAKT_API Membership {
+class GOAKT_INTERNAL_API Membership {
  public:
   explicit Membership(Context& context) : context_(context) {}
 

@@ -178,11 +178,11 @@ struct Decoded {
 // accepts: keys in any order, unknown keys, integers of any width, and the array form. Bytes after
 // the body are ignored.
 template <class M>
-GOAKT_API Decoded decode(std::string_view body, M& message);
+GOAKT_INTERNAL_API Decoded decode(std::string_view body, M& message);
 
 // Appends the message body to `out`.
 template <class M>
-GOAKT_API void encode_body(const M& message, std::string& out);
+GOAKT_INTERNAL_API void encode_body(const M& message, std::string& out);
 
 // Returns the type byte and the body.
 template <class M>
@@ -193,7 +193,7 @@ std::string encode(const M& message) {
 }
 
 // Return the complete stream message: header, entries and data.
-GOAKT_API std::string encode(const PushPull& state);
-GOAKT_API std::string encode(const UserMessage& message);
+GOAKT_INTERNAL_API std::string encode(const PushPull& state);
+GOAKT_INTERNAL_API std::string encode(const UserMessage& message);
 
 }  // namespace goakt::gossip

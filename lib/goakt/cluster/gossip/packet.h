@@ -45,7 +45,7 @@ enum class DropReason : std::uint8_t {
   unwanted,
 };
 
-GOAKT_API std::string_view drop_reason_name(DropReason drop) noexcept;
+GOAKT_INTERNAL_API std::string_view drop_reason_name(DropReason drop) noexcept;
 
 // Maximum size of the decompressed contents of a packet in bytes. memberlist has no limit.
 inline constexpr std::size_t kMaxExpanded = 40u << 20;
@@ -60,23 +60,25 @@ inline constexpr std::size_t kCompoundPart = 2;
 
 // Returns the bytes `F4 | length | label`, or an empty string for an empty label. A label has at
 // most 255 bytes.
-GOAKT_API std::string label_header(std::string_view label);
+GOAKT_INTERNAL_API std::string label_header(std::string_view label);
 // Removes the label header. Fails if the label is not `label`.
-GOAKT_API tl::expected<std::string_view, DropReason> remove_label(std::string_view bytes,
-                                                                  std::string_view label,
-                                                                  bool skip_check);
+GOAKT_INTERNAL_API tl::expected<std::string_view, DropReason> remove_label(std::string_view bytes,
+                                                                           std::string_view label,
+                                                                           bool skip_check);
 
 // Packs messages, each of at most kMaxPart bytes, into as few compound messages as possible.
-GOAKT_API std::vector<std::string> make_compounds(const std::vector<std::string>& messages);
+GOAKT_INTERNAL_API std::vector<std::string> make_compounds(
+    const std::vector<std::string>& messages);
 // Returns the compress message that contains `message`.
-GOAKT_API std::string compress_message(std::string_view message);
+GOAKT_INTERNAL_API std::string compress_message(std::string_view message);
 
 // Adds all layers from compress to label to a message or compound message.
-GOAKT_API std::string encode_packet(const WireOptions& wire, std::string message, bool with_crc);
+GOAKT_INTERNAL_API std::string encode_packet(const WireOptions& wire, std::string message,
+                                             bool with_crc);
 
 // Decodes a packet and returns its messages one by one, in order. The returned views are valid as
 // long as the reader and the datagram.
-class GOAKT_API PacketReader {
+class GOAKT_INTERNAL_API PacketReader {
  public:
   PacketReader(const WireOptions& wire, std::string_view datagram);
 

@@ -27,11 +27,11 @@ inline constexpr std::int64_t kMaxUserState = 20 << 20;
 
 // Adds the compress layer to a message, but not the label. Unlike a packet, a stream
 // is compressed even if that makes it longer.
-GOAKT_API std::string encode_stream(const WireOptions& wire, std::string message);
+GOAKT_INTERNAL_API std::string encode_stream(const WireOptions& wire, std::string message);
 
 // Decodes one message from a stream, whose bytes may arrive in pieces of any size. `wire` must
 // outlive the reader.
-class GOAKT_API StreamReader {
+class GOAKT_INTERNAL_API StreamReader {
  public:
   enum class Side { acceptor, initiator };
 

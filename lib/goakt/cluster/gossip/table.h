@@ -16,7 +16,7 @@ namespace goakt::gossip {
 
 // All known members, including the local one, in the order in which they are probed. Dead members
 // stay in the table for some time, so that outdated messages about them are recognised.
-class GOAKT_API MemberTable {
+class GOAKT_INTERNAL_API MemberTable {
  public:
   std::size_t size() const noexcept { return order_.size(); }
 

@@ -26,14 +26,14 @@ struct TcpPacket {
   std::string_view packet;
 };
 
-GOAKT_API std::string encode_tcp_packet(std::string_view from, std::string_view packet);
+GOAKT_INTERNAL_API std::string encode_tcp_packet(std::string_view from, std::string_view packet);
 // Decodes all bytes of a connection. Returns nothing if they are truncated or the digest differs.
-GOAKT_API std::optional<TcpPacket> decode_tcp_packet(std::string_view bytes);
+GOAKT_INTERNAL_API std::optional<TcpPacket> decode_tcp_packet(std::string_view bytes);
 
 // Wraps the result of encode_tcp_packet(), so that other frames can follow it on a connection.
-GOAKT_API std::string delimit_tcp_frame(std::string_view frame);
+GOAKT_INTERNAL_API std::string delimit_tcp_frame(std::string_view frame);
 // Removes one result of delimit_tcp_frame() from the front of `bytes`, and returns the frame in it.
 // Returns nothing if `bytes` does not begin with a complete one.
-GOAKT_API std::optional<std::string_view> take_delimited_frame(std::string_view& bytes);
+GOAKT_INTERNAL_API std::optional<std::string_view> take_delimited_frame(std::string_view& bytes);
 
 }  // namespace goakt::gossip

@@ -10,11 +10,11 @@ namespace goakt::gossip {
 
 // Returns how often each member transmits a broadcast: `multiplier` times the number of decimal
 // digits of n.
-GOAKT_API unsigned retransmit_limit(unsigned multiplier, std::size_t n);
+GOAKT_INTERNAL_API unsigned retransmit_limit(unsigned multiplier, std::size_t n);
 
 // Returns the time between two push/pulls. It grows beyond 32 members, because a push/pull carries
 // the whole member table.
-GOAKT_API Duration push_pull_interval(Duration base, std::size_t n);
+GOAKT_INTERNAL_API Duration push_pull_interval(Duration base, std::size_t n);
 
 // The timeout of a suspicion: `max` without confirmations by other members, decreasing to `min`
 // with `expected_confirmations`.
@@ -24,10 +24,10 @@ struct SuspicionTimes {
   unsigned expected_confirmations = 0;
 };
 
-GOAKT_API SuspicionTimes suspicion_times(unsigned multiplier, unsigned max_multiplier,
-                                         Duration probe_interval, std::size_t n);
+GOAKT_INTERNAL_API SuspicionTimes suspicion_times(unsigned multiplier, unsigned max_multiplier,
+                                                  Duration probe_interval, std::size_t n);
 
 // Returns the time from the start of a suspicion until the member is declared dead.
-GOAKT_API Duration suspicion_timeout(const SuspicionTimes& times, unsigned confirmed);
+GOAKT_INTERNAL_API Duration suspicion_timeout(const SuspicionTimes& times, unsigned confirmed);
 
 }  // namespace goakt::gossip

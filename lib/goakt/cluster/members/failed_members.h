@@ -62,7 +62,7 @@ struct FailureRecord {
 //
 // Each member has a copy, and copies that are merged in any order become equal. An entry that has
 // ended is kept in another state, so that an older copy does not bring it back.
-class GOAKT_API FailedMembers {
+class GOAKT_INTERNAL_API FailedMembers {
  public:
   static constexpr Duration kRetention = std::chrono::hours(24);
   // Beyond this many, the oldest entries are dropped, beginning with those that have ended.

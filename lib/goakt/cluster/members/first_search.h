@@ -13,7 +13,7 @@ namespace goakt::cluster {
 //
 // The search is over when all seeds have been tried, when a running cluster has responded, or
 // kSeedGrace after other nodes have been found. Not thread-safe.
-class GOAKT_API FirstSearch {
+class GOAKT_INTERNAL_API FirstSearch {
  public:
   // What the node has found so far.
   struct Findings {

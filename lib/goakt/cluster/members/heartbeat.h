@@ -22,7 +22,7 @@ struct MemberProcess {
   // HOST:PORT of gossip.
   std::string address = {};
 
-  GOAKT_API ProcessKey key() const;
+  GOAKT_INTERNAL_API ProcessKey key() const;
 
   bool operator==(const MemberProcess&) const = default;
 };
@@ -43,7 +43,7 @@ enum class ResolverState : std::uint8_t {
   off
 };
 
-GOAKT_API std::string_view to_string(ResolverState state);
+GOAKT_INTERNAL_API std::string_view to_string(ResolverState state);
 
 // Whether a node has an actor of some name.
 enum class NameUse : std::uint8_t { none, claiming, held };
@@ -89,9 +89,9 @@ struct Heartbeat {
   // The result of SplitBrainOptions::digest, or 0 if the sender has an earlier version.
   std::uint64_t options = 0;
 
-  GOAKT_API std::string encode() const;
+  GOAKT_INTERNAL_API std::string encode() const;
   // Returns nothing if the bytes are invalid. Ignores what a later version has appended.
-  GOAKT_API static std::optional<Heartbeat> decode(std::string_view bytes);
+  GOAKT_INTERNAL_API static std::optional<Heartbeat> decode(std::string_view bytes);
 
   bool operator==(const Heartbeat&) const = default;
 };

@@ -24,7 +24,7 @@ namespace goakt::cluster {
 //
 // Addresses are compared as text, so the caller must write equal addresses in the same way. Not
 // thread-safe.
-class GOAKT_API JoinPolicy {
+class GOAKT_INTERNAL_API JoinPolicy {
  public:
   static constexpr unsigned kQuickAttempts = 10;
 

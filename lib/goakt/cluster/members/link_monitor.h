@@ -64,7 +64,7 @@ struct LinkMonitorOptions {
 //
 // It does neither beside GoAkt (Go) members. Thread-safe; only isolated_nodes() and close() may
 // block.
-class GOAKT_API LinkMonitor {
+class GOAKT_INTERNAL_API LinkMonitor {
  public:
   using Done = std::function<void(Status)>;
   // Nothing: a node has closed the connection without a response, as those of GoAkt do.

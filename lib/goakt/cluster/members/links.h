@@ -23,7 +23,7 @@ struct LinkNode {
   std::uint16_t map_port = 0;
   std::uint16_t remoting_port = 0;
 
-  GOAKT_API std::string gossip_address() const;
+  GOAKT_INTERNAL_API std::string gossip_address() const;
 };
 
 // One node cannot connect to a port of another. Both are given by their ids.
@@ -38,13 +38,13 @@ struct BrokenLink {
 using BrokenLinks = std::vector<BrokenLink>;
 
 // Returns a text for operators, which names the first few links, in a fixed order.
-GOAKT_API std::string describe(BrokenLinks links, const NameOf& name_of);
+GOAKT_INTERNAL_API std::string describe(BrokenLinks links, const NameOf& name_of);
 
 // Returns the ids of few nodes without which no broken link remains among `nodes`: repeatedly the
 // one that is cut off from most others, and of those the youngest. The result does not depend on
 // the order of the arguments. Links to other nodes are ignored.
-GOAKT_API std::vector<std::string> choose_isolated(const std::vector<LinkNode>& nodes,
-                                                   const BrokenLinks& links);
+GOAKT_INTERNAL_API std::vector<std::string> choose_isolated(const std::vector<LinkNode>& nodes,
+                                                            const BrokenLinks& links);
 
 // What a member has found in its latest round of probes.
 struct LinkReport {
@@ -80,9 +80,9 @@ struct LinkMessage {
   bool has_go_members = false;
   bool has_started = false;
 
-  GOAKT_API std::string encode() const;
+  GOAKT_INTERNAL_API std::string encode() const;
   // Returns nothing if the bytes are invalid. Ignores unknown fields.
-  GOAKT_API static std::optional<LinkMessage> decode(std::string_view bytes);
+  GOAKT_INTERNAL_API static std::optional<LinkMessage> decode(std::string_view bytes);
 };
 
 }  // namespace goakt::cluster

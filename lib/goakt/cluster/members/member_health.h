@@ -38,6 +38,7 @@ struct MemberEvidence {
 
 // Returns the health of each member. `members` begin with the oldest. While no member announces a
 // session, as with the distributed map, the absence of one is no evidence. Pure.
-GOAKT_API std::vector<MemberHealth> assess_members(const std::vector<MemberEvidence>& members);
+GOAKT_INTERNAL_API std::vector<MemberHealth> assess_members(
+    const std::vector<MemberEvidence>& members);
 
 }  // namespace goakt::cluster

@@ -18,11 +18,11 @@ namespace goakt::cluster {
 enum class NodeState : std::uint8_t { active, cordoned, draining, drained, leaving };
 
 // Returns the name of the enumerator.
-GOAKT_API std::string_view to_string(NodeState state);
+GOAKT_INTERNAL_API std::string_view to_string(NodeState state);
 
 // What a goaktd reports to the others about itself. The defaults describe a member that has
 // reported nothing, such as a GoAkt (Go) node. Plain value.
-struct GOAKT_API MemberStatus {
+struct GOAKT_INTERNAL_API MemberStatus {
   static constexpr int kMaxWeight = 1'000;
   // Beyond this many, a kind claims to take all messages, so that the status stays small.
   static constexpr std::size_t kMaxHandlers = 4'000;
@@ -86,10 +86,10 @@ struct GOAKT_API MemberStatus {
 inline constexpr std::string_view kAnyType = "*";
 
 // A collision only lets a member be asked in vain.
-GOAKT_API std::uint32_t digest_of_handler(std::string_view kind, std::string_view type);
+GOAKT_INTERNAL_API std::uint32_t digest_of_handler(std::string_view kind, std::string_view type);
 
 // Orders versions. Digits are compared as numbers, and a suffix after "-" marks a pre-release:
 // 1.9 < 1.10-rc1 < 1.10 < 1.10.1.
-GOAKT_API std::strong_ordering compare_versions(std::string_view a, std::string_view b);
+GOAKT_INTERNAL_API std::strong_ordering compare_versions(std::string_view a, std::string_view b);
 
 }  // namespace goakt::cluster

@@ -14,7 +14,7 @@ namespace goakt::cluster {
 // What other nodes learn about a node, in GoAkt's JSON format. It is part of the node's record in
 // the distributed map (dmap::MemberRecord), which gossip distributes as metadata. Only `store`
 // changes while the process runs.
-struct GOAKT_API NodeMeta {
+struct GOAKT_INTERNAL_API NodeMeta {
   // Marks a goaktd. GoAkt's nodes ignore this additional field.
   struct Mark {
     std::uint16_t version = 1;
@@ -59,6 +59,6 @@ struct GOAKT_API NodeMeta {
 };
 
 // Returns true if `roles` contains the role, or if `role` is empty.
-GOAKT_API bool has_role(const std::vector<std::string>& roles, std::string_view role);
+GOAKT_INTERNAL_API bool has_role(const std::vector<std::string>& roles, std::string_view role);
 
 }  // namespace goakt::cluster

@@ -14,7 +14,7 @@ namespace goakt::cluster {
 // Decides what people see of a node in tables, logs, events and errors: its name (node.name), or
 // its id if it has none or another present member has the same. So the result always identifies one
 // node, and the admin API accepts it. Code compares ids and prints names. Thread-safe.
-class GOAKT_API NodeNames {
+class GOAKT_INTERNAL_API NodeNames {
  public:
   // Logs and operations refer to a member long after it has gone.
   static constexpr std::size_t kMaxDeparted = 256;

@@ -13,7 +13,7 @@ namespace goakt::cluster {
 // An expiring entry in a store outside of the cluster, which at most one member holds. It is only
 // requested during a split, and never released: its expiry keeps the other side from winning, too.
 // Thread-safe.
-class GOAKT_API SplitBrainLease {
+class GOAKT_INTERNAL_API SplitBrainLease {
  public:
   // `store` must be linearizable. If it is shared, its calls must end before this object does.
   // `timeout` is that of the resolver.

@@ -56,7 +56,7 @@ struct SplitBrainStatus {
   bool runs_actors() const { return state == ResolverState::active || state == ResolverState::off; }
 
   // Returns a sentence for operators.
-  GOAKT_API std::string describe(const NameOf& name_of) const;
+  GOAKT_INTERNAL_API std::string describe(const NameOf& name_of) const;
 };
 
 // Lets at most one side of a split cluster run actors (docs/design/012-split-brain.md).
@@ -72,7 +72,7 @@ struct SplitBrainStatus {
 //
 // The class is a state machine on a strand, without threads and timers. It calls the
 // functions that it was given on any thread; they must not block. Thread-safe.
-class GOAKT_API SplitBrainResolver {
+class GOAKT_INTERNAL_API SplitBrainResolver {
  public:
   using Done = std::function<void(Status)>;
 

@@ -21,7 +21,7 @@ struct Side {
 
 // Decides which side of a split cluster continues. Of two sides without a common member, at most
 // one wins.
-struct GOAKT_API SplitBrainStrategy {
+struct GOAKT_INTERNAL_API SplitBrainStrategy {
   enum class Kind : std::uint8_t {
     // More than half of the members, or half of them with the oldest one.
     keep_majority,

@@ -80,7 +80,7 @@ struct Voter {
 //
 // Members learn of changes at different times. So a side must win twice, as in Raft's joint
 // consensus: among the members on which all have last agreed, and among the current ones.
-class GOAKT_API VoterTable {
+class GOAKT_INTERNAL_API VoterTable {
  public:
   using Filter = std::function<bool(const Voter&)>;
 

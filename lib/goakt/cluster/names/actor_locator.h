@@ -25,7 +25,7 @@ namespace goakt::cluster {
 // member denies having it. While neither is known, the search continues.
 //
 // Has no threads and timers of its own, and does not block. Thread-safe.
-class GOAKT_API ActorLocator {
+class GOAKT_INTERNAL_API ActorLocator {
  public:
   // The nodes that may have an actor. The functions must not block.
   struct Members {

@@ -16,7 +16,7 @@ namespace goakt::cluster {
 
 // The addresses and routes of the names that this node has resolved. Lookup fills it, and senders
 // read it. Thread-safe; senders to different names rarely share a lock.
-class GOAKT_API AddressCache {
+class GOAKT_INTERNAL_API AddressCache {
  public:
   // The session of a node. Its entries share this object, so its end needs no pass over the cache.
   struct Owner {

@@ -41,7 +41,7 @@ struct MovingName {
 //
 // A name that is not `held` belongs to exactly one coroutine, and only that one changes its state
 // or erases it. A held name has no coroutine and causes no request.
-class GOAKT_API Claims {
+class GOAKT_INTERNAL_API Claims {
  public:
   // The longest name of an actor in a cluster: keys have at most 255 bytes, as in GoAkt.
   static constexpr std::size_t kMaxName = 247;

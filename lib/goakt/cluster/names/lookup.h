@@ -27,7 +27,7 @@ namespace goakt::cluster {
 // record, or its owner's session ends. An address that has not been confirmed for cache_time() is
 // returned only after its node has confirmed it again, which needs no store. The names of a node
 // that has departed are not resolved while its session is being ended.
-class GOAKT_API Lookup {
+class GOAKT_INTERNAL_API Lookup {
  public:
   // See RegistryOptions.
   struct Options {

@@ -89,7 +89,7 @@ struct RegistryOptions {
 // Every call returns at once, and `done` is called exactly once, on any thread, possibly before the
 // call returns. `done` shares a queue with all claims and lookups, so it has ThreadRole::control:
 // it only wakes a thread or posts the result. Call close() before the store is destroyed.
-class GOAKT_API Registry {
+class GOAKT_INTERNAL_API Registry {
  public:
   // The lease runs on `control`. Everything else runs on `bulk`, or on the thread that brings a
   // request or a response if its step is short. Both must run until stop() has ended.

@@ -30,7 +30,7 @@ namespace goakt::cluster {
 //
 // A store without an identity is new or has lost its data. It is founded when every node has had
 // the time to register its names. Until then, no name can be claimed or declared missing.
-class GOAKT_API Session {
+class GOAKT_INTERNAL_API Session {
  public:
   struct Hooks {
     // See RegistryOptions::members. It is called outside the strand.

@@ -21,7 +21,7 @@ namespace goakt::cluster {
 // Claims the runs of shared schedules in the store, oldest first. This is background work: however
 // many runs are due, only a few claims are in flight, so other requests to the store wait for those
 // at most. Thread-safe.
-class GOAKT_API RunClaimer {
+class GOAKT_INTERNAL_API RunClaimer {
  public:
   // Together they fit into one request to etcd.
   static constexpr std::size_t kMaxInFlight = 64;

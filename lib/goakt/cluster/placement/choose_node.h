@@ -77,14 +77,15 @@ struct NodeChoice {
 //    host that comes or goes changes the choice only for the names that it wins.
 //
 // A singleton skips rules 2 and 4 and gets the oldest host; in a live move, the oldest goaktd.
-GOAKT_API NodeChoice choose_node(const PlacedActor& actor, const std::vector<Host>& hosts,
-                                 const PlacementRules& rules, const ChoiceOptions& options = {});
+GOAKT_INTERNAL_API NodeChoice choose_node(const PlacedActor& actor, const std::vector<Host>& hosts,
+                                          const PlacementRules& rules,
+                                          const ChoiceOptions& options = {});
 
 // Chooses the node for an actor that a GoAkt (Go) node has placed on `chosen`, which cannot run it.
 // GoAkt's SpawnOn does not send the role that it requires, so hosts that have all roles of `chosen`
 // are preferred. Pure.
-GOAKT_API std::optional<Host> choose_substitute(PlacedActor actor, const Host& chosen,
-                                                const std::vector<Host>& hosts,
-                                                const PlacementRules& rules);
+GOAKT_INTERNAL_API std::optional<Host> choose_substitute(PlacedActor actor, const Host& chosen,
+                                                         const std::vector<Host>& hosts,
+                                                         const PlacementRules& rules);
 
 }  // namespace goakt::cluster

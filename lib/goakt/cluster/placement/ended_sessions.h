@@ -23,7 +23,7 @@ struct KnownNode {
 //
 // A process that is only paused or cut off looks the same. Therefore this is for the distributed
 // map only, where the split-brain resolver has stopped the actors of such a process.
-GOAKT_API std::vector<StoreEntry> find_ended_sessions(const std::vector<StoreEntry>& sessions,
-                                                      const std::vector<KnownNode>& nodes);
+GOAKT_INTERNAL_API std::vector<StoreEntry> find_ended_sessions(
+    const std::vector<StoreEntry>& sessions, const std::vector<KnownNode>& nodes);
 
 }  // namespace goakt::cluster

@@ -31,7 +31,7 @@ struct GrainTransfer {
   std::string reason = {};
 };
 
-struct GOAKT_API GrainPlan {
+struct GOAKT_INTERNAL_API GrainPlan {
   std::vector<GrainTransfer> moves = {};
   // What an even spread would need, but the options of the kind forbid.
   std::vector<GrainTransfer> staying = {};
@@ -45,15 +45,17 @@ struct GOAKT_API GrainPlan {
 // `min_moves` grains would move. Members that are out of service or impaired take no part, and no
 // grain moves to an older version. Of `options`, it reads the kind, the tolerance and max_moves.
 // Pure.
-GOAKT_API GrainPlan plan_grains(const std::vector<GrainHost>& hosts, const PlacementRules& rules,
-                                const RebalanceOptions& options, std::uint64_t min_moves = 1);
+GOAKT_INTERNAL_API GrainPlan plan_grains(const std::vector<GrainHost>& hosts,
+                                         const PlacementRules& rules,
+                                         const RebalanceOptions& options,
+                                         std::uint64_t min_moves = 1);
 
 // Returns true for a goaktd that is working and active, and has reported its status.
-GOAKT_API bool shares_grains(const KnownMember& member);
+GOAKT_INTERNAL_API bool shares_grains(const KnownMember& member);
 
 // Asks the members that share grains for their loads, and returns those that respond in time. Does
 // not fail.
-GOAKT_API coro::Task<Result<std::vector<GrainHost>>> query_grain_loads(
+GOAKT_INTERNAL_API coro::Task<Result<std::vector<GrainHost>>> query_grain_loads(
     wire::RpcClient& peers, std::vector<KnownMember> members);
 
 }  // namespace goakt::cluster

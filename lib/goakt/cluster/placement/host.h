@@ -11,7 +11,7 @@
 namespace goakt::cluster {
 
 // A member as a place for actors. Plain value.
-struct GOAKT_API Host {
+struct GOAKT_INTERNAL_API Host {
   MemberStatus status;
   std::vector<std::string> roles = {};
   std::vector<std::string> kinds = {};

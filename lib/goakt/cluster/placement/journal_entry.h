@@ -20,7 +20,7 @@ struct JournalHeader {
 };
 
 // A part of a MoveJournal, as it is stored. Plain value.
-struct GOAKT_API JournalEntry {
+struct GOAKT_INTERNAL_API JournalEntry {
   JournalHeader header = {};
   // `to` is set if the actor has moved. `reason` and `problem` are not stored.
   std::vector<PlannedMove> actors = {};

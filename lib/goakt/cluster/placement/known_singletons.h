@@ -18,7 +18,7 @@ namespace goakt::cluster {
 // survive the loss of their partitions. Each member reports those that it runs to all others
 // (SingletonReporter). The last report of a member remains when it has left, until other members
 // report the same names. Thread-safe.
-class GOAKT_API KnownSingletons {
+class GOAKT_INTERNAL_API KnownSingletons {
  public:
   struct Report {
     // Counts the changes of this node's singletons.

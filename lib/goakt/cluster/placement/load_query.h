@@ -32,7 +32,7 @@ struct KnownMember {
 // down form a line. The oldest is the coordinator and has no delay. The others stand by, each for
 // kStandbyDelay longer than the one before it. `members` begin with the oldest. Several nodes may
 // act at the same time, so their work must be safe without being exclusive.
-GOAKT_API std::optional<Duration> standby_delay(const std::vector<KnownMember>& members);
+GOAKT_INTERNAL_API std::optional<Duration> standby_delay(const std::vector<KnownMember>& members);
 
 // Asks the active members that are working for their kinds and loads, and returns those that
 // respond in time, in the order of `members`. Does not fail.

@@ -45,13 +45,15 @@ struct EvacuationOptions {
 };
 
 // Plans to move all `actors` to other active members, as choose_node() decides.
-GOAKT_API MovePlan plan_evacuation(const std::vector<PlacedActor>& actors, std::vector<Host> hosts,
-                                   const PlacementRules& rules, const EvacuationOptions& options);
+GOAKT_INTERNAL_API MovePlan plan_evacuation(const std::vector<PlacedActor>& actors,
+                                            std::vector<Host> hosts, const PlacementRules& rules,
+                                            const EvacuationOptions& options);
 
 // Plans the fewest moves after which the actors obey the rules, and those of each kind and role are
 // spread according to the weights. Only active goaktd take part, and no actor moves to an outdated
 // version unless it is pinned there. The plan has `moves` only.
-GOAKT_API MovePlan plan_rebalance(const std::vector<PlacedActor>& actors, std::vector<Host> hosts,
-                                  const PlacementRules& rules, const RebalanceOptions& options);
+GOAKT_INTERNAL_API MovePlan plan_rebalance(const std::vector<PlacedActor>& actors,
+                                           std::vector<Host> hosts, const PlacementRules& rules,
+                                           const RebalanceOptions& options);
 
 }  // namespace goakt::cluster

@@ -48,17 +48,18 @@ struct MoveOutcome {
 };
 
 // Returns the name of the enumerator.
-GOAKT_API std::string_view to_string(MoveOutcome::Kind kind);
+GOAKT_INTERNAL_API std::string_view to_string(MoveOutcome::Kind kind);
 // Returns {"actors": [...], "actorsTruncated": N, "remaining": N} with the first `limit` outcomes,
 // and the number of all actors that are still on their former nodes.
-GOAKT_API std::string outcomes_json(const std::vector<MoveOutcome>& outcomes, std::size_t limit);
+GOAKT_INTERNAL_API std::string outcomes_json(const std::vector<MoveOutcome>& outcomes,
+                                             std::size_t limit);
 
 // The course of a drain, a rebalance or a move: divides plans into batches, repeats failed moves,
 // and asks for new plans until one has nothing left to do. It always ends, because attempts and
 // rounds are limited.
 //
 // Pure: the caller does what next() returns, and may stop after any step. Not thread-safe.
-class GOAKT_API MoveProgress {
+class GOAKT_INTERNAL_API MoveProgress {
  public:
   // For each actor. Attempt n + 1 follows attempt n after n times kMoveRetryDelay.
   static constexpr int kAttempts = 3;

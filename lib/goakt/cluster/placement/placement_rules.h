@@ -17,8 +17,8 @@ namespace goakt::cluster {
 enum class Strategy : std::uint8_t { round_robin, random, local, least_load, weighted, hash };
 
 // The words are "rr", "random", "local", "least-load", "weighted" and "hash".
-GOAKT_API std::string_view to_string(Strategy strategy);
-GOAKT_API std::optional<Strategy> parse_strategy(std::string_view word);
+GOAKT_INTERNAL_API std::string_view to_string(Strategy strategy);
+GOAKT_INTERNAL_API std::optional<Strategy> parse_strategy(std::string_view word);
 
 // Where the actors of a kind run.
 struct PlacementPolicy {
@@ -91,7 +91,7 @@ struct RuleWriter {
 // Copies can be merged: the rules are an observed-remove map, whose version vector is `writers`. A
 // copy that lacks a rule although it knows the change that has set it has removed that rule, so
 // removals leave nothing behind.
-struct GOAKT_API PlacementRules {
+struct GOAKT_INTERNAL_API PlacementRules {
   // A rule that was removed can return from a copy that has missed the changes of so many writers.
   static constexpr std::size_t kMaxIdleWriters = 256;
   // The policy under this name applies to all kinds without one of their own.

@@ -36,7 +36,7 @@ namespace goakt::cluster {
 // can start.
 //
 // Pure: the caller reads the store, asks the members and sends the requests. Not thread-safe.
-class GOAKT_API Relocation {
+class GOAKT_INTERNAL_API Relocation {
  public:
   // Maximum number of actors in one request.
   static constexpr std::size_t kMaxBatch = 500;

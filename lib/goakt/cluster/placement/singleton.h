@@ -13,12 +13,12 @@ namespace goakt::cluster {
 // that a second spawn returns it. These are the rules for that.
 
 // Returns true if a spawn of a singleton that has failed may succeed later.
-GOAKT_API bool is_worth_retrying(const Error& error);
+GOAKT_INTERNAL_API bool is_worth_retrying(const Error& error);
 
 // Returns the address of the actor that has the name, if it is the wanted singleton. Error:
 // actor_already_exists, which says what has the name instead.
-[[nodiscard]] GOAKT_API Result<Address> accept_singleton(const ActorRecord& existing,
-                                                         const std::string& kind,
-                                                         const std::string& role);
+[[nodiscard]] GOAKT_INTERNAL_API Result<Address> accept_singleton(const ActorRecord& existing,
+                                                                  const std::string& kind,
+                                                                  const std::string& role);
 
 }  // namespace goakt::cluster

@@ -38,8 +38,8 @@ struct NodeSession {
   }
 
   // Returns for example "10.0.0.4:3320/1700000000000000000/0".
-  GOAKT_API std::string to_string() const;
-  GOAKT_API static std::optional<NodeSession> parse(std::string_view text);
+  GOAKT_INTERNAL_API std::string to_string() const;
+  GOAKT_INTERNAL_API static std::optional<NodeSession> parse(std::string_view text);
 
   bool operator==(const NodeSession&) const = default;
 };
@@ -95,13 +95,13 @@ struct ActorRecord {
 
   // Adopts the fields of the actor's former record that this version does not know, so that they
   // still apply when the actor returns to a node that does.
-  GOAKT_API void keep_unknown_fields(const ActorRecord& former);
+  GOAKT_INTERNAL_API void keep_unknown_fields(const ActorRecord& former);
 
-  GOAKT_API std::string encode() const;
+  GOAKT_INTERNAL_API std::string encode() const;
   // Returns nothing if the bytes are invalid or the address is not that of an actor.
-  GOAKT_API static std::optional<ActorRecord> decode(std::string_view bytes);
+  GOAKT_INTERNAL_API static std::optional<ActorRecord> decode(std::string_view bytes);
   // Costs less than decode().
-  GOAKT_API static bool is_of_singleton(const std::string& bytes);
+  GOAKT_INTERNAL_API static bool is_of_singleton(const std::string& bytes);
 };
 
 // Decides whether the actor of a record whose session has ended may start again now. Does not

@@ -13,11 +13,11 @@
 namespace goakt::cluster {
 
 // Returns the entries of one partition, ordered by key.
-GOAKT_API coro::Task<Result<std::vector<StoreEntry>>> scan_partition(Store& store,
-                                                                     StoreScan request);
+GOAKT_INTERNAL_API coro::Task<Result<std::vector<StoreEntry>>> scan_partition(Store& store,
+                                                                              StoreScan request);
 
 // Returns those of all partitions, ordered by key. See StoreScan for the parameters.
-GOAKT_API coro::Task<Result<std::vector<StoreEntry>>> scan_store(Store& store, std::string prefix,
-                                                                 std::vector<OwnerLabel> omitted);
+GOAKT_INTERNAL_API coro::Task<Result<std::vector<StoreEntry>>> scan_store(
+    Store& store, std::string prefix, std::vector<OwnerLabel> omitted);
 
 }  // namespace goakt::cluster

@@ -137,7 +137,7 @@ class StoreWatch {
 // applied; therefore values that decide which node owns something must be unique to their writer.
 //
 // Thread-safe.
-class GOAKT_API Store {
+class GOAKT_INTERNAL_API Store {
  public:
   Store() = default;
   Store(const Store&) = delete;

@@ -29,7 +29,7 @@ namespace goakt::cluster {
 
 // Publishes messages to the other members of the cluster in GoAkt's way: the topic actor of the
 // publisher's node sends each message to the topic actors of all others, C++ or Go. Thread-safe.
-class GOAKT_API RemoteTopics final : public TopicRelay {
+class GOAKT_INTERNAL_API RemoteTopics final : public TopicRelay {
  public:
   // If `serializers` is null, only protobuf messages reach other nodes.
   explicit RemoteTopics(std::shared_ptr<const wire::Serializers> serializers = {});

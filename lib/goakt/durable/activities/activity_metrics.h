@@ -38,6 +38,6 @@ struct ActivityMetric {
 };
 
 // Returns them in the order of the kinds. Thread-safe.
-GOAKT_API std::vector<ActivityMetric> activity_metrics(const ActorSystem& system);
+GOAKT_INTERNAL_API std::vector<ActivityMetric> activity_metrics(const ActorSystem& system);
 
 }  // namespace goakt

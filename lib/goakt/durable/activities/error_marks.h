@@ -11,7 +11,7 @@ namespace goakt::internal {
 
 // Marks an error as a lack of room on this node, which says nothing about the service. An attempt
 // that ends with it is repeated, and counts neither as a failure nor for the circuit breaker.
-GOAKT_API Error postponement(Error error);
+GOAKT_INTERNAL_API Error postponement(Error error);
 // Returns true if the error has that mark, and is not final.
 bool is_postponement(const Error& error);
 

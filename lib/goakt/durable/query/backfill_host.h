@@ -58,7 +58,7 @@ class BackfillHost {
 };
 
 // Call it before a durable kind is registered.
-GOAKT_API void set_backfill_host(ActorSystem& system, std::shared_ptr<BackfillHost> host);
+GOAKT_INTERNAL_API void set_backfill_host(ActorSystem& system, std::shared_ptr<BackfillHost> host);
 
 // The indexes of one kind, as this node has seen them a few seconds ago.
 struct IndexStatus {
@@ -70,6 +70,6 @@ struct IndexStatus {
 };
 
 // Returns all durable kinds. Thread-safe.
-GOAKT_API std::vector<IndexStatus> index_status(const ActorSystem& system);
+GOAKT_INTERNAL_API std::vector<IndexStatus> index_status(const ActorSystem& system);
 
 }  // namespace goakt

@@ -29,23 +29,23 @@ struct IndexedField {
 };
 
 // Returns nothing if the kind is not registered, or has no indexes.
-GOAKT_API std::vector<IndexedField> indexed_fields(const ActorSystem& system,
-                                                   std::string_view kind);
+GOAKT_INTERNAL_API std::vector<IndexedField> indexed_fields(const ActorSystem& system,
+                                                            std::string_view kind);
 
 // A state of another type has passed upgrade(). If that has failed, it is as it was stored.
 using StoredPage = Page<storage::Value>;
 
 // These do not block. They call `done` once, on any thread and possibly before they return, but not
 // after the system has stopped.
-GOAKT_API void query_grains(const ActorSystem& system, std::string_view kind, const Query& query,
-                            Callback<StoredPage> done);
-GOAKT_API void count_grains(const ActorSystem& system, std::string_view kind, const Query& query,
-                            Callback<std::int64_t> done);
+GOAKT_INTERNAL_API void query_grains(const ActorSystem& system, std::string_view kind,
+                                     const Query& query, Callback<StoredPage> done);
+GOAKT_INTERNAL_API void count_grains(const ActorSystem& system, std::string_view kind,
+                                     const Query& query, Callback<std::int64_t> done);
 
 // These block, at most for SystemOptions::ask_timeout.
-GOAKT_API Result<StoredPage> query_grains(const ActorSystem& system, std::string_view kind,
-                                          const Query& query);
-GOAKT_API Result<std::int64_t> count_grains(const ActorSystem& system, std::string_view kind,
-                                            const Query& query);
+GOAKT_INTERNAL_API Result<StoredPage> query_grains(const ActorSystem& system, std::string_view kind,
+                                                   const Query& query);
+GOAKT_INTERNAL_API Result<std::int64_t> count_grains(const ActorSystem& system,
+                                                     std::string_view kind, const Query& query);
 
 }  // namespace goakt

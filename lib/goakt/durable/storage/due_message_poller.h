@@ -41,7 +41,7 @@ struct PollerMetrics {
 //   direct   They spare the receivers of a commit the wait for a poll, and repeat what has failed.
 //
 // Thread-safe. Its state belongs to the tasks of Host::workers.
-class GOAKT_API DueMessagePoller {
+class GOAKT_INTERNAL_API DueMessagePoller {
  public:
   static constexpr auto kPollInterval = std::chrono::milliseconds(250);
   // Further receivers of one commit are left to the polls of all nodes.

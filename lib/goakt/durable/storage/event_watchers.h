@@ -15,7 +15,7 @@ namespace goakt::storage {
 // Tells readers on this node that a grain has committed events, so that they need not wait for
 // their next poll (docs/design/048-live-clients.md). A notification has no content: it can be lost
 // or repeated, and the reader gets the events from the database. Thread-safe.
-class GOAKT_API EventWatchers {
+class GOAKT_INTERNAL_API EventWatchers {
  public:
   // The stored ids of grains, KIND/NAME.
   using Ids = std::vector<std::string>;

@@ -44,6 +44,6 @@ struct EventPage {
 // Blocks. Skips only the events of other kinds, and those that Connection::delete_events has
 // emptied. Errors: those of a Connection; cursor_expired if the next event is gone, or if the event
 // of the cursor is not the one that the reader has seen. Its hint says where the reader can go on.
-GOAKT_API Result<EventPage> read_events(Connection& database, const EventQuery& query);
+GOAKT_INTERNAL_API Result<EventPage> read_events(Connection& database, const EventQuery& query);
 
 }  // namespace goakt::storage

@@ -20,8 +20,8 @@ struct MessageBody {
 };
 
 // Returns the stored form: a MessagePack array of type, bytes, sender, context and max_attempts.
-GOAKT_API std::string encode(const MessageBody& body);
+GOAKT_INTERNAL_API std::string encode(const MessageBody& body);
 // Error: state_unreadable.
-GOAKT_API Result<MessageBody> decode_message_body(std::string_view bytes);
+GOAKT_INTERNAL_API Result<MessageBody> decode_message_body(std::string_view bytes);
 
 }  // namespace goakt::storage

@@ -17,7 +17,7 @@ namespace goakt::storage {
 //
 // It is stored as the schedule of a reminder that no handler gets, so a load reads it and a save
 // replaces it. That reminder becomes due only if the projection has stopped, and begins the retry.
-struct GOAKT_API ProjectionPosition {
+struct GOAKT_INTERNAL_API ProjectionPosition {
   // The name of the reminder. No actor can use it.
   static constexpr std::string_view kReminder = ".position";
 

@@ -22,7 +22,7 @@
 namespace goakt::storage {
 
 // What the database says about a projection.
-struct GOAKT_API ProjectionStatus {
+struct GOAKT_INTERNAL_API ProjectionStatus {
   std::string id;                                   // of its grain
   std::optional<ProjectionPosition> position = {};  // no value: it has not stored one yet
   std::int64_t lag = 0;                             // the events of the feed that it has not passed
@@ -48,15 +48,15 @@ struct GOAKT_API ProjectionStatus {
 };
 
 // Blocks. A position that cannot be read is reported as a failure. Errors: those of a Connection.
-GOAKT_API Result<ProjectionStatus> read_projection(Connection& database, const std::string& id,
-                                                   WallTime now);
+GOAKT_INTERNAL_API Result<ProjectionStatus> read_projection(Connection& database,
+                                                            const std::string& id, WallTime now);
 
 // Moves a projection that has stopped behind end_of_skip(), if it is still at that place.
-GOAKT_API Repair skip_failure(const ProjectionStatus& stopped);
+GOAKT_INTERNAL_API Repair skip_failure(const ProjectionStatus& stopped);
 
 // Keeps the projections of a node's kinds active somewhere in the cluster, and observes them.
 // Thread-safe.
-class GOAKT_API ProjectionMonitor {
+class GOAKT_INTERNAL_API ProjectionMonitor {
  public:
   using Statuses = std::vector<ProjectionStatus>;
 
@@ -69,7 +69,7 @@ class GOAKT_API ProjectionMonitor {
   };
 
   // A projection at its last reading.
-  struct GOAKT_API Observed {
+  struct GOAKT_INTERNAL_API Observed {
     ProjectionStatus status;
     TimePoint moved_at;     // when it was last seen to have advanced, or to have no lag
     Duration standstill{};  // from then until that reading

@@ -15,7 +15,7 @@ namespace goakt::storage {
 // The rule of a recurring reminder, and the time of one of its runs. Each time follows from the
 // previous one, not from when that run took place, so the runs do not drift. All times are by the
 // clock of the database. DueMessage::schedule has the encoded form.
-struct GOAKT_API Recurrence {
+struct GOAKT_INTERNAL_API Recurrence {
   using Time = std::chrono::sys_time<std::chrono::milliseconds>;
 
   Time planned;

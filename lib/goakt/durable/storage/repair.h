@@ -24,18 +24,18 @@ struct Repair {
 };
 
 // Replaces the state if it has that version. Version 0 stands for an actor without a state.
-GOAKT_API Repair put_state(const std::string& id, std::int64_t version, Value state);
+GOAKT_INTERNAL_API Repair put_state(const std::string& id, std::int64_t version, Value state);
 // Removes the state and the reminders, if there are any.
-GOAKT_API Repair delete_state(const std::string& id);
+GOAKT_INTERNAL_API Repair delete_state(const std::string& id);
 // Removes a message or a reminder by its number, if it is waiting.
-GOAKT_API Repair drop_message(const std::string& id, std::int64_t number);
+GOAKT_INTERNAL_API Repair drop_message(const std::string& id, std::int64_t number);
 // Removes a reminder by its name, if it is waiting.
-GOAKT_API Repair cancel_reminder(const std::string& id, const std::string& name);
+GOAKT_INTERNAL_API Repair cancel_reminder(const std::string& id, const std::string& name);
 
 // Returns the version that was saved, or no value if the condition is false. The actor is not
 // fenced if the condition is false from the beginning. Errors: those of Connection, and
 // state_conflict if the actor keeps loading its row before the save.
-GOAKT_API Result<std::optional<std::int64_t>> apply_repair(Connection& database,
-                                                           const Repair& repair);
+GOAKT_INTERNAL_API Result<std::optional<std::int64_t>> apply_repair(Connection& database,
+                                                                    const Repair& repair);
 
 }  // namespace goakt::storage

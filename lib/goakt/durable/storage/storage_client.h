@@ -47,7 +47,7 @@ struct ClientMetrics {
 // The database is down if no request succeeds. The poll and the reading of the backlog, which are
 // background requests, use other tables and privileges than the actors and can fail alone. So if no
 // request succeeds for a moment, a Probe finds out.
-class GOAKT_API Client {
+class GOAKT_INTERNAL_API Client {
  public:
   static constexpr auto kPollInterval = DueMessagePoller::kPollInterval;
   static constexpr std::size_t kMaxPendingBytes = 64 << 20;

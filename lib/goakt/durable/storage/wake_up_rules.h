@@ -16,7 +16,7 @@
 namespace goakt::storage {
 
 // Returns the kind under which the wake-up of an actor is stored. It is in lower case.
-GOAKT_API std::string wake_up_kind(std::string_view id);
+GOAKT_INTERNAL_API std::string wake_up_kind(std::string_view id);
 
 // The wake-up of an actor that has waiting messages.
 struct StoredWakeUp {
@@ -28,10 +28,11 @@ struct StoredWakeUp {
 };
 
 // Returns the wake-up that an Effect::Op::send adds.
-GOAKT_API StoredWakeUp wake_up_of_send(const Effect& effect, WallTime now);
+GOAKT_INTERNAL_API StoredWakeUp wake_up_of_send(const Effect& effect, WallTime now);
 
 // Returns the earlier one, which was taken if either was.
-GOAKT_API StoredWakeUp merge(const std::optional<StoredWakeUp>& stored, StoredWakeUp added);
+GOAKT_INTERNAL_API StoredWakeUp merge(const std::optional<StoredWakeUp>& stored,
+                                      StoredWakeUp added);
 
 // What the queues of an actor hold at some time.
 struct Outlook {
@@ -41,11 +42,11 @@ struct Outlook {
 };
 
 // Returns the wake-up that an actor needs. `for_due` is the one that its due messages have, if any.
-GOAKT_API std::optional<StoredWakeUp> next_wake_up(const Outlook& outlook,
-                                                   const StoredWakeUp& for_due);
+GOAKT_INTERNAL_API std::optional<StoredWakeUp> next_wake_up(const Outlook& outlook,
+                                                            const StoredWakeUp& for_due);
 
 // The wake-ups of an engine that are due, during one transaction.
-class GOAKT_API DueWakeUps {
+class GOAKT_INTERNAL_API DueWakeUps {
  public:
   enum class Order : std::uint8_t { newest_reminders, oldest };
 

@@ -19,10 +19,10 @@ class Client;
 }
 
 // Returns null if the system has no engine.
-GOAKT_API storage::Client* state_client(const ActorSystem& system);
+GOAKT_INTERNAL_API storage::Client* state_client(const ActorSystem& system);
 
 // Makes the grain with the id KIND/NAME fetch its due messages, and activates it if necessary.
-GOAKT_API void wake_durable(ActorSystem& system, std::string_view id);
+GOAKT_INTERNAL_API void wake_durable(ActorSystem& system, std::string_view id);
 
 // A grain that has not started because no member can read its state.
 struct UnreadableState {
@@ -31,11 +31,11 @@ struct UnreadableState {
 };
 
 // Returns the last such grain of this node within `period`.
-GOAKT_API std::optional<UnreadableState> recent_unreadable_state(const ActorSystem& system,
-                                                                 Duration period);
+GOAKT_INTERNAL_API std::optional<UnreadableState> recent_unreadable_state(const ActorSystem& system,
+                                                                          Duration period);
 
 // Restarts a durable actor without waiting for its open commits. Returns false if it is not a
 // running durable actor.
-GOAKT_API bool discard_activation(const Pid& actor);
+GOAKT_INTERNAL_API bool discard_activation(const Pid& actor);
 
 }  // namespace goakt

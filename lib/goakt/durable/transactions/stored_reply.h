@@ -48,8 +48,8 @@ Result<Message> decode_reply(RequestDigest digest, std::string_view stored);
 // As decode_reply(), for such an asker.
 Result<Message> wrap_replay(RequestDigest digest, std::string_view stored);
 // Returns true for a reply from wrap_replay().
-GOAKT_API bool is_replay(const Result<Message>& result);
+GOAKT_INTERNAL_API bool is_replay(const Result<Message>& result);
 // Returns the result that such a reply contains, and any other result as it is.
-GOAKT_API Result<Message> unwrap_replay(Result<Message> result);
+GOAKT_INTERNAL_API Result<Message> unwrap_replay(Result<Message> result);
 
 }  // namespace goakt::internal

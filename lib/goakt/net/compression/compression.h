@@ -13,7 +13,7 @@ namespace goakt::net {
 // one. The values are GoAkt's.
 enum class Compression : std::uint8_t { none = 0, gzip = 1, zstd = 2, brotli = 3 };
 
-GOAKT_API std::string_view to_string(Compression compression) noexcept;
-GOAKT_API std::optional<Compression> parse_compression(std::string_view text) noexcept;
+GOAKT_INTERNAL_API std::string_view to_string(Compression compression) noexcept;
+GOAKT_INTERNAL_API std::optional<Compression> parse_compression(std::string_view text) noexcept;
 
 }  // namespace goakt::net

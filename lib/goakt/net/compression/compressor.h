@@ -11,7 +11,7 @@
 namespace goakt::net {
 
 // Compresses a stream, without I/O. Uses up to 3 MiB of memory (brotli). Not thread-safe.
-class GOAKT_API Compressor {
+class GOAKT_INTERNAL_API Compressor {
  public:
   // Returns null for Compression::none.
   static std::unique_ptr<Compressor> make(Compression compression);

@@ -14,7 +14,7 @@ namespace goakt::net {
 // Decompresses a stream, without I/O. Safe for untrusted input: a call produces no more output than
 // the caller provides space for, and zstd windows above 64 MiB are rejected, as in GoAkt. Uses 0.1
 // to 2.5 MiB of memory for streams of GoAkt nodes. Not thread-safe.
-class GOAKT_API Decompressor {
+class GOAKT_INTERNAL_API Decompressor {
  public:
   struct Progress {
     std::size_t consumed = 0;

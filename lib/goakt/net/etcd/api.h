@@ -18,7 +18,7 @@
 namespace goakt::etcd {
 
 // The events of a watch. Called on the thread of the watch, one at a time.
-class GOAKT_API WatchListener {
+class GOAKT_INTERNAL_API WatchListener {
  public:
   WatchListener() = default;
   WatchListener(const WatchListener&) = delete;
@@ -44,7 +44,7 @@ struct Renewal {
 
 // The requests to etcd that the store of a cluster makes. Client sends them to a server and
 // documents their errors; the simulator has a model of the server.
-class GOAKT_API Api {
+class GOAKT_INTERNAL_API Api {
  public:
   Api() = default;
   Api(const Api&) = delete;

@@ -24,7 +24,7 @@ namespace goakt::etcd {
 // rejects the request). After a lost connection, requests are repeated.
 //
 // Thread-safe. The program must ignore SIGPIPE.
-class GOAKT_API Client final : public Api {
+class GOAKT_INTERNAL_API Client final : public Api {
  public:
   explicit Client(Options options);
   // Lets all open calls fail. Must not be called by one of their functions.

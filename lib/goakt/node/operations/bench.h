@@ -43,13 +43,13 @@ struct BenchRequest {
 
 // A message with `size` bytes of data that actors of the kind handle; null stands for the built-in
 // actor. Error: invalid_message if the kind handles neither BytesValue nor StringValue.
-[[nodiscard]] GOAKT_API Result<Message> bench_message(const Kind* kind, std::size_t size);
+[[nodiscard]] GOAKT_INTERNAL_API Result<Message> bench_message(const Kind* kind, std::size_t size);
 
 // Runs the benchmark and sets the operation's result, a JSON object. Blocks until it has finished.
 // Errors: those of find_here, Spawner::spawn and Pid::ask; unhandled if the target did not handle
 // all messages.
-[[nodiscard]] GOAKT_API Status run_bench(const LocalNode& node, const Spawner& spawner,
-                                         const BenchRequest& request,
-                                         operations::Operation& operation);
+[[nodiscard]] GOAKT_INTERNAL_API Status run_bench(const LocalNode& node, const Spawner& spawner,
+                                                  const BenchRequest& request,
+                                                  operations::Operation& operation);
 
 }  // namespace goakt::operations

@@ -46,7 +46,7 @@ struct DrainRequest {
 // Calls block until the other members know the new state, for a second at most. They are refused
 // with drain_in_progress during a drain, and with wrong_state once the node is leaving.
 // Thread-safe.
-class GOAKT_API Drainer {
+class GOAKT_INTERNAL_API Drainer {
  public:
   // `parts` must outlive it.
   explicit Drainer(const Parts& parts) : parts_(parts) {}

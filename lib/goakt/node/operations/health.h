@@ -36,7 +36,7 @@ struct Check {
 
 // Tells whether a node has started, is alive, and is ready. Thread-safe, also while the node
 // starts.
-class GOAKT_API Health {
+class GOAKT_INTERNAL_API Health {
  public:
   // The arguments must outlive it.
   Health(const LocalNode& node, const Lifecycle& lifecycle, const plugin::Application& application)

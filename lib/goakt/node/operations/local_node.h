@@ -66,7 +66,7 @@ struct Cluster {
 
 // Who this node is, what it hosts, and how it reaches other nodes. It owns none of that, and
 // everything to which it refers must outlive it. Thread-safe.
-class GOAKT_API LocalNode {
+class GOAKT_INTERNAL_API LocalNode {
  public:
   // `client` is null if remoting is disabled.
   LocalNode(ActorSystem& system, const Kinds& kinds, std::string id,

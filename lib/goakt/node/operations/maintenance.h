@@ -15,7 +15,7 @@ namespace goakt::operations {
 // The parts with which operators take a member out of service and decide where actors run. A
 // coroutine on the bulk executor keeps the rules current and resumes rebalances. Thread-safe,
 // except for shut_down().
-class GOAKT_API Maintenance {
+class GOAKT_INTERNAL_API Maintenance {
  public:
   // Reads the rules and the states of the members.
   explicit Maintenance(Parts parts);

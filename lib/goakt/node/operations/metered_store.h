@@ -19,7 +19,7 @@
 namespace goakt::operations {
 
 // Passes all calls to another store, and counts their durations and errors. Thread-safe.
-class GOAKT_API MeteredStore final : public cluster::Store {
+class GOAKT_INTERNAL_API MeteredStore final : public cluster::Store {
  public:
   // The calls of one operation that have ended, including those that have failed.
   struct Calls {

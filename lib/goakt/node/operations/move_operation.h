@@ -42,15 +42,15 @@ struct MoveWork {
 // Moves actors as the work of an operation, until nothing is left to do or it is cancelled. In
 // every case, the result of the operation names each actor and what has become of it. Errors:
 // request_timeout at the deadline, and those of the functions of `work`.
-[[nodiscard]] GOAKT_API Status run_moves(Operation& operation, cluster::PlacementService& placement,
-                                         const MoveWork& work);
+[[nodiscard]] GOAKT_INTERNAL_API Status run_moves(Operation& operation,
+                                                  cluster::PlacementService& placement,
+                                                  const MoveWork& work);
 
 // Takes over a drain, a rebalance or a move whose process has failed. The new operation has the
 // same id and moves nothing: it waits for the relocation, reports what has become of each actor,
 // and fails. Returns null if there is no such operation. Blocks. Errors: those of the store and of
 // Operations::start.
-[[nodiscard]] GOAKT_API Result<OperationPtr> recover_moves(const std::string& id,
-                                                           Operations& operations,
-                                                           cluster::PlacementService& placement);
+[[nodiscard]] GOAKT_INTERNAL_API Result<OperationPtr> recover_moves(
+    const std::string& id, Operations& operations, cluster::PlacementService& placement);
 
 }  // namespace goakt::operations

@@ -30,8 +30,8 @@ enum class OperationState : std::uint8_t {
 };
 
 // The state as the admin API writes it: "running".
-GOAKT_API std::string_view to_string(OperationState state);
-GOAKT_API bool is_finished(OperationState state);
+GOAKT_INTERNAL_API std::string_view to_string(OperationState state);
+GOAKT_INTERNAL_API bool is_finished(OperationState state);
 
 // An item of an operation that failed.
 struct OperationFailure {
@@ -75,7 +75,7 @@ class Operations;
 
 // One operation. Its work reports progress from its own thread, while others inspect it, wait for
 // it and cancel it. Thread-safe.
-class GOAKT_API Operation {
+class GOAKT_INTERNAL_API Operation {
  public:
   const std::string& id() const { return id_; }
 
@@ -155,7 +155,7 @@ struct OperationRequest {
 // The long-running work of a node, for example benchmarks: see Operation. Each operation runs on a
 // thread of its own. Up to kAtOnce run at the same time, the others are queued. Finished operations
 // are kept for inspection. Thread-safe.
-class GOAKT_API Operations {
+class GOAKT_INTERNAL_API Operations {
  public:
   static constexpr std::size_t kKept = 1'000;
   static constexpr std::chrono::hours kKeptFor{24};

@@ -22,7 +22,7 @@ namespace goakt::operations {
 // runs one fails or stops working, another one continues with a new operation
 // (cluster::standby_delay). A drain of any member ends it. Thread-safe; all calls except
 // is_joining() wait for the store.
-class GOAKT_API Rebalancer {
+class GOAKT_INTERNAL_API Rebalancer {
  public:
   // `parts` must outlive it. The strand must be closed before it is destroyed.
   Rebalancer(const Parts& parts, coro::Strand& strand);

@@ -47,7 +47,7 @@ std::vector<ScheduleMove> move_schedules(const Parts& parts, const ScheduleScope
                                          const std::function<bool()>& is_cancelled);
 
 // Sets "schedules" and "schedulesTruncated" in a plan or a result, unless `moves` is empty.
-GOAKT_API void describe_schedule_moves(std::vector<ScheduleMove> moves, Json& document);
+GOAKT_INTERNAL_API void describe_schedule_moves(std::vector<ScheduleMove> moves, Json& document);
 // Logs the schedules that have not moved, for a node that stops.
 void log_ending_schedules(const std::vector<ScheduleMove>& moves, const Logger& log);
 

@@ -32,7 +32,7 @@ struct SpawnRequest {
 };
 
 // Spawns actors of registered kinds for operators. Thread-safe.
-class GOAKT_API Spawner {
+class GOAKT_INTERNAL_API Spawner {
  public:
   // The arguments must outlive it.
   Spawner(const LocalNode& node, cluster::ActorPlacer& placer) : node_(node), placer_(placer) {}

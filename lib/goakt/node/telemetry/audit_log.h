@@ -14,7 +14,7 @@ namespace goakt::telemetry {
 // The record of everything that changes a node, whichever way it came: through the admin API, from
 // another node, or as a signal. Its lines go to admin.audit-file, or to the log of the node if no
 // file is configured. Thread-safe.
-class GOAKT_API AuditLog {
+class GOAKT_INTERNAL_API AuditLog {
  public:
   explicit AuditLog(std::shared_ptr<LogSink> node_log);
 

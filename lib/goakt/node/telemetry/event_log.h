@@ -34,7 +34,7 @@ using AddEvent = std::function<void(std::string_view type, std::string actor, st
 //
 // Publishers pay for one bounded queue only: events are moved from it into the log by the threads
 // that read the log.
-class GOAKT_API EventLog {
+class GOAKT_INTERNAL_API EventLog {
  public:
   static constexpr std::size_t kKept = 8'192;  // events
 

@@ -12,7 +12,7 @@ namespace goakt::telemetry {
 
 // The log level of a node: the configured one, or an override that an operator has set, for a
 // limited time or until the next reload. Thread-safe.
-class GOAKT_API LogLevelControl {
+class GOAKT_INTERNAL_API LogLevelControl {
  public:
   // `timers` ends the overrides that have a time limit.
   LogLevelControl(Logger log, LogLevel configured, Executor timers);

@@ -25,7 +25,7 @@ struct LogLine {
 
 // A log sink that keeps the most recent lines in memory, for `goaktctl logs` and debug bundles,
 // and passes all lines on to another sink. Readers never block writers for long. Thread-safe.
-class GOAKT_API LogRing final : public LogSink {
+class GOAKT_INTERNAL_API LogRing final : public LogSink {
  public:
   static constexpr std::size_t kDefaultCapacity = 10'000;
 

@@ -11,6 +11,6 @@ namespace goakt::telemetry {
 //
 // Interrupts each thread for some microseconds with the signal SIGRTMIN + 9. A thread that blocks
 // the signal is listed without frames. Thread-safe; concurrent calls wait for each other.
-GOAKT_API std::string thread_stacks();
+GOAKT_INTERNAL_API std::string thread_stacks();
 
 }  // namespace goakt::telemetry

@@ -20,7 +20,7 @@
 namespace goakt::telemetry {
 
 // Where a collector accepts spans.
-struct GOAKT_API Collector {
+struct GOAKT_INTERNAL_API Collector {
   http::Address address;
   std::string path;
 
@@ -30,7 +30,7 @@ struct GOAKT_API Collector {
 
 // Sends spans to a collector by OTLP over HTTP, in batches, from a thread of its own. While the
 // collector is slow or down, the queue fills, and further spans are dropped. Thread-safe.
-class GOAKT_API TraceExporter final : public Tracer {
+class GOAKT_INTERNAL_API TraceExporter final : public Tracer {
  public:
   static constexpr std::size_t kMaxQueued = 8'192;
 

@@ -22,19 +22,19 @@ namespace goakt::schema {
 // descriptor set, is sent as bytes. `receiver` is the kind of the actor that will get the message,
 // if it is known. Errors: unhandled, before any parsing, if that kind has no handler for the type;
 // invalid_message with the path of the mistake, or if the type is unknown.
-[[nodiscard]] GOAKT_API Result<Message> message_from_json(const MessageTypes& types,
-                                                          std::string_view type,
-                                                          std::string_view json,
-                                                          const Kind* receiver = nullptr);
+[[nodiscard]] GOAKT_INTERNAL_API Result<Message> message_from_json(const MessageTypes& types,
+                                                                   std::string_view type,
+                                                                   std::string_view json,
+                                                                   const Kind* receiver = nullptr);
 // The same for protobuf's text format.
-[[nodiscard]] GOAKT_API Result<Message> message_from_text(const MessageTypes& types,
-                                                          std::string_view type,
-                                                          std::string_view text,
-                                                          const Kind* receiver = nullptr);
+[[nodiscard]] GOAKT_INTERNAL_API Result<Message> message_from_text(const MessageTypes& types,
+                                                                   std::string_view type,
+                                                                   std::string_view text,
+                                                                   const Kind* receiver = nullptr);
 // The same for serialized bytes. The type may be unknown: the bytes are then sent as they are.
-[[nodiscard]] GOAKT_API Result<Message> message_from_bytes(std::string_view type,
-                                                           std::string_view bytes,
-                                                           const Kind* receiver = nullptr);
+[[nodiscard]] GOAKT_INTERNAL_API Result<Message> message_from_bytes(std::string_view type,
+                                                                    std::string_view bytes,
+                                                                    const Kind* receiver = nullptr);
 
 // How an application has encoded a message.
 enum class Encoding : std::uint8_t { json, binary };
@@ -48,14 +48,12 @@ struct Validated {
 // Like message_from_json(), for a sender that is not trusted. Both encodings pass the same
 // validation before the message is created: it has no unknown field, enumerator or type at any
 // depth, has a JSON form, and takes at most `max_size` bytes of memory.
-[[nodiscard]] GOAKT_API Result<Validated> validated_message(const MessageTypes& types,
-                                                            std::string_view type,
-                                                            std::string_view content,
-                                                            Encoding encoding, std::size_t max_size,
-                                                            const Kind* receiver = nullptr);
+[[nodiscard]] GOAKT_INTERNAL_API Result<Validated> validated_message(
+    const MessageTypes& types, std::string_view type, std::string_view content, Encoding encoding,
+    std::size_t max_size, const Kind* receiver = nullptr);
 
 // Error: unhandled, which the functions above report, if the kind has no handler for the type.
-[[nodiscard]] GOAKT_API Status check_handled(std::string_view type, const Kind* receiver);
+[[nodiscard]] GOAKT_INTERNAL_API Status check_handled(std::string_view type, const Kind* receiver);
 
 // Whether JSON has the scalar, repeated and map fields whose values are the defaults.
 enum class Defaults : std::uint8_t { omitted, printed };
@@ -63,9 +61,8 @@ enum class Defaults : std::uint8_t { omitted, printed };
 // Converts a message to JSON. A message that has no JSON form, because its type or one that it
 // contains is unknown, becomes {"@type": name, "@raw": base64}; a C++ type without a wire format
 // becomes {"@type": name}.
-[[nodiscard]] GOAKT_API std::string json_from_message(const MessageTypes& types,
-                                                      const Message& message,
-                                                      Defaults defaults = Defaults::omitted);
+[[nodiscard]] GOAKT_INTERNAL_API std::string json_from_message(
+    const MessageTypes& types, const Message& message, Defaults defaults = Defaults::omitted);
 
 // What a message has that this node does not know. A newer version of its type may know it.
 struct UnknownParts {
@@ -81,10 +78,10 @@ struct Printed {
 };
 
 // As json_from_message(), but also says whether the result is complete.
-[[nodiscard]] GOAKT_API Printed print_message(const MessageTypes& types, const Message& message,
-                                              Defaults defaults);
+[[nodiscard]] GOAKT_INTERNAL_API Printed print_message(const MessageTypes& types,
+                                                       const Message& message, Defaults defaults);
 // Returns {"@type": name, "@raw": base64}, which loses nothing.
-[[nodiscard]] GOAKT_API std::string raw_json(const Message& message);
+[[nodiscard]] GOAKT_INTERNAL_API std::string raw_json(const Message& message);
 
 // Returns the body of a request to another service. Error: invalid_argument.
 [[nodiscard]] Result<std::string> print_json_request(const google::protobuf::Message& request);

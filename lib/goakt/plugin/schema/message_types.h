@@ -45,7 +45,7 @@ struct MessageTypeName {
 // those compiled into the process and its plugins, and those of descriptor sets, as written by
 // `protoc --include_imports --descriptor_set_out`. Compiled-in types have precedence. Immutable and
 // thread-safe.
-class GOAKT_API MessageTypes {
+class GOAKT_INTERNAL_API MessageTypes {
  public:
   // The maximum length of the name of a type, in bytes.
   static constexpr std::size_t kMaxName = 255;
@@ -89,7 +89,7 @@ using CurrentTypes = Guarded<std::shared_ptr<const MessageTypes>>;
 
 // Loads the descriptor sets in plugins.proto-dir. The default folder may be missing, a configured
 // one must exist. Error: invalid_argument.
-[[nodiscard]] GOAKT_API Result<std::shared_ptr<const MessageTypes>> load_types(
+[[nodiscard]] GOAKT_INTERNAL_API Result<std::shared_ptr<const MessageTypes>> load_types(
     const config::Settings& settings);
 
 }  // namespace goakt::schema

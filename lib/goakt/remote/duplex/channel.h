@@ -25,7 +25,7 @@ enum class Role : std::uint8_t { dialer, acceptor };
 
 // Gets what a Channel has received. Views are valid during the call, which may use the channel but
 // must not destroy it.
-class GOAKT_API Receiver {
+class GOAKT_INTERNAL_API Receiver {
  public:
   Receiver() = default;
   Receiver(const Receiver&) = delete;
@@ -46,7 +46,7 @@ class GOAKT_API Receiver {
 
 // One side of a duplex connection after the handshake: converts between bytes and messages, with
 // tables, chunks, credits and pings. It has no I/O and no clock. Not thread-safe.
-class GOAKT_API Channel {
+class GOAKT_INTERNAL_API Channel {
  public:
   static constexpr std::size_t kChunkSize = 256 * 1024;
   // The limit of queued_bytes().

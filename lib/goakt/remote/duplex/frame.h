@@ -60,14 +60,16 @@ struct Frame : FrameHeader {
 
 // Returns the first frame of a stream, or nullopt if it is not complete yet. Error:
 // invalid_remote_message as soon as its header has arrived and is invalid.
-[[nodiscard]] GOAKT_API Result<std::optional<Frame>> next_frame(std::string_view bytes,
-                                                                std::size_t max_body_size);
+[[nodiscard]] GOAKT_INTERNAL_API Result<std::optional<Frame>> next_frame(std::string_view bytes,
+                                                                         std::size_t max_body_size);
 
 // Writes kHeaderSize bytes to `to`.
-GOAKT_API void write_header(char* to, const FrameHeader& header, std::size_t body_size) noexcept;
-GOAKT_API void append_frame(wire::Buffer& out, const FrameHeader& header, std::string_view body);
+GOAKT_INTERNAL_API void write_header(char* to, const FrameHeader& header,
+                                     std::size_t body_size) noexcept;
+GOAKT_INTERNAL_API void append_frame(wire::Buffer& out, const FrameHeader& header,
+                                     std::string_view body);
 // Appends an ERROR frame. With the correlation 0, it concerns the connection.
-GOAKT_API void append_error(wire::Buffer& out, std::uint8_t lane, std::uint64_t correlation,
-                            const wire::RemoteError& error);
+GOAKT_INTERNAL_API void append_error(wire::Buffer& out, std::uint8_t lane,
+                                     std::uint64_t correlation, const wire::RemoteError& error);
 
 }  // namespace goakt::duplex

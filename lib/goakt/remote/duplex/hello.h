@@ -44,14 +44,14 @@ struct Hello {
 };
 
 // `type` is hello or hello_ack.
-GOAKT_API void append_hello(wire::Buffer& out, FrameType type, const Hello& hello);
+GOAKT_INTERNAL_API void append_hello(wire::Buffer& out, FrameType type, const Hello& hello);
 
 // Parses the first frame of the peer, which must have the given type. Limits of 0 become the
 // defaults. The error is the one with which an acceptor refuses the frame.
-[[nodiscard]] GOAKT_API tl::expected<Hello, wire::RemoteError> parse_hello(const Frame& frame,
-                                                                           FrameType type);
+[[nodiscard]] GOAKT_INTERNAL_API tl::expected<Hello, wire::RemoteError> parse_hello(
+    const Frame& frame, FrameType type);
 
 // Returns the parameters that both sides support, with the lane of `theirs`.
-GOAKT_API Hello negotiate(const Hello& ours, const Hello& theirs);
+GOAKT_INTERNAL_API Hello negotiate(const Hello& ours, const Hello& theirs);
 
 }  // namespace goakt::duplex

@@ -55,17 +55,17 @@ enum class MessageError : std::uint8_t {
 };
 
 // Parses a DATA or REPLY frame. The metadata and the payload are not checked.
-[[nodiscard]] GOAKT_API tl::expected<Message, MessageError> parse_message(
+[[nodiscard]] GOAKT_INTERNAL_API tl::expected<Message, MessageError> parse_message(
     const Frame& frame, const InboundTables& tables);
 
 // Appends the frame of a message up to its payload to `head`, and new table entries to `entries`.
-GOAKT_API void append_head(wire::Buffer& head, const Message& message, std::uint8_t lane,
-                           OutboundTables& tables, wire::Buffer& entries);
+GOAKT_INTERNAL_API void append_head(wire::Buffer& head, const Message& message, std::uint8_t lane,
+                                    OutboundTables& tables, wire::Buffer& entries);
 
 // Parses the payload of a message of the type kTellBatchType into `into`, which is cleared first.
 //
 //   u32 count | count * (sender | receiver | n | n * (key | value) | payload)
-[[nodiscard]] GOAKT_API tl::expected<void, MessageError> parse_tell_batch(
+[[nodiscard]] GOAKT_INTERNAL_API tl::expected<void, MessageError> parse_tell_batch(
     std::string_view payload, const InboundTables& tables, wire::Batch& into);
 
 }  // namespace goakt::duplex

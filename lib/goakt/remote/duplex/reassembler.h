@@ -16,7 +16,7 @@ namespace goakt::duplex {
 // received, never with an announced length.
 //
 //   first chunk: 0 | total length | data          later chunks: index | data
-class GOAKT_API Reassembler {
+class GOAKT_INTERNAL_API Reassembler {
  public:
   // The effect of a chunk. Both members are empty unless it has completed or been refused.
   struct Outcome {

@@ -18,7 +18,7 @@ enum class Order : std::uint8_t { keep, any };
 
 // The messages that wait for credit or for the socket. It cuts large ones into chunks, between
 // which the small ones pass.
-class GOAKT_API SendQueue {
+class GOAKT_INTERNAL_API SendQueue {
  public:
   // The frame of a message: `head` and then `payload`.
   struct Item {

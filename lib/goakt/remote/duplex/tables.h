@@ -22,7 +22,7 @@ enum class TableKind : std::uint8_t { address, type };
 inline constexpr std::size_t kTableSize = 8192;
 
 // The texts that this side has announced to the peer.
-class GOAKT_API OutboundTables {
+class GOAKT_INTERNAL_API OutboundTables {
  public:
   // Tables that are not enabled have no entries, for peers that lack them.
   OutboundTables(std::uint8_t lane, bool is_enabled) : lane_(lane), is_enabled_(is_enabled) {}
@@ -42,7 +42,7 @@ class GOAKT_API OutboundTables {
 };
 
 // The texts that the peer has announced.
-class GOAKT_API InboundTables {
+class GOAKT_INTERNAL_API InboundTables {
  public:
   struct Entry {
     std::string_view text = {};  // lives as long as the tables

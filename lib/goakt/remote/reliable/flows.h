@@ -38,7 +38,7 @@ struct FlowStatus {
 };
 
 // The running endpoints of one actor system. Thread-safe.
-class GOAKT_API Flows final : public internal::FlowHooks {
+class GOAKT_INTERNAL_API Flows final : public internal::FlowHooks {
  public:
   static Flows& of(const ActorSystem& system);
 

@@ -60,18 +60,18 @@ inline constexpr std::string_view kEmptyTellResponse(
 // Parse the complete body of a frame into `into`, which is cleared first; reuse it to avoid
 // allocations. On an error it is empty, so a corrupt batch has no effect. Error:
 // invalid_remote_message.
-[[nodiscard]] GOAKT_API Status parse_tell(std::string_view body, Batch& into);
-[[nodiscard]] GOAKT_API Status parse_ask(std::string_view body, Batch& into);
+[[nodiscard]] GOAKT_INTERNAL_API Status parse_tell(std::string_view body, Batch& into);
+[[nodiscard]] GOAKT_INTERNAL_API Status parse_ask(std::string_view body, Batch& into);
 // Returns the payloads of the replies, in the order of the asks.
-[[nodiscard]] GOAKT_API Status parse_ask_response(std::string_view body,
-                                                  std::vector<std::string_view>& into);
+[[nodiscard]] GOAKT_INTERNAL_API Status parse_ask_response(std::string_view body,
+                                                           std::vector<std::string_view>& into);
 
 // Writes one batch:
 //
 //   BatchWriter batch(out, kTellType);
 //   while (...) if (!*batch.add(sender, receiver, payload)) break;      // continue in a new batch
 //   batch.finish()
-class GOAKT_API BatchWriter {
+class GOAKT_INTERNAL_API BatchWriter {
  public:
   explicit BatchWriter(Buffer& out, std::string_view type = kTellType,
                        std::uint32_t max_frame_size = kLargestMaxFrameSize)
@@ -103,17 +103,20 @@ class GOAKT_API BatchWriter {
 };
 
 // Appends the response of an ask request, with one payload for each ask.
-[[nodiscard]] GOAKT_API Status
+[[nodiscard]] GOAKT_INTERNAL_API Status
 append_ask_response(Buffer& out, std::span<const OutgoingPayload> replies,
                     std::uint32_t max_frame_size = kLargestMaxFrameSize);
 
 // The duplex protocol sends an ask without a batch, but within the same limits. These functions
 // return the errors that BatchWriter::add and append_ask_response have for a single message.
 
-[[nodiscard]] GOAKT_API Status check_addresses(std::string_view sender, std::string_view receiver);
-[[nodiscard]] GOAKT_API Status check_ask_size(std::string_view sender, std::string_view receiver,
-                                              std::size_t metadata_size, std::size_t payload_size,
-                                              std::uint32_t max_frame_size);
-[[nodiscard]] GOAKT_API Status check_reply_size(std::size_t payload_size);
+[[nodiscard]] GOAKT_INTERNAL_API Status check_addresses(std::string_view sender,
+                                                        std::string_view receiver);
+[[nodiscard]] GOAKT_INTERNAL_API Status check_ask_size(std::string_view sender,
+                                                       std::string_view receiver,
+                                                       std::size_t metadata_size,
+                                                       std::size_t payload_size,
+                                                       std::uint32_t max_frame_size);
+[[nodiscard]] GOAKT_INTERNAL_API Status check_reply_size(std::size_t payload_size);
 
 }  // namespace goakt::wire

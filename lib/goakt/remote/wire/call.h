@@ -82,7 +82,7 @@ class Call;
 // Errors of all calls: those of the node, converted by from_remote(), among them address_not_found
 // for an actor that does not exist; unreachable, connection_lost, request_timeout and
 // invalid_response. A request that has timed out may still be executed.
-class GOAKT_API RpcClient {
+class GOAKT_INTERNAL_API RpcClient {
  public:
   virtual ~RpcClient() = default;
 

@@ -65,7 +65,7 @@ struct SequencedMessage {
 };
 
 // Returns true if the id of a SequencedMessage is valid UTF-8 and not blank.
-GOAKT_API bool is_valid_message_id(std::string_view id);
+GOAKT_INTERNAL_API bool is_valid_message_id(std::string_view id);
 
 // A command of reliable delivery: GoAkt's DeliveryEnvelope.
 struct DeliveryCommand {

@@ -13,9 +13,11 @@ class Duration;
 // back. Values beyond 292 years are clamped.
 namespace goakt::wire {
 
-GOAKT_API std::chrono::nanoseconds to_nanoseconds(std::int64_t seconds,
-                                                  std::int32_t nanos) noexcept;
-GOAKT_API std::chrono::nanoseconds to_nanoseconds(const google::protobuf::Duration& duration);
-GOAKT_API void set_duration(google::protobuf::Duration& duration, std::chrono::nanoseconds value);
+GOAKT_INTERNAL_API std::chrono::nanoseconds to_nanoseconds(std::int64_t seconds,
+                                                           std::int32_t nanos) noexcept;
+GOAKT_INTERNAL_API std::chrono::nanoseconds to_nanoseconds(
+    const google::protobuf::Duration& duration);
+GOAKT_INTERNAL_API void set_duration(google::protobuf::Duration& duration,
+                                     std::chrono::nanoseconds value);
 
 }  // namespace goakt::wire

@@ -46,7 +46,7 @@ struct Frame {
 // frame is not complete yet. A reader of a connection calls it in a loop and consumes each frame.
 // Error: invalid_remote_message as soon as the length of the frame is received and out of range;
 // the connection must then be closed, because no later frame can be found.
-[[nodiscard]] GOAKT_API Result<std::string_view> next_frame(
+[[nodiscard]] GOAKT_INTERNAL_API Result<std::string_view> next_frame(
     std::string_view bytes, std::uint32_t max_frame_size = kLargestMaxFrameSize);
 
 // If the metadata of a frame is corrupt, a server rejects the frame and a client reads it as a
@@ -54,14 +54,14 @@ struct Frame {
 enum class FrameKind : std::uint8_t { request, response };
 
 // Parses one complete frame. Error: invalid_remote_message; the connection must then be closed.
-[[nodiscard]] GOAKT_API Result<Frame> parse_frame(std::string_view bytes, FrameKind kind);
+[[nodiscard]] GOAKT_INTERNAL_API Result<Frame> parse_frame(std::string_view bytes, FrameKind kind);
 
 // Writes a frame whose body the caller appends piece by piece:
 //
 //   OpenFrame frame(out, name);
 //   ...append to out...
 //   frame.close(limit)
-class GOAKT_API OpenFrame {
+class GOAKT_INTERNAL_API OpenFrame {
  public:
   // Begins a plain frame.
   OpenFrame(Buffer& out, std::string_view type_name);
@@ -85,8 +85,8 @@ class GOAKT_API OpenFrame {
 };
 
 // Appends a frame with the given body, and with metadata unless it is null. Errors: as OpenFrame.
-[[nodiscard]] GOAKT_API Status append_frame(Buffer& out, const google::protobuf::MessageLite& body,
-                                            const Metadata* metadata = nullptr,
-                                            std::uint32_t max_frame_size = kLargestMaxFrameSize);
+[[nodiscard]] GOAKT_INTERNAL_API Status append_frame(
+    Buffer& out, const google::protobuf::MessageLite& body, const Metadata* metadata = nullptr,
+    std::uint32_t max_frame_size = kLargestMaxFrameSize);
 
 }  // namespace goakt::wire

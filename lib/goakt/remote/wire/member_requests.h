@@ -24,7 +24,7 @@ inline constexpr std::uint64_t kCordonedLoad = std::uint64_t{1} << 62;
 
 // Looks up an actor, which may run on another member of the node's cluster. With the id of a
 // datacenter, a goaktd outside of it responds with datacenter_record_not_found.
-struct GOAKT_API FindActor {
+struct GOAKT_INTERNAL_API FindActor {
   using Response = Address;
   std::string name;
   std::string datacenter = {};
@@ -33,27 +33,27 @@ struct GOAKT_API FindActor {
 
 // Gets RemoteAccess::has_actor of the node, on the connection of tells. For GoAkt (Go), an actor
 // that is suspended counts as paused.
-struct GOAKT_API HasActor {
+struct GOAKT_INTERNAL_API HasActor {
   using Response = bool;
   std::string name;
   Encoded<Response> encode(const HostPort& node) const;
 };
 
 // Gets the children of an actor or a guardian, in any order, except those with invalid addresses.
-struct GOAKT_API GetChildren {
+struct GOAKT_INTERNAL_API GetChildren {
   using Response = std::vector<Address>;
   std::string name;
   Encoded<Response> encode(const HostPort& node) const;
 };
 
 // Gets the number of actors on a member. Error: no_eligible_node if it accepts no more.
-struct GOAKT_API GetLoad {
+struct GOAKT_INTERNAL_API GetLoad {
   using Response = std::uint64_t;
   Encoded<Response> encode(const HostPort& node) const;
 };
 
 // Gets the kinds of actors that a member can run, in lower case.
-struct GOAKT_API GetKinds {
+struct GOAKT_INTERNAL_API GetKinds {
   using Response = std::vector<std::string>;
   Encoded<Response> encode(const HostPort& node) const;
 };
@@ -70,13 +70,13 @@ struct GrainLoad {
 };
 
 // Gets the load of each kind of grain that a goaktd has.
-struct GOAKT_API GetGrainLoads {
+struct GOAKT_INTERNAL_API GetGrainLoads {
   using Response = std::vector<GrainLoad>;
   Encoded<Response> encode(const HostPort& node) const;
 };
 
 // Lets a goaktd hand idle grains over to another member. Gets the number of those that have moved.
-struct GOAKT_API HandOverGrains {
+struct GOAKT_INTERNAL_API HandOverGrains {
   using Response = std::uint64_t;
 
   // One request moves no more than these.
@@ -98,7 +98,7 @@ struct NotRelocated {
 
 // Lets a member start actors of the node `departed` again, or a GoAkt (Go) member activate its
 // grains. Those that already run, on any node, count as started.
-struct GOAKT_API Relocate {
+struct GOAKT_INTERNAL_API Relocate {
   using Response = std::vector<NotRelocated>;
   std::string departed;
   std::vector<std::string> actors = {};
@@ -108,7 +108,7 @@ struct GOAKT_API Relocate {
 
 // Lets a goaktd continue actors that the node `source` has stopped. Gets for each of them whether
 // it has started.
-struct GOAKT_API TakeOver {
+struct GOAKT_INTERNAL_API TakeOver {
   struct Actor {
     std::string name;
     // The record as it is stored, the identity of the store, and the version there.
@@ -126,7 +126,7 @@ struct GOAKT_API TakeOver {
 
 // Lets a GoAkt (Go) member start an actor with the options in its record. The store must not have a
 // record of the name.
-struct GOAKT_API SpawnFromRecord {
+struct GOAKT_INTERNAL_API SpawnFromRecord {
   using Response = void;
   std::string record;
   // GoAkt then chooses the member itself.
@@ -135,7 +135,7 @@ struct GOAKT_API SpawnFromRecord {
 };
 
 // Tells a GoAkt (Go) member which actors the members must start again when this node has left.
-struct GOAKT_API AnnounceLeave {
+struct GOAKT_INTERNAL_API AnnounceLeave {
   using Response = void;
   std::string host;
   std::uint16_t remoting_port = 0;
@@ -145,35 +145,35 @@ struct GOAKT_API AnnounceLeave {
 };
 
 // Lets a goaktd look up these names again.
-struct GOAKT_API ForgetNames {
+struct GOAKT_INTERNAL_API ForgetNames {
   using Response = void;
   std::vector<std::string> names;
   Encoded<Response> encode(const HostPort& node) const;
 };
 
 // Passes an encoded CrashLog to a goaktd.
-struct GOAKT_API ShareCrashes {
+struct GOAKT_INTERNAL_API ShareCrashes {
   using Response = void;
   std::string log;
   Encoded<Response> encode(const HostPort& node) const;
 };
 
 // Passes the ids of grains to storage::EventWatchers::notify of a goaktd, and gets its result.
-struct GOAKT_API AnnounceEvents {
+struct GOAKT_INTERNAL_API AnnounceEvents {
   using Response = bool;
   std::vector<std::string> ids;
   Encoded<Response> encode(const HostPort& node) const;
 };
 
 // Passes an encoded report to KnownSingletons::receive of a goaktd.
-struct GOAKT_API ReportSingletons {
+struct GOAKT_INTERNAL_API ReportSingletons {
   using Response = void;
   std::string report;
   Encoded<Response> encode(const HostPort& node) const;
 };
 
 // Passes the encoded MemberStatus of this node to a goaktd, and gets that node's.
-struct GOAKT_API ExchangeStatus {
+struct GOAKT_INTERNAL_API ExchangeStatus {
   using Response = std::string;
   std::string status;
   Encoded<Response> encode(const HostPort& node) const;

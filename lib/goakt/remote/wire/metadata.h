@@ -27,13 +27,13 @@ struct Header {
 };
 
 // Returns the last header with the key, or null.
-GOAKT_API const Header* find_header(std::span<const Header> headers, std::string_view key);
+GOAKT_INTERNAL_API const Header* find_header(std::span<const Header> headers, std::string_view key);
 
 // Converts headers to a message's context, with keys in lower case, and back. Without headers, the
 // context is null. The returned headers are views into the context, and include its
 // attributes.
-GOAKT_API ContextRef context_of(std::span<const Header> headers);
-GOAKT_API std::vector<Header> headers_of(const MessageContext* context);
+GOAKT_INTERNAL_API ContextRef context_of(std::span<const Header> headers);
+GOAKT_INTERNAL_API std::vector<Header> headers_of(const MessageContext* context);
 
 // The header that carries MessageAttributes::caller. Only this spelling counts. GoAkt capitalizes
 // the keys of the headers that it propagates, so they never assert a caller.
@@ -41,9 +41,9 @@ inline constexpr std::string_view kCallerHeader = "goaktd-caller";
 
 // Returns true for the headers that carry attributes, in any case. They are no values of a context,
 // so a value can never turn into an attribute on the next node.
-GOAKT_API bool is_attribute_header(std::string_view key);
+GOAKT_INTERNAL_API bool is_attribute_header(std::string_view key);
 // Error: invalid_argument for a malformed caller.
-GOAKT_API Result<MessageAttributes> attributes_of(std::span<const Header> headers);
+GOAKT_INTERNAL_API Result<MessageAttributes> attributes_of(std::span<const Header> headers);
 
 // The metadata block of a request: propagated headers and the remaining time until its deadline. It
 // is a duration because the clocks of two nodes differ. A negative one means that the deadline had
@@ -52,7 +52,7 @@ GOAKT_API Result<MessageAttributes> attributes_of(std::span<const Header> header
 //   u16 count | count * (u16 length, key, u16 length, value) | i64 remaining nanoseconds, 0 = none
 //
 // The headers are views: into the block after parse(), into the caller's strings for write().
-struct GOAKT_API Metadata {
+struct GOAKT_INTERNAL_API Metadata {
   std::vector<Header> headers;
   std::optional<std::chrono::nanoseconds> remaining;
 

@@ -10,7 +10,7 @@ namespace goakt::wire {
 
 // A message of discovery through NATS. The bytes are those of GoAkt. It is not part of the adapter,
 // because the code that protoc generates must exist once in a process.
-struct GOAKT_API NatsMessage {
+struct GOAKT_INTERNAL_API NatsMessage {
   enum class Kind {
     // The sender has started or leaves. GoAkt does not send the former and ignores both.
     joined,

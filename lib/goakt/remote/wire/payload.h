@@ -24,7 +24,7 @@ namespace goakt::wire {
 // A message whose serialized size is known, and which write() serializes directly into the buffer
 // that is sent. It refers to the message, which must neither change nor be destroyed before
 // write().
-class GOAKT_API OutgoingPayload {
+class GOAKT_INTERNAL_API OutgoingPayload {
  public:
   // Bytes that already are a payload: a sentinel or a forwarded one. raw_view() does not copy them.
   static OutgoingPayload raw(std::string bytes);
@@ -76,6 +76,6 @@ struct NamedPayload {
 
 // Returns nullopt if the payload does not have the layout of a frame, like sentinels. Ignores bytes
 // after its length.
-GOAKT_API std::optional<NamedPayload> read_named(std::string_view payload) noexcept;
+GOAKT_INTERNAL_API std::optional<NamedPayload> read_named(std::string_view payload) noexcept;
 
 }  // namespace goakt::wire

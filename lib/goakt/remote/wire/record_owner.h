@@ -10,7 +10,7 @@ namespace goakt::wire {
 // The node and the session that the record of an actor or a grain names. Refers to its bytes.
 struct RecordOwner {
   // Takes HOST:PORT.
-  GOAKT_API void set_node(std::string_view host_port);
+  GOAKT_INTERNAL_API void set_node(std::string_view host_port);
 
   std::string_view host = {};
   std::uint64_t port = 0;
@@ -20,7 +20,7 @@ struct RecordOwner {
 
 // These read an encoded internalpb.Actor and internalpb.Grain without allocating. They accept any
 // bytes, and ignore what follows an invalid field.
-GOAKT_API RecordOwner owner_of_actor(std::string_view record);
-GOAKT_API RecordOwner owner_of_grain(std::string_view record);
+GOAKT_INTERNAL_API RecordOwner owner_of_actor(std::string_view record);
+GOAKT_INTERNAL_API RecordOwner owner_of_grain(std::string_view record);
 
 }  // namespace goakt::wire

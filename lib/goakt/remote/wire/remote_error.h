@@ -52,20 +52,20 @@ inline constexpr std::string_view kErrorType = "internalpb.Error";
 
 // Converts an error to a response. The second form is for requests that use another code for the
 // error than the table of the first form.
-GOAKT_API RemoteError to_remote(const Error& error);
-GOAKT_API RemoteError to_remote(RemoteCode code, const Error& error);
+GOAKT_INTERNAL_API RemoteError to_remote(const Error& error);
+GOAKT_INTERNAL_API RemoteError to_remote(RemoteCode code, const Error& error);
 // Converts an error to a response to a goaktd, from which from_remote() restores the same error.
 // Its code is always internal_error, so that an error of an actor cannot be mistaken for a
 // statement of its node, such as not_found.
-GOAKT_API RemoteError to_remote_whole(const Error& error);
+GOAKT_INTERNAL_API RemoteError to_remote_whole(const Error& error);
 
 // Converts a response to the error in its chain, or else to the one that GoAkt's client reports for
 // it. If the code alone determines that (for example not_found), the text of the peer becomes its
 // hint.
-GOAKT_API Error from_remote(const RemoteError& error);
+GOAKT_INTERNAL_API Error from_remote(const RemoteError& error);
 
 // Write a frame of type kErrorType, and parse its body.
-[[nodiscard]] GOAKT_API Status append_error(Buffer& out, const RemoteError& error);
-[[nodiscard]] GOAKT_API Result<RemoteError> parse_error(std::string_view body);
+[[nodiscard]] GOAKT_INTERNAL_API Status append_error(Buffer& out, const RemoteError& error);
+[[nodiscard]] GOAKT_INTERNAL_API Result<RemoteError> parse_error(std::string_view body);
 
 }  // namespace goakt::wire

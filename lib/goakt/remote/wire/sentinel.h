@@ -50,16 +50,16 @@ struct AsyncResponse {
 using Sentinel = std::variant<PoisonPill, Terminated, AsyncRequest, AsyncResponse, DeliveryCommand>;
 
 // Returns nullopt if the payload is not a sentinel, or an invalid one.
-GOAKT_API std::optional<Sentinel> parse_sentinel(std::string_view payload);
+GOAKT_INTERNAL_API std::optional<Sentinel> parse_sentinel(std::string_view payload);
 
-GOAKT_API OutgoingPayload encode(const PoisonPill& pill);
-GOAKT_API OutgoingPayload encode(const Terminated& terminated);
+GOAKT_INTERNAL_API OutgoingPayload encode(const PoisonPill& pill);
+GOAKT_INTERNAL_API OutgoingPayload encode(const Terminated& terminated);
 // Error: invalid_message if the message is not a protobuf message, or if `reply_to` does not match
 // `reply_kind`.
-[[nodiscard]] GOAKT_API Result<OutgoingPayload> encode(const AsyncRequest& request);
-[[nodiscard]] GOAKT_API Result<OutgoingPayload> encode(const AsyncResponse& response);
+[[nodiscard]] GOAKT_INTERNAL_API Result<OutgoingPayload> encode(const AsyncRequest& request);
+[[nodiscard]] GOAKT_INTERNAL_API Result<OutgoingPayload> encode(const AsyncResponse& response);
 // Error: invalid_message if the command lacks required fields, because its receiver would reject
 // it.
-[[nodiscard]] GOAKT_API Result<OutgoingPayload> encode(const DeliveryCommand& command);
+[[nodiscard]] GOAKT_INTERNAL_API Result<OutgoingPayload> encode(const DeliveryCommand& command);
 
 }  // namespace goakt::wire

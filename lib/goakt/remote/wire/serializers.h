@@ -33,7 +33,7 @@ enum class UnknownTypes : std::uint8_t { refuse, keep };
 //
 // Corresponds to the serializers of GoAkt's remote configuration. Register all types before the
 // node starts; after that, the object is thread-safe.
-class GOAKT_API Serializers {
+class GOAKT_INTERNAL_API Serializers {
  public:
   // Error: invalid_argument if the name is empty, or if the name or the type is registered already.
   template <class M>

@@ -24,7 +24,7 @@ inline constexpr std::string_view kSinkEndpoint = "sink-ref-";
 inline constexpr std::string_view kSinkSubscriber = "sink-sub-";
 
 // Returns true if the address is that of an actor that gets the elements of a stream.
-GOAKT_API bool is_stream_reader(std::string_view address);
+GOAKT_INTERNAL_API bool is_stream_reader(std::string_view address);
 
 struct StreamSubscribe {
   std::string stream;
@@ -70,8 +70,8 @@ struct StreamError {
   std::string text;
   std::vector<std::uint8_t> frame = {};  // of an internalpb.Error with the whole chain
 
-  GOAKT_API static StreamError of(std::string stream, const Error& error);
-  GOAKT_API Error error() const;
+  GOAKT_INTERNAL_API static StreamError of(std::string stream, const Error& error);
+  GOAKT_INTERNAL_API Error error() const;
 
   static constexpr auto fields =
       describe(field("StreamID", &StreamError::stream), field("Err", &StreamError::text),

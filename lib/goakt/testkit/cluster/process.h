@@ -65,7 +65,7 @@ std::string address_of(Machine machine);
 //
 // It must exist until the world is closed: events refer to it, and the test may keep its handles.
 // The functions that return a Status run the world while they wait.
-class GOAKT_API Process {
+class GOAKT_INTERNAL_API Process {
  public:
   // `site` must outlive it.
   Process(Site& site, Machine machine);

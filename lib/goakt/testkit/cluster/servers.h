@@ -18,7 +18,7 @@ namespace goakt::testkit {
 class Servers {
  public:
   // `world` must outlive it. `clock` is that of the world.
-  GOAKT_API Servers(World& world, const std::shared_ptr<FakeClock>& clock);
+  GOAKT_INTERNAL_API Servers(World& world, const std::shared_ptr<FakeClock>& clock);
   Servers(const Servers&) = delete;
   Servers& operator=(const Servers&) = delete;
 

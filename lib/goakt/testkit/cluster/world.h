@@ -54,7 +54,7 @@ class ConnectionFaults {
 
 // Runs the turns of several seeded actor systems, and the events between them, on one clock. The
 // seed decides which of those that are due comes next. Turns take no time.
-class GOAKT_API World {
+class GOAKT_INTERNAL_API World {
  public:
   using Task = net::Function<void()>;
 

@@ -45,7 +45,7 @@ class Watch {
 // datacenter_record_conflict (the record has another version), datacenter_record_not_found,
 // invalid_argument, and those of the server's client, after which it is unknown whether a write was
 // applied. Calls block until the server responds or their timeout has elapsed. Thread-safe.
-class GOAKT_API ControlPlane {
+class GOAKT_INTERNAL_API ControlPlane {
  public:
   // Receives the changes of a watch, on the thread of that watch.
   using Listener = std::function<void(const Event&)>;

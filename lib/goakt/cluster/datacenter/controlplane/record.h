@@ -45,10 +45,10 @@ struct Datacenter {
 enum class State : std::uint8_t { registered = 1, active = 2, draining = 3, inactive = 4 };
 
 // Returns the name of the state, for logs and the admin API.
-GOAKT_API std::string_view to_string(State state);
+GOAKT_INTERNAL_API std::string_view to_string(State state);
 
 // What the control plane keeps about one datacenter. Plain value.
-struct GOAKT_API Record {
+struct GOAKT_INTERNAL_API Record {
   // The key of the record; see Datacenter::id.
   std::string id;
   // The name, location and labels of the datacenter.

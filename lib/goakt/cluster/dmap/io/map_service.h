@@ -29,7 +29,7 @@ struct MapServiceOptions {
 };
 
 // Runs a Member on real sockets, on a thread of its own. Thread-safe.
-class GOAKT_API MapService {
+class GOAKT_INTERNAL_API MapService {
  public:
   // Listens, and holds up all requests until start(). Errors: address_in_use, invalid_argument and
   // others of the network.

@@ -50,7 +50,7 @@ struct MemberlistServiceOptions {
 //
 // Thread-safe. The results of asynchronous calls are passed to `done` exactly once, on the
 // service's thread, unless the service was stopped before the call.
-class GOAKT_API MemberlistService {
+class GOAKT_INTERNAL_API MemberlistService {
  public:
   using Done = std::function<void(const CallDone&)>;
 

@@ -25,7 +25,7 @@ struct MemberInfo;
 // The status of this node, and what the other goaktd have reported about theirs. Two members
 // exchange their statuses when they meet and after each change, so a cluster at rest sends nothing.
 // The list of failed members travels with the statuses. Thread-safe.
-class GOAKT_API MemberStates : public std::enable_shared_from_this<MemberStates> {
+class GOAKT_INTERNAL_API MemberStates : public std::enable_shared_from_this<MemberStates> {
  public:
   MemberStatus own() const;
   // The same with only the state, the weight and the impairments, which need no allocation.

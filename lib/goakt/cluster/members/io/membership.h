@@ -98,7 +98,7 @@ inline constexpr std::size_t kStoreIdLength = 8;
 
 // Checks that gossip can carry the system's name and the description of the node. Error:
 // invalid_argument.
-[[nodiscard]] GOAKT_API Status check_node(const NodeMeta& node);
+[[nodiscard]] GOAKT_INTERNAL_API Status check_node(const NodeMeta& node);
 
 // Information about a member, for tools.
 struct MemberInfo {
@@ -136,11 +136,11 @@ struct MemberInfo {
 
 // Sets the health of the members, which begin with the oldest. For `split_off`, see
 // SplitBrainStatus::inactive.
-GOAKT_API void set_health(std::vector<MemberInfo>& members,
-                          const std::vector<std::string>& split_off = {});
+GOAKT_INTERNAL_API void set_health(std::vector<MemberInfo>& members,
+                                   const std::vector<std::string>& split_off = {});
 
 // What names and placement need of the membership. In a TestCluster, it does not come from gossip.
-class GOAKT_API MemberList {
+class GOAKT_INTERNAL_API MemberList {
  public:
   virtual ~MemberList() = default;
 
@@ -169,7 +169,7 @@ class GOAKT_API MemberList {
 //
 // For as long as it runs, it contacts the seeds at which no member is present, and members that
 // have failed (JoinPolicy). Thread-safe.
-class GOAKT_API Membership final : public MemberList {
+class GOAKT_INTERNAL_API Membership final : public MemberList {
  public:
   // Starts gossip: other members can join this one, which contacts the seeds. Call join() next.
   // Errors: address_in_use, invalid_argument.

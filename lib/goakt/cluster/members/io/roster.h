@@ -19,7 +19,7 @@ class MemberStates;
 
 // The members as operators see them: unlike in gossip, one that has failed remains until it is
 // dealt with (FailedMembers). Placement, the quorum and routing do not use it. Thread-safe.
-class GOAKT_API Roster {
+class GOAKT_INTERNAL_API Roster {
  public:
   // `membership` and `client` must outlive it.
   Roster(const Membership& membership, std::shared_ptr<MemberStates> states,

@@ -34,7 +34,7 @@ namespace goakt::cluster {
 //
 // It is an option of the actor system, so it exists before the node has joined the cluster. Until
 // open() and after close(), claims and lookups fail with cluster_quorum. Thread-safe.
-class GOAKT_API ActorDirectory final : public Directory {
+class GOAKT_INTERNAL_API ActorDirectory final : public Directory {
  public:
   ActorDirectory();
   ~ActorDirectory() override;

@@ -21,7 +21,7 @@ class ActorSystem;
 namespace goakt::cluster {
 
 // Connects the Mover of a node to its actors and the network. Thread-safe.
-class GOAKT_API ActorMover {
+class GOAKT_INTERNAL_API ActorMover {
  public:
   // `system` and the executor `bulk` must outlive it. The directory must be open.
   ActorMover(ActorSystem& system, Executor bulk, PlacementDependencies cluster);

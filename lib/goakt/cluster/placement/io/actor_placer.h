@@ -22,7 +22,7 @@ class ActorSystem;
 namespace goakt::cluster {
 
 // Runs spawn_actor() on the thread of the caller, with remoting and the runtime. Thread-safe.
-class GOAKT_API ActorPlacer final : public Placer {
+class GOAKT_INTERNAL_API ActorPlacer final : public Placer {
  public:
   // Spawns a top-level actor on this node. Error: actor_already_exists if the name is taken.
   using SpawnHere = std::function<Result<Pid>(std::string_view name, std::string_view kind,

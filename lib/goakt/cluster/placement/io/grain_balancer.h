@@ -25,7 +25,7 @@ namespace goakt::cluster {
 // - This node has lost its database, and another member has not. It evacuates its durable grains.
 //
 // Thread-safe.
-class GOAKT_API GrainBalancer {
+class GOAKT_INTERNAL_API GrainBalancer {
  public:
   struct Options {
     // In grains per second. With 0, grains are not spread.

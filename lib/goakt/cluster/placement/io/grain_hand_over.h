@@ -24,7 +24,7 @@ namespace goakt::cluster {
 //
 // A grain is handed over by an ordinary deactivation. Its messages return to its queue, and
 // GrainPlacer finds their next node. Thread-safe, and no function blocks.
-class GOAKT_API GrainHandOver : public std::enable_shared_from_this<GrainHandOver> {
+class GOAKT_INTERNAL_API GrainHandOver : public std::enable_shared_from_this<GrainHandOver> {
  public:
   // Gets the number of grains that were activated on another member.
   using Done = std::function<void(std::uint64_t moved)>;

@@ -19,7 +19,7 @@ class AddressCache;
 //
 // It is a port of the actor system, so it exists before the node has joined the cluster. Until
 // open() and after close(), its calls fail with cluster_quorum. Thread-safe.
-class GOAKT_API GrainPlacer final : public GrainDirectory {
+class GOAKT_INTERNAL_API GrainPlacer final : public GrainDirectory {
  public:
   GrainPlacer();
   ~GrainPlacer() override;

@@ -21,7 +21,7 @@ class PlacementService;
 //
 // A failure of the store does not fail the operation: the next call writes what is missing. All
 // calls wait for the store. Not thread-safe.
-class GOAKT_API MoveJournal {
+class GOAKT_INTERNAL_API MoveJournal {
  public:
   struct Contents {
     JournalHeader header;

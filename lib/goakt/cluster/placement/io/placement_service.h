@@ -39,7 +39,7 @@ class Store;
 //
 // Remoting needs it before the node has joined. Until open() and after close(), there are no
 // members, and calls fail with system_shutting_down. Thread-safe.
-class GOAKT_API PlacementService final : public remote::PlacementHandler {
+class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandler {
  public:
   // All of these must exist until close().
   struct Cluster {

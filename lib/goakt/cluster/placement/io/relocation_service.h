@@ -25,7 +25,7 @@ class Relocator;
 struct RelocatorOptions;
 
 // Runs the Relocator of a node, and publishes what it does. Thread-safe.
-class GOAKT_API RelocationService {
+class GOAKT_INTERNAL_API RelocationService {
  public:
   // `system` must outlive it. `bulk` runs the relocator.
   RelocationService(ActorSystem& system, Executor bulk, PlacementDependencies cluster);

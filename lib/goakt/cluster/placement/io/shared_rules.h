@@ -20,7 +20,7 @@ struct StoreEntry;
 // The store can replace or lose the entry: the map keeps only the later one when two clusters
 // merge, and etcd can be restored. So each member merges what it reads into its copy, and writes
 // back what the store lacks.
-class GOAKT_API SharedRules {
+class GOAKT_INTERNAL_API SharedRules {
  public:
   using Change = std::function<bool(PlacementRules&)>;
 

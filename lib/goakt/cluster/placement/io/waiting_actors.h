@@ -22,7 +22,7 @@ struct WaitingActor {
 // Lets operators find and remove such actors. No node owns their records, so any member can do
 // that in the store, where the relocator finds the result. All calls block, and fail with
 // cluster_quorum if the store does not respond. Thread-safe.
-class GOAKT_API WaitingActors {
+class GOAKT_INTERNAL_API WaitingActors {
  public:
   explicit WaitingActors(std::shared_ptr<Store> store) : store_(std::move(store)) {}
 

@@ -20,7 +20,7 @@ namespace goakt::cluster {
 
 // A Store in etcd. Reads are linearizable, also while the network is partitioned. A ttl is a lease
 // of etcd.
-class GOAKT_API EtcdStore : public Store {
+class GOAKT_INTERNAL_API EtcdStore : public Store {
  public:
   // All keys begin with `prefix`, which separates the clusters that share an etcd. Does not connect
   // before the first call.

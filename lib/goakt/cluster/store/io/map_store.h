@@ -31,11 +31,11 @@ namespace goakt::cluster {
 inline constexpr std::string_view kMapName = "goakt.dmap";
 
 // Returns the partition of a key in that map.
-GOAKT_API std::size_t partition_of_key(std::size_t partitions, std::string_view key);
+GOAKT_INTERNAL_API std::size_t partition_of_key(std::size_t partitions, std::string_view key);
 
 // For dmap::Config::group_of: the records of actors and of grains are grouped by their OwnerLabel.
-GOAKT_API std::optional<dmap::EntryGroup> group_of_record(std::string_view key,
-                                                          std::string_view value);
+GOAKT_INTERNAL_API std::optional<dmap::EntryGroup> group_of_record(std::string_view key,
+                                                                   std::string_view value);
 
 struct MapStoreOptions {
   // The number of partitions of the map.
@@ -55,7 +55,7 @@ struct MapStoreOptions {
 // The member that owns a partition decides about its entries, so reads return the latest write and
 // conditional writes are atomic, as long as all members agree about the owners. They do not while
 // the network is partitioned; entries can then be lost, or have two values. It cannot watch.
-class GOAKT_API MapStore final : public Store {
+class GOAKT_INTERNAL_API MapStore final : public Store {
  public:
   // Sends an encoded request to the own member, as dmap::MapService::call does.
   using Send = std::function<void(std::string request, Duration timeout, Callback<dmap::Reply>)>;

@@ -13,7 +13,7 @@ namespace goakt::http {
 //
 // It has its own parser, because that of cpp-httplib rejects most IPv6 addresses and does not
 // support Unix sockets.
-struct GOAKT_API Address {
+struct GOAKT_INTERNAL_API Address {
   // Path of the Unix socket. Empty for TCP.
   std::string unix_path;
   std::string host;

@@ -42,7 +42,7 @@ struct Request {
   std::optional<PossibleStream> stream = {};  // for Client::send()
 };
 
-struct GOAKT_API Response {
+struct GOAKT_INTERNAL_API Response {
   int status = 0;
   std::vector<Header> headers;
   std::string body;
@@ -71,7 +71,7 @@ struct Tls {
 // `connection_lost` and `request_timeout` (it is unknown whether the server has processed the
 // request), `permission_denied` (the server has rejected the client's certificate),
 // `invalid_argument` (a file of `Tls` cannot be read).
-class GOAKT_API Client {
+class GOAKT_INTERNAL_API Client {
  public:
   struct Timeouts {
     std::chrono::milliseconds connect{5'000};
@@ -115,9 +115,9 @@ class GOAKT_API Client {
 
 // Returns an error of Client for the log of a node. The hints of the original ones name flags of
 // goaktctl.
-GOAKT_API Error with_node_hint(const Error& error);
+GOAKT_INTERNAL_API Error with_node_hint(const Error& error);
 
 // Percent-encodes a path segment or a query value.
-GOAKT_API std::string encode(std::string_view text);
+GOAKT_INTERNAL_API std::string encode(std::string_view text);
 
 }  // namespace goakt::http
