@@ -50,10 +50,10 @@ if(NOT PROJECT_IS_TOP_LEVEL)
   return()
 endif()
 
-# Everything but the tests: what `scripts/demo` needs and what is installed.
+# What is installed, and the examples that most tests use.
 get_property(product GLOBAL PROPERTY GOAKT_PRODUCT)
-list(REMOVE_ITEM product chat shop trips)  # scripts/demo does not use them.
-add_custom_target(product DEPENDS goakt_shared ${product})
+list(REMOVE_ITEM product chat shop trips)  # These are built by name.
+add_custom_target(product DEPENDS goakt_testkit_library ${product})
 
 if(GOAKT_TESTS)
   add_subdirectory(tests)

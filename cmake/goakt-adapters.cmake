@@ -3,7 +3,7 @@
 # build.
 #
 # It does not link the runtime, so that no process gets that twice. Link it in front
-# of `node` or `daemon`, which decide between the components and libgoakt.
+# of the components or of libgoakt.
 include_guard(GLOBAL)
 
 find_package(PkgConfig REQUIRED)

@@ -72,12 +72,12 @@ function(goakt_warnings target)
   endif()
 endfunction()
 
-# The target NAME, whose only purpose is to precompile cmake/precompiled.h for others.
+# The target NAME, whose only purpose is to precompile cmake/precompiled.h, and further headers, for others.
 function(goakt_precompiled_header name)
   file(CONFIGURE OUTPUT ${name}.cc CONTENT "")
   add_library(${name} OBJECT ${CMAKE_CURRENT_BINARY_DIR}/${name}.cc)
   goakt_warnings(${name})  # -Wpedantic changes macros
-  target_precompile_headers(${name} PRIVATE ${PROJECT_SOURCE_DIR}/cmake/precompiled.h)
+  target_precompile_headers(${name} PRIVATE ${PROJECT_SOURCE_DIR}/cmake/precompiled.h ${ARGN})
 endfunction()
 
 # Sets up a target of ours: warnings, and the precompiled header goakt_pch or the one that is named.

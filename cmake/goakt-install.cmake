@@ -6,7 +6,7 @@ include(CMakePackageConfigHelpers)
 
 set(package_folder ${CMAKE_INSTALL_LIBDIR}/cmake/goakt)
 
-install(TARGETS goakt_shared EXPORT goakt-targets
+install(TARGETS goakt_library goakt_testkit_library EXPORT goakt-targets
         LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR}
                 COMPONENT libgoakt2 NAMELINK_COMPONENT libgoakt-dev
         ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT libgoakt-dev
@@ -19,12 +19,12 @@ install(EXPORT goakt-targets NAMESPACE goakt:: DESTINATION ${package_folder}
 # A static libgoakt.a leaves linking what its folders use to its users.
 set(GOAKT_STATIC_PACKAGES "")
 if(NOT BUILD_SHARED_LIBS)
-  get_property(external GLOBAL PROPERTY GOAKT_LIBRARY_EXTERNAL)
+  get_target_property(external goakt_library LINK_LIBRARIES)
   foreach(target IN LISTS external)
     string(REGEX REPLACE "::.*" "" package ${target})
     string(REGEX REPLACE "^SQLite$" "SQLite3" package ${package})  # has the target SQLite::SQLite3
     # A plain name is a library of the linker's own path.
-    if(target MATCHES "::" AND NOT package MATCHES "^(PkgConfig|Threads)$")
+    if(target MATCHES "::" AND NOT package MATCHES "^(PkgConfig|Threads|tl)$")
       list(APPEND GOAKT_STATIC_PACKAGES ${package})
     endif()
   endforeach()

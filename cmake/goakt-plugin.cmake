@@ -1,6 +1,9 @@
 # goakt_protobuf and goakt_add_plugin: used by this project and installed for plugins built outside.
 include_guard(GLOBAL)
 
+set(GOAKT_PRECOMPILED_HEADERS <goakt/goakt.h> <google/protobuf/wrappers.pb.h>
+    CACHE INTERNAL "The headers on which the sources of plugins spend most of their time")
+
 # goakt_protobuf(target a.proto ... [PROTO_PATH folder ...]): adds the generated code of .proto files to
 # a target. It compiles without the target's warnings.
 #
@@ -67,11 +70,12 @@ function(goakt_proto_root result file)
   endforeach()
 endfunction()
 
-# goakt_add_plugin(NAME bank SOURCES ... [PROTOS ...] [PROTO_PATH ...] [LINK ...]): a shared object
-# that `goaktd --plugins.load=FILE` loads. It links libgoakt.so, never the runtime a second time.
-# PROTOS and PROTO_PATH are those of goakt_protobuf.
+# goakt_add_plugin(NAME bank SOURCES ... [PROTOS ...] [PROTO_PATH ...] [LINK ...] [PRECOMPILE]): a shared
+# object that `goaktd --plugins.load=FILE` loads. It links libgoakt.so, never the runtime a second time.
+# PROTOS and PROTO_PATH are those of goakt_protobuf. PRECOMPILE compiles the headers of goakt and protobuf
+# once, which makes the first build longer and halves the time of each small source.
 function(goakt_add_plugin)
-  cmake_parse_arguments(arg "" "NAME" "SOURCES;PROTOS;PROTO_PATH;LINK" ${ARGN})
+  cmake_parse_arguments(arg "PRECOMPILE" "NAME" "SOURCES;PROTOS;PROTO_PATH;LINK" ${ARGN})
   add_library(${arg_NAME} MODULE ${arg_SOURCES})
   set_target_properties(${arg_NAME} PROPERTIES PREFIX "" CXX_VISIBILITY_PRESET hidden
                                                VISIBILITY_INLINES_HIDDEN ON)
@@ -80,9 +84,11 @@ function(goakt_add_plugin)
     goakt_protobuf(${arg_NAME} ${arg_PROTOS} PROTO_PATH ${arg_PROTO_PATH})
   endif()
   if(PROJECT_NAME STREQUAL "goakt")  # an example or a test of this project
-    goakt_compile(${arg_NAME})
+    goakt_compile(${arg_NAME} goakt_plugin_pch)
     set_target_properties(${arg_NAME} PROPERTIES
                           LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/plugins)
+  elseif(arg_PRECOMPILE)
+    target_precompile_headers(${arg_NAME} PRIVATE ${GOAKT_PRECOMPILED_HEADERS})
   endif()
   set_property(GLOBAL APPEND PROPERTY GOAKT_PRODUCT ${arg_NAME})
 endfunction()

@@ -1,92 +1,44 @@
-# The product's kinds of targets: component (a folder of lib/goakt), libgoakt itself, program.
+# The product's kinds of targets: component (a folder of lib/goakt), library and program.
 #
-# One process must hold one runtime. So whatever runs a node (goaktd, plugins, benchmarks) links
-# libgoakt, and only unit tests and goaktctl link components directly. A component says where it
-# stands:
-#   (nothing)       part of libgoakt
-#   NOT_IN_LIBRARY  outside, links what it needs statically (goaktctl's side)
-#   ON_LIBRARY      outside, above the runtime: what is in libgoakt it gets from there (admin, daemon)
+# One process must hold one runtime. So whatever loads plugins or is loaded (goaktd, plugins) links the
+# installed libraries, and only tests and goaktctl link components directly.
 include_guard(GLOBAL)
 
-define_property(TARGET PROPERTY GOAKT_PLACE)
-
-# The targets behind names of components; `on_library`: names inside libgoakt become libgoakt.
-function(goakt_resolve out on_library)
-  set(targets "")
-  foreach(name IN LISTS ARGN)
-    string(REGEX REPLACE "^goakt::" "" plain ${name})
-    string(REPLACE "/" "_" plain ${plain})
-    set(target goakt_${plain})
-    if(NOT TARGET ${target})
-      list(APPEND targets ${name})  # a package's target, or a component without sources yet
-      if(NOT TARGET ${name})
-        message(VERBOSE "goakt: no target ${name} (yet)")
-        list(POP_BACK targets)
-      endif()
-      continue()
-    endif()
-    get_target_property(place ${target} GOAKT_PLACE)
-    if(on_library AND place STREQUAL "IN_LIBRARY")
-      set(target goakt_shared)
-    endif()
-    list(APPEND targets ${target})
-  endforeach()
-  list(REMOVE_DUPLICATES targets)
-  set(${out} ${targets} PARENT_SCOPE)
-endfunction()
-
-# goakt_component(NAME actor            the folder under lib/goakt, e.g. admin/client
-#                 [SOURCES ...]         default: *.cc and internal/*.cc of the folder
-#                 [DEPENDS base ...]    components (the arrows of docs/layers.txt)
-#                 [EXTERNAL ...]        packages that only .cc files use
-#                 [PUBLIC_EXTERNAL ...] packages that our public headers include
-#                 [PROTOS ...]          .proto files, relative to the folder
-#                 [NOT_IN_LIBRARY | ON_LIBRARY])
+# goakt_component(NAME actor              the static library goakt_actor, of all sources below the folder
+#                 [EXCEPT nats ...]       subfolders that belong to another target
+#                 [UNITS "a|b" ...]       subfolders or modules that form a translation unit of their own
+#                 [DEPENDS base ...]      components
+#                 [EXTERNAL ...]          packages that only .cc files use
+#                 [PUBLIC_EXTERNAL ...])  packages that our public headers include
+#
+# In a unity build, the other sources are one translation unit. Each further unit instantiates the same
+# templates again, so UNITS is only for code that is linked alone or that takes more than a minute.
 function(goakt_component)
-  cmake_parse_arguments(arg "NOT_IN_LIBRARY;ON_LIBRARY" "NAME"
-                        "SOURCES;DEPENDS;EXTERNAL;PUBLIC_EXTERNAL;PROTOS" ${ARGN})
+  cmake_parse_arguments(arg "" "NAME" "EXCEPT;UNITS;DEPENDS;EXTERNAL;PUBLIC_EXTERNAL" ${ARGN})
   if(arg_UNPARSED_ARGUMENTS)
     message(FATAL_ERROR "goakt_component(${arg_NAME}): what is ${arg_UNPARSED_ARGUMENTS}?")
   endif()
-  if(NOT arg_SOURCES)
-    file(GLOB arg_SOURCES CONFIGURE_DEPENDS *.cc internal/*.cc)
-  endif()
+  file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.cc)
+  foreach(folder IN LISTS arg_EXCEPT)
+    list(FILTER sources EXCLUDE REGEX "^${folder}/")
+  endforeach()
+  set_source_files_properties(${sources} PROPERTIES UNITY_GROUP ${arg_NAME})
+  foreach(unit IN LISTS arg_UNITS)
+    set(members ${sources})
+    list(FILTER members INCLUDE REGEX "^(${unit})[/.]")
+    string(REGEX MATCH "^[a-z_]+" name ${unit})
+    set_source_files_properties(${members} PROPERTIES UNITY_GROUP ${name})
+  endforeach()
 
-  string(REPLACE "/" "_" plain ${arg_NAME})
-  set(target goakt_${plain})
-  set(scope PUBLIC)
-  if(arg_SOURCES)
-    add_library(${target} STATIC ${arg_SOURCES})
-    goakt_compile(${target})
-    target_link_libraries(${target} PRIVATE ${arg_EXTERNAL})
-  else()
-    set(scope INTERFACE)
-    add_library(${target} INTERFACE)
-  endif()
-
-  set(place IN_LIBRARY)
-  if(arg_ON_LIBRARY)
-    set(place ON_LIBRARY)
-  elseif(arg_NOT_IN_LIBRARY)
-    set(place NOT_IN_LIBRARY)
-  endif()
-  set_target_properties(${target} PROPERTIES GOAKT_PLACE ${place})
-
-  goakt_resolve(depends ${arg_ON_LIBRARY} ${arg_DEPENDS})
-  target_link_libraries(${target} ${scope} ${depends} ${arg_PUBLIC_EXTERNAL})
-  target_include_directories(${target} ${scope} ${PROJECT_SOURCE_DIR}/lib
-                                               ${PROJECT_BINARY_DIR}/include)
+  set(target goakt_${arg_NAME})
+  add_library(${target} STATIC ${sources})
+  goakt_compile(${target})
+  set_target_properties(${target} PROPERTIES UNITY_BUILD_MODE GROUP GOAKT_EXTERNAL "${arg_EXTERNAL}"
+                                             GOAKT_PUBLIC_EXTERNAL "${arg_PUBLIC_EXTERNAL}")
+  list(TRANSFORM arg_DEPENDS PREPEND goakt_)
+  target_link_libraries(${target} PUBLIC ${arg_DEPENDS} ${arg_PUBLIC_EXTERNAL} PRIVATE ${arg_EXTERNAL})
+  target_include_directories(${target} PUBLIC ${PROJECT_SOURCE_DIR}/lib ${PROJECT_BINARY_DIR}/include)
   add_dependencies(${target} goakt_generated_headers)
-  if(arg_PROTOS)
-    goakt_protobuf(${target} ${arg_PROTOS})
-    goakt_protobuf_unity(${target})
-  endif()
-
-  if(place STREQUAL "IN_LIBRARY")
-    set_property(GLOBAL APPEND PROPERTY GOAKT_LIBRARY_COMPONENTS ${target})
-    set_property(GLOBAL APPEND PROPERTY GOAKT_LIBRARY_EXTERNAL ${arg_EXTERNAL})
-    set_property(GLOBAL APPEND PROPERTY GOAKT_LIBRARY_PUBLIC_EXTERNAL ${arg_PUBLIC_EXTERNAL})
-  endif()
 endfunction()
 
 # Compiles the code that protoc generates for the target as one file. CMake's unity build cannot do
@@ -109,29 +61,29 @@ function(goakt_protobuf_unity target)
   set_source_files_properties(${unity} PROPERTIES COMPILE_OPTIONS -w OBJECT_DEPENDS "${sources}")
 endfunction()
 
-# libgoakt.so of all components so far (a static libgoakt.a with BUILD_SHARED_LIBS=OFF).
-# goakt-headers.cmake lists its installed headers.
+# goakt_library(NAME testkit FILE goakt-testkit COMPONENTS ...): the installed library goakt::NAME, whose
+# target is FILE_library. BUILD_SHARED_LIBS decides whether it is shared.
 function(goakt_library)
-  get_property(components GLOBAL PROPERTY GOAKT_LIBRARY_COMPONENTS)
-  get_property(external GLOBAL PROPERTY GOAKT_LIBRARY_EXTERNAL)
-  get_property(public_external GLOBAL PROPERTY GOAKT_LIBRARY_PUBLIC_EXTERNAL)
-  list(REMOVE_DUPLICATES external)
-  list(REMOVE_DUPLICATES public_external)
-
-  add_library(goakt_shared)  # shared or static: BUILD_SHARED_LIBS
-  # Calls inside the library go straight to their target; nobody interposes our functions.
-  target_link_options(goakt_shared PRIVATE LINKER:-Bsymbolic-functions)
-  add_library(goakt::goakt ALIAS goakt_shared)
-  foreach(component IN LISTS components)
-    get_target_property(type ${component} TYPE)
-    if(type STREQUAL "STATIC_LIBRARY")
-      # The objects themselves, so that registrations by static objects are never dropped.
-      target_sources(goakt_shared PRIVATE $<TARGET_OBJECTS:${component}>)
-    endif()
+  cmake_parse_arguments(arg "" "NAME;FILE" "COMPONENTS" ${ARGN})
+  string(REPLACE "-" "_" target ${arg_FILE}_library)
+  add_library(${target})
+  add_library(goakt::${arg_NAME} ALIAS ${target})
+  foreach(component IN LISTS arg_COMPONENTS)
+    # The objects themselves, so that registrations by static objects are never dropped.
+    target_sources(${target} PRIVATE $<TARGET_OBJECTS:goakt_${component}>)
+    get_target_property(external goakt_${component} GOAKT_EXTERNAL)
+    get_target_property(public_external goakt_${component} GOAKT_PUBLIC_EXTERNAL)
+    target_link_libraries(${target} PUBLIC ${public_external} PRIVATE ${external})
   endforeach()
-  set_target_properties(goakt_shared PROPERTIES
-    OUTPUT_NAME goakt EXPORT_NAME goakt LINKER_LANGUAGE CXX
+  # Calls inside the library go straight to their target; nobody interposes our functions.
+  target_link_options(${target} PRIVATE LINKER:-Bsymbolic-functions)
+  set_target_properties(${target} PROPERTIES
+    OUTPUT_NAME ${arg_FILE} EXPORT_NAME ${arg_NAME} LINKER_LANGUAGE CXX INSTALL_RPATH "$ORIGIN"
     VERSION ${PROJECT_VERSION} SOVERSION ${PROJECT_VERSION_MAJOR})
+endfunction()
+
+# Gives libgoakt its headers: those that goakt-headers.cmake lists, and the generated ones.
+function(goakt_library_headers)
   set(build_id ${PROJECT_BINARY_DIR}/include/goakt/base/build_id.h)
   foreach(proto goakt/durable/activities/activity.proto goakt/durable/storage/delivery_failed.proto)
     goakt_public_protobuf(proto_header ${proto})
@@ -140,11 +92,10 @@ function(goakt_library)
   endforeach()
   goakt_build_id(${build_id} ${GOAKT_PLUGIN_HEADERS} ${public_protos})
   add_custom_target(goakt_generated_headers DEPENDS ${build_id} ${proto_headers})
-  target_sources(goakt_shared PUBLIC
+  target_sources(goakt_library PUBLIC
     FILE_SET HEADERS BASE_DIRS ${PROJECT_SOURCE_DIR}/lib ${PROJECT_BINARY_DIR}/include
     FILES ${GOAKT_LIBRARY_HEADERS} ${build_id} ${proto_headers})
-  target_compile_features(goakt_shared PUBLIC cxx_std_20)
-  target_link_libraries(goakt_shared PUBLIC ${public_external} PRIVATE ${external})
+  target_compile_features(goakt_library PUBLIC cxx_std_20)
 endfunction()
 
 # The header with GOAKT_BUILD_ID, "goakt/base/build_id.h". The id changes when a declaration in one
@@ -203,21 +154,12 @@ function(goakt_program)
   set_property(GLOBAL APPEND PROPERTY GOAKT_PRODUCT ${arg_NAME})
 endfunction()
 
-# Links components, taking care that no process gets the runtime twice.
+# Links components, by the names of their folders, and other targets or libraries.
 function(goakt_link target)
-  set(on_library FALSE)
   foreach(name IN LISTS ARGN)
-    string(REGEX REPLACE "^goakt::" "" plain ${name})
-    string(REPLACE "/" "_" plain ${plain})
-    if(plain STREQUAL "goakt" OR plain STREQUAL "goakt_shared")
-      set(on_library TRUE)
-    elseif(TARGET goakt_${plain})
-      get_target_property(place goakt_${plain} GOAKT_PLACE)
-      if(place STREQUAL "ON_LIBRARY")
-        set(on_library TRUE)
-      endif()
+    if(TARGET goakt_${name})
+      set(name goakt_${name})
     endif()
+    target_link_libraries(${target} PRIVATE ${name})
   endforeach()
-  goakt_resolve(targets ${on_library} ${ARGN})
-  target_link_libraries(${target} PRIVATE ${targets})
 endfunction()

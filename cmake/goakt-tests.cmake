@@ -21,8 +21,8 @@ target_compile_definitions(goakt_test_options INTERFACE DOCTEST_CONFIG_SUPER_FAS
 # Optimizing a test takes longer than running it.
 target_compile_options(goakt_test_options INTERFACE $<$<CONFIG:Debug>:-O0>)
 
-goakt_precompiled_header(goakt_test_pch)
-target_link_libraries(goakt_test_pch PRIVATE goakt_test_options)
+goakt_precompiled_header(goakt_test_pch ${GOAKT_PRECOMPILED_HEADERS})
+target_link_libraries(goakt_test_pch PRIVATE goakt_test_options goakt_base)
 
 add_library(goakt_test_main OBJECT tests/main.cc)
 target_link_libraries(goakt_test_main PRIVATE goakt_test_options)

@@ -15,6 +15,8 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <random>
+#include <ranges>
 #include <set>
 #include <span>
 #include <sstream>

@@ -53,7 +53,8 @@ set(CPACK_DEBIAN_LIBGOAKT2_DESCRIPTION "GoAkt actor system - shared library
 The actor runtime for goaktd, its plugins, and programs that embed an actor
 system or a whole node.")
 file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/shlibs "libgoakt 2 libgoakt2 (>= ${PROJECT_VERSION})\n"
-                                              "libgoakt-daemon 2 libgoakt2 (>= ${PROJECT_VERSION})\n")
+                                              "libgoakt-daemon 2 libgoakt2 (>= ${PROJECT_VERSION})\n"
+                                              "libgoakt-testkit 2 libgoakt2 (>= ${PROJECT_VERSION})\n")
 file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/triggers "activate-noawait ldconfig\n")
 set(CPACK_DEBIAN_LIBGOAKT2_PACKAGE_CONTROL_EXTRA
     "${CMAKE_CURRENT_BINARY_DIR}/shlibs;${CMAKE_CURRENT_BINARY_DIR}/triggers")

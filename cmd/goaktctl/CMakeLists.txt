@@ -20,14 +20,14 @@ file(GLOB sources CONFIGURE_DEPENDS *.cc */*.cc)
 list(FILTER sources EXCLUDE REGEX "/main[.]cc$")
 add_library(goakt_ctl STATIC ${sources})
 goakt_compile(goakt_ctl)
-target_link_libraries(goakt_ctl PUBLIC goakt_admin_client goakt_archive goakt_config
+set_target_properties(goakt_ctl PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
+target_link_libraries(goakt_ctl PUBLIC goakt_admin_client goakt_config
                       PRIVATE CLI11::CLI11 tomlplusplus::tomlplusplus goakt_jq Threads::Threads)
 target_include_directories(goakt_ctl PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} PRIVATE ${generated})
 target_compile_definitions(goakt_ctl PUBLIC GOAKTCTL_VERSION="${PROJECT_VERSION}")
 # The program mostly waits for responses, so optimizing all of it would cost compile time only.
 target_compile_options(goakt_ctl PRIVATE $<$<CONFIG:Release>:-O1>)
 goakt_program(NAME goaktctl SOURCES main.cc LINK goakt_ctl INSTALL)
-set_source_files_properties(cli.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # compiles long enough alone
 
 install(FILES ${completions}/goaktctl.bash RENAME goaktctl
         DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions COMPONENT goaktctl)

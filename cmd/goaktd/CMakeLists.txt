@@ -1,15 +1,9 @@
-find_package(Protobuf REQUIRED)
-
 # goakt::daemon, the library of run_node(): all that goaktd has beyond libgoakt.
-add_library(goakt_daemon_library run_node.cc demo_kinds.cc)
-add_library(goakt::daemon ALIAS goakt_daemon_library)
+goakt_library(NAME daemon FILE goakt-daemon COMPONENTS server)
+target_sources(goakt_daemon_library PRIVATE run_node.cc demo_kinds.cc)
 goakt_compile(goakt_daemon_library)
-goakt_link(goakt_daemon_library adapters daemon protobuf::libprotobuf)
-target_link_libraries(goakt_daemon_library PUBLIC goakt_shared)
+target_link_libraries(goakt_daemon_library PRIVATE goakt::adapters PUBLIC goakt::goakt)
 target_link_options(goakt_daemon_library PRIVATE LINKER:--exclude-libs,ALL)
-set_target_properties(goakt_daemon_library PROPERTIES
-  OUTPUT_NAME goakt-daemon EXPORT_NAME daemon INSTALL_RPATH "$ORIGIN"
-  VERSION ${PROJECT_VERSION} SOVERSION ${PROJECT_VERSION_MAJOR})
 if(BUILD_SHARED_LIBS)
   install(TARGETS goakt_daemon_library EXPORT goakt-targets
           LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR}

@@ -1,8 +1,20 @@
-# Lower layers first (docs/layers.txt).
-goakt_add_subdirectories(
-  base archive problem config message state state/sqlite state/postgres actor stream router testkit wire net
-  delivery/core delivery duplex remoting stream/refs data client gossip gossip/io dmap dmap/io backend/http backend/etcd discovery cluster/store
-  cluster/members cluster/names cluster/go cluster/placement cluster controlplane datacenter/core
-  datacenter observe node testkit/cluster httpd rest admin/client admin api daemon)
+find_package(Boost 1.81 CONFIG REQUIRED)  # Asio of 1.74 lacks what net/ needs
+find_package(CURL 7.87 REQUIRED)
+find_package(fmt CONFIG REQUIRED)
+find_package(nlohmann_json 3.11 CONFIG REQUIRED)
+find_package(OpenSSL REQUIRED)
+find_package(PkgConfig REQUIRED)
+find_package(Protobuf REQUIRED)
+find_package(ZLIB REQUIRED)
+find_library(GOAKT_RE2 re2 REQUIRED)
+pkg_check_modules(cpp-httplib REQUIRED IMPORTED_TARGET GLOBAL cpp-httplib)
 
-goakt_library()
+# Each folder uses only those before it (docs/layers.txt).
+set(runtime base config net actor durable stream remote cluster plugin node)
+goakt_add_subdirectories(${runtime} server testkit)
+
+goakt_library(NAME goakt FILE goakt COMPONENTS ${runtime})
+goakt_library_headers()
+
+goakt_precompiled_header(goakt_plugin_pch ${GOAKT_PRECOMPILED_HEADERS})
+target_link_libraries(goakt_plugin_pch PRIVATE goakt_base)

@@ -1,4 +1,4 @@
-goakt_test_program(NAME test_stress CONCURRENT SOURCES *.cc LINK actor)
+goakt_test_program(NAME test_stress CONCURRENT SOURCES *.cc LINK node)
 file(GLOB files CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.cc)
 foreach(file IN LISTS files)
   string(REPLACE _stress.cc "" topic ${file})

@@ -1,12 +1,14 @@
 # unit_tests(PROGRAM FOLDERS ... [SOURCES ...] LINK ... [CONCURRENT]): one program for these folders,
-# and the test unit.FOLDER for each of them.
+# and a test for each of them: cluster/dmap is unit.cluster.dmap.
 function(unit_tests program)
   cmake_parse_arguments(arg "CONCURRENT" "" "FOLDERS;SOURCES;LINK" ${ARGN})
   list(FILTER ARGN INCLUDE REGEX "^CONCURRENT$")
   list(TRANSFORM arg_FOLDERS APPEND /*.cc OUTPUT_VARIABLE sources)
   goakt_test_program(NAME ${program} ${ARGN} SOURCES ${sources} ${arg_SOURCES} LINK ${arg_LINK})
   foreach(folder IN LISTS arg_FOLDERS)
-    goakt_doctest(NAME unit.${folder} ${ARGN} PROGRAM ${program} FILES ${folder}/*)
+    file(GLOB files ${folder}/*.cc ${folder}/*.h)  # a pattern of doctest would match subfolders too
+    string(REPLACE / . name ${folder})
+    goakt_doctest(NAME unit.${name} ${ARGN} PROGRAM ${program} FILES ${files})
   endforeach()
 endfunction()
 
@@ -14,8 +16,8 @@ endfunction()
 set(harness baseline benchmark budget child goal_table goals json machine options program results)
 list(TRANSFORM harness REPLACE ".+" "${PROJECT_SOURCE_DIR}/bench/harness/\\0.cc")
 
-unit_tests(test_unit FOLDERS base config datacenter dmap observe wire schema node testkit
-           LINK node router testkit/cluster protobuf::libprotobuf)
+unit_tests(test_unit FOLDERS base config remote/wire cluster/datacenter cluster/dmap plugin node node/telemetry testkit
+           LINK testkit)
 if(GOAKT_JEMALLOC AND NOT GOAKT_SANITIZE)
   goakt_doctest(NAME unit.base.jemalloc PROGRAM test_unit FILES base/memory_test.cc)
   set_property(TEST unit.base.jemalloc APPEND PROPERTY ENVIRONMENT LD_PRELOAD=${GOAKT_JEMALLOC_LIBRARY})
@@ -24,32 +26,28 @@ endif()
 unit_tests(test_unit_tools FOLDERS bench goaktctl SOURCES ${harness}
            LINK ctl nlohmann_json::nlohmann_json PkgConfig::cpp-httplib)
 
-unit_tests(test_unit_actor CONCURRENT FOLDERS actor LINK actor)
+unit_tests(test_unit_actor CONCURRENT FOLDERS actor LINK testkit)
 # g++ 12 gives coroutines of two files the same internal names.
 set_source_files_properties(actor/coroutine_codegen_test.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
-unit_tests(test_unit_state CONCURRENT FOLDERS state SOURCES ../interop/server_process.cc
-           LINK testkit stream state/sqlite state/postgres protobuf::libprotobuf SQLite::SQLite3 PostgreSQL::PostgreSQL)
-goakt_protobuf(test_unit_state state/queries.proto PROTO_PATH state)
-
-unit_tests(test_unit_router CONCURRENT FOLDERS router stream data LINK router data stream/refs testkit protobuf::libprotobuf)
-
 # This program replaces malloc.
-unit_tests(test_unit_actor_memory FOLDERS actor_memory LINK actor)
+unit_tests(test_unit_actor_memory FOLDERS actor/memory LINK node)
 
-unit_tests(test_unit_network CONCURRENT FOLDERS net duplex remoting gossip_io dmap_io discovery
-           LINK adapters node protobuf::libprotobuf OpenSSL::SSL)
-unit_tests(test_unit_client CONCURRENT FOLDERS client LINK client protobuf::libprotobuf)
+unit_tests(test_unit_durable CONCURRENT FOLDERS durable SOURCES ../interop/server_process.cc
+           LINK testkit SQLite::SQLite3 PostgreSQL::PostgreSQL)
+goakt_protobuf(test_unit_durable durable/queries.proto PROTO_PATH durable)
 
-unit_tests(test_unit_cluster_core FOLDERS cluster_core delivery_core
-           LINK cluster/placement delivery/core protobuf::libprotobuf)
-unit_tests(test_unit_cluster CONCURRENT FOLDERS cluster
-           SOURCES cluster_core/memory_store.cc cluster_core/store_contract.cc
-           LINK cluster protobuf::libprotobuf)
+unit_tests(test_unit_stream CONCURRENT FOLDERS stream cluster/crdt LINK testkit)
 
-# These use libgoakt, as goaktd does.
-unit_tests(test_unit_daemon CONCURRENT FOLDERS httpd admin daemon SOURCES net/raw_socket.cc
-           LINK adapters daemon admin/client protobuf::libprotobuf PkgConfig::cpp-httplib OpenSSL::SSL)
+unit_tests(test_unit_network CONCURRENT
+           FOLDERS net remote/duplex remote cluster/gossip cluster/dmap/io cluster/discovery
+           LINK adapters testkit OpenSSL::SSL)
+unit_tests(test_unit_client CONCURRENT FOLDERS remote/client LINK node)
+
+unit_tests(test_unit_cluster CONCURRENT FOLDERS cluster/core remote/reliable cluster LINK testkit)
+
+unit_tests(test_unit_server CONCURRENT FOLDERS net/http server/admin server/daemon SOURCES net/raw_socket.cc
+           LINK adapters server testkit admin_client PkgConfig::cpp-httplib OpenSSL::SSL)
 
 # The classes and test cases of the guides, and the classes with which the tutorial ends.
 set(compile_docs ${PROJECT_SOURCE_DIR}/scripts/checks/compile_docs.py)
@@ -60,7 +58,7 @@ add_custom_command(OUTPUT ${extracted}/pages.h ${extracted}/messages.cc DEPENDS 
                    COMMAND Python3::Interpreter ${compile_docs} ${guides} -o ${extracted})
 set_source_files_properties(${extracted}/messages.cc PROPERTIES COMPILE_OPTIONS -w)
 goakt_test_program(NAME test_unit_guides SOURCES guides/*.cc ${extracted}/pages.h ${extracted}/messages.cc
-                   LINK goakt::goakt protobuf::libprotobuf)
+                   LINK goakt::testkit protobuf::libprotobuf)
 target_include_directories(test_unit_guides SYSTEM PRIVATE ${extracted})
 goakt_command_test(NAME unit.guides COMMAND test_unit_guides)
 

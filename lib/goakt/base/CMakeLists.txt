@@ -1,6 +1,4 @@
-# Global: libgoakt links what its folders use.
-find_package(fmt CONFIG REQUIRED GLOBAL)
-find_package(nlohmann_json 3.11 CONFIG REQUIRED GLOBAL)
-file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cc)
-goakt_component(NAME base SOURCES ${sources} EXTERNAL fmt::fmt nlohmann_json::nlohmann_json
+find_package(LibArchive REQUIRED)
+goakt_component(NAME base
+                EXTERNAL fmt::fmt LibArchive::LibArchive nlohmann_json::nlohmann_json OpenSSL::Crypto
                 PUBLIC_EXTERNAL tl::expected Threads::Threads)

@@ -1,6 +1,3 @@
-# The subfolders io/, which connect the other components to the network and the runtime, topics/ and events/.
-find_package(Protobuf REQUIRED)
-file(GLOB sources CONFIGURE_DEPENDS topics/*.cc events/*.cc */io/*.cc */io/internal/*.cc)
-goakt_component(NAME cluster SOURCES ${sources}
-                DEPENDS remoting cluster/placement gossip/io dmap/io backend/etcd
-                EXTERNAL protobuf::libprotobuf)
+# xxHash is a header-only dependency of dmap/hash.cc.
+goakt_component(NAME cluster UNITS "gossip|crdt|datacenter|discovery|dmap" DEPENDS config remote
+                EXTERNAL fmt::fmt OpenSSL::Crypto protobuf::libprotobuf ${GOAKT_RE2} ZLIB::ZLIB)

@@ -1,1 +1,1 @@
-goakt_component(NAME stream DEPENDS actor)
+goakt_component(NAME stream DEPENDS durable)

@@ -1,2 +1,4 @@
-find_package(Protobuf REQUIRED)
-goakt_component(NAME testkit DEPENDS actor EXTERNAL protobuf::libprotobuf)
+goakt_component(NAME testkit DEPENDS node EXTERNAL protobuf::libprotobuf)
+
+goakt_library(NAME testkit FILE goakt-testkit COMPONENTS testkit)
+target_link_libraries(goakt_testkit_library PUBLIC goakt::goakt)

@@ -1,8 +1,7 @@
 # The test runs a short sweep. To run a longer one:
 #   build/release/tests/test_sim_data --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
-goakt_simulation(data LINK data gossip cluster/members protobuf::libprotobuf SWEEP 30)
-target_link_libraries(goakt_simulation_data PRIVATE goakt_wire protobuf::libprotobuf)
+goakt_simulation(data 30)
 goakt_command_test(NAME sim.data.long LONG TIMEOUT 1800 COMMAND test_sim_data --sweep 5000 --jobs 2)
 
 set(replicator cluster/crdt/core/replicator.cc)
@@ -15,4 +14,4 @@ goakt_planted_fault(any-reply-confirms cluster/crdt/core/exchanges.cc
 goakt_planted_fault(tombstones-timed-by-wall-clock cluster/crdt/core/messages.cc
   "tombstone.has_age_nanos()" "false")
 
-goakt_fault_tests(data LINK faulty_data faulty_values goakt_cluster_members goakt_gossip)
+goakt_fault_tests(data)

@@ -1,7 +1,7 @@
 # The test runs a short sweep. To run a longer one:
 #   build/release/tests/test_sim_datacenters --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
-goakt_simulation(datacenters LINK datacenter/core gossip cluster/members base SWEEP 100)
+goakt_simulation(datacenters 100)
 
 set(controller cluster/datacenter/core/controller.cc)
 set(view cluster/datacenter/core/view.cc)
@@ -30,4 +30,4 @@ goakt_planted_fault(clocks-compared ${view}
 goakt_planted_fault(lease-ignored ${view}
   "entry.record.lease_expiry <= clock_.wall()" "false")
 
-goakt_fault_tests(datacenters LINK faulty_datacenter goakt_cluster_members goakt_gossip)
+goakt_fault_tests(datacenters)

@@ -1,5 +1,5 @@
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
-goakt_simulation(delivery LINK delivery/core gossip cluster/members base SWEEP 200)
+goakt_simulation(delivery 200)
 goakt_command_test(NAME sim.delivery.long LONG COMMAND test_sim_delivery --sweep 5000)
 
 set(producer remote/reliable/core/producer.cc)
@@ -12,4 +12,4 @@ goakt_planted_fault(busy-worker-not-probed ${producer}
 goakt_planted_fault(idle-consumer-is-quiet ${consumer} "std::exchange(has_traffic_, false)" "true")
 goakt_planted_fault(confirmed-in-new-session ${consumer} "taken_ == Taken::current" "false")
 
-goakt_fault_tests(delivery LINK faulty_delivery goakt_cluster_members goakt_gossip)
+goakt_fault_tests(delivery)

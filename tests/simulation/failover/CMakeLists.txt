@@ -1,10 +1,10 @@
 # The test runs a short sweep. To run a longer one:
 #   build/release/tests/test_sim_failover --sweep 5000 [--moves]
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
-list(APPEND sources ../map/connections.cc ../map/node.cc ../names/store.cc ${etcd_model}
+list(APPEND sources ../map/connections.cc ../map/node.cc ../names/store.cc
      ../moves/ledger.cc ../moves/messages.cc ../moves/runtime.cc ../moves/workload.cc
      ${PROJECT_SOURCE_DIR}/lib/goakt/cluster/store/io/map_store.cc)
-goakt_simulation(failover LINK goakt_simulation_etcd gossip dmap/io cluster/placement base SWEEP 14)
+goakt_simulation(failover 14)
 goakt_sweep(sim.failover.moves failover 12 --moves)
 # The two members that see a crash know different incarnations of the node.
 goakt_command_test(NAME sim.failover.missed-refutation COMMAND test_sim_failover --seed 9366)
@@ -46,4 +46,4 @@ goakt_planted_fault(singleton-not-admitted cluster/names/claims.cc
 goakt_planted_fault(missing-record-ends-search cluster/names/actor_locator.cc
   "is_missing && was_denied" "is_missing" --moves)
 
-goakt_fault_tests(failover LINK faulty_cluster goakt_dmap_io)
+goakt_fault_tests(failover)

@@ -1,7 +1,7 @@
 # The tests run short sweeps. To run a longer one:
 #   build/release/tests/test_sim_map --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
-goakt_simulation(map LINK gossip dmap cluster/members base SWEEP 100)
+goakt_simulation(map 100)
 # A member becomes the coordinator for the second time, and computes the table of its first time.
 goakt_command_test(NAME sim.map.coordinator-again COMMAND test_sim_map --seed 107292632)
 
@@ -35,4 +35,4 @@ goakt_planted_fault(backup-not-promoted cluster/dmap/internal/core.cc
 goakt_planted_fault(differences-ignored cluster/dmap/internal/member_commands.cc
   "arguments[6] == std::to_string(own.checksum())" "!arguments[6].empty()")
 
-goakt_fault_tests(map LINK faulty_dmap goakt_cluster_members)
+goakt_fault_tests(map)

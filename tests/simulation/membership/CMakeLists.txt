@@ -2,7 +2,7 @@
 #   build/release/tests/test_sim_membership --sweep 10000 --large
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
 list(FILTER sources EXCLUDE REGEX /member_machine.cc)  # in goakt_simulation
-goakt_simulation(membership LINK gossip cluster/members base SWEEP 42 --from 9)
+goakt_simulation(membership 42 --from 9)
 
 goakt_command_test(NAME sim.membership.large LONG TIMEOUT 900
                    COMMAND test_sim_membership --fresh --sweep 18 --large)
@@ -49,5 +49,4 @@ goakt_planted_fault(lost-connection-taken-for-crash cluster/gossip/crash_detecto
   "check(member, std::nullopt)"
   "on_refused(std::string(member), membership_.table().find(member)->incarnation, true)")
 
-find_package(OpenSSL REQUIRED)
-goakt_fault_tests(membership LINK faulty_gossip faulty_cluster)
+goakt_fault_tests(membership)

@@ -1,8 +1,8 @@
 # The tests run short sweeps. To run a longer one:
 #   build/release/tests/test_sim_moves --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
-list(APPEND sources ../names/store.cc ${etcd_model})
-goakt_simulation(moves LINK goakt_simulation_etcd gossip cluster/placement base SWEEP 60)
+list(APPEND sources ../names/store.cc)
+goakt_simulation(moves 60)
 
 goakt_planted_fault(record-not-given-back cluster/names/claims.cc
   "claim.release == Reason::start_failed" "false")
@@ -19,4 +19,4 @@ goakt_planted_fault(confirmation-never-expires cluster/names/actor_locator.cc
 goakt_planted_fault(lost-connection-ignored cluster/names/actor_locator.cc
   "environment_->lost_connections(last_.actor) == last_.lost_connections" "true")
 
-goakt_fault_tests(moves LINK faulty_cluster)
+goakt_fault_tests(moves)

@@ -1,8 +1,7 @@
 # The tests run short sweeps. To run a longer one:
 #   build/release/tests/test_sim_names --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
-list(APPEND sources ${etcd_model})
-goakt_simulation(names LINK goakt_simulation_etcd gossip cluster/placement base SWEEP 100)
+goakt_simulation(names 100)
 goakt_sweep(sim.names.relocation names 60 --relocation)
 
 goakt_planted_fault(never-paused cluster/names/lease.cc
@@ -40,4 +39,4 @@ goakt_planted_fault(watch-continues-after-restore net/etcd/watch_cursor.cc
 goakt_planted_fault(actors-not-relocated cluster/placement/relocation.cc
   "sessions.contains(owner)" "true" --relocation)
 
-goakt_fault_tests(names LINK faulty_cluster)
+goakt_fault_tests(names)

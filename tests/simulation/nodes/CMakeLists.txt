@@ -1,8 +1,7 @@
 # The test runs a short sweep. To run a longer one:
 #   build/release/tests/test_sim_nodes --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
-goakt_simulation(nodes LINK testkit/cluster SWEEP 100)
-target_link_libraries(goakt_simulation_nodes PRIVATE goakt_testkit_cluster)
+goakt_simulation(nodes 100)
 
 # Connections that break.
 set(receiver remote/internal/handlers/message_requests.cc)
@@ -25,7 +24,4 @@ goakt_planted_fault(pause-holds-no-actor actor/internal/pause.cc
 goakt_planted_fault(member-without-session-works cluster/members/member_health.cc
   "MemberHealth::no_session" "MemberHealth::working")
 
-goakt_fault_tests(nodes LINK faulty_nodes)
-# The libraries have these sources in unity files, of which the program needs the rest. The linker
-# keeps the first definition, which is the faulty one.
-target_link_options(test_sim_nodes_faults PRIVATE LINKER:--allow-multiple-definition)
+goakt_fault_tests(nodes)

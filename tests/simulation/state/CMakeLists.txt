@@ -1,8 +1,7 @@
 # The test runs a short sweep. To run a longer one:
 #   build/release/tests/test_sim_state --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
-goakt_simulation(state LINK actor gossip cluster/members SWEEP 200)
-target_link_libraries(goakt_simulation_state PRIVATE goakt_actor)
+goakt_simulation(state 200)
 
 set(activation durable/storage/activation.cc)
 goakt_planted_fault(read-confirmed-by-save-in-flight ${activation}
@@ -126,4 +125,4 @@ goakt_planted_fault(position-stored-once ${follower}
 goakt_planted_fault(stopped-projection-not-retried ${follower}
   "std::exchange(is_stopped_, false)" "false")
 
-goakt_fault_tests(state LINK faulty_state goakt_gossip goakt_cluster_members)
+goakt_fault_tests(state)

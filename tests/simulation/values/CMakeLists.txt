@@ -1,7 +1,7 @@
 # The test runs a short sweep. To run a longer one:
 #   build/release/tests/test_sim_values --sweep 5000
 file(GLOB sources CONFIGURE_DEPENDS *.cc)
-goakt_simulation(values LINK data wire gossip cluster/members base protobuf::libprotobuf SWEEP 100)
+goakt_simulation(values 100)
 goakt_command_test(NAME sim.values.long LONG COMMAND test_sim_values --sweep 5000)
 
 set(state cluster/crdt/values/internal/state.cc)
@@ -16,4 +16,4 @@ goakt_planted_fault(delta-skips-dots ${state}
 goakt_planted_fault(concurrent-values-not-sent cluster/crdt/values/encoding.cc
   "dot.value != merged" "false")
 
-goakt_fault_tests(values LINK faulty_values goakt_cluster_members goakt_gossip)
+goakt_fault_tests(values)

@@ -22,7 +22,7 @@ namespace goakt::operations {
 class Health;
 }
 
-namespace goakt::telemetry {
+namespace goakt::metrics {
 class Exposition;
 }
 

@@ -21,7 +21,7 @@ namespace goakt::config {
 struct PreparedReload;
 }
 
-namespace goakt::telemetry {
+namespace goakt::metrics {
 class Exposition;
 }
 

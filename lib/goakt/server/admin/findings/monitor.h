@@ -10,10 +10,13 @@
 #include <string_view>
 #include <thread>
 
+namespace goakt::metrics {
+class Exposition;
+}
+
 namespace goakt::telemetry {
 class EventLog;
-class Exposition;
-}  // namespace goakt::telemetry
+}
 
 namespace goakt::admin {
 

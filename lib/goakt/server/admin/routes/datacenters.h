@@ -6,7 +6,7 @@ namespace goakt::operations {
 class LocalNode;
 }
 
-namespace goakt::telemetry {
+namespace goakt::metrics {
 class Exposition;
 }
 

@@ -1,2 +1,0 @@
-# What exists only for GoAkt (Go) members.
-goakt_component(NAME cluster/go DEPENDS cluster/members)

@@ -1,2 +1,0 @@
-# Sessions, ownership and lookup of names.
-goakt_component(NAME cluster/names DEPENDS cluster/members)

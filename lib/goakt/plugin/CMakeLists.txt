@@ -1,0 +1,1 @@
+goakt_component(NAME plugin DEPENDS cluster EXTERNAL protobuf::libprotobuf)
