@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/actor/actor.h"
-#include "goakt/actor/await_checks.h"
+#include "goakt/actor/detail/await_checks.h"
 #include "goakt/actor/grain.h"
 #include "goakt/actor/handlers.h"
 #include "goakt/actor/message/context.h"

@@ -1,7 +1,7 @@
 #include "goakt/actor/spawn_options.h"
 
+#include "goakt/actor/detail/factories.h"
 #include "goakt/actor/extension.h"
-#include "goakt/actor/spawn_detail.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"

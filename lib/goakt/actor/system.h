@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/actor.h"
+#include "goakt/actor/detail/factories.h"
 #include "goakt/actor/event_stream.h"
 #include "goakt/actor/extension.h"
 #include "goakt/actor/grain.h"
@@ -11,7 +12,6 @@
 #include "goakt/actor/receive_context.h"
 #include "goakt/actor/ref.h"
 #include "goakt/actor/scheduler.h"
-#include "goakt/actor/spawn_detail.h"
 #include "goakt/actor/spawn_options.h"
 #include "goakt/actor/system_options.h"
 #include "goakt/actor/topic.h"

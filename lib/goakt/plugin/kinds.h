@@ -1,13 +1,13 @@
 #pragma once
 
+#include "goakt/actor/detail/factories.h"
 #include "goakt/actor/extension.h"
-#include "goakt/actor/spawn_detail.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/export.h"
 #include "goakt/base/metrics/metrics.h"
 #include "goakt/base/result.h"
 #include "goakt/config/settings.h"
-#include "goakt/durable/activities/activity_recipe.h"
+#include "goakt/durable/activities/activity_factory.h"
 #include "goakt/plugin/adapters.h"
 #include "goakt/remote/wire/payload_type.h"
 

@@ -5,9 +5,9 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 #include "goakt/stream/channel.h"
+#include "goakt/stream/detail/sinks.h"
 #include "goakt/stream/runtime/stream_actor.h"
 #include "goakt/stream/runtime/wakeup.h"
-#include "goakt/stream/sinks.h"
 #include "goakt/stream/sources.h"
 #include "goakt/stream/stream.h"
 

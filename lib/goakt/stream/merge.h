@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/base/result.h"
-#include "goakt/stream/selector.h"
+#include "goakt/stream/detail/selector.h"
 #include "goakt/stream/sources.h"
 #include "goakt/stream/stream.h"
 

@@ -2,7 +2,7 @@
 
 #include "goakt/base/names.h"
 #include "goakt/stream/channel.h"
-#include "goakt/stream/drain.h"
+#include "goakt/stream/detail/drain.h"
 #include "goakt/stream/runtime/stream_actor.h"
 #include "goakt/stream/runtime/stream_metrics.h"
 #include "goakt/stream/runtime/wakeup.h"

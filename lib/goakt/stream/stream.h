@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/await_checks.h"
+#include "goakt/actor/detail/await_checks.h"
 #include "goakt/actor/handlers.h"
 #include "goakt/actor/mailbox.h"
 #include "goakt/actor/receive_context.h"

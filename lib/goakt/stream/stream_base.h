@@ -5,7 +5,7 @@
 #include "goakt/actor/task.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/stream/drain.h"
+#include "goakt/stream/detail/drain.h"
 #include "goakt/stream/runtime/pacer.h"
 #include "goakt/stream/runtime/wakeup.h"
 

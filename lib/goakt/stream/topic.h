@@ -6,7 +6,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/stream/channel.h"
-#include "goakt/stream/producer.h"
+#include "goakt/stream/detail/producer.h"
 #include "goakt/stream/runtime/stream_metrics.h"
 #include "goakt/stream/stream.h"
 

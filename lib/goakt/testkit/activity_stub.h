@@ -2,7 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
-#include "goakt/durable/activities/activity_recipe.h"
+#include "goakt/durable/activities/activity_factory.h"
 
 #include <functional>
 #include <memory>

@@ -1,7 +1,7 @@
 #include "goakt/actor/spawn_options.h"
 
+#include "goakt/actor/detail/factories.h"
 #include "goakt/actor/extension.h"
-#include "goakt/actor/spawn_detail.h"
 #include "tests/unit/actor/seeded_system.h"
 
 #include <doctest/doctest.h>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/spawn_detail.h"
+#include "goakt/actor/detail/factories.h"
 #include "goakt/actor/spawn_options.h"
 #include "goakt/base/export.h"
 

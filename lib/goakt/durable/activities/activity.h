@@ -28,7 +28,7 @@
 //   body        the first 64 KiB of the body of that response
 
 #include "goakt/durable/activities/activity_context.h"
-#include "goakt/durable/activities/activity_recipe.h"
+#include "goakt/durable/activities/activity_factory.h"
 
 // The generated header uses GOAKT_API.
 #include "goakt/durable/activities/activity.pb.h"

@@ -5,8 +5,8 @@
 #include "goakt/base/circuit_breaker.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
+#include "goakt/durable/activities/activity_factory.h"
 #include "goakt/durable/activities/activity_metrics.h"
-#include "goakt/durable/activities/activity_recipe.h"
 
 #include <cstddef>
 #include <cstdint>

@@ -3,8 +3,8 @@
 #include "goakt/actor/internal/hooks.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
+#include "goakt/durable/activities/activity_factory.h"
 #include "goakt/durable/activities/activity_kind.h"
-#include "goakt/durable/activities/activity_recipe.h"
 
 #include <functional>
 #include <map>

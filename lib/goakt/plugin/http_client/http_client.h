@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/await_checks.h"
+#include "goakt/actor/detail/await_checks.h"
 #include "goakt/actor/task.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"

@@ -12,8 +12,8 @@
 #include "goakt/remote/wire/stream_messages.h"
 #include "goakt/stream/buffers.h"
 #include "goakt/stream/channel.h"
+#include "goakt/stream/detail/sinks.h"
 #include "goakt/stream/runtime/stream_actor.h"
-#include "goakt/stream/sinks.h"
 #include "goakt/stream/sources.h"
 
 #include <cstdint>

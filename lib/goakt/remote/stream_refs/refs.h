@@ -5,8 +5,8 @@
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/remote/stream_refs/stream_ref.h"
+#include "goakt/stream/detail/transforms.h"
 #include "goakt/stream/stream.h"
-#include "goakt/stream/transforms.h"
 
 #include <concepts>
 #include <string_view>

@@ -1,7 +1,7 @@
 #pragma once
 
+#include "goakt/actor/detail/factories.h"
 #include "goakt/actor/pid.h"
-#include "goakt/actor/spawn_detail.h"
 #include "goakt/actor/spawn_options.h"
 #include "goakt/actor/task.h"
 #include "goakt/base/clock.h"

@@ -1,9 +1,9 @@
 #pragma once
 
+#include "goakt/actor/detail/factories.h"
 #include "goakt/actor/handlers.h"
 #include "goakt/actor/message/envelope.h"
 #include "goakt/actor/messages.h"
-#include "goakt/actor/spawn_detail.h"
 #include "goakt/actor/system.h"
 #include "goakt/actor/task.h"
 #include "goakt/base/backoff.h"

@@ -1,4 +1,4 @@
-#include "goakt/stream/producer.h"
+#include "goakt/stream/detail/producer.h"
 
 #include "goakt/stream/sources.h"
 

@@ -1,11 +1,11 @@
 #pragma once
 
 #include "goakt/actor/actor.h"
+#include "goakt/actor/detail/optional_members.h"
 #include "goakt/actor/grain.h"
 #include "goakt/actor/handlers.h"
 #include "goakt/actor/message/exposure.h"
 #include "goakt/actor/message/pool.h"
-#include "goakt/actor/optional_members.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/spawn_options.h"
 #include "goakt/base/export.h"

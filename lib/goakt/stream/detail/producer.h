@@ -5,7 +5,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/stream/channel.h"
-#include "goakt/stream/drain.h"
+#include "goakt/stream/detail/drain.h"
 #include "goakt/stream/runtime/stream_actor.h"
 #include "goakt/stream/stream.h"
 

@@ -3,7 +3,7 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
-#include "goakt/stream/drain.h"
+#include "goakt/stream/detail/drain.h"
 #include "goakt/stream/runtime/stream_metrics.h"
 #include "goakt/stream/runtime/wakeup.h"
 #include "goakt/stream/stream.h"

@@ -3,7 +3,7 @@
 #include "goakt/actor/task.h"
 #include "goakt/base/result.h"
 #include "goakt/stream/channel.h"
-#include "goakt/stream/producer.h"
+#include "goakt/stream/detail/producer.h"
 #include "goakt/stream/runtime/stream_actor.h"
 #include "goakt/stream/stream.h"
 

@@ -1,4 +1,4 @@
-#include "goakt/stream/selector.h"
+#include "goakt/stream/detail/selector.h"
 
 #include "goakt/base/assert.h"
 #include "goakt/stream/runtime/wakeup.h"

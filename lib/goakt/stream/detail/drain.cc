@@ -1,4 +1,4 @@
-#include "goakt/stream/drain.h"
+#include "goakt/stream/detail/drain.h"
 
 #include "goakt/stream/stream_base.h"
 

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/base/result.h"
-#include "goakt/stream/drain.h"
-#include "goakt/stream/selector.h"
+#include "goakt/stream/detail/drain.h"
+#include "goakt/stream/detail/selector.h"
 #include "goakt/stream/sources.h"
 #include "goakt/stream/stream.h"
 
