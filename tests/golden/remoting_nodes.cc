@@ -152,17 +152,17 @@ class Dep final : public Dependency {
 };
 
 template <class A>
-internal::ActorRecipe recipe(const SpawnOptions& options, std::string_view kind) {
-  auto made = internal::recipe_of<A>(options);
+internal::ActorSpec spec(const SpawnOptions& options, std::string_view kind) {
+  auto made = internal::spec_of<A>(options);
   made.kind = kind;
   return made;
 }
 
-Result<internal::ActorRecipe> make_actor(std::string_view kind, SpawnOptions& options) {
+Result<internal::ActorSpec> make_actor(std::string_view kind, SpawnOptions& options) {
   const auto is = [kind](const char* name) { return names::is_same_type(kind, name); };
-  if (is("main.echo")) return recipe<Echo>(options, "main.echo");
-  if (is("main.sink")) return recipe<Sink>(options, "main.sink");
-  if (is("main.badinit")) return recipe<BadInit>(options, "main.badinit");
+  if (is("main.echo")) return spec<Echo>(options, "main.echo");
+  if (is("main.sink")) return spec<Sink>(options, "main.sink");
+  if (is("main.badinit")) return spec<BadInit>(options, "main.badinit");
   if (is("main.dep") || is("main.counter")) return fail(ErrorCode::instance_not_an_actor);
   return fail(ErrorCode::type_not_registered);
 }
@@ -233,7 +233,7 @@ Node::~Node() {
 void Node::spawn_actors() {
   const auto add = [this](const char* name, const char* kind, SpawnOptions options = {}) {
     auto made = make_actor(kind, options);
-    REQUIRE(internal::spawn_recipe(*system_, name, *std::move(made), std::move(options)));
+    REQUIRE(internal::spawn_from_spec(*system_, name, *std::move(made), std::move(options)));
   };
   add("echo", "main.echo", {.long_lived = true, .stashing = true});
   add("sink", "main.sink");
@@ -268,7 +268,7 @@ void Node::give_stash(int messages) {
 
 void Node::spawn(const char* name) {
   SpawnOptions options;
-  REQUIRE(internal::spawn_recipe(*system_, name, *make_actor("main.echo", options), options));
+  REQUIRE(internal::spawn_from_spec(*system_, name, *make_actor("main.echo", options), options));
 }
 
 void Node::spawn_child(const char* name) {

@@ -259,10 +259,10 @@ Result<Pid> ActorSystem::spawn_function(std::string_view name,
                                         std::function<Status(ReceiveContext&)> function,
                                         SpawnOptions options) {
   options.relocatable = false;
-  auto recipe = internal::recipe_of<FunctionActor>(options, std::move(function));
-  recipe.kind = "goakt.function";
+  auto spec = internal::spec_of<FunctionActor>(options, std::move(function));
+  spec.kind = "goakt.function";
   const std::string actor_name = name.empty() ? Uuid::random().to_string() : std::string(name);
-  return internal::spawn_recipe(*this, actor_name, std::move(recipe), std::move(options));
+  return internal::spawn_from_spec(*this, actor_name, std::move(spec), std::move(options));
 }
 
 }  // namespace goakt

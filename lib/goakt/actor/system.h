@@ -99,8 +99,8 @@ class GOAKT_API ActorSystem {
   // has the name, or another actor has the same address), and those of invalid names and options.
   template <class A, class... Args>
   Result<PidOf<A>> spawn(std::string_view name, SpawnOptions options = {}, Args&&... args) {
-    auto recipe = internal::recipe_of<A>(options, std::forward<Args>(args)...);
-    auto pid = internal::spawn_recipe(*this, name, std::move(recipe), std::move(options));
+    auto spec = internal::spec_of<A>(options, std::forward<Args>(args)...);
+    auto pid = internal::spawn_from_spec(*this, name, std::move(spec), std::move(options));
     if (!pid) return unexpected(std::move(pid).error());
     return PidOf<A>(*pid);
   }
@@ -137,8 +137,8 @@ class GOAKT_API ActorSystem {
   // As above, under another kind.
   template <class A, class... Args>
   Status register_grain(std::string_view kind, GrainOptions options, const Args&... args) {
-    return internal::register_grain_recipe(
-        *this, internal::grain_recipe_of<A>(kind, std::move(options), args...));
+    return internal::register_grain_factory(
+        *this, internal::grain_factory_of<A>(kind, std::move(options), args...));
   }
 
   // Makes the class A a kind of activity (<goakt/activities.h>), under its member `kind`. Each
@@ -385,8 +385,8 @@ E& Context::extension() const {
 template <class A, class... Args>
 Result<PidOf<A>> ReceiveContext::spawn(std::string_view name, SpawnOptions options,
                                        Args&&... args) {
-  auto recipe = internal::recipe_of<A>(options, std::forward<Args>(args)...);
-  auto pid = internal::spawn_child(self_, name, std::move(recipe), std::move(options));
+  auto spec = internal::spec_of<A>(options, std::forward<Args>(args)...);
+  auto pid = internal::spawn_child(self_, name, std::move(spec), std::move(options));
   if (!pid) return unexpected(std::move(pid).error());
   return PidOf<A>(*pid);
 }
@@ -400,9 +400,9 @@ std::vector<Result<PidOf<A>>> spawn_all(ActorSystem& system, const std::vector<s
                                         const SpawnOptions& options = {}, const Args&... args) {
   std::vector<Result<PidOf<A>>> actors;
   for (Result<Pid>& pid :
-       internal::spawn_recipes(system, names, [&](std::size_t, SpawnOptions& chosen) {
+       internal::spawn_from_specs(system, names, [&](std::size_t, SpawnOptions& chosen) {
          chosen = options;
-         return internal::recipe_of<A>(options, args...);
+         return internal::spec_of<A>(options, args...);
        })) {
     if (pid)
       actors.emplace_back(PidOf<A>(*pid));

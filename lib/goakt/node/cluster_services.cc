@@ -106,7 +106,7 @@ std::shared_ptr<cluster::ActorPlacer> make_placer(ActorSystem& system, const Kin
     GOAKT_TRY(PreparedSpawn spawn, construct_actor(system, name, kind, [&] {
                 return plugin::prepare_actor(kinds, std::string(kind), options);
               }));
-    return internal::spawn_recipe(system, name, std::move(spawn.recipe), std::move(spawn.options));
+    return internal::spawn_from_spec(system, name, std::move(spawn.spec), std::move(spawn.options));
   });
 }
 

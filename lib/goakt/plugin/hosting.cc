@@ -28,13 +28,13 @@ void register_types(ActorSystem& system, const Kinds& kinds) {
 }
 
 Status register_grains(ActorSystem& system, const Kinds& kinds) {
-  for (const internal::ActivityRecipe& recipe : kinds.activities())
-    GOAKT_CHECK(internal::register_activity_recipe(system, recipe));
+  for (const internal::ActivityFactory& factory : kinds.activities())
+    GOAKT_CHECK(internal::register_activity_factory(system, factory));
   for (const Kind* kind : kinds.all()) {
     if (Status exists = check_dispatcher(system, kind->defaults.dispatcher); !exists)
       return unexpected(
           std::move(exists).error().while_doing("registering the kind " + kind->name));
-    if (kind->grain) GOAKT_CHECK(internal::register_grain_recipe(system, *kind->grain));
+    if (kind->grain) GOAKT_CHECK(internal::register_grain_factory(system, *kind->grain));
   }
   return {};
 }
@@ -51,14 +51,14 @@ Result<PreparedSpawn> prepare_actor(const Kinds& kinds, const std::string& kind,
                                     const SpawnOnOptions& options) {
   GOAKT_CHECK(find_kind(kinds, kind));
   SpawnOptions defaults;
-  GOAKT_TRY(auto recipe, make_actor(kinds, kind, defaults));
-  PreparedSpawn spawn = prepare_spawn(std::move(recipe), std::move(defaults), options);
+  GOAKT_TRY(auto spec, make_actor(kinds, kind, defaults));
+  PreparedSpawn spawn = prepare_spawn(std::move(spec), std::move(defaults), options);
   spawn.options.unique = true;
   return spawn;
 }
 
-Result<internal::ActorRecipe> make_actor(const Kinds& kinds, std::string_view name,
-                                         SpawnOptions& defaults) {
+Result<internal::ActorSpec> make_actor(const Kinds& kinds, std::string_view name,
+                                       SpawnOptions& defaults) {
   const Kind* kind = kinds.find(name);
   if (kind == nullptr)
     return fail(is_dependency(kinds, name) ? ErrorCode::instance_not_an_actor

@@ -24,7 +24,7 @@ void register_types(ActorSystem& system, const Kinds& kinds);
 [[nodiscard]] Result<PreparedSpawn> prepare_actor(const Kinds& kinds, const std::string& kind,
                                                   const SpawnOnOptions& options);
 // See remote::ServiceOptions::make_actor.
-[[nodiscard]] Result<internal::ActorRecipe> make_actor(const Kinds& kinds, std::string_view name,
-                                                       SpawnOptions& defaults);
+[[nodiscard]] Result<internal::ActorSpec> make_actor(const Kinds& kinds, std::string_view name,
+                                                     SpawnOptions& defaults);
 
 }  // namespace goakt::plugin

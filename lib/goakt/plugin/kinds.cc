@@ -90,12 +90,12 @@ std::vector<std::string> Kinds::names() const {
   return names;
 }
 
-Status Kinds::add_activity(internal::ActivityRecipe recipe) {
-  GOAKT_CHECK(internal::check_activity_recipe(recipe));
-  if (std::ranges::count(activities_, recipe.kind, &internal::ActivityRecipe::kind) != 0)
+Status Kinds::add_activity(internal::ActivityFactory factory) {
+  GOAKT_CHECK(internal::check_activity_factory(factory));
+  if (std::ranges::count(activities_, factory.kind, &internal::ActivityFactory::kind) != 0)
     return fail(ErrorCode::invalid_argument,
-                "the kind of activity \"" + recipe.kind + "\" is registered already");
-  activities_.push_back(std::move(recipe));
+                "the kind of activity \"" + factory.kind + "\" is registered already");
+  activities_.push_back(std::move(factory));
   return {};
 }
 

@@ -28,7 +28,7 @@ class Serializers;
 }
 
 // A class of actors that operators and other nodes can spawn by name, or a class of grains.
-struct Kind : internal::KindRecipe {
+struct Kind : internal::KindFactory {
   std::string name;  // as in `goaktctl spawn --kind`, for example "bank.crasher"
   std::string from;  // what registered the kind: the plugin's name, "demo" or "program"
   std::vector<const MessageType*> accepts;  // the handled message types; empty: any type
@@ -109,10 +109,10 @@ class GOAKT_API Kinds {
 
   // Registers a kind of activity. Error: invalid_argument if the name is already registered, or if
   // it or an option is not valid.
-  [[nodiscard]] Status add_activity(internal::ActivityRecipe recipe);
+  [[nodiscard]] Status add_activity(internal::ActivityFactory factory);
 
   // Returns the kinds of activity in the order of their registration.
-  const std::vector<internal::ActivityRecipe>& activities() const { return activities_; }
+  const std::vector<internal::ActivityFactory>& activities() const { return activities_; }
 
   // Registers a type that is not a protobuf message. Error: invalid_argument if its name is empty,
   // or if the name or the type is already registered.
@@ -151,7 +151,7 @@ class GOAKT_API Kinds {
   std::map<std::string, Kind, std::less<>> by_name_;
   std::map<std::string, DependencyType, std::less<>> dependencies_;
   std::shared_ptr<const wire::Serializers> serializers_;
-  std::vector<internal::ActivityRecipe> activities_;
+  std::vector<internal::ActivityFactory> activities_;
   config::KeyTable keys_;
   std::vector<SettingsSection> sections_;
   std::vector<goakt::metrics::Metric> metrics_;

@@ -59,12 +59,12 @@ class GOAKT_API Plugin {
   void actor(std::string_view kind, SpawnOptions defaults = {}, Args... args) {
     Kind entry = kind_of<A>(kind);
     entry.defaults = std::move(defaults);
-    // The recipe refers to the name, so the name must live as long as the kind.
+    // The spec refers to the name, so the name must live as long as the kind.
     auto name = std::make_shared<const std::string>(kind);
     entry.make = [name, ... args = std::move(args)](const SpawnOptions& options) {
-      auto recipe = internal::recipe_of<A>(options, args...);
-      recipe.kind = *name;
-      return recipe;
+      auto spec = internal::spec_of<A>(options, args...);
+      spec.kind = *name;
+      return spec;
     };
     check(kinds_.add(std::move(entry)));
   }
@@ -86,7 +86,7 @@ class GOAKT_API Plugin {
   template <class A, class... Args>
   void grain(std::string_view kind, GrainOptions options, Args... args) {
     Kind entry = kind_of<A>(kind);
-    entry.grain = internal::grain_recipe_of<A>(kind, std::move(options), args...);
+    entry.grain = internal::grain_factory_of<A>(kind, std::move(options), args...);
     check(kinds_.add(std::move(entry)));
   }
 
@@ -94,7 +94,7 @@ class GOAKT_API Plugin {
   // Each attempt constructs an A from copies of `args`, such as the result of settings().
   template <class A, class... Args>
   void activity(const ActivityOptions& options = {}, const Args&... args) {
-    check(kinds_.add_activity(internal::activity_recipe_of<A>(options, args...)));
+    check(kinds_.add_activity(internal::activity_factory_of<A>(options, args...)));
   }
 
   // Registers a type of dependency, so that operators and other nodes can pass it when they spawn

@@ -57,7 +57,7 @@ struct ServiceOptions {
   std::shared_ptr<const wire::Serializers> serializers = {};
   // Creates an actor of a kind and sets the kind's defaults. Errors: type_not_registered,
   // instance_not_an_actor. Empty: no kinds are registered.
-  std::function<Result<internal::ActorRecipe>(std::string_view kind, SpawnOptions& defaults)>
+  std::function<Result<internal::ActorSpec>(std::string_view kind, SpawnOptions& defaults)>
       make_actor = {};
   // Returns the kinds that other members of the cluster may spawn here. Empty: this node is not a
   // member of a cluster.

@@ -47,8 +47,8 @@ struct StubbedActivity {
 };
 
 template <class A>
-ActivityRecipe stub_recipe_of(ActivityStub<A> stub, const StubOptions& how) {
-  return activity_recipe_of<StubbedActivity<A>>(
+ActivityFactory stub_factory_of(ActivityStub<A> stub, const StubOptions& how) {
+  return activity_factory_of<StubbedActivity<A>>(
       how.options, std::make_shared<ActivityStub<A>>(std::move(stub)), how.delay);
 }
 

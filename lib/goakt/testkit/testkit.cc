@@ -188,8 +188,8 @@ void TestKit::crash(const GrainId& grain, TestLine at) {
     fail(quoted_ref(grain) + " is not an active durable grain", at);
 }
 
-void TestKit::add_stub(internal::ActivityRecipe recipe, TestLine at) {
-  if (const Status added = internal::register_activity_stub(*system_, std::move(recipe)); !added)
+void TestKit::add_stub(internal::ActivityFactory factory, TestLine at) {
+  if (const Status added = internal::register_activity_stub(*system_, std::move(factory)); !added)
     fail("cannot add a stub: " + added.error().message(), at);
 }
 

@@ -203,7 +203,7 @@ class GOAKT_API TestKit {
   // necessary. Another call replaces the stub.
   template <class A>
   void stub(ActivityStub<A> run, const StubOptions& how = {}, TestLine at = TestLine::current()) {
-    add_stub(internal::stub_recipe_of<A>(std::move(run), how), at);
+    add_stub(internal::stub_factory_of<A>(std::move(run), how), at);
   }
 
   // -- The database. The nodes of a TestCluster share it.
@@ -332,7 +332,7 @@ class GOAKT_API TestKit {
 
   TimePoint deadline_of(Duration within) const;
   void collect_dead_letters();
-  void add_stub(internal::ActivityRecipe recipe, TestLine at);
+  void add_stub(internal::ActivityFactory factory, TestLine at);
 
   const std::shared_ptr<internal::TestRun> run_;
   const std::uint64_t seed_;

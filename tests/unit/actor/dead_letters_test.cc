@@ -188,7 +188,7 @@ TEST_CASE("letters return to their own receiver if a later actor has the same sh
   system.run();
   a = spawn(system, "a", &journal);
   const auto child = internal::spawn_child(spawn(system, "q"), "a",
-                                           internal::recipe_of<Worker>({}, &journal_of_child), {});
+                                           internal::spec_of<Worker>({}, &journal_of_child), {});
   REQUIRE(child);
   CHECK(system->replay_dead_letters({.receiver = "q/a"}) == 0);
   CHECK(system->replay_dead_letters({.receiver = "a"}) == 1);

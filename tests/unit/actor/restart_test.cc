@@ -533,10 +533,10 @@ namespace {
 
 // Spawns the singleton "a" as a cluster does.
 Pid spawn_singleton(Stage& stage, const Script& script, Directive directive) {
-  auto recipe = internal::recipe_of<Scripted>({}, script);
-  recipe.singleton.emplace();
-  const auto pid =
-      internal::spawn_recipe(*stage.system, "a", std::move(recipe), {.supervisor = any(directive)});
+  auto spec = internal::spec_of<Scripted>({}, script);
+  spec.singleton.emplace();
+  const auto pid = internal::spawn_from_spec(*stage.system, "a", std::move(spec),
+                                             {.supervisor = any(directive)});
   REQUIRE(pid);
   stage.system.run();
   return *pid;

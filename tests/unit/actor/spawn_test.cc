@@ -361,8 +361,8 @@ TEST_CASE("a dead parent gets no children") {
   const Pid parent = stage.spawn("parent");
   CHECK(parent.stop_blocking());
   SpawnOptions options;
-  auto recipe = internal::recipe_of<Scripted>(options, Script{});
-  CHECK(internal::spawn_child(parent, "child", std::move(recipe), {}).error().code() ==
+  auto spec = internal::spec_of<Scripted>(options, Script{});
+  CHECK(internal::spawn_child(parent, "child", std::move(spec), {}).error().code() ==
         ErrorCode::dead);
 }
 

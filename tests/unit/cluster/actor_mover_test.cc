@@ -200,7 +200,7 @@ struct Member {
     remote::ServiceOptions serving;
     serving.make_actor = [this](std::string_view, SpawnOptions& defaults) {
       script.before_claim.pass();
-      return Result<internal::ActorRecipe>(make_ledger(defaults));
+      return Result<internal::ActorSpec>(make_ledger(defaults));
     };
     serving.kinds = [this] {
       return std::vector<std::string>{script.has_kind ? "ledger" : "other"};
@@ -230,16 +230,16 @@ struct Member {
     agent = *system->spawn<Agent>("agent-" + std::to_string(port));
   }
 
-  internal::ActorRecipe make_ledger(SpawnOptions& options) {
+  internal::ActorSpec make_ledger(SpawnOptions& options) {
     options.stashing = true;
-    auto recipe = internal::recipe_of<Ledger>(options, &script);
-    recipe.kind = "ledger";
-    return recipe;
+    auto spec = internal::spec_of<Ledger>(options, &script);
+    spec.kind = "ledger";
+    return spec;
   }
 
   Pid spawn(const std::string& name, SpawnOptions options = {}) {
-    auto recipe = make_ledger(options);
-    const auto pid = internal::spawn_recipe(*system, name, std::move(recipe), std::move(options));
+    auto spec = make_ledger(options);
+    const auto pid = internal::spawn_from_spec(*system, name, std::move(spec), std::move(options));
     REQUIRE(pid);
     return *pid;
   }
@@ -512,7 +512,7 @@ TEST_CASE_FIXTURE(Trio, "an actor whose child does not finish its message stays 
   Script of_child;
   of_child.in_handler.is_closed = true;
   const auto child =
-      internal::spawn_child(x, "child", internal::recipe_of<Ledger>({}, &of_child), {});
+      internal::spawn_child(x, "child", internal::spec_of<Ledger>({}, &of_child), {});
   REQUIRE(child);
   REQUIRE(child->tell(entry(0, 0)));
   of_child.in_handler.await();

@@ -30,10 +30,10 @@ class Worker final : public Actor {
   static constexpr auto handles = handlers();
 };
 
-Result<internal::ActorRecipe> make_worker(SpawnOptions& options) {
-  auto recipe = internal::recipe_of<Worker>(options);
-  recipe.kind = "test.worker";
-  return recipe;
+Result<internal::ActorSpec> make_worker(SpawnOptions& options) {
+  auto spec = internal::spec_of<Worker>(options);
+  spec.kind = "test.worker";
+  return spec;
 }
 
 // A member whose remoting is a cable, with gossip on a port that the kernel chooses.
@@ -51,10 +51,10 @@ struct Member {
       if (is_starting && ++refused != 0) return fail(ErrorCode::cluster_quorum);
       if (!refusal.empty()) return fail(ErrorCode::cluster_quorum, refusal);
       SpawnOptions defaults;
-      auto made_recipe = make_worker(defaults);
-      auto [recipe, chosen] = prepare_spawn(*std::move(made_recipe), defaults, wanted);
+      auto made_spec = make_worker(defaults);
+      auto [spec, chosen] = prepare_spawn(*std::move(made_spec), defaults, wanted);
       chosen.unique = true;
-      return internal::spawn_recipe(*system, name, std::move(recipe), std::move(chosen));
+      return internal::spawn_from_spec(*system, name, std::move(spec), std::move(chosen));
     });
     RemoteAccess(*system).set_placer(placer);
     REQUIRE(system->start());
@@ -62,12 +62,12 @@ struct Member {
     remote::ServiceOptions serving;
     serving.make_actor = [this, has_worker](std::string_view kind, SpawnOptions& defaults) {
       if (is_starting && ++refused != 0)
-        return Result<internal::ActorRecipe>(fail(ErrorCode::cluster_quorum));
+        return Result<internal::ActorSpec>(fail(ErrorCode::cluster_quorum));
       if (!refusal.empty())
-        return Result<internal::ActorRecipe>(fail(ErrorCode::cluster_quorum, refusal));
+        return Result<internal::ActorSpec>(fail(ErrorCode::cluster_quorum, refusal));
       return has_worker && kind == "test.worker"
                  ? make_worker(defaults)
-                 : Result<internal::ActorRecipe>(fail(ErrorCode::type_not_registered));
+                 : Result<internal::ActorSpec>(fail(ErrorCode::type_not_registered));
     };
     serving.kinds = [] { return std::vector<std::string>{"test.worker"}; };
     serving.client = client;

@@ -58,16 +58,16 @@ struct Node {
     system->inject("test.Label", [] { return std::make_shared<Label>(); });
     REQUIRE(system->start());
     service = std::make_unique<Service>(
-        *system, ServiceOptions{.make_actor = [this](std::string_view kind, SpawnOptions& defaults)
-                                    -> Result<internal::ActorRecipe> {
-                                  if (kind != "test.echo")
-                                    return fail(ErrorCode::type_not_registered);
-                                  defaults = of_kind;
-                                  auto recipe = internal::recipe_of<Echo>(defaults);
-                                  recipe.kind = "test.echo";
-                                  return recipe;
-                                },
-                                .kinds = [] { return std::vector<std::string>{"test.echo"}; }});
+        *system,
+        ServiceOptions{.make_actor = [this](std::string_view kind,
+                                            SpawnOptions& defaults) -> Result<internal::ActorSpec> {
+                         if (kind != "test.echo") return fail(ErrorCode::type_not_registered);
+                         defaults = of_kind;
+                         auto spec = internal::spec_of<Echo>(defaults);
+                         spec.kind = "test.echo";
+                         return spec;
+                       },
+                       .kinds = [] { return std::vector<std::string>{"test.echo"}; }});
   }
 
   SpawnOptions of_kind;

@@ -357,7 +357,7 @@ TEST_CASE("the records of a Go node are released before its actors are relocated
   Journal calls;
   ServiceOptions options;
   options.kinds = [] { return std::vector<std::string>(); };
-  options.make_actor = [&](std::string_view, SpawnOptions&) -> Result<internal::ActorRecipe> {
+  options.make_actor = [&](std::string_view, SpawnOptions&) -> Result<internal::ActorSpec> {
     calls.write("spawn");
     return fail(ErrorCode::type_not_registered);
   };
@@ -376,8 +376,8 @@ TEST_CASE("the records of a Go node are released before its actors are relocated
 TEST_CASE("a producer is not relocated without its queue of GoAkt") {
   ServiceOptions options;
   options.kinds = [] { return std::vector<std::string>(); };
-  options.make_actor = [](std::string_view, SpawnOptions&) -> Result<internal::ActorRecipe> {
-    return internal::ActorRecipe();
+  options.make_actor = [](std::string_view, SpawnOptions&) -> Result<internal::ActorSpec> {
+    return internal::ActorSpec();
   };
   Fixture f(std::move(options));
   internalpb::RelocateBatchRequest batch;
@@ -404,7 +404,7 @@ TEST_CASE("a cordoned node refuses a relocation as a whole") {
   ServiceOptions options;
   options.placement = std::make_shared<Cordoned>();
   options.kinds = [] { return std::vector<std::string>(); };
-  options.make_actor = [](std::string_view, SpawnOptions&) -> Result<internal::ActorRecipe> {
+  options.make_actor = [](std::string_view, SpawnOptions&) -> Result<internal::ActorSpec> {
     return fail(ErrorCode::type_not_registered);
   };
   Fixture f(std::move(options));
@@ -477,12 +477,12 @@ namespace {
 ServiceOptions spawning(Journal& journal) {
   ServiceOptions options;
   options.make_actor = [&](std::string_view kind,
-                           SpawnOptions& defaults) -> Result<internal::ActorRecipe> {
+                           SpawnOptions& defaults) -> Result<internal::ActorSpec> {
     if (!names::is_same_type(kind, "scribe"))
       return fail(ErrorCode::type_not_registered, "no such kind");
-    auto recipe = internal::recipe_of<Scribe>(defaults, std::ref(journal));
-    recipe.kind = "scribe";
-    return recipe;
+    auto spec = internal::spec_of<Scribe>(defaults, std::ref(journal));
+    spec.kind = "scribe";
+    return spec;
   };
   return options;
 }

@@ -327,9 +327,9 @@ TEST_CASE_FIXTURE(OneNode, "delivery: a producer that moves takes its unconfirme
   SUBCASE("to its new node") {
     leave(producer);
     const SpawnOptions options{.delivery = Delivery::to("billing")};
-    internal::ActorRecipe recipe = internal::recipe_of<Counter>(options, ledger);
-    recipe.arrival = std::make_shared<Arrival>(Arrival{.snapshot = std::move(snapshot)});
-    REQUIRE(internal::spawn_recipe(kit.system(), "checkout", std::move(recipe), options));
+    internal::ActorSpec spec = internal::spec_of<Counter>(options, ledger);
+    spec.arrival = std::make_shared<Arrival>(Arrival{.snapshot = std::move(snapshot)});
+    REQUIRE(internal::spawn_from_spec(kit.system(), "checkout", std::move(spec), options));
     ledger->rejects_from = INT64_MAX;
     kit.run_until([&] { return ledger->confirmed.size() == 8; }, 1min);
     CHECK(std::set(ledger->handled.begin(), ledger->handled.end()).size() == 8);
@@ -343,9 +343,9 @@ TEST_CASE_FIXTURE(OneNode, "delivery: a producer that moves takes its unconfirme
 
 TEST_CASE_FIXTURE(OneNode, "delivery: an actor that was no producer arrives with its snapshot") {
   const SpawnOptions options{.delivery = Delivery::to("billing")};
-  internal::ActorRecipe recipe = internal::recipe_of<Counter>(options, ledger);
-  recipe.arrival = std::make_shared<Arrival>(Arrival{.snapshot = "plain"});
-  REQUIRE(internal::spawn_recipe(kit.system(), "checkout", std::move(recipe), options));
+  internal::ActorSpec spec = internal::spec_of<Counter>(options, ledger);
+  spec.arrival = std::make_shared<Arrival>(Arrival{.snapshot = "plain"});
+  REQUIRE(internal::spawn_from_spec(kit.system(), "checkout", std::move(spec), options));
   CHECK(ledger->restored == "plain");
 }
 

@@ -114,8 +114,8 @@ ActorFactoryPtr make_factory(const Args&... args) {
   }
 }
 
-// What a spawn needs besides the options that users choose.
-struct ActorRecipe {
+// Describes one actor to be spawned: all that the runtime needs besides its name and options.
+struct ActorSpec {
   std::unique_ptr<Actor> object;
   const Behaviour* behaviour;
   const std::type_info* type = nullptr;
@@ -130,42 +130,42 @@ struct ActorRecipe {
   std::shared_ptr<const Arrival> arrival{};
 };
 
-// Returns a recipe without the object and its factory.
+// Returns a spec without the object and its factory.
 template <class A>
-ActorRecipe recipe_of_class() {
+ActorSpec spec_of_class() {
   static_assert(std::is_base_of_v<Actor, A>, "an actor must derive from goakt::Actor");
   check_actor_members<A>();
-  ActorRecipe recipe;
-  recipe.behaviour = &behaviour_of<A>();
+  ActorSpec spec;
+  spec.behaviour = &behaviour_of<A>();
   static constexpr std::string_view kName = pretty_name<A>();  // computed at compile time
-  recipe.type = &typeid(A);
-  recipe.class_name = kName;
-  recipe.starts_async = overrides_pre_start_async<A>();
-  recipe.durable = durable_kind_of<A>();
-  recipe.exposure = exposure_of_class<A>();
-  return recipe;
+  spec.type = &typeid(A);
+  spec.class_name = kName;
+  spec.starts_async = overrides_pre_start_async<A>();
+  spec.durable = durable_kind_of<A>();
+  spec.exposure = exposure_of_class<A>();
+  return spec;
 }
 
 template <class A, class... Args>
-ActorRecipe recipe_of(const SpawnOptions& options, Args&&... args) {
+ActorSpec spec_of(const SpawnOptions& options, Args&&... args) {
   static_assert(!std::is_base_of_v<DurableActor, A>,
                 "a durable grain cannot be spawned: register it with plugin.grain<A>() or "
                 "register_grain<A>(), and send to GrainOf<A>(name)");
-  ActorRecipe recipe = recipe_of_class<A>();
-  if (!options.keep_on_restart) recipe.factory = make_factory<A>(args...);
-  recipe.object = std::make_unique<A>(std::forward<Args>(args)...);
-  return recipe;
+  ActorSpec spec = spec_of_class<A>();
+  if (!options.keep_on_restart) spec.factory = make_factory<A>(args...);
+  spec.object = std::make_unique<A>(std::forward<Args>(args)...);
+  return spec;
 }
 
-// A kind of grain, without the static type of its class.
-struct GrainRecipe {
+// Creates the activations of a kind of grain, without the static type of its class.
+struct GrainFactory {
   std::string kind;
   GrainOptions options;
-  std::function<ActorRecipe()> make;  // without the object, which the activation creates
+  std::function<ActorSpec()> make;  // without the object, which the activation creates
 };
 
 template <class A, class... Args>
-GrainRecipe grain_recipe_of(std::string_view kind, GrainOptions options, const Args&... args) {
+GrainFactory grain_factory_of(std::string_view kind, GrainOptions options, const Args&... args) {
   static_assert(CanMakeAgain<A, std::decay_t<const Args&>...>,
                 "the grain must be constructible from copies of these arguments, because each "
                 "activation copies them");
@@ -175,18 +175,18 @@ GrainRecipe grain_recipe_of(std::string_view kind, GrainOptions options, const A
   }
   return {std::string(kind), std::move(options),
           [... kept = KeptArgument<std::decay_t<const Args&>>(args)] {
-            ActorRecipe recipe = recipe_of_class<A>();
-            recipe.factory = make_factory<A>(kept...);
-            return recipe;
+            ActorSpec spec = spec_of_class<A>();
+            spec.factory = make_factory<A>(kept...);
+            return spec;
           }};
 }
 
 // What a node needs to create the actors of a registered Kind.
-struct KindRecipe {
+struct KindFactory {
   const std::type_info* type = nullptr;  // the class, whose actors are all of this kind
   // Exactly one of these is set: the actors are either spawned or activated by messages.
-  std::function<ActorRecipe(const SpawnOptions&)> make = {};
-  std::optional<GrainRecipe> grain = {};
+  std::function<ActorSpec(const SpawnOptions&)> make = {};
+  std::optional<GrainFactory> grain = {};
   std::optional<DurableKind> durable = {};  // set if the class derives from Durable
   const Exposure* exposure = nullptr;       // null if the class declares nothing about callers
 };
@@ -201,11 +201,11 @@ GOAKT_API SpawnOptions with_defaults(const SpawnOptions& options, SpawnOptions o
 
 // ActorSystem::spawn, ReceiveContext::spawn and ActorSystem::register_grain without the static
 // type.
-GOAKT_API Result<Pid> spawn_recipe(ActorSystem& system, std::string_view name, ActorRecipe recipe,
-                                   SpawnOptions options);
-GOAKT_API Result<Pid> spawn_child(const Pid& parent, std::string_view name, ActorRecipe recipe,
+GOAKT_API Result<Pid> spawn_from_spec(ActorSystem& system, std::string_view name, ActorSpec spec,
+                                      SpawnOptions options);
+GOAKT_API Result<Pid> spawn_child(const Pid& parent, std::string_view name, ActorSpec spec,
                                   SpawnOptions options);
-GOAKT_API Status register_grain_recipe(ActorSystem& system, GrainRecipe recipe);
+GOAKT_API Status register_grain_factory(ActorSystem& system, GrainFactory factory);
 
 // Where the pre_start hooks of several actors run.
 enum class Starts : std::uint8_t {
@@ -216,9 +216,9 @@ enum class Starts : std::uint8_t {
 };
 
 // `make(i, options)` sets the options of the actor names[i] and creates it.
-GOAKT_API std::vector<Result<Pid>> spawn_recipes(
+GOAKT_API std::vector<Result<Pid>> spawn_from_specs(
     ActorSystem& system, const std::vector<std::string>& names,
-    const std::function<ActorRecipe(std::size_t number, SpawnOptions& options)>& make,
+    const std::function<ActorSpec(std::size_t number, SpawnOptions& options)>& make,
     Starts starts = Starts::in_order);
 
 }  // namespace internal

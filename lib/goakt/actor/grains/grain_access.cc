@@ -23,7 +23,7 @@ GrainAccess::GrainAccess(const ActorSystem& system)
 
 const GrainOptions* GrainAccess::options_of(std::string_view kind) const {
   const GrainKind* const found = grains_.find_kind(kind);
-  return found == nullptr ? nullptr : &found->recipe.options;
+  return found == nullptr ? nullptr : &found->factory.options;
 }
 
 Status GrainAccess::check_call(const GrainId& id, const Message& message) const {
@@ -67,7 +67,7 @@ GrainAccess::Page GrainAccess::scan(std::uint64_t cursor, std::size_t limit) con
 std::vector<GrainKindMetric> GrainAccess::metrics() const {
   std::vector<GrainKindMetric> metrics;
   for (const GrainKind* kind = grains_.kinds(); kind != nullptr; kind = kind->next.get())
-    metrics.push_back({kind->recipe.kind, kind->active, kind->activations,
+    metrics.push_back({kind->factory.kind, kind->active, kind->activations,
                        kind->info->failed_activations, kind->moves_to_newer});
   std::ranges::sort(metrics, {}, &GrainKindMetric::kind);
   return metrics;
@@ -120,9 +120,9 @@ void GrainAccess::evacuate_some(std::string_view name, Duration grace) const {
   // Each deactivation is a write to the store of names, so they are spread over the calls.
   constexpr std::size_t kAtOnce = 256;
   for (const GrainKind* kind = grains_.kinds(); kind != nullptr; kind = kind->next.get())
-    if (name.empty() || name == kind->recipe.kind)
+    if (name.empty() || name == kind->factory.kind)
       for (const Pid& grain : internal::some_grains(*kind, kAtOnce))
-        internal::request_deactivation(grain, grace, kind->recipe.options.eager);
+        internal::request_deactivation(grain, grace, kind->factory.options.eager);
 }
 
 void GrainAccess::offer(std::string_view kind, std::size_t count,

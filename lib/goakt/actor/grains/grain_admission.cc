@@ -32,7 +32,7 @@ Status check_name(const GrainKind& kind, const GrainId& id) {
 
 Status check_type_is_handled(const GrainKind& kind, std::string_view type) {
   if (type.empty() || kind_handles(kind, type)) return {};
-  return unexpected(errors::unhandled(kind.recipe.kind, type));
+  return unexpected(errors::unhandled(kind.factory.kind, type));
 }
 
 Status check_quarantine(const GrainKind& kind, const GrainId& id, std::string_view type) {
@@ -40,7 +40,7 @@ Status check_quarantine(const GrainKind& kind, const GrainId& id, std::string_vi
   if (quarantine.is_empty()) return {};
   GOAKT_CHECK(quarantine.admit(id.text()));
   // Whether the grain has a history is known only after its activation.
-  return quarantine.admit_message(kind.recipe.kind, type, [] { return std::string(); });
+  return quarantine.admit_message(kind.factory.kind, type, [] { return std::string(); });
 }
 
 Status check_workers(const System& system) {
@@ -49,13 +49,13 @@ Status check_workers(const System& system) {
 }
 
 Status check_kind_capacity(const GrainKind& kind) {
-  const std::uint64_t limit = kind.recipe.options.max_active;
+  const std::uint64_t limit = kind.factory.options.max_active;
   const std::uint64_t active = kind.active;
   // Deactivations take a moment, so a kind may exceed its limit by this much.
   const std::uint64_t tolerated_excess = limit / 8 + 4'096;
   if (!at_limit(Limit::busy_grains, active > limit && active - limit >= tolerated_excess))
     return {};
-  return overloaded("too many grains of the kind " + kind.recipe.kind + " are busy");
+  return overloaded("too many grains of the kind " + kind.factory.kind + " are busy");
 }
 
 }  // namespace

@@ -79,7 +79,7 @@ class GrainCensus {
 void trim_kind(const GrainKind& kind) {
   GrainCensus census;
   census.add(kind, {});
-  const std::size_t limit = kind.recipe.options.max_active;
+  const std::size_t limit = kind.factory.options.max_active;
   if (!at_limit(Limit::active_grains, census.staying > limit)) return;
   const std::size_t count = census.staying - limit + limit / kEvictedFraction;
   census.deactivate_least_recent(count);
@@ -88,7 +88,7 @@ void trim_kind(const GrainKind& kind) {
 }  // namespace
 
 void keep_within_limit(const GrainKind& kind) {
-  if (kind.active <= kind.recipe.options.max_active || kind.is_trimming.exchange(true)) return;
+  if (kind.active <= kind.factory.options.max_active || kind.is_trimming.exchange(true)) return;
   post(kind.parent, [&kind](Cell& parent) {
     trim_kind(kind);
     parent.system->timers.after(kTrimInterval, [&kind] {
@@ -101,7 +101,7 @@ void keep_within_limit(const GrainKind& kind) {
 void Grains::evict_idle() {
   GrainCensus census;
   for (const GrainKind* kind = kinds(); kind != nullptr; kind = kind->next.get())
-    if (kind->recipe.options.deactivate_after.count() != 0) census.add(*kind, kMinIdleForMemory);
+    if (kind->factory.options.deactivate_after.count() != 0) census.add(*kind, kMinIdleForMemory);
   if (!at_limit(Limit::grain_memory, census.has_idle())) return;
   // The memory of those that are leaving is about to be freed. They may also be stuck, so each
   // round takes at least one more.

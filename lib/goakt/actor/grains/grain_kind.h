@@ -19,7 +19,7 @@ struct KindInfo;
 // A registered kind of grain. Its options are kept here and not in each cell, so that a grain is no
 // larger than a plain actor. Constant but for its mutable members; exists as long as its system.
 struct GrainKind {
-  GrainRecipe recipe;  // with the kind in lower case, and with a supervisor
+  GrainFactory factory;  // with the kind in lower case, and with a supervisor
   // Those of the options that a cell must have itself.
   SpawnOptions spawn_options = {};
   // The system actor whose children the grains are.

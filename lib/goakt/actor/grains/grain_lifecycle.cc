@@ -93,7 +93,7 @@ bool may_be_rebalanced(Cell& cell) {
   if (cell.masked != 0 || cell.has(kStopping | kPassivating) || has_running_handlers(cell) ||
       (x != nullptr && !x->stash.empty()))
     return false;
-  return grain_kind_of(cell).recipe.options.rebalancing == Rebalancing::always ||
+  return grain_kind_of(cell).factory.options.rebalancing == Rebalancing::always ||
          !has_attachments(cell);
 }
 
@@ -107,9 +107,9 @@ Result<Pid> create_grain(const GrainKind& kind, const GrainId& id) {
   Cell& parent = *PidAccess::cell(kind.parent);
   if (!parent.system->running()) return fail(ErrorCode::system_shutting_down);
   // Lanes keep the order for each cell only, and the next activation has another one.
-  SpawnRequest request{&parent, GrainIdParts(id).escaped_name, kind.recipe.make(),
+  SpawnRequest request{&parent, GrainIdParts(id).escaped_name, kind.factory.make(),
                        kind.spawn_options, kGrain | kDirectTell};
-  request.recipe.kind = kind.recipe.kind;
+  request.spec.kind = kind.factory.kind;
   GOAKT_TRY(const Pid grain, create_unstarted(*parent.system, std::move(request)));
   ++kind.active;
   ++kind.activations;
@@ -141,7 +141,7 @@ void offer_grains(const GrainKind& kind, std::size_t count,
     std::atomic<std::size_t> taken{0};
   };
 
-  if (kind.recipe.options.rebalancing == Rebalancing::never) return;
+  if (kind.factory.options.rebalancing == Rebalancing::never) return;
   const auto offer = std::make_shared<Offer>();
   offer->on_leaving = std::move(on_leaving);
   post(kind.parent, [&kind, count, offer](Cell&) {

@@ -49,17 +49,17 @@ bool has_expired(const Message& message) {
 }
 
 // Returns the indexes of a durable kind.
-Result<std::optional<IndexSet>> check_grain_recipe(const System& system,
-                                                   const GrainRecipe& recipe) {
-  const SpawnOptions& options = recipe.options.actor;
+Result<std::optional<IndexSet>> check_grain_factory(const System& system,
+                                                    const GrainFactory& factory) {
+  const SpawnOptions& options = factory.options.actor;
   const auto invalid = [&](const std::string& why) {
-    return fail(ErrorCode::invalid_argument, "the kind of grain \"" + recipe.kind + "\" " + why);
+    return fail(ErrorCode::invalid_argument, "the kind of grain \"" + factory.kind + "\" " + why);
   };
-  if (!GrainId(recipe.kind, "0").validate())
+  if (!GrainId(factory.kind, "0").validate())
     return invalid("must have letters, digits, '.', '-' and '_' only");
-  GOAKT_CHECK(check_grain_options(recipe.options));
-  GOAKT_CHECK(system.dispatcher.find_pool(recipe.options.actor.dispatcher));
-  const ActorRecipe example = recipe.make();
+  GOAKT_CHECK(check_grain_options(factory.options));
+  GOAKT_CHECK(system.dispatcher.find_pool(factory.options.actor.dispatcher));
+  const ActorSpec example = factory.make();
   const auto& durable = example.durable;
   if (!durable) return std::nullopt;
   const auto takes_events = [](const Behaviour::Entry& handler) {
@@ -71,7 +71,7 @@ Result<std::optional<IndexSet>> check_grain_recipe(const System& system,
         "has a handler for goakt::Recorded, but its class does not derive from goakt::Projection");
   Result<IndexSet> resolved = IndexSet::resolve(*durable->state, durable->indexes);
   if (!resolved) return invalid(resolved.error().message());
-  GOAKT_CHECK(system.hooks.durability->admit(recipe.kind, *durable, options));
+  GOAKT_CHECK(system.hooks.durability->admit(factory.kind, *durable, options));
   return std::move(*resolved);
 }
 
@@ -79,24 +79,24 @@ Result<std::optional<IndexSet>> check_grain_recipe(const System& system,
 
 // -- Kinds
 
-Status register_grain_recipe(ActorSystem& system, GrainRecipe recipe) {
-  return grains_of(System::of(system)).add_kind(std::move(recipe));
+Status register_grain_factory(ActorSystem& system, GrainFactory factory) {
+  return grains_of(System::of(system)).add_kind(std::move(factory));
 }
 
-Status Grains::add_kind(GrainRecipe recipe) {
+Status Grains::add_kind(GrainFactory factory) {
   if (!system_.running()) return fail(ErrorCode::actor_system_not_started);
   MutexLock lock(kinds_mutex_);
-  if (find_kind(recipe.kind) != nullptr)
+  if (find_kind(factory.kind) != nullptr)
     return fail(ErrorCode::grain_kind_conflict,
-                "the kind of grain \"" + recipe.kind + "\" is registered already");
-  GOAKT_TRY(std::optional<IndexSet> index_set, check_grain_recipe(system_, recipe));
-  SpawnOptions& options = recipe.options.actor;
+                "the kind of grain \"" + factory.kind + "\" is registered already");
+  GOAKT_TRY(std::optional<IndexSet> index_set, check_grain_factory(system_, factory));
+  SpawnOptions& options = factory.options.actor;
   SpawnOptions of_cells = options;
-  of_cells.long_lived = recipe.options.deactivate_after.count() == 0;
+  of_cells.long_lived = factory.options.deactivate_after.count() == 0;
   // These are read from the kind, so that they take no memory in each cell.
   of_cells.supervisor = nullptr;
   of_cells.role.clear();
-  recipe.kind = GrainId(recipe.kind, "0").kind();
+  factory.kind = GrainId(factory.kind, "0").kind();
   if (!options.supervisor) {
     auto restarts = std::make_shared<Supervisor>();
     // Without a limit, a grain that fails at each start would restart for ever.
@@ -104,7 +104,7 @@ Status Grains::add_kind(GrainRecipe recipe) {
     options.supervisor = std::move(restarts);
   }
 
-  GOAKT_TRY(const Pid parent, spawn_activator(std::string(GrainId::kPathPrefix) + recipe.kind));
+  GOAKT_TRY(const Pid parent, spawn_activator(std::string(GrainId::kPathPrefix) + factory.kind));
   std::vector<Pid> activators{parent};
   // Constructors that block leave half of the workers to other kinds and actors.
   while (!system_.dispatcher.seeded() &&
@@ -113,13 +113,13 @@ Status Grains::add_kind(GrainRecipe recipe) {
               spawn_activator("GoAktActivator-" + std::to_string(++further_activators_)));
     activators.push_back(further);
   }
-  owned_kinds_.reset(new GrainKind{std::move(recipe), std::move(of_cells), parent,
+  owned_kinds_.reset(new GrainKind{std::move(factory), std::move(of_cells), parent,
                                    std::move(activators), std::move(owned_kinds_)});
-  const ActorRecipe example = owned_kinds_->recipe.make();
+  const ActorSpec example = owned_kinds_->factory.make();
   KindInfo& info =
-      system_.kind(*example.type, example.class_name, owned_kinds_->recipe.kind, example.exposure);
+      system_.kind(*example.type, example.class_name, owned_kinds_->factory.kind, example.exposure);
   info.grain = owned_kinds_.get();
-  info.grain_options = &owned_kinds_->recipe.options;
+  info.grain_options = &owned_kinds_->factory.options;
   owned_kinds_->info = &info;
   owned_kinds_->behaviour = example.behaviour;
   owned_kinds_->durable = example.durable;
@@ -131,14 +131,14 @@ Status Grains::add_kind(GrainRecipe recipe) {
 }
 
 Result<Pid> Grains::spawn_activator(const std::string& name) {
-  SpawnRequest request{system_.user, name, recipe_of<Activator>({}), {}, kSystemActor};
-  request.recipe.kind = "goakt.system";
+  SpawnRequest request{system_.user, name, spec_of<Activator>({}), {}, kSystemActor};
+  request.spec.kind = "goakt.system";
   return spawn_actor(system_, std::move(request));
 }
 
 const GrainKind* Grains::find_kind(std::string_view name) const {
   const GrainKind* kind = kinds();
-  while (kind != nullptr && !equal_ignoring_case(kind->recipe.kind, name)) kind = kind->next.get();
+  while (kind != nullptr && !equal_ignoring_case(kind->factory.kind, name)) kind = kind->next.get();
   return kind;
 }
 
@@ -177,7 +177,7 @@ Status Grains::send(const GrainId& id, Message message) {
 
 Duration Grains::activation_timeout(const GrainId& id) const {
   const GrainKind* const kind = find_kind(GrainIdParts(id).kind);
-  return kind != nullptr ? kind->recipe.options.activation_timeout
+  return kind != nullptr ? kind->factory.options.activation_timeout
                          : GrainOptions().activation_timeout;
 }
 

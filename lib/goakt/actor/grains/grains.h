@@ -37,7 +37,7 @@ class Grains final : public GrainHooks {
   // -- Kinds
 
   // Errors: those of ActorSystem::register_grain.
-  Status add_kind(GrainRecipe recipe);
+  Status add_kind(GrainFactory factory);
 
   // Returns the first of a list, or null.
   const GrainKind* kinds() const { return first_kind_.load(std::memory_order_acquire); }

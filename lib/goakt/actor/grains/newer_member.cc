@@ -54,7 +54,7 @@ bool has_new_fields(const google::protobuf::Message& message) {
 bool has_newer_member(const Cell& grain, std::string_view type) {
   GrainDirectory* const directory = grain.system->ports.grains.get();
   return directory != nullptr &&
-         directory->has_newer_member(grain_kind_of(grain).recipe.kind, type);
+         directory->has_newer_member(grain_kind_of(grain).factory.kind, type);
 }
 
 bool is_for_newer_member(const Cell& grain, const Message& message) {
@@ -77,7 +77,7 @@ bool has_unknown_fields(const Message& message) {
 
 Status check_newer_member_is_ready(const Cell& grain, std::string_view type) {
   GrainDirectory* const directory = grain.system->ports.grains.get();
-  if (directory != nullptr && directory->has_ready_newer_member(grain_kind_of(grain).recipe.kind,
+  if (directory != nullptr && directory->has_ready_newer_member(grain_kind_of(grain).factory.kind,
                                                                 type, grain.has(kDurable)))
     return {};
   return fail(ErrorCode::overloaded, std::string(error_text(ErrorCode::overloaded)) +

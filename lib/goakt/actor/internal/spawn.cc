@@ -104,8 +104,8 @@ bool needs_extension(const SpawnRequest& request, const Cell& parent) {
   const SpawnOptions& o = request.options;
   const CellExtension* inherited = extension_or_null(parent);
   return o.passivation || o.supervisor || o.mailbox || o.stashing || o.reentrancy ||
-         !o.dependencies.empty() || o.init_timeout || !o.role.empty() || request.recipe.singleton ||
-         request.recipe.arrival ||
+         !o.dependencies.empty() || o.init_timeout || !o.role.empty() || request.spec.singleton ||
+         request.spec.arrival ||
          (inherited != nullptr && (inherited->reentrancy || !inherited->role.empty()));
 }
 
@@ -128,9 +128,9 @@ void apply_options(Cell& cell, SpawnRequest& request) {
     flags |= kLongLived;
   if (o.passivation && o.passivation->kind() == Passivation::Kind::messages_count_based)
     flags |= kCountPassivation;
-  if (request.recipe.singleton) flags |= kSingleton;
-  if (request.recipe.starts_async) flags |= kStartsAsync;
-  if (const auto& kind = request.recipe.durable) {
+  if (request.spec.singleton) flags |= kSingleton;
+  if (request.spec.starts_async) flags |= kStartsAsync;
+  if (const auto& kind = request.spec.durable) {
     flags |= kDurable | kStartsAsync;
     extension_of(cell).transactions = cell.system->hooks.durability->attach(cell, *kind);
   }
@@ -153,8 +153,8 @@ void apply_options(Cell& cell, SpawnRequest& request) {
     x.dependencies = std::move(o.dependencies);
     x.init_timeout = o.init_timeout;
     x.stashing = o.stashing;
-    x.singleton = request.recipe.singleton;
-    x.arrival = std::move(request.recipe.arrival);
+    x.singleton = request.spec.singleton;
+    x.arrival = std::move(request.spec.arrival);
     if (o.mailbox) {
       x.mailbox = std::move(o.mailbox);
       x.queue = x.mailbox->make_queue();
@@ -216,11 +216,11 @@ Cell& make_cell(System& system, SpawnRequest& request) {
   Cell& cell = system.cells.allocate(request.name);
   cell.system = &system;
   cell.parent = request.parent;
-  cell.behaviour = request.recipe.behaviour;
-  cell.actor = request.recipe.object.release();
-  cell.factory = request.recipe.factory.release();
-  const ActorRecipe& recipe = request.recipe;
-  cell.kind = &system.kind(*recipe.type, recipe.class_name, recipe.kind, recipe.exposure);
+  cell.behaviour = request.spec.behaviour;
+  cell.actor = request.spec.object.release();
+  cell.factory = request.spec.factory.release();
+  const ActorSpec& spec = request.spec;
+  cell.kind = &system.kind(*spec.type, spec.class_name, spec.kind, spec.exposure);
   cell.spawn_sequence = system.spawn_sequence.fetch_add(1, std::memory_order_relaxed);
   apply_options(cell, request);
   cell.control.store(nullptr, std::memory_order_relaxed);
@@ -238,7 +238,7 @@ Status claim_name(System& system, SpawnRequest& request, Cell*& cell, Pid& exist
           found.cell->is(found.generation)) {
         const KindInfo* const kind = found.cell->kind;
         if (request.options.unique) return unexpected(errors::actor_already_exists(request.name));
-        if (*kind->type != *request.recipe.type)
+        if (*kind->type != *request.spec.type)
           return unexpected(
               errors::actor_already_exists(request.name).with_hint("it is of kind " + kind->name));
         existing = PidAccess::make(found.cell, found.generation);
@@ -267,17 +267,17 @@ enum class Spawns : std::uint8_t { one, many };
 Result<Reserved> reserve(System& system, SpawnRequest& request, Spawns spawns) {
   if (request.name.empty() || request.name.size() > names::kMaxLength)
     GOAKT_CHECK(names::check_actor(request.name));
-  if (!request.recipe.object) return fail(ErrorCode::undefined_actor);
+  if (!request.spec.object) return fail(ErrorCode::undefined_actor);
   GOAKT_CHECK(check_spawn_options(request.options));
   GOAKT_CHECK(system.dispatcher.find_pool(request.options.dispatcher));
-  if (!request.recipe.factory && !request.options.keep_on_restart)
+  if (!request.spec.factory && !request.options.keep_on_restart)
     return fail(ErrorCode::invalid_argument,
-                std::string(request.recipe.class_name) +
+                std::string(request.spec.class_name) +
                     ": a restart cannot copy these constructor arguments; pass references as "
                     "std::ref(object), or set SpawnOptions::keep_on_restart");
 
   if (request.options.delivery) {
-    if (request.parent != system.user || request.recipe.singleton)
+    if (request.parent != system.user || request.spec.singleton)
       return fail(ErrorCode::invalid_argument,
                   "the option delivery does not apply to children and singletons");
     GOAKT_CHECK(system.hooks.flows->admit(*request.options.delivery));
@@ -456,17 +456,17 @@ std::vector<Result<Pid>> spawn_actors(System& system, std::vector<SpawnRequest> 
   return spawned;
 }
 
-Result<Pid> spawn_recipe(ActorSystem& system, std::string_view name, ActorRecipe recipe,
-                         SpawnOptions options) {
+Result<Pid> spawn_from_spec(ActorSystem& system, std::string_view name, ActorSpec spec,
+                            SpawnOptions options) {
   System& runtime = System::of(system);
   if (!runtime.running()) return fail(ErrorCode::actor_system_not_started);
   GOAKT_CHECK(names::check_user_actor(name));
-  return spawn_actor(runtime, {runtime.user, name, std::move(recipe), std::move(options), 0});
+  return spawn_actor(runtime, {runtime.user, name, std::move(spec), std::move(options), 0});
 }
 
-std::vector<Result<Pid>> spawn_recipes(
+std::vector<Result<Pid>> spawn_from_specs(
     ActorSystem& system, const std::vector<std::string>& names,
-    const std::function<ActorRecipe(std::size_t number, SpawnOptions& options)>& make,
+    const std::function<ActorSpec(std::size_t number, SpawnOptions& options)>& make,
     Starts starts) {
   // So many names are claimed at the same time, so that the last one does not wait for too long.
   constexpr std::size_t kMaxClaims = 1000;
@@ -491,10 +491,10 @@ std::vector<Result<Pid>> spawn_recipes(
       continue;
     }
     SpawnOptions options;
-    ActorRecipe recipe = make(results.size(), options);
+    ActorSpec spec = make(results.size(), options);
     places.push_back(results.size());
     results.emplace_back(Pid());
-    requests.push_back({runtime.user, name, std::move(recipe), std::move(options), 0});
+    requests.push_back({runtime.user, name, std::move(spec), std::move(options), 0});
     if (requests.size() == kMaxClaims) spawn();
   }
   spawn();
@@ -510,7 +510,7 @@ FlowEndpoint* flow_endpoint_of(const Pid& actor) {
   return x == nullptr ? nullptr : x->flow.get();
 }
 
-Result<Pid> spawn_controller(ActorSystem& system, std::string_view name, ActorRecipe recipe) {
+Result<Pid> spawn_controller(ActorSystem& system, std::string_view name, ActorSpec spec) {
   System& runtime = System::of(system);
   const auto supervisor = std::make_shared<Supervisor>();
   supervisor->any_error(Directive::resume);
@@ -519,21 +519,21 @@ Result<Pid> spawn_controller(ActorSystem& system, std::string_view name, ActorRe
                        .reentrancy = Reentrancy{.mode = ReentrancyMode::allow_all},
                        .keep_on_restart = true};
   return spawn_actor(runtime,
-                     {runtime.user, name, std::move(recipe), std::move(options), kSystemActor});
+                     {runtime.user, name, std::move(spec), std::move(options), kSystemActor});
 }
 
 void stop_controller(const Pid& controller) {
   request_stop(controller, StopMode::stop, nullptr);
 }
 
-Result<Pid> spawn_child(const Pid& parent, std::string_view name, ActorRecipe recipe,
+Result<Pid> spawn_child(const Pid& parent, std::string_view name, ActorSpec spec,
                         SpawnOptions options) {
   Cell* cell = PidAccess::cell(parent);
   if (cell == nullptr || !parent.is_running()) return fail(ErrorCode::dead);
   GOAKT_CHECK(names::check_user_actor(name));
   if (name == cell->name())
     return fail(ErrorCode::invalid_argument, "child name and parent name must be different");
-  return spawn_actor(*cell->system, {cell, name, std::move(recipe), std::move(options), 0});
+  return spawn_actor(*cell->system, {cell, name, std::move(spec), std::move(options), 0});
 }
 
 }  // namespace goakt::internal

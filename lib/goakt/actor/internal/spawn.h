@@ -22,7 +22,7 @@ class System;
 struct SpawnRequest {
   Cell* parent;
   std::string_view name;
-  ActorRecipe recipe;
+  ActorSpec spec;
   SpawnOptions options;
   std::uint32_t flags = 0;  // kSystemActor, kInternal, kSystemPool, kGrain
 };

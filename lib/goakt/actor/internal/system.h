@@ -164,7 +164,7 @@ class System {
     return tree_locks[(reinterpret_cast<std::uintptr_t>(&parent) >> 6) % tree_locks.size()];
   }
 
-  // Returns the kind of the actors of that class. `name` may be empty, see ActorRecipe::kind.
+  // Returns the kind of the actors of that class. `name` may be empty, see ActorSpec::kind.
   KindInfo& kind(const std::type_info& type, std::string_view class_name, std::string_view name,
                  const Exposure* exposure);
   // The first name of a class counts.

@@ -17,7 +17,7 @@ struct Delivery;
 // What the core and reliable delivery (delivery/) know of each other.
 namespace goakt::internal {
 
-struct ActorRecipe;
+struct ActorSpec;
 
 // The part of an actor with SpawnOptions::delivery that outlasts its restarts. The core calls it in
 // the actor's turn.
@@ -65,7 +65,7 @@ FlowEndpoint* flow_endpoint_of(const Pid& actor);
 
 // Starts a system actor that outlives failures, and that ends only with stop_controller() or with
 // the user actors. Error: actor_system_not_started.
-Result<Pid> spawn_controller(ActorSystem& system, std::string_view name, ActorRecipe recipe);
+Result<Pid> spawn_controller(ActorSystem& system, std::string_view name, ActorSpec spec);
 void stop_controller(const Pid& controller);
 
 }  // namespace goakt::internal

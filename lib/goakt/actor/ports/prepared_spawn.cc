@@ -4,16 +4,16 @@
 
 namespace goakt {
 
-PreparedSpawn prepare_spawn(internal::ActorRecipe recipe, SpawnOptions defaults,
+PreparedSpawn prepare_spawn(internal::ActorSpec spec, SpawnOptions defaults,
                             const SpawnOnOptions& requested) {
   SpawnOptions options = internal::with_defaults(requested.actor, std::move(defaults));
   if (requested.singleton) {
-    recipe.singleton = requested.singleton;
+    spec.singleton = requested.singleton;
     options.passivation = Passivation::long_lived();
     options.relocatable = true;
   }
   if (options.delivery) options.passivation = Passivation::long_lived();
-  return {std::move(recipe), std::move(options)};
+  return {std::move(spec), std::move(options)};
 }
 
 }  // namespace goakt

@@ -6,14 +6,14 @@
 
 namespace goakt {
 
-// The arguments of internal::spawn_recipe for an actor that is spawned by the name of its kind.
+// The arguments of internal::spawn_from_spec for an actor that is spawned by the name of its kind.
 struct PreparedSpawn {
-  internal::ActorRecipe recipe;
+  internal::ActorSpec spec;
   SpawnOptions options;
 };
 
-// Applies the options of a spawn request to the recipe and the default options of a kind.
-GOAKT_INTERNAL_API PreparedSpawn prepare_spawn(internal::ActorRecipe recipe, SpawnOptions defaults,
+// Applies the options of a spawn request to the spec and the default options of a kind.
+GOAKT_INTERNAL_API PreparedSpawn prepare_spawn(internal::ActorSpec spec, SpawnOptions defaults,
                                                const SpawnOnOptions& requested);
 
 }  // namespace goakt

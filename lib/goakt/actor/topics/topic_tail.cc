@@ -75,11 +75,11 @@ Result<std::unique_ptr<TopicTail>> TopicTail::open(ActorSystem& system, std::str
   std::unique_ptr<TopicTail> tail(new TopicTail(record));
   const std::string name = Uuid::random().to_string();
   SpawnOptions options{.relocatable = false};
-  auto recipe =
-      internal::recipe_of<internal::TopicRecorder>(options, std::move(record), std::string(topic));
+  auto spec =
+      internal::spec_of<internal::TopicRecorder>(options, std::move(record), std::string(topic));
   GOAKT_TRY(tail->actor_,
-            internal::spawn_actor(runtime, {runtime.user, name, std::move(recipe),
-                                            std::move(options), internal::kInternal}));
+            internal::spawn_actor(runtime, {runtime.user, name, std::move(spec), std::move(options),
+                                            internal::kInternal}));
   return tail;
 }
 

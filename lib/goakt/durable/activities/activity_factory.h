@@ -78,7 +78,7 @@ template <class A>
 struct ActivityTraits : RunTraits<decltype(&A::run)> {};
 
 // A kind of activity, without the static type of its class.
-struct ActivityRecipe {
+struct ActivityFactory {
   std::string kind;
   ActivityOptions options;
   const MessageType* request;
@@ -112,7 +112,7 @@ Task<Result<Message>> run_activity(std::unique_ptr<A> activity, const Message& m
 }
 
 template <class A, class... Args>
-ActivityRecipe activity_recipe_of(const ActivityOptions& options, const Args&... args) {
+ActivityFactory activity_factory_of(const ActivityOptions& options, const Args&... args) {
   using Traits = ActivityTraits<A>;
   static_assert(
       requires { std::string_view(A::kind); },
@@ -126,18 +126,18 @@ ActivityRecipe activity_recipe_of(const ActivityOptions& options, const Args&...
 }
 
 // Error: invalid_argument for a name or an option that is not valid.
-Status check_activity_recipe(const ActivityRecipe& recipe);
+Status check_activity_factory(const ActivityFactory& factory);
 // ActorSystem::register_activity without the static type.
-GOAKT_API Status register_activity_recipe(ActorSystem& system, ActivityRecipe recipe);
+GOAKT_API Status register_activity_factory(ActorSystem& system, ActivityFactory factory);
 // The same for a stub. If the kind is registered, the stub takes its place and keeps its options.
-GOAKT_API Status register_activity_stub(ActorSystem& system, ActivityRecipe recipe);
+GOAKT_API Status register_activity_stub(ActorSystem& system, ActivityFactory factory);
 
 }  // namespace internal
 
 template <class A, class... Args>
 Status ActorSystem::register_activity(const ActivityOptions& options, const Args&... args) {
-  return internal::register_activity_recipe(*this,
-                                            internal::activity_recipe_of<A>(options, args...));
+  return internal::register_activity_factory(*this,
+                                             internal::activity_factory_of<A>(options, args...));
 }
 
 }  // namespace goakt

@@ -40,17 +40,17 @@ ActivityKind::Ticket::~Ticket() {
   kind_.line_.erase(number_);
 }
 
-ActivityKind::ActivityKind(System& system, ActivityRecipe recipe)
+ActivityKind::ActivityKind(System& system, ActivityFactory factory)
     : system_(system),
-      options_(recipe.options),
-      recipe_(std::make_shared<const ActivityRecipe>(std::move(recipe))),
+      options_(factory.options),
+      factory_(std::make_shared<const ActivityFactory>(std::move(factory))),
       breaker_(options_.breaker ? std::make_unique<CircuitBreaker>(*options_.breaker, system.clock)
                                 : nullptr),
-      metric_{recipe_.get()->kind},
+      metric_{factory_.get()->kind},
       threads_(DispatcherKind::blocking, options_.concurrency) {}
 
-void ActivityKind::replace(ActivityRecipe recipe) {
-  recipe_.set(std::make_shared<const ActivityRecipe>(std::move(recipe)));
+void ActivityKind::replace(ActivityFactory factory) {
+  factory_.set(std::make_shared<const ActivityFactory>(std::move(factory)));
 }
 
 // -- Slots

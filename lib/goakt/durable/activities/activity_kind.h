@@ -66,14 +66,14 @@ class ActivityKind {
 
   using Admit = std::function<void(std::unique_ptr<Slot>)>;
 
-  ActivityKind(System& system, ActivityRecipe recipe);
+  ActivityKind(System& system, ActivityFactory factory);
 
   const ActivityOptions& options() const { return options_; }
 
-  std::shared_ptr<const ActivityRecipe> recipe() const { return recipe_.get(); }
+  std::shared_ptr<const ActivityFactory> factory() const { return factory_.get(); }
 
   // Later attempts run this one. Its options are ignored.
-  void replace(ActivityRecipe recipe);
+  void replace(ActivityFactory factory);
 
   // Returns null if the caller would have to wait.
   std::unique_ptr<Slot> take_slot();
@@ -102,7 +102,7 @@ class ActivityKind {
 
   System& system_;
   const ActivityOptions options_;
-  Guarded<std::shared_ptr<const ActivityRecipe>> recipe_;
+  Guarded<std::shared_ptr<const ActivityFactory>> factory_;
   const std::unique_ptr<CircuitBreaker> breaker_;  // may be null
   Quota line_quota_{Limit::waiting_activities, kMaxWaitingBytes};
 

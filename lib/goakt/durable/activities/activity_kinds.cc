@@ -17,14 +17,14 @@ Error invalid_activity(const std::string& kind, const std::string& why) {
 
 }  // namespace
 
-Status check_activity_recipe(const ActivityRecipe& recipe) {
+Status check_activity_factory(const ActivityFactory& factory) {
   // Longer times could overflow a due time.
   constexpr Duration kLongest = std::chrono::days(365);
   const auto invalid = [&](const std::string& why) {
-    return unexpected(invalid_activity(recipe.kind, why));
+    return unexpected(invalid_activity(factory.kind, why));
   };
-  const ActivityOptions& options = recipe.options;
-  if (!names::check_actor(recipe.kind))
+  const ActivityOptions& options = factory.options;
+  if (!names::check_actor(factory.kind))
     return invalid("has an invalid name: use letters, digits, '.', '-' and '_'");
   if (options.timeout <= Duration::zero() || options.timeout > kLongest)
     return invalid("needs a positive timeout of at most a year");
@@ -38,15 +38,15 @@ Status check_activity_recipe(const ActivityRecipe& recipe) {
   return {};
 }
 
-Status register_activity_recipe(ActorSystem& system, ActivityRecipe recipe) {
-  return ActivityKinds::of(System::of(system)).add(std::move(recipe));
+Status register_activity_factory(ActorSystem& system, ActivityFactory factory) {
+  return ActivityKinds::of(System::of(system)).add(std::move(factory));
 }
 
-Status register_activity_stub(ActorSystem& system, ActivityRecipe recipe) {
+Status register_activity_stub(ActorSystem& system, ActivityFactory factory) {
   ActivityKinds& kinds = ActivityKinds::of(System::of(system));
-  ActivityKind* const kind = kinds.find(recipe.kind);
-  if (kind == nullptr) return kinds.add(std::move(recipe));
-  kind->replace(std::move(recipe));
+  ActivityKind* const kind = kinds.find(factory.kind);
+  if (kind == nullptr) return kinds.add(std::move(factory));
+  kind->replace(std::move(factory));
   return {};
 }
 
@@ -54,12 +54,12 @@ ActivityKinds& ActivityKinds::of(const System& system) {
   return static_cast<ActivityKinds&>(*system.hooks.activities);
 }
 
-Status ActivityKinds::add(ActivityRecipe recipe) {
-  GOAKT_CHECK(check_activity_recipe(recipe));
+Status ActivityKinds::add(ActivityFactory factory) {
+  GOAKT_CHECK(check_activity_factory(factory));
   MutexLock lock(mutex_);
-  std::unique_ptr<ActivityKind>& kind = kinds_[recipe.kind];
-  if (kind) return unexpected(invalid_activity(recipe.kind, "is registered already"));
-  kind = std::make_unique<ActivityKind>(system_, std::move(recipe));
+  std::unique_ptr<ActivityKind>& kind = kinds_[factory.kind];
+  if (kind) return unexpected(invalid_activity(factory.kind, "is registered already"));
+  kind = std::make_unique<ActivityKind>(system_, std::move(factory));
   return {};
 }
 
@@ -80,7 +80,7 @@ Status ActivityKinds::stop_threads(TimePoint deadline) {
   std::string blocked;
   for (ActivityKind* const kind : all())
     if (!kind->stop_threads(deadline))
-      blocked.append(blocked.empty() ? "" : ", ").append(kind->recipe()->kind);
+      blocked.append(blocked.empty() ? "" : ", ").append(kind->factory()->kind);
   if (blocked.empty()) return {};
   return unexpected(
       Error(ErrorCode::request_timeout)

@@ -25,7 +25,7 @@ class ActivityKinds final : public Feature {
   explicit ActivityKinds(System& system) : system_(system) {}
 
   // Error: invalid_argument.
-  Status add(ActivityRecipe recipe);
+  Status add(ActivityFactory factory);
   // Returns null if there is none.
   ActivityKind* find(std::string_view name) const;
   std::vector<ActivityKind*> all() const;

@@ -67,7 +67,7 @@ Attempt::Attempt(System& system, std::unique_ptr<ActivityKind::Slot> slot, Attem
                  std::string request, Callback<storage::Value> done)
     : system_(system),
       slot_(std::move(slot)),
-      recipe_(slot_->kind().recipe()),
+      factory_(slot_->kind().factory()),
       info_(std::move(info)),
       blamed_(info_.grain.text()),
       request_(std::move(request)),
@@ -78,7 +78,7 @@ void Attempt::start() {
   const Duration timeout = slot_->kind().options().timeout;
   began_ = system_.clock.now();
   info_.deadline = time_after(*began_, timeout);
-  span_ = Span(*system_.facade, info_.context, "activity " + recipe_->kind);
+  span_ = Span(*system_.facade, info_.context, "activity " + factory_->kind);
   span_.set("activity.actor", blamed_);
   span_.set("activity.name", info_.name);
   span_.set("activity.id", info_.id);
@@ -89,7 +89,7 @@ void Attempt::start() {
     if (const auto self = weak.lock())
       self->finish(AttemptEnd::timed_out, unexpected(attempt_timeout(timeout)));
   });
-  if (!recipe_->is_blocking) return spawn_actor();
+  if (!factory_->is_blocking) return spawn_actor();
   slot_->kind().run_blocking([self = shared_from_this()] {
     const Construction blamed(self->blamed_, kAttemptActorKind);
     const Task<> task = self->run(nullptr);
@@ -99,9 +99,9 @@ void Attempt::start() {
 }
 
 void Attempt::spawn_actor() {
-  ActorRecipe recipe = recipe_of_class<AttemptActor>();
-  recipe.kind = kAttemptActorKind;
-  recipe.object = std::make_unique<AttemptActor>(shared_from_this());
+  ActorSpec spec = spec_of_class<AttemptActor>();
+  factory.kind = kAttemptActorKind;
+  factory.object = std::make_unique<AttemptActor>(shared_from_this());
   // It is reentrant, because a handler that holds messages for long is reported as slow.
   SpawnOptions options{.reentrancy = Reentrancy{.mode = ReentrancyMode::allow_all},
                        .keep_on_restart = true};
@@ -109,7 +109,7 @@ void Attempt::spawn_actor() {
   const std::string name = "GoAktActivity-" + Uuid::random().to_string();
   // It fails only if the system stops. The grain then hands the activity back.
   static_cast<void>(internal::spawn_actor(
-      system_, {system_.user, name, std::move(recipe), std::move(options), kInternal}));
+      system_, {system_.user, name, std::move(factory), std::move(options), kInternal}));
 }
 
 void Attempt::cancel() {
@@ -130,21 +130,21 @@ Task<> Attempt::run(ReceiveContext* handler) {
 }
 
 Task<Result<storage::Value>> Attempt::call(ReceiveContext* handler) {
-  Result<Message> request = Message::of_type(*recipe_->request);
-  if (!request || !recipe_->request->codec->parse(request->mutable_value(), request_))
+  Result<Message> request = Message::of_type(*factory_->request);
+  if (!request || !factory_->request->codec->parse(request->mutable_value(), request_))
     co_return unexpected(
         final_error(Error(ErrorCode::invalid_message,
-                          "the stored request is not a valid " + recipe_->request->name)));
+                          "the stored request is not a valid " + factory_->request->name)));
   ActivityContext ctx(*system_.facade, info_, stop_.get_token(), handler);
   try {
-    const Task<Result<Message>> task = recipe_->run(*request, ctx);
+    const Task<Result<Message>> task = factory_->run(*request, ctx);
     Result<Message> result = co_await task;
     if (!result) co_return unexpected(std::move(result).error());
     Result<storage::Value> value = storable(*result);
     if (!value) co_return unexpected(accepted_error(std::move(value).error()));
     co_return value;
   } catch (...) {
-    co_return unexpected(current_exception_error("the activity " + recipe_->kind));
+    co_return unexpected(current_exception_error("the activity " + factory_->kind));
   }
 }
 

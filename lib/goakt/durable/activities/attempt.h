@@ -58,7 +58,7 @@ class Attempt : public std::enable_shared_from_this<Attempt> {
 
   System& system_;
   const std::unique_ptr<ActivityKind::Slot> slot_;
-  const std::shared_ptr<const ActivityRecipe> recipe_;
+  const std::shared_ptr<const ActivityFactory> factory_;
   AttemptInfo info_;  // constant after start()
   const std::string blamed_;
   const std::string request_;  // encoded

@@ -127,7 +127,7 @@ Result<std::unique_ptr<GrainActivities::Entry>> GrainActivities::read(const std:
     return fail(ErrorCode::type_not_registered, "the node of the grain has no kind of activity \"" +
                                                     stored.kind() +
                                                     "\"; register it with plugin.activity<A>()");
-  const std::string& expected = entry->kind->recipe()->request->name;
+  const std::string& expected = entry->kind->factory()->request->name;
   if (const std::string& url = stored.request().type_url(); !url.ends_with("/" + expected))
     return fail(ErrorCode::invalid_message, "the kind of activity \"" + stored.kind() +
                                                 "\" takes " + expected + ", not " + url);
@@ -189,8 +189,8 @@ Status GrainActivities::on_due(const storage::DueMessage& due, storage::MessageB
 bool GrainActivities::leaves_for_newer_member(const Result<std::unique_ptr<Entry>>& entry) {
   if (!has_newer_member(cell_, {})) return false;
   if (entry) {
-    const Result<Message> request =
-        Message::parse((*entry)->kind->recipe()->request->name, (*entry)->stored.request().value());
+    const Result<Message> request = Message::parse((*entry)->kind->factory()->request->name,
+                                                   (*entry)->stored.request().value());
     if (request && !has_unknown_fields(*request)) return false;
   }
   if (!check_newer_member_is_ready(cell_, {})) return false;

@@ -40,7 +40,7 @@ Backfill::Backfill(System& system, const GrainKind& kind, storage::Client& clien
       client_(client),
       host_(std::move(host)),
       strand_(std::make_shared<coro::Strand>(system.clock, turns_of_actor(system, kind.parent))),
-      status_{.kind = kind.recipe.kind},
+      status_{.kind = kind.factory.kind},
       published_(status_) {
   strand_->run([this] {
     if (!kind_.indexes->empty()) strand_->start(watch());

@@ -24,7 +24,7 @@ Result<const GrainKind*> queried_kind(const ActorSystem& facade, std::string_vie
   const GrainKind* const kind = grains_of(system).find_kind(name);
   if (kind == nullptr) return fail(ErrorCode::grain_not_registered);
   if (!kind->durable)
-    return fail(ErrorCode::invalid_argument, "the kind " + kind->recipe.kind + " is not durable");
+    return fail(ErrorCode::invalid_argument, "the kind " + kind->factory.kind + " is not durable");
   if (!system.running()) return fail(ErrorCode::system_shutting_down);
   return kind;
 }
@@ -38,7 +38,7 @@ void send_query(const ActorSystem& system, const GrainKind& kind, storage::Index
         std::ranges::find(kind.indexes->all(), page->incomplete_field, &FieldIndex::stored_name);
     done(unexpected(
         Error(ErrorCode::index_incomplete,
-              "the index \"" + index->path + "\" of " + kind.recipe.kind + " is incomplete")
+              "the index \"" + index->path + "\" of " + kind.factory.kind + " is incomplete")
             .with_hint(
                 "retry when the backfill has ended; goaktctl cluster check shows its state")));
   };
@@ -63,7 +63,7 @@ void upgrade_page(const GrainKind& kind, StoredPage page, const Callback<StoredP
   post(kind.parent, [&kind, is_outdated, outdated = std::move(page), done](Cell& cell) mutable {
     for (StoredPage::Item& item : outdated.items) {
       if (!is_outdated(item)) continue;
-      const std::string id = kind.recipe.kind + "/" + item.name;
+      const std::string id = kind.factory.kind + "/" + item.name;
       if (auto upgraded = StateUpgrade::run(*cell.system, kind, id, item.state))
         item.state = std::move(*upgraded);
     }

@@ -16,8 +16,8 @@ Result<storage::Value> StateUpgrade::run(System& system, const GrainKind& kind, 
   const auto convert = [&]() -> Result<storage::Value> {
     try {
       // The object may refer to the arguments of its constructor, which the factory keeps.
-      const ActorRecipe recipe = kind.recipe.make();
-      const std::unique_ptr<Actor> actor = recipe.factory->make();
+      const ActorSpec spec = kind.factory.make();
+      const std::unique_ptr<Actor> actor = spec.factory->make();
       auto& object = static_cast<DurableActor&>(*actor);
       GOAKT_CHECK(object.convert_state(stored.type, stored.bytes));
       storage::Value upgraded{kind.durable->state->name, {}};
@@ -29,7 +29,7 @@ Result<storage::Value> StateUpgrade::run(System& system, const GrainKind& kind, 
     }
   };
   const std::string grain = GrainId(id).text();
-  return construct_actor(*system.facade, grain, kind.recipe.kind, convert);
+  return construct_actor(*system.facade, grain, kind.factory.kind, convert);
 }
 
 }  // namespace goakt::internal

@@ -96,14 +96,14 @@ Result<Pid> Spawner::spawn_here(const SpawnRequest& request) const {
   const std::string path = request.full_name();
   GOAKT_TRY(PreparedSpawn spawn,
             construct_actor(node_.system(), path.substr(0, path.find('/')), request.kind, prepare));
-  auto& [recipe, options] = spawn;
+  auto& [spec, options] = spawn;
   if (request.parent.empty())
-    return internal::spawn_recipe(node_.system(), request.name, std::move(recipe),
-                                  std::move(options));
+    return internal::spawn_from_spec(node_.system(), request.name, std::move(spec),
+                                     std::move(options));
   GOAKT_TRY(const Pid parent, find_here(node_, request.parent));
   if (auto child = parent.child(request.name); child && child->is_running())
     return unexpected(errors::actor_already_exists(request.name));
-  return internal::spawn_child(parent, request.name, std::move(recipe), std::move(options));
+  return internal::spawn_child(parent, request.name, std::move(spec), std::move(options));
 }
 
 Result<Pid> Spawner::spawn(const SpawnRequest& request) const {

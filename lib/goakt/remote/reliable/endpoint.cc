@@ -139,11 +139,11 @@ void Endpoint::enter(Phase phase, const Pid& actor) {
 void Endpoint::start_controller(const Pid& actor) {
   actor_ = actor;
   incarnation_ = actor.incarnation_id();
-  internal::ActorRecipe recipe = internal::recipe_of_class<Controller>();
-  recipe.object = std::make_unique<Controller>(shared_from_this());
+  internal::ActorSpec spec = internal::spec_of_class<Controller>();
+  spec.object = std::make_unique<Controller>(shared_from_this());
   controller_ =
       internal::spawn_controller(place_.system, controller_name(side_of(delivery()), incarnation_),
-                                 std::move(recipe))
+                                 std::move(spec))
           .value_or(Pid());
 }
 

@@ -56,11 +56,11 @@ class StreamRunner final : public Actor {
   bool has_started_ = false;
 };
 
-Result<Pid> spawn_internal(System& system, Cell* parent, std::string_view name, ActorRecipe recipe,
+Result<Pid> spawn_internal(System& system, Cell* parent, std::string_view name, ActorSpec spec,
                            SpawnOptions options) {
   if (!system.running()) return fail(ErrorCode::actor_system_not_started);
   options.relocatable = false;
-  return spawn_actor(system, {parent != nullptr ? parent : system.user, name, std::move(recipe),
+  return spawn_actor(system, {parent != nullptr ? parent : system.user, name, std::move(spec),
                               std::move(options), kInternal});
 }
 
@@ -71,9 +71,9 @@ void destroy_in_turn(const Pid& actor, std::shared_ptr<void> object) {
     post(actor, [kept = std::move(object)](Cell&) {});
 }
 
-Result<Pid> spawn_local_recipe(ActorSystem& system, std::string_view name, ActorRecipe recipe,
-                               SpawnOptions options) {
-  return spawn_internal(System::of(system), nullptr, name, std::move(recipe), std::move(options));
+Result<Pid> spawn_local_from_spec(ActorSystem& system, std::string_view name, ActorSpec spec,
+                                  SpawnOptions options) {
+  return spawn_internal(System::of(system), nullptr, name, std::move(spec), std::move(options));
 }
 
 Result<StreamActor> StreamActor::create(ActorSystem& system, const Pid& parent,
@@ -86,11 +86,11 @@ Result<StreamActor> StreamActor::create(ActorSystem& system, const Pid& parent,
                        .keep_on_restart = true,
                        .unique = true};
   const auto ended = std::make_shared<Completion>();
-  ActorRecipe recipe = recipe_of_class<StreamRunner>();
-  recipe.object = std::make_unique<StreamRunner>(std::move(job), ended, from);
+  ActorSpec spec = spec_of_class<StreamRunner>();
+  spec.object = std::make_unique<StreamRunner>(std::move(job), ended, from);
   StreamActor actor;
   GOAKT_TRY(actor.pid_, spawn_internal(System::of(system), PidAccess::cell(parent), full_name,
-                                       std::move(recipe), std::move(options)));
+                                       std::move(spec), std::move(options)));
   actor.ended_ = ended;
   return actor;
 }

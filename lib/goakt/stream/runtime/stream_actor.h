@@ -81,16 +81,16 @@ class GOAKT_API StreamActor {
 // Releases the object in a turn of the actor: at once if this is one, or if the actor has stopped.
 GOAKT_API void destroy_in_turn(const Pid& actor, std::shared_ptr<void> object);
 
-GOAKT_API Result<Pid> spawn_local_recipe(ActorSystem& system, std::string_view name,
-                                         ActorRecipe recipe, SpawnOptions options);
+GOAKT_API Result<Pid> spawn_local_from_spec(ActorSystem& system, std::string_view name,
+                                            ActorSpec spec, SpawnOptions options);
 
 // Creates a top-level actor of the runtime. Its name is not claimed in the cluster, so the call
 // does not wait. The actor is not counted, listed, passivated or relocated.
 template <class A, class... Args>
 Result<Pid> spawn_local(ActorSystem& system, std::string_view name, SpawnOptions options,
                         Args&&... args) {
-  ActorRecipe recipe = recipe_of<A>(options, std::forward<Args>(args)...);
-  return spawn_local_recipe(system, name, std::move(recipe), std::move(options));
+  ActorSpec spec = spec_of<A>(options, std::forward<Args>(args)...);
+  return spawn_local_from_spec(system, name, std::move(spec), std::move(options));
 }
 
 }  // namespace goakt::internal

@@ -154,7 +154,7 @@ Status Process::create_system() {
   kit_.reset(new TestKit(site_.run, std::move(options), make));
   site_.world.add(kit_->system());
   GOAKT_CHECK(plugin::register_grains(kit_->system(), kinds_));
-  for (const internal::ActivityRecipe& stub : site_.stubs)
+  for (const internal::ActivityFactory& stub : site_.stubs)
     GOAKT_CHECK(internal::register_activity_stub(kit_->system(), stub));
   return {};
 }

@@ -48,8 +48,8 @@ struct Site {
 
   const TestClusterOptions options;
   const TestPlugin plugin;
-  std::map<Machine, TestVersion> versions;      // for the next start of each node
-  std::vector<internal::ActivityRecipe> stubs;  // the same
+  std::map<Machine, TestVersion> versions;       // for the next start of each node
+  std::vector<internal::ActivityFactory> stubs;  // the same
   const std::shared_ptr<internal::TestRun> run;
   World world;
   Servers servers;

@@ -106,10 +106,10 @@ TestKit& TestCluster::node(std::size_t number, TestLine at) {
   return process.kit();
 }
 
-void TestCluster::add_stub(internal::ActivityRecipe recipe, TestLine at) {
+void TestCluster::add_stub(internal::ActivityFactory factory, TestLine at) {
   for (Process* const process : impl_->nodes)
-    if (process->is_up()) process->kit().add_stub(recipe, at);
-  impl_->site.stubs.push_back(std::move(recipe));
+    if (process->is_up()) process->kit().add_stub(factory, at);
+  impl_->site.stubs.push_back(std::move(factory));
 }
 
 std::string TestCluster::address(std::size_t number) const {

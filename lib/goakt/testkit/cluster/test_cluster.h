@@ -100,7 +100,7 @@ class GOAKT_API TestCluster {
   // As TestKit::stub, for all nodes, including those that start later.
   template <class A>
   void stub(ActivityStub<A> run, const StubOptions& how = {}, TestLine at = TestLine::current()) {
-    add_stub(internal::stub_recipe_of<A>(std::move(run), how), at);
+    add_stub(internal::stub_factory_of<A>(std::move(run), how), at);
   }
 
   // -- Updates
@@ -152,7 +152,7 @@ class GOAKT_API TestCluster {
  private:
   class Impl;
 
-  void add_stub(internal::ActivityRecipe recipe, TestLine at);
+  void add_stub(internal::ActivityFactory factory, TestLine at);
 
   const std::unique_ptr<Impl> impl_;
 };

@@ -106,14 +106,14 @@ RequestResult<PreparedSpawn> prepare(const HandlerContext& node, const Q& query)
   if (!node.options.make_actor) return spawn_failure(Error(ErrorCode::type_not_registered));
   SpawnOptions kind;
   const auto make = [&] { return node.options.make_actor(query.actor_type(), kind); };
-  auto recipe = std::is_same_v<Q, RemoteSpawnRequest>
-                    ? construct_actor(node.system, query.actor_name(), query.actor_type(), make)
-                    : make();
-  if (!recipe) return spawn_failure(recipe.error());
+  auto spec = std::is_same_v<Q, RemoteSpawnRequest>
+                  ? construct_actor(node.system, query.actor_name(), query.actor_type(), make)
+                  : make();
+  if (!spec) return spawn_failure(spec.error());
   GOAKT_REQUEST_TRY(const SpawnOnOptions requested, read_options(node, query, kind));
   if (requested.singleton && !node.options.kinds)
     return spawn_failure(Error(ErrorCode::cluster_disabled));
-  PreparedSpawn prepared = prepare_spawn(*std::move(recipe), std::move(kind), requested);
+  PreparedSpawn prepared = prepare_spawn(*std::move(spec), std::move(kind), requested);
   // The other node then checks whether the actor that has the name is the singleton.
   if (query.extension().unique() || requested.singleton) prepared.options.unique = true;
   return prepared;
@@ -146,9 +146,8 @@ RequestResult<RemoteSpawnResponse> spawn(const HandlerContext& node,
                                          const RemoteSpawnRequest& query) {
   auto prepared = prepare_top_level(node, query);
   if (prepared)
-    return address_response<RemoteSpawnResponse>(
-        internal::spawn_recipe(node.system, query.actor_name(), std::move(prepared->recipe),
-                               std::move(prepared->options)));
+    return address_response<RemoteSpawnResponse>(internal::spawn_from_spec(
+        node.system, query.actor_name(), std::move(prepared->spec), std::move(prepared->options)));
   // Other goaktd nodes could lack a dependency too, but the Go nodes have sent it.
   const bool lacks_dependency =
       std::ranges::any_of(query.dependencies(), [&](const internalpb::Dependency& dependency) {
@@ -168,18 +167,18 @@ RequestResult<RemoteSpawnChildResponse> spawn_child(const HandlerContext& node, 
                                                     const RemoteSpawnChildRequest& query) {
   GOAKT_REQUEST_TRY(PreparedSpawn prepared, prepare(node, query));
   return address_response<RemoteSpawnChildResponse>(internal::spawn_child(
-      parent, query.actor_name(), std::move(prepared.recipe), std::move(prepared.options)));
+      parent, query.actor_name(), std::move(prepared.spec), std::move(prepared.options)));
 }
 
 // Prepares an actor of a node that has left. Returns why this node cannot run it.
 RequestResult<PreparedSpawn> prepare_relocated(const HandlerContext& node, const std::string& name,
                                                const internalpb::Actor& record) {
   SpawnOptions kind;
-  auto recipe = construct_actor(node.system, name, record.type(),
-                                [&] { return node.options.make_actor(record.type(), kind); });
-  if (!recipe) return spawn_failure(recipe.error());
+  auto spec = construct_actor(node.system, name, record.type(),
+                              [&] { return node.options.make_actor(record.type(), kind); });
+  if (!spec) return spawn_failure(spec.error());
   GOAKT_REQUEST_TRY(const SpawnOnOptions requested, read_options(node, record, kind));
-  PreparedSpawn prepared = prepare_spawn(*std::move(recipe), std::move(kind), requested);
+  PreparedSpawn prepared = prepare_spawn(*std::move(spec), std::move(kind), requested);
   prepared.options.unique = true;
   return prepared;
 }
@@ -216,7 +215,7 @@ RequestResult<RelocateBatchResponse> relocate(const HandlerContext& node,
       return refuse(std::move(name), "an actor of that name is still starting");
     auto actor = prepare_relocated(node, name, record);
     if (!actor) return refuse(std::move(name), actor.error().message);
-    actor->recipe.arrival = std::move(arrival);
+    actor->spec.arrival = std::move(arrival);
     names.push_back(std::move(name));
     prepared.push_back(*std::move(actor));
   };
@@ -232,10 +231,10 @@ RequestResult<RelocateBatchResponse> relocate(const HandlerContext& node,
   }
   const auto make = [&](std::size_t number, SpawnOptions& options) {
     options = std::move(prepared[number].options);
-    return std::move(prepared[number].recipe);
+    return std::move(prepared[number].spec);
   };
   const auto spawned =
-      internal::spawn_recipes(node.system, names, make, internal::Starts::independently);
+      internal::spawn_from_specs(node.system, names, make, internal::Starts::independently);
   for (std::size_t i = 0; i < spawned.size(); ++i) {
     const bool is_moving = i >= first_moving;
     if (spawned[i] && is_moving) response.add_moved(names[i]);
