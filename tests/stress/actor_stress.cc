@@ -193,7 +193,7 @@ TEST_CASE("spawns, stops and restarts of the same few names end in a clean tree"
     }
   });
   CHECK(wrong == 0);
-  for (const Pid& pid : RemoteAccess(*system).user_guardian().children())
+  for (const Pid& pid : LocalActors(*system).user_guardian().children())
     CHECK(pid.stop_blocking(30s));
   CHECK(system->num_actors() == 0);
   CHECK(system->stop());

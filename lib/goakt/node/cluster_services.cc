@@ -88,10 +88,10 @@ Error start_error(const Error& error, bool has_map) {
 // Stops the actor or grain whose name another node has taken over.
 void give_up_name(ActorSystem& system, const std::string& name) {
   if (const auto grain = GrainId::from_path(name)) return GrainAccess(system).give_up(*grain);
-  const RemoteAccess runtime(system);
+  const LocalActors local_actors(system);
   // In the order in which an actor passes these states.
-  const Pid starting = runtime.find_starting(name);
-  if (const Pid actor = starting ? starting : runtime.find({}, name)) stop_on_this_node(actor);
+  const Pid starting = local_actors.find_starting(name);
+  if (const Pid actor = starting ? starting : local_actors.find({}, name)) stop_on_this_node(actor);
 }
 
 NodeMeta describe_system(ActorSystem& system, const config::Settings& settings) {
@@ -148,7 +148,7 @@ void report_membership(ActorSystem& system, const cluster::MembershipEvent& even
   using Kind = cluster::MembershipEvent::Kind;
   const RemoteAccess runtime(system);
   if (event.kind == Kind::left || event.kind == Kind::failed)
-    runtime.node_left(event.remoting.text());
+    runtime.handles().node_left(event.remoting.text());
   const WallTime now = runtime.clock().wall();
   switch (event.kind) {
     case Kind::joined:

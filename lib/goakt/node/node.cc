@@ -96,8 +96,8 @@ LogLevel configured_log_level(const config::Settings& settings) {
 }
 
 Executor timers_of(ActorSystem& system) {
-  return [runtime = RemoteAccess(system)](Duration delay, std::function<void()> task) {
-    runtime.after(delay, std::move(task));
+  return [tasks = TaskScheduler(system)](Duration delay, std::function<void()> task) {
+    tasks.after(delay, std::move(task));
   };
 }
 

@@ -24,7 +24,7 @@ bool is_dependency(const Kinds& kinds, std::string_view name) {
 void register_types(ActorSystem& system, const Kinds& kinds) {
   for (const DependencyType* type : kinds.dependencies()) system.inject(type->name, type->make);
   for (const Kind* kind : kinds.all())
-    if (kind->type != nullptr) RemoteAccess(system).name_kind(*kind->type, kind->name);
+    if (kind->type != nullptr) LocalActors(system).name_kind(*kind->type, kind->name);
 }
 
 Status register_grains(ActorSystem& system, const Kinds& kinds) {

@@ -125,7 +125,7 @@ class GoGrainRoute final : public RemoteRoute, public std::enable_shared_from_th
           if (const Status taken = read_response(received, response); !taken)
             runtime.record_dead_letter(sender, to.text(), type, taken.error().message());
           // Not on this stack, because a request can fail before send() returns.
-          runtime.run_in(ThreadPool::delivery, [self, to] { self->send_held(to); });
+          runtime.tasks().run_in(ThreadPool::delivery, [self, to] { self->send_held(to); });
         };
     client_->send(std::string(to.host()), port_of(to), request, kGoTellTimeout, on_response,
                   message.get()->context);

@@ -54,7 +54,8 @@ Client::~Client() {
 
 Result<Pid> Client::pid_of(const Address& address) {
   if (address.text().starts_with(runtime_.prefix())) {
-    if (const Pid local = runtime_.find(address.parent_name(), address.name())) return local;
+    if (const Pid local = runtime_.actors().find(address.parent_name(), address.name()))
+      return local;
     return unexpected(errors::actor_not_found(address.text()));
   }
   return handles_.find_or_add(address.text(), [&] { return remote_actor(address); });
@@ -87,14 +88,14 @@ void Client::begin(const HostPort& node, std::shared_ptr<wire::AnyCall> call, Du
   if (!messages->follows_tells)
     return endpoint->call(*std::move(frame), deadline, report_to(pending));
   // A shorter deadline on that connection would close it.
-  runtime_.at(deadline, [weak = std::weak_ptr(pending)] {
+  runtime_.tasks().at(deadline, [weak = std::weak_ptr(pending)] {
     if (const auto late = weak.lock()) late->report(fail(ErrorCode::request_timeout));
   });
   endpoint->call_with_tells(*std::move(frame), report_to(pending));
 }
 
 bool Client::prepare_wait(const std::function<bool()>& is_ready, Duration timeout) {
-  return runtime_.prepare_wait(is_ready, timeout);
+  return runtime_.tasks().prepare_wait(is_ready, timeout);
 }
 
 void Client::send(const std::string& host, std::uint16_t port,

@@ -33,7 +33,7 @@ RequestResult<SparedActorsResponse> select_exempt(const HandlerContext& node,
   const std::chrono::milliseconds min_age(query.min_age_ms());
   SparedActorsResponse response;
   for (const std::string& name : query.names()) {
-    const Pid actor = node.runtime.find({}, name);
+    const Pid actor = node.runtime.actors().find({}, name);
     if (actor && (actor.uptime() < min_age || actor.mailbox_depth() > query.max_mailbox_depth()))
       response.add_names(name);
   }

@@ -273,7 +273,7 @@ bool Runtime::has_report_of(const Runtime& other) const {
 
 // -- Messages
 
-// As cluster::ActorDirectory and RemoteAccess::has_actor do.
+// As cluster::ActorDirectory and LocalActors::has_actor do.
 void Runtime::has_actor(const Address& actor, goakt::Callback<bool> done) {
   const auto ask = [name = std::string(actor.name())](Runtime& node,
                                                       const Callback<bool>& respond) {

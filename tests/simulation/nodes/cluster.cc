@@ -260,7 +260,7 @@ void Cluster::add_watch(Machine node) {
   });
   after(up_to(world_, kBusyTime), mortal, [=, this, &flow](ReceiveContext& ctx) {
     send(ctx, flow, to_watcher, 1 + world_.random().below(4 * kCapacity));
-    ledger_.on_last_tell(flow, goakt::RemoteAccess(ctx.system()).remote_watchers() > 0);
+    ledger_.on_last_tell(flow, goakt::RemoteHandles(ctx.system()).remote_watchers() > 0);
     ctx.shutdown();
   });
 }

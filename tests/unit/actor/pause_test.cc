@@ -21,7 +21,7 @@ struct Leased {
     system.run();
   }
 
-  void pause_in(Duration time) { runtime.pause_actors_at(system.clock->now() + time); }
+  void pause_in(Duration time) { runtime.actors().pause_actors_at(system.clock->now() + time); }
 
   testing::SeededSystem system;
   const RemoteAccess runtime{*system};
@@ -42,11 +42,11 @@ TEST_CASE_FIXTURE(Leased, "no turn starts after the deadline, although nothing r
   system.advance(7999ms);
   send();
   CHECK(handled == 1);
-  CHECK_FALSE(runtime.are_actors_paused());
+  CHECK_FALSE(runtime.actors().are_actors_paused());
   system.advance(1ms);
   send(2);
   CHECK(handled == 1);
-  CHECK(runtime.are_actors_paused());
+  CHECK(runtime.actors().are_actors_paused());
 
   pause_in(8s);
   system.run();
@@ -65,7 +65,7 @@ TEST_CASE_FIXTURE(Leased, "an actor stays paused if the new deadline passes befo
 }
 
 TEST_CASE_FIXTURE(Leased, "an immediate pause ends a turn after its current message") {
-  in_handler = [this] { runtime.pause_actors_at(TimePoint::min()); };
+  in_handler = [this] { runtime.actors().pause_actors_at(TimePoint::min()); };
   send(5);
   CHECK(handled == 1);
 }

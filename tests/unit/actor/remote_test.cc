@@ -58,7 +58,7 @@ constexpr const char* kFar = "goakt://far@10.0.0.1:9/kid/actor";
 
 struct Fixture {
   Fixture() {
-    auto made = access.make_pid(*Address::parse(kFar), route);
+    auto made = access.handles().make_pid(*Address::parse(kFar), route);
     REQUIRE(made);
     pid = *made;
   }
@@ -193,7 +193,7 @@ TEST_CASE("a node that leaves ends a watch, also after the watcher has ended ano
       });
   REQUIRE(watcher->tell(Text{"watch"}));
   f.seeded.run();
-  f.access.node_left("10.0.0.1:9");
+  f.access.handles().node_left("10.0.0.1:9");
   f.seeded.run();
   CHECK(ended == std::vector<std::string>{kFar});
 }
@@ -250,7 +250,7 @@ TEST_CASE("handles are not evicted while they belong to a watch or a schedule") 
     return {};
   });
   REQUIRE(actor->tell(Text{"watch"}));
-  f.access.watch(*actor, watcher);
+  f.access.handles().watch(*actor, watcher);
   const auto schedule =
       f.seeded.system->schedule_once(scheduled, Message::of(Text{"hi"}), std::chrono::hours(1));
   REQUIRE(schedule);
@@ -268,8 +268,8 @@ TEST_CASE("a remote watcher is notified once when the actor stops") {
   Fixture f;
   const auto actor = f.seeded.system->spawn_function("watched", answer_text);
   REQUIRE(actor);
-  f.access.watch(*actor, f.pid);
-  f.access.watch(*actor, f.pid);
+  f.access.handles().watch(*actor, f.pid);
+  f.access.handles().watch(*actor, f.pid);
   CHECK(actor->stop_blocking());
   CHECK(f.route->lines ==
         std::vector<std::string>{std::string(kFar) + " end " + f.access.prefix() + "watched"});
@@ -279,8 +279,8 @@ TEST_CASE("a remote watcher that has unwatched is not notified") {
   Fixture f;
   const auto actor = f.seeded.system->spawn_function("watched", answer_text);
   REQUIRE(actor);
-  f.access.watch(*actor, f.pid);
-  f.access.unwatch(*actor, f.pid);
+  f.access.handles().watch(*actor, f.pid);
+  f.access.handles().unwatch(*actor, f.pid);
   CHECK(actor->stop_blocking());
   CHECK(f.route->lines.empty());
 }
@@ -346,10 +346,11 @@ TEST_CASE("an actor is found by its own and its parent's name only") {
   Fixture f;
   const auto actor = f.seeded.system->spawn_function("actor", answer_text);
   REQUIRE(actor);
-  CHECK(f.access.find("", "actor") == *actor);
-  CHECK_FALSE(f.access.find("other", "actor"));
-  CHECK_FALSE(f.access.find("", "nobody"));
-  CHECK(f.access.find("", "GoAktUserGuardian") == RemoteAccess(*f.seeded.system).user_guardian());
+  CHECK(f.access.actors().find("", "actor") == *actor);
+  CHECK_FALSE(f.access.actors().find("other", "actor"));
+  CHECK_FALSE(f.access.actors().find("", "nobody"));
+  CHECK(f.access.actors().find("", "GoAktUserGuardian") ==
+        LocalActors(*f.seeded.system).user_guardian());
 }
 
 TEST_CASE("the watches of a node end when it has been unreachable for an hour without a break") {
@@ -359,11 +360,11 @@ TEST_CASE("the watches of a node end when it has been unreachable for an hour wi
   const auto watchers_after = [&](int minutes, bool is_down) {
     f.route->is_down = is_down;
     for (int i = 0; i < minutes; ++i) f.seeded.advance(std::chrono::minutes(1));
-    return f.access.remote_watchers();
+    return f.access.handles().remote_watchers();
   };
-  f.access.watch(*actor, f.pid);
-  f.access.watch(*actor, f.pid);
-  f.access.node_left("10.0.0.1:9");
+  f.access.handles().watch(*actor, f.pid);
+  f.access.handles().watch(*actor, f.pid);
+  f.access.handles().node_left("10.0.0.1:9");
   CHECK(watchers_after(120, false) == 1);
   CHECK(watchers_after(59, true) == 1);
   CHECK(watchers_after(11, false) == 1);

@@ -64,8 +64,8 @@ TEST_CASE("a spawn does not return a running actor of another class") {
 
 TEST_CASE("an actor is of the kind as which its class is registered, also as a child") {
   Stage stage;
-  RemoteAccess(*stage.system).name_kind(typeid(Scripted), "shop.order");
-  RemoteAccess(*stage.system).name_kind(typeid(Scripted), "shop.later");  // the first name counts
+  LocalActors(*stage.system).name_kind(typeid(Scripted), "shop.order");
+  LocalActors(*stage.system).name_kind(typeid(Scripted), "shop.later");  // the first name counts
   const Pid parent = stage.spawn("a");
   CHECK(parent.kind() == "shop.order");
   CHECK(stage.child(parent, "b").kind() == "shop.order");

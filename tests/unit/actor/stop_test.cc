@@ -119,7 +119,7 @@ TEST_CASE("a watcher that cannot handle Terminated at once gets it although its 
   for (const Overflow overflow :
        {Overflow::block, Overflow::fail, Overflow::drop_new, Overflow::drop_old}) {
     Stage stage;
-    const RemoteAccess runtime(*stage.system);
+    const LocalActors local_actors(*stage.system);
     const Pid first = stage.spawn("first");
     const Pid second = stage.spawn("second");
     const Pid watcher = stage.spawn("watcher", {.mailbox = Mailbox::bounded(1, overflow)});
@@ -127,7 +127,7 @@ TEST_CASE("a watcher that cannot handle Terminated at once gets it although its 
                   ctx.watch(first);
                   ctx.watch(second);
                 }});
-    runtime.pause_actors_at(TimePoint::min());
+    local_actors.pause_actors_at(TimePoint::min());
     CHECK(watcher.tell(Note{"full"}));
     for (const Pid& target : {first, second}) {
       CHECK(target.stop_blocking());
@@ -135,7 +135,7 @@ TEST_CASE("a watcher that cannot handle Terminated at once gets it although its 
     }
     if (overflow == Overflow::drop_old) CHECK(watcher.tell(Note{"newer"}));
     stage.journal.read();
-    runtime.pause_actors_at(TimePoint::max());
+    local_actors.pause_actors_at(TimePoint::max());
     stage.system.run();
     CHECK(stage.journal.read() == (overflow == Overflow::drop_old
                                        ? "gone:first@watcher gone:second@watcher newer"
@@ -243,7 +243,7 @@ TEST_CASE("an empty handle and actors of another system cannot be stopped") {
 TEST_CASE("system actors cannot be stopped while the system runs") {
   Stage stage;
   for (const Pid& pid :
-       {RemoteAccess(*stage.system).user_guardian(), RemoteAccess(*stage.system).root_guardian()}) {
+       {LocalActors(*stage.system).user_guardian(), LocalActors(*stage.system).root_guardian()}) {
     CHECK(pid.stop().error().code() == ErrorCode::shutdown_forbidden);
     CHECK(pid.restart().error().code() == ErrorCode::shutdown_forbidden);
     static_cast<void>(pid.tell(PoisonPill{}));

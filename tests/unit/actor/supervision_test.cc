@@ -90,7 +90,7 @@ TEST_CASE("an error without a rule suspends") {
   const Pid pid = stage.spawn("a");
   stage.after(pid, fails("test.Unknown"));
   CHECK(pid.is_suspended());
-  CHECK(pid.parent() == RemoteAccess(*stage.system).user_guardian());
+  CHECK(pid.parent() == LocalActors(*stage.system).user_guardian());
 }
 
 TEST_CASE("directive stop stops the failing actor alone") {

@@ -141,7 +141,7 @@ TEST_CASE("an actor without a list of handlers cannot be tapped, nor can the run
   const auto tap = Tap::open(pid, {});
   REQUIRE(!tap);
   CHECK(tap.error().is(ErrorCode::invalid_instance));
-  CHECK(!Tap::open(RemoteAccess(*system).user_guardian(), {}));
+  CHECK(!Tap::open(LocalActors(*system).user_guardian(), {}));
 }
 
 }  // namespace tap_test

@@ -23,11 +23,11 @@ TEST_CASE("guardians and system actors are there and hidden from users") {
     CHECK(stage.system->respawn(name).error().code() == ErrorCode::actor_not_found);
   }
   CHECK(stage.system->actors() == std::vector<Pid>{user});
-  CHECK(RemoteAccess(*stage.system).user_guardian().is_running());
-  CHECK(RemoteAccess(*stage.system).root_guardian().is_running());
-  CHECK(user.parent() == RemoteAccess(*stage.system).user_guardian());
-  CHECK(RemoteAccess(*stage.system).user_guardian().parent() ==
-        RemoteAccess(*stage.system).root_guardian());
+  CHECK(LocalActors(*stage.system).user_guardian().is_running());
+  CHECK(LocalActors(*stage.system).root_guardian().is_running());
+  CHECK(user.parent() == LocalActors(*stage.system).user_guardian());
+  CHECK(LocalActors(*stage.system).user_guardian().parent() ==
+        LocalActors(*stage.system).root_guardian());
 }
 
 TEST_CASE("a name finds the top-level actor, and a child only if no other actor has the name") {

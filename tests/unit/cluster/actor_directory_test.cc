@@ -215,8 +215,8 @@ TEST_CASE("the messages that a route has held neither wait for a full mailbox no
     Message message = Message::make<Watch>();
     REQUIRE(member.directory.tell("a", message));
   }
-  const RemoteAccess runtime(*member.system);
-  runtime.pause_actors_at(TimePoint::min());
+  const LocalActors local_actors(*member.system);
+  local_actors.pause_actors_at(TimePoint::min());
   const auto handled = std::make_shared<std::atomic<int>>(0);
   const auto count = [handled](ReceiveContext& ctx) -> Status {
     if (ctx.message<Watch>() != nullptr) ++*handled;
@@ -226,13 +226,13 @@ TEST_CASE("the messages that a route has held neither wait for a full mailbox no
   REQUIRE(actor);
   std::exchange(others->finish, nullptr)(fail(ErrorCode::actor_not_found));
   CHECK(remote::eventually([&] { return actor->mailbox_depth() >= 100; }));
-  runtime.pause_actors_at(TimePoint::max());
+  local_actors.pause_actors_at(TimePoint::max());
   CHECK(remote::eventually([&] { return *handled == 100; }));
 }
 
 TEST_CASE("a callback of the registry never waits for room in a mailbox") {
   Member member;
-  RemoteAccess(*member.system).pause_actors_at(TimePoint::min());
+  LocalActors(*member.system).pause_actors_at(TimePoint::min());
   const auto actor = member.system->spawn_function("a", [](ReceiveContext&) { return Status(); },
                                                    {.mailbox = Mailbox::bounded(1)});
   REQUIRE(actor);

@@ -559,7 +559,7 @@ TEST_CASE_FIXTURE(Trio,
   REQUIRE(a.move(b));
   a.script.fails_to_restore = true;
   REQUIRE_FALSE(b.move(a));
-  CHECK(RemoteAccess(*a.system).find_moved("x") == x);
+  CHECK(LocalActors(*a.system).find_moved("x") == x);
 }
 
 TEST_CASE_FIXTURE(Trio, "an actor that starts on neither node moves on with state and messages") {
@@ -652,7 +652,7 @@ TEST_CASE_FIXTURE(
   REQUIRE(moved.get());
   CHECK_FALSE(c.finds_actor_on(a).value_or(true));
   CHECK(c.finds_actor_on(b).value_or(false));
-  RemoteAccess(*b.system).pause_actors_at(TimePoint::min());
+  LocalActors(*b.system).pause_actors_at(TimePoint::min());
   CHECK(is_undecided(c.finds_actor_on(b)));
 }
 
@@ -660,7 +660,7 @@ TEST_CASE_FIXTURE(Trio, "a forwarder loses no message while the record of its ac
   b.script.fails_to_restore = true;
   REQUIRE_FALSE(a.move(b));
   REQUIRE(a.move(c));
-  x = RemoteAccess(*b.system).find_moved("x");
+  x = LocalActors(*b.system).find_moved("x");
   remove_record();
   send(300);
   CHECK(count() == 300);
@@ -780,12 +780,12 @@ TEST_CASE_FIXTURE(Trio, "an actor that is starting when its node pauses handles 
   b.script.before_start.is_closed = true;
   auto moved = a.move_later(b);
   b.script.before_start.await();
-  target.pause_actors_at(TimePoint::min());
+  target.actors().pause_actors_at(TimePoint::min());
   bool is_given_up = false;
   SUBCASE("the node continues") {}
   SUBCASE("the node gives up its actors") {
     is_given_up = true;
-    for (const Pid& actor : target.top_level_actors()) stop_on_this_node(actor);
+    for (const Pid& actor : target.actors().top_level_actors()) stop_on_this_node(actor);
   }
   b.script.before_start.open();
   REQUIRE(moved.get());
@@ -799,7 +799,7 @@ TEST_CASE_FIXTURE(Trio, "an actor that is starting when its node pauses handles 
     CHECK_FALSE(actor.ask<Int64Value>(Empty(), 50ms));
   }
   CHECK(b.script.handled == 0);
-  target.pause_actors_at(TimePoint::max());
+  target.actors().pause_actors_at(TimePoint::max());
   await_handled(2);
 }
 

@@ -219,7 +219,7 @@ TEST_CASE("a node has failed if its actor system stops without a request") {
   CHECK(!node->health().has_failed());
   PanicSignal signal;
   signal.reason = "broken within";
-  REQUIRE(RemoteAccess(node->system()).system_guardian().tell(std::move(signal)));
+  REQUIRE(LocalActors(node->system()).system_guardian().tell(std::move(signal)));
   CHECK(eventually([&] { return node->health().has_ended(); }));
   CHECK(told);
   CHECK(node->health().has_failed());

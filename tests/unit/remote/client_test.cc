@@ -447,7 +447,7 @@ TEST_CASE("a Terminated for an earlier process at the same address is discarded"
   Fixture f;
   const Pid far = f.a.pid(9002, "scribe");
   f.cable->detach(9001);
-  f.a.client->runtime().watch(far, f.a.scribe);
+  f.a.client->runtime().handles().watch(far, f.a.scribe);
   REQUIRE(eventually([&] { return is_watched(f.b.scribe); }));
   REQUIRE(f.b.scribe.stop_blocking());
   // That takes about a second, which is more than the last attempt needs to arrive.
@@ -467,7 +467,7 @@ TEST_CASE("with the legacy protocol, a watch and its Terminated are plain messag
   // The other node has yet to find out that this one has no duplex protocol.
   Service legacy(*f.a.system, {.client = f.a.client, .protocols = {Protocol::legacy}});
   f.cable->attach(9001, legacy);
-  f.a.client->runtime().watch(f.a.pid(9002, "scribe"), f.a.scribe);
+  f.a.client->runtime().handles().watch(f.a.pid(9002, "scribe"), f.a.scribe);
   REQUIRE(eventually([&] { return is_watched(f.b.scribe); }));
   REQUIRE(f.b.scribe.stop_blocking());
   CHECK(eventually([&] {
@@ -493,12 +493,12 @@ TEST_CASE("an actor that watches an actor of a failed node is notified once") {
   const Pid watcher = f.b.pid(9001, "watcher");
   REQUIRE(watcher.tell(words("watch")));
   REQUIRE(eventually([&] { return is_watched(f.b.scribe); }));
-  const RemoteAccess runtime(*f.a.system);
-  runtime.node_left("127.0.0.1:900");
-  runtime.node_left("127.0.0.2:9002");
+  const RemoteHandles handles(*f.a.system);
+  handles.node_left("127.0.0.1:900");
+  handles.node_left("127.0.0.2:9002");
   REQUIRE(watcher.tell(words("others")));
   REQUIRE(eventually([&] { return f.a.journal.read() == "watch others"; }));
-  runtime.node_left("127.0.0.1:9002");
+  handles.node_left("127.0.0.1:9002");
   const std::string notified = "watch others end:" + std::string(far.path());
   REQUIRE(eventually([&] { return f.a.journal.read() == notified; }));
   // The node was only unreachable: its own report comes late, and before its next message.

@@ -314,7 +314,8 @@ TEST_CASE("a blocked mailbox causes back-pressure and no loss, while other calls
   CHECK(near.pid(port, "echo").ask<StringValue>(words("x"), kTimeout));
   CHECK(near.client->call({"127.0.0.1", port}, wire::FindActor{"gated"}, kTimeout).get());
   auto flushed = begin_call<void>([&](auto done) {
-    near.client->runtime().command(gated, RemoteCommand::flush, kTimeout, std::move(done));
+    near.client->runtime().handles().command(gated, RemoteCommand::flush, kTimeout,
+                                             std::move(done));
   });
   CHECK(flushed.wait_for(0s) == std::future_status::timeout);
 

@@ -145,13 +145,13 @@ TEST_CASE("the watches of a node that was never a member end if it refuses conne
   const auto watchers_after = [&](Duration duration) {
     clock->advance(duration);
     node.system->run_until_idle();
-    return runtime.remote_watchers();
+    return runtime.handles().remote_watchers();
   };
-  runtime.watch(*echo, node.pid(1, "watcher"));
-  runtime.watch(*echo, node.pid(1, "watcher"));
-  runtime.watch(*echo, node.pid(2, "watcher"));
+  runtime.handles().watch(*echo, node.pid(1, "watcher"));
+  runtime.handles().watch(*echo, node.pid(1, "watcher"));
+  runtime.handles().watch(*echo, node.pid(2, "watcher"));
   CHECK(watchers_after(0s) == 2);
-  runtime.unwatch(*echo, node.pid(2, "watcher"));
+  runtime.handles().unwatch(*echo, node.pid(2, "watcher"));
   CHECK(watchers_after(0s) == 1);
   CHECK(eventually([&] { return watchers_after(1min) == 0; }));
 }

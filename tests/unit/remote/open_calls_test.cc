@@ -229,8 +229,8 @@ TEST_CASE("a node that does not have a grain gives back an ask that may be retur
     REQUIRE(grain);
     const RemoteAccess& runtime = near.client->runtime();
     const auto returning =
-        runtime.make_pid(grain->address, std::make_shared<Returning>(grain->route));
-    const auto plain = runtime.make_pid(grain->address, grain->route);
+        runtime.handles().make_pid(grain->address, std::make_shared<Returning>(grain->route));
+    const auto plain = runtime.handles().make_pid(grain->address, grain->route);
     REQUIRE((returning && plain));
     for (const std::string& text : {std::string("x"), std::string(5000, 'x')})
       CHECK(bool(begin_ask(*returning, {}, text).get() == text + " from " + path));
@@ -246,8 +246,8 @@ TEST_CASE("an ask that may be returned also comes back from a node that stops or
     const std::string path = SocketNode::path_at(port, GrainId("cart", "7").path());
     const auto grain = near.client->remote_actor(*Address::parse(path));
     REQUIRE(grain);
-    const auto returning =
-        near.client->runtime().make_pid(grain->address, std::make_shared<Returning>(grain->route));
+    const auto returning = near.client->runtime().handles().make_pid(
+        grain->address, std::make_shared<Returning>(grain->route));
     REQUIRE(returning);
     return begin_ask(*returning, {}, "x").get() == "x from " + path;
   };
@@ -272,7 +272,7 @@ TEST_CASE("an ask that may be returned is not sent to a node that has fallen sil
   duplex::append_hello(hello, duplex::FrameType::hello_ack, {.lane = 2, .is_goaktd = true});
   pipe.handler->on_data(hello.view());
   REQUIRE(bool(connection));
-  const auto grain = runtime.make_pid(
+  const auto grain = runtime.handles().make_pid(
       *Address::parse(SocketNode::path_at(1, GrainId("cart", "7").path())),
       std::make_shared<Returning>(std::make_shared<DirectRoute>(runtime, *connection)));
   REQUIRE(grain);

@@ -83,10 +83,10 @@ TEST_CASE("a stream takes no further step while its actor is paused") {
   TestKit kit;
   kit.tell(kit.spawn<Host>("host"), reading(numbers(trace, kEndless, 10ms), seen));
   kit.advance(25ms);
-  RemoteAccess(kit.system()).pause_actors_at(TimePoint::min());
+  LocalActors(kit.system()).pause_actors_at(TimePoint::min());
   kit.advance(1s);
   CHECK(seen.size() == 3);  // The third element was under way.
-  RemoteAccess(kit.system()).pause_actors_at(TimePoint::max());
+  LocalActors(kit.system()).pause_actors_at(TimePoint::max());
   kit.advance(1s);
   CHECK(seen.size() > 3);
 }

@@ -364,7 +364,7 @@ TEST_CASE_FIXTURE(OneNode, "delivery: a consumer that moves gets no message twic
 TEST_CASE_FIXTURE(OneNode, "delivery: controllers are hidden, and end with their endpoints") {
   const Pid producer = start_producer();
   const std::string name = producer_controller(producer);
-  const Pid controller = RemoteAccess(kit.system()).find({}, name);
+  const Pid controller = LocalActors(kit.system()).find({}, name);
   REQUIRE(controller);
   CHECK(kit.system().actors() == std::vector<Pid>{producer});
   CHECK(kit.system().kill(name).error().is(ErrorCode::actor_not_found));
@@ -438,7 +438,7 @@ struct Nodes {
   }
 
   Pid producer() {
-    return RemoteAccess(cluster.node(*cluster.node_of("checkout")).system()).find({}, "checkout");
+    return LocalActors(cluster.node(*cluster.node_of("checkout")).system()).find({}, "checkout");
   }
 
   void produce_up_to(std::int64_t count) { REQUIRE(producer().tell(ProduceUpTo{count})); }

@@ -68,7 +68,7 @@ struct ThreeProcesses {
   }
 
   bool runs_on(Machine machine) {
-    return goakt::RemoteAccess(nodes[machine].kit().system()).find({}, "sequence").is_running();
+    return goakt::LocalActors(nodes[machine].kit().system()).find({}, "sequence").is_running();
   }
 
   goakt::testkit::Site site;

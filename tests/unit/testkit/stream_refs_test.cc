@@ -454,7 +454,7 @@ TEST_CASE("a missing batch fails the stream, whichever message reveals it") {
     TestKit kit;
     const FlowPtr flow = flow_of({});
     stream::Accepted<Number> accepted = must(stream::accept<Number>(kit.system()));
-    const Pid endpoint = RemoteAccess(kit.system()).find({}, accepted.ref.name);
+    const Pid endpoint = LocalActors(kit.system()).find({}, accepted.ref.name);
     read(kit, flow, std::move(accepted.elements));
     TestProbe writer = kit.probe();
     writer.tell(endpoint, wire::StreamSubscribe{"s", true});
@@ -621,7 +621,7 @@ TEST_CASE("a stream of GoAkt fails instead of completing after a lost connection
     cluster.crash(0);
     cluster.advance(200ms);
     REQUIRE_FALSE((from_go->read || to_go->written));
-    const Pid reader = RemoteAccess(ours.system()).find({}, source->stream);
+    const Pid reader = LocalActors(ours.system()).find({}, source->stream);
     ours.tell(reader, wire::StreamComplete{source->stream});
     cluster.advance(1s);
     CHECK(from_go->read_error() == ErrorCode::connection_lost);
@@ -679,7 +679,7 @@ TEST_CASE("a writer of GoAkt is asked for fewer elements if they are large") {
       stream::Accepted<Text> accepted = must(stream::accept<Text>(cluster.node(1).system()));
       read(cluster.node(1), flow_of({}), counted(std::move(accepted.elements)));
       const auto go = go_endpoint<SinkRef<Text>>(cluster, "sink-ref-0000000a").first;
-      const Pid endpoint = RemoteAccess(cluster.node(1).system()).find({}, accepted.ref.name);
+      const Pid endpoint = LocalActors(cluster.node(1).system()).find({}, accepted.ref.name);
       go->peer = must(remote::ClientRemoteNodes::client_of(cluster.node(0).system())
                           ->pid_of(must(Address::parse(endpoint.path()))));
       go->send(wire::StreamSubscribe{"s"});

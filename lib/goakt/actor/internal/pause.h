@@ -20,7 +20,7 @@ class Pause {
  public:
   explicit Pause(const Clock& clock) : clock_(clock) {}
 
-  // See RemoteAccess::pause_actors_at.
+  // See LocalActors::pause_actors_at.
   void begin_at(TimePoint time);
 
   // Reads the clock only in a cluster.

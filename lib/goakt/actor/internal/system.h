@@ -37,6 +37,10 @@ namespace goakt {
 struct ClusterPorts;
 }
 
+namespace goakt::crdt::internal {
+class Replica;
+}
+
 // The core of an actor system. Its features are behind hooks.h.
 //
 // Invariants:
@@ -128,7 +132,7 @@ class System {
   const std::int64_t started_coarse_ms;
   Pause pause{clock};
   std::once_flag replica_created;
-  std::shared_ptr<void> replica;  // see RemoteAccess::replica; the objects of actors refer to it
+  std::shared_ptr<crdt::internal::Replica> replica;  // The objects of actors refer to it.
   CellStore cells{&delete_remains};
   NameTable names;
   Dispatcher dispatcher;

@@ -35,7 +35,7 @@ class CallbackAsk final : public RemoteAskHandler {
     end_span(span_, reply ? nullptr : &reply.error());
     // A control thread can end an ask by making it a dead letter.
     if (thread_role != ThreadRole::control) return callback_(std::move(reply));
-    RemoteAccess(*runtime_.facade).posted<Message>(callback_)(std::move(reply));
+    TaskScheduler(*runtime_.facade).posted<Message>(callback_)(std::move(reply));
   }
 
  private:

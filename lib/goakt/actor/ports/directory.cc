@@ -11,7 +11,7 @@
 
 #include <utility>
 
-// The members of ActorSystem and RemoteAccess that concern the cluster.
+// The members of ActorSystem and of the classes in this folder that concern the cluster.
 
 namespace goakt {
 
@@ -36,25 +36,26 @@ void RemoteAccess::set_cluster_state(std::function<ClusterState()> read) const {
   remotes_of(system_).cluster_state = std::move(read);
 }
 
-Pid RemoteAccess::find_moved(std::string_view name) const {
+Pid LocalActors::find_moved(std::string_view name) const {
   return forwarders_of(system_).find(name);
 }
 
-void RemoteAccess::command(const Pid& actor, RemoteCommand command, Duration timeout,
-                           std::function<void(Status)> done) const {
+void RemoteHandles::command(const Pid& actor, RemoteCommand command, Duration timeout,
+                            std::function<void(Status)> done) const {
   if (const auto remote = internal::remote_actor(actor))
     return remote->route->command(remote->address, command, timeout, std::move(done));
   if (command == RemoteCommand::flush)
     return internal::flush_local(actor, timeout, std::move(done));
-  run_in(ThreadPool::requests, [actor, command, timeout, done = std::move(done)] {
-    Status outcome = command == RemoteCommand::stop      ? actor.stop_blocking(timeout)
-                     : command == RemoteCommand::restart ? actor.restart_blocking(timeout)
-                                                         : actor.reinstate();
-    if (done) done(std::move(outcome));
-  });
+  system_.dispatcher.submit(
+      ThreadPool::requests, [actor, command, timeout, done = std::move(done)] {
+        Status outcome = command == RemoteCommand::stop      ? actor.stop_blocking(timeout)
+                         : command == RemoteCommand::restart ? actor.restart_blocking(timeout)
+                                                             : actor.reinstate();
+        if (done) done(std::move(outcome));
+      });
 }
 
-void RemoteAccess::node_left(const std::string& node) const {
+void RemoteHandles::node_left(const std::string& node) const {
   if (const auto& directory = system_.ports.directory) directory->forget_node(node);
   remotes_of(system_).watches.end(node, system_.clock.wall());
 }

@@ -37,7 +37,8 @@ Result<Pid> HandleTable::find_or_add(const std::string& key,
                shard.handles.size() >= shard_capacity_ + kMaxExcess / shards_.size()))
     return fail(ErrorCode::invalid_argument, "too many handles of remote actors are in use");
   GOAKT_TRY(RemoteActor actor, make());
-  GOAKT_TRY(const Pid handle, runtime_.make_pid(std::move(actor.address), std::move(actor.route)));
+  GOAKT_TRY(const Pid handle,
+            runtime_.handles().make_pid(std::move(actor.address), std::move(actor.route)));
   shard.queue.push_back({&shard.handles.emplace(key, handle).first->first, now});
   return handle;
 }

@@ -20,7 +20,7 @@ namespace goakt {
 // The handles of remote actors, one per key.
 //
 // Handles have no reference counts, so the table cannot know which of them are still held. Above
-// its capacity, it evicts those that are unused and not pinned (RemoteAccess::pin), with the
+// its capacity, it evicts those that are unused and not pinned (RemoteHandles::pin), with the
 // second-chance algorithm. An evicted handle behaves like that of an actor that has stopped, and
 // its key gets a new handle. Handles outlive the table. Thread-safe; the users of different keys
 // rarely share a lock.
@@ -34,7 +34,7 @@ class GOAKT_INTERNAL_API HandleTable {
 
   // Returns the handle for `key`. If there is none, calls `make`, which must not use the table.
   // Errors: invalid_argument if the table is far above its capacity, and those of `make` and of
-  // RemoteAccess::make_pid.
+  // RemoteHandles::make_pid.
   [[nodiscard]] Result<Pid> find_or_add(const std::string& key,
                                         const std::function<Result<RemoteActor>()>& make);
 

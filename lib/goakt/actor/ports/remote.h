@@ -3,8 +3,10 @@
 #include "goakt/actor/event_stream.h"
 #include "goakt/actor/message/envelope.h"
 #include "goakt/actor/message/remote_actor.h"
-#include "goakt/actor/passivation.h"
 #include "goakt/actor/pid.h"
+#include "goakt/actor/ports/local_actors.h"
+#include "goakt/actor/ports/remote_handles.h"
+#include "goakt/actor/ports/task_scheduler.h"
 #include "goakt/actor/ref.h"
 #include "goakt/actor/spawn_options.h"
 #include "goakt/base/address.h"
@@ -12,9 +14,7 @@
 #include "goakt/base/export.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/result.h"
-#include "goakt/base/thread_role.h"
 
-#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -23,44 +23,32 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <typeinfo>
 #include <utility>
-#include <vector>
 
 // The interface between the runtime and remoting.
 namespace goakt {
+
+namespace crdt::internal {
+class Replica;
+}
 
 namespace polling {
 class Poller;
 }
 
-class Actor;
 class ActorSystem;
 class AskGroup;
 class Directory;
 class GrainDirectory;
 class Placer;
 class TopicRelay;
-struct Behaviour;
 struct SystemOptions;
 
 namespace internal {
 class System;
 }
 
-// For how long a node outside the cluster may be unreachable before its watches are given up.
-inline constexpr std::chrono::hours kDeathWatchLifetime{1};
-
-// Commands for an actor on another node.
-enum class RemoteCommand : std::uint8_t {
-  stop,
-  restart,
-  reinstate,
-  // Ends when all earlier tells are in the actor's mailbox, wherever it has moved meanwhile.
-  flush,
-};
-
-// The outbound side of remoting for one peer. Implemented by remoting/. Must be thread-safe.
+// The outbound side of remoting for one peer. Implemented by remote/. Must be thread-safe.
 class RemoteRoute {
  public:
   // Gets an ask that has found no actor at that address.
@@ -137,9 +125,9 @@ struct ClusterPorts {
   std::shared_ptr<polling::Poller> poller = {};
 };
 
-// What remoting needs of an actor system beyond its public interface. Thread-safe. Must not be used
-// after the end of the system. As with ActorSystem, the members that concern topics or the cluster
-// are defined in the folders of these.
+// Connects an actor system with remoting and the cluster: it sends, forwards and rejects messages
+// on behalf of other nodes. Thread-safe and cheap to copy. It must not be used after the system has
+// been destroyed. As with ActorSystem, the members that concern topics are defined in their folder.
 class GOAKT_INTERNAL_API RemoteAccess {
  public:
   // As ActorSystem::create, for a member of a cluster.
@@ -156,59 +144,22 @@ class GOAKT_INTERNAL_API RemoteAccess {
 
   ActorSystem& system() const noexcept { return facade_; }
 
+  LocalActors actors() const { return LocalActors(system_); }
+
+  RemoteHandles handles() const { return RemoteHandles(system_); }
+
+  TaskScheduler tasks() const { return TaskScheduler(system_); }
+
   const SystemOptions& options() const;
   const ClusterPorts& ports() const;
   Clock& clock() const;
   // goakt://SYSTEM@HOST:PORT/
   std::string prefix() const;
 
-  // Names the kind of a class of actors, for tools and metrics. By default, that is the name of the
-  // C++ class. Call it before the system starts.
-  void name_kind(const std::type_info& actor_class, std::string_view kind) const;
-
-  // Return the root of the tree of actors and its two children: the parent of the top-level user
-  // actors, and that of the runtime's own. The handles are empty before the start.
-  Pid root_guardian() const;
-  Pid user_guardian() const;
-  Pid system_guardian() const;
-  // Adds a child to the system guardian of a running system. It gets no PostStart, its failures are
-  // ignored, and it stops after the user actors.
-  Pid add_system_actor(std::string_view name, std::unique_ptr<Actor> object,
-                       const Behaviour& behaviour) const;
-
   // Returns the system's replicated data (cluster/crdt/replica.h), which `make` creates at the
   // first call.
-  void* replica(const std::function<std::shared_ptr<void>()>& make) const;
-
-  // Returns the actor of that name under `parent`, or at the top level if `parent` is empty. Also
-  // finds system actors and actors that are suspended or stopping. Returns an empty handle if there
-  // is none.
-  Pid find(std::string_view parent, std::string_view name) const;
-  // Returns the top-level actor of that name if it is starting, or an empty handle. Other nodes can
-  // find it as soon as it has claimed its name, so tell_if_room() and ask() accept messages for it.
-  Pid find_starting(std::string_view name) const;
-  // Returns all user actors at the top level, including those that are starting.
-  std::vector<Pid> top_level_actors() const;
-  // Returns the former handle of a top-level actor that has moved to another node (move.h), or an
-  // empty one.
-  Pid find_moved(std::string_view name) const;
-  // Returns true if the top-level actor of that name, or the grain with that path, runs on this
-  // node, or waits here for the end of its move. Error: relocation_in_progress while it is starting
-  // or paused, because it may never handle a message here.
-  [[nodiscard]] Result<bool> has_actor(std::string_view name) const;
-
-  // Creates a handle to an actor on another node. Its messages go to `route`. Only a
-  // HandleTable releases handles before the end of the system. Error: invalid_argument if no actor
-  // can have that name.
-  [[nodiscard]] Result<Pid> make_pid(Address address, std::shared_ptr<RemoteRoute> route) const;
-  // Keeps a handle from being evicted while the result exists. Returns null for a local actor.
-  static std::shared_ptr<const RemoteActor> pin(const Pid& pid);
-  // For caches of handles. Returns true if the actor's address still leads to this handle: a local
-  // actor accepts messages and is not moving, or a remote handle has not been evicted. For the
-  // latter, this counts as a use.
-  static bool renew(const Pid& pid);
-  // Appends Pid::path(), without a temporary text.
-  static void append_path(const Pid& pid, std::string& out);
+  crdt::internal::Replica& replica(
+      const std::function<std::shared_ptr<crdt::internal::Replica>()>& make) const;
 
   // As ReceiveContext::tell of the actor `from`, for threads that must not block. Returns false if
   // the target has a full mailbox that blocks its senders; the message is then unchanged.
@@ -245,44 +196,6 @@ class GOAKT_INTERNAL_API RemoteAccess {
   // Makes a dead letter of a message that a RemoteRoute got for the address `to`, and lets its ask
   // fail.
   void reject(std::string to, Message message, const Error& error) const;
-  // Sends a command to an actor on any node. Calls `done` as RemoteRoute::command does.
-  void command(const Pid& actor, RemoteCommand command, Duration timeout,
-               std::function<void(Status)> done) const;
-
-  // From that time on, the user actors of this node start no turn, until another call sets a later
-  // time. TimePoint::max() is never. With TimePoint::min(), running turns also end after their
-  // current message. Actors that start during a pause run pre_start, and are paused then.
-  void pause_actors_at(TimePoint time) const;
-  bool are_actors_paused() const;
-
-  // Call it before a thread blocks for at most `timeout`. A seeded system has no other thread that
-  // could end the wait, so it runs here until `is_ready` returns true. Returns false if the timeout
-  // has passed on its clock instead. Does nothing in other systems.
-  [[nodiscard]] bool prepare_wait(const std::function<bool()>& is_ready, Duration timeout) const;
-
-  // Runs a short task at that time on the timer thread.
-  void at(TimePoint time, std::function<void()> task) const;
-
-  // The same after a delay, which makes it an Executor.
-  void after(Duration delay, std::function<void()> task) const {
-    at(clock().now() + delay, std::move(task));
-  }
-
-  // Runs a task on a thread of that pool, unless the system stops first.
-  void run_in(ThreadPool pool, std::function<void()> task) const;
-  // Runs a short task that passes on messages in ThreadPool::delivery. If the system stops first,
-  // the task runs on the thread that notices this, because remoting may still take the messages.
-  void post(std::function<void()> task) const;
-
-  // Returns a callback that passes its result to `done` through post().
-  template <class T>
-  std::function<void(Result<T>)> posted(std::function<void(Result<T>)> done) const {
-    return [runtime = *this, done = std::move(done)](Result<T> result) {
-      runtime.post([done, kept = std::make_shared<Result<T>>(std::move(result))] {
-        done(std::move(*kept));
-      });
-    };
-  }
 
   // Publishes an event on the event stream. Has no effect after the system has stopped.
   void publish(Event event) const;
@@ -304,17 +217,6 @@ class GOAKT_INTERNAL_API RemoteAccess {
   // it cannot be copied.
   Status deliver_published(std::string_view topic, Message message) const;
 
-  // Begin and end the death watch of `watcher` for an actor. One of them may be on another node.
-  // Idempotent. If the watch cannot begin, the watcher gets Terminated.
-  void watch(const Pid& actor, const Pid& watcher) const;
-  void unwatch(const Pid& actor, const Pid& watcher) const;
-  // Call it when a node has left the cluster, or has failed. Actors that watch an actor of that
-  // node get Terminated, and its names are resolved again. `node` is HOST:PORT of its remoting.
-  // Its own watches last until it has been unreachable for kDeathWatchLifetime.
-  void node_left(const std::string& node) const;
-  // Returns the number of watches that actors of other nodes have on actors of this one.
-  std::size_t remote_watchers() const;
-
   // Properties of a message that a RemoteRoute gets: its sender, which may be empty, whether it is
   // an ask, and the deadline of the ask, if it has one.
   Pid sender_of(const Envelope& message) const;
@@ -322,13 +224,6 @@ class GOAKT_INTERNAL_API RemoteAccess {
   std::optional<TimePoint> ask_limit(const Envelope& message) const;
   // Completes the ask with that Envelope::origin. A reply to an ask that is over is dropped.
   static void answer(std::uint64_t origin, Result<Message> answer);
-
-  static std::string role_of(const Pid& pid);
-  // The actor's own passivation, else that of the system.
-  static Passivation passivation_of(const Pid& pid);
-  // The options with which an actor like this one can be spawned on another node. Call it while the
-  // actor starts.
-  static SpawnOnOptions options_of(const Pid& pid);
 
  private:
   ActorSystem& facade_;

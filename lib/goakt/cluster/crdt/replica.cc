@@ -49,8 +49,7 @@ void Subscriptions::remove(const Pid& subscriber, const std::string& key, const 
 }
 
 Replica& Replica::of(ActorSystem& system, const core::StoreOptions& options) {
-  return *static_cast<Replica*>(
-      RemoteAccess(system).replica([&] { return std::make_shared<Replica>(system, options); }));
+  return RemoteAccess(system).replica([&] { return std::make_shared<Replica>(system, options); });
 }
 
 Replica::Replica(ActorSystem& system, const core::StoreOptions& options)
@@ -73,9 +72,10 @@ core::StoreOptions Replica::complete(core::StoreOptions options) {
 void Replica::send_to_replicator(Message message) const {
   const Pid to = replicator.get();
   if (!to) return;
-  runtime.post([access = runtime, to, kept = std::make_shared<Message>(std::move(message))] {
-    static_cast<void>(access.tell(to, std::move(*kept), to));
-  });
+  runtime.tasks().post(
+      [access = runtime, to, kept = std::make_shared<Message>(std::move(message))] {
+        static_cast<void>(access.tell(to, std::move(*kept), to));
+      });
 }
 
 void Replica::report(const std::string& problem, Duration lasting) {

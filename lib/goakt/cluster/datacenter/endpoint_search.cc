@@ -97,7 +97,7 @@ void search_endpoints(std::weak_ptr<remote::Client> client, controlplane::Record
   const auto sender = client.lock();
   if (!sender) return done(fail(ErrorCode::system_shutting_down));
   const Executor timers = [client](Duration delay, std::function<void()> task) {
-    if (const auto open = client.lock()) open->runtime().after(delay, std::move(task));
+    if (const auto open = client.lock()) open->runtime().tasks().after(delay, std::move(task));
   };
   const auto strand = std::make_shared<coro::Strand>(sender->runtime().clock(), timers.inlined());
   const auto search = std::make_shared<EndpointSearch>(EndpointSearch{

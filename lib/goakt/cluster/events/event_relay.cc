@@ -54,8 +54,9 @@ void EventRelay::pause(const NodeAddress& member, bool has_readers) {
     pending_[member] = {{}, true};
   }
   if (const auto client = client_.lock())
-    client->runtime().after(has_readers ? Duration(kPause) : Duration(kSkipTime),
-                            [self = shared_from_this(), member] { self->send_waiting(member); });
+    client->runtime().tasks().after(
+        has_readers ? Duration(kPause) : Duration(kSkipTime),
+        [self = shared_from_this(), member] { self->send_waiting(member); });
 }
 
 }  // namespace goakt::cluster

@@ -48,7 +48,7 @@ Status RemoteTopics::set_peers(remote::Client& client, const std::vector<NodeMet
     const auto address = topic_actor_address(peer);
     auto pid = address ? client.pid_of(*address) : unexpected(address.error().clone());
     if (pid)
-      reached->push_back({*pid, peer.goaktd.has_value(), RemoteAccess::pin(*pid)});
+      reached->push_back({*pid, peer.goaktd.has_value(), RemoteHandles::pin(*pid)});
     else
       status = unexpected(std::move(pid).error().while_doing(peer.peers_address()));
   }

@@ -100,8 +100,8 @@ void Attempt::start() {
 
 void Attempt::spawn_actor() {
   ActorSpec spec = spec_of_class<AttemptActor>();
-  factory.kind = kAttemptActorKind;
-  factory.object = std::make_unique<AttemptActor>(shared_from_this());
+  spec.kind = kAttemptActorKind;
+  spec.object = std::make_unique<AttemptActor>(shared_from_this());
   // It is reentrant, because a handler that holds messages for long is reported as slow.
   SpawnOptions options{.reentrancy = Reentrancy{.mode = ReentrancyMode::allow_all},
                        .keep_on_restart = true};

@@ -20,7 +20,7 @@ namespace {
 void give_up_actors(ActorSystem& system) {
   const RemoteAccess runtime(system);
   auto& directory = static_cast<cluster::ActorDirectory&>(*runtime.ports().directory);
-  for (const Pid& actor : runtime.top_level_actors()) {
+  for (const Pid& actor : runtime.actors().top_level_actors()) {
     directory.offer_when_stopped(actor.name(), [](const auto&) {});
     stop_on_this_node(actor);
   }
@@ -32,7 +32,7 @@ void give_up_actors(ActorSystem& system) {
 void ActorPause::set_deadline(Reason reason, TimePoint deadline) {
   MutexLock lock(mutex_);
   deadlines_[static_cast<std::size_t>(reason)] = deadline;
-  RemoteAccess(system_).pause_actors_at(std::ranges::min(deadlines_));
+  LocalActors(system_).pause_actors_at(std::ranges::min(deadlines_));
 }
 
 cluster::SplitBrainOptions split_brain_options(const config::Settings& settings,

@@ -176,7 +176,7 @@ std::vector<cluster::PlacedActor> Drainer::local_actors() const {
     actors.push_back({.name = actor.name(),
                       .kind = kind,
                       .node = id,
-                      .role = RemoteAccess::role_of(actor),
+                      .role = LocalActors::role_of(actor),
                       .is_relocatable =
                           relocates && actor.is_relocatable() && parts_.kinds.find(kind) != nullptr,
                       .is_singleton = actor.is_singleton()});
@@ -262,7 +262,7 @@ Status Drainer::drain(Operation& operation, const DrainRequest& request) {
     return plan_for(progress.remaining(local_actors()), request);
   };
   const auto has_left = [this](const std::string& name) {
-    return !RemoteAccess(parts_.system).find({}, name);
+    return !LocalActors(parts_.system).find({}, name);
   };
   std::uint64_t tells = 0;
   const auto finish = [&]() -> Status {
@@ -349,7 +349,7 @@ void Drainer::drain_for_shutdown(const Cause& cause) {
   if (!settings.flag("shutdown.drain") || !parts_.system.is_running() ||
       parts_.membership.size() == 1)
     return;
-  if (RemoteAccess(parts_.system).are_actors_paused() || !parts_.membership.has_quorum() ||
+  if (LocalActors(parts_.system).are_actors_paused() || !parts_.membership.has_quorum() ||
       count_active_others() == 0) {
     if (parts_.system.num_actors() != 0)
       parts_.log.warn("the node stops without a drain, because no member can take its actors now",

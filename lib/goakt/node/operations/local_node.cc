@@ -46,7 +46,7 @@ std::string LocalNode::name_of(std::string_view address) const {
 }
 
 bool LocalNode::is_paused() const {
-  return RemoteAccess(system_).are_actors_paused();
+  return LocalActors(system_).are_actors_paused();
 }
 
 bool LocalNode::is_paused(std::string_view remoting_address) const {

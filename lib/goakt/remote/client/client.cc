@@ -115,7 +115,7 @@ class Client::Core {
   }
 
   void post_after(Duration delay, std::function<void()> task) {
-    remoting_->runtime().at(now() + delay, [this, task = std::move(task)] { post(task); });
+    remoting_->runtime().tasks().at(now() + delay, [this, task = std::move(task)] { post(task); });
   }
 
   // Calls `done` on the client's thread.

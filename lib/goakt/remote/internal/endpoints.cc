@@ -54,7 +54,7 @@ void Endpoints::schedule_sweep() {
   Duration interval = options_.sweep_interval;
   if (options_.idle_timeout > Duration::zero())
     interval = std::min(interval, options_.idle_timeout / 20 * 9);
-  runtime_.at(time_after(runtime_.clock().now(), interval), [weak = weak_from_this()] {
+  runtime_.tasks().at(time_after(runtime_.clock().now(), interval), [weak = weak_from_this()] {
     if (const auto self = weak.lock()) self->sweep();
   });
 }

@@ -65,8 +65,8 @@ Pid HandlerContext::find(std::string_view address) const {
   }
   if (is_child && parent.empty()) return {};
   // The root guardian has no entry in the table of names.
-  if (!is_child && name == names::kRootGuardian) return runtime.root_guardian();
-  return runtime.find(parent, name);
+  if (!is_child && name == names::kRootGuardian) return runtime.actors().root_guardian();
+  return runtime.actors().find(parent, name);
 }
 
 HandlerContext::Receiver HandlerContext::find_receiver(std::string_view address) const {
@@ -74,10 +74,10 @@ HandlerContext::Receiver HandlerContext::find_receiver(std::string_view address)
   if (!runtime.ports().directory || !address.starts_with(prefix_)) return {};
   // In the order in which an actor that arrives passes these states.
   const std::string_view name = address.substr(prefix_.size());
-  if (const Pid moved = runtime.find_moved(name)) return {moved};
-  if (const Pid starting = runtime.find_starting(name)) return {starting, true};
+  if (const Pid moved = runtime.actors().find_moved(name)) return {moved};
+  if (const Pid starting = runtime.actors().find_starting(name)) return {starting, true};
   const Pid started = find(address);
-  return {started ? started : runtime.find_moved(name)};
+  return {started ? started : runtime.actors().find_moved(name)};
 }
 
 std::optional<GrainId> HandlerContext::forget_grain_at(std::string_view address) const {

@@ -64,7 +64,7 @@ class HandlerContext : public std::enable_shared_from_this<HandlerContext> {
   struct Receiver {
     // The actor, or its former handle if it has moved to another node. May be empty.
     Pid pid = {};
-    // Its messages wait in its mailbox (RemoteAccess::find_starting).
+    // Its messages wait in its mailbox (LocalActors::find_starting).
     bool is_starting = false;
 
     bool accepts_messages() const { return is_starting || pid.is_running(); }

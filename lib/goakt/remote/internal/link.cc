@@ -112,7 +112,7 @@ TimePoint Link::now() const {
 }
 
 void Link::wake_at(TimePoint time, std::function<void()> task) {
-  runtime_.at(time, std::move(task));
+  runtime_.tasks().at(time, std::move(task));
 }
 
 bool Link::has_timers() const {

@@ -40,7 +40,7 @@ Result<OutgoingAsk> OutgoingAsk::of(const RemoteAccess& runtime, const ClientOpt
   // Reused by all asks of the thread, to avoid an allocation.
   static thread_local std::string sender;
   sender.clear();
-  RemoteAccess::append_path(runtime.sender_of(envelope), sender);
+  RemoteHandles::append_path(runtime.sender_of(envelope), sender);
   GOAKT_CHECK(wire::check_ask_size(sender, to.text(), metadata_size, payload.size(),
                                    options.max_frame_size));
   GOAKT_CHECK(wire::check_addresses(sender, to.text()));

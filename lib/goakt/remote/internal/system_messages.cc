@@ -163,7 +163,7 @@ void SystemMessages::retry_later(Entries batch, const Error& why) {
 
 void SystemMessages::schedule_retry(TimePoint time) {
   if (!retry_.set(time)) return;
-  runtime_.at(time, [weak = weak_from_this(), time] {
+  runtime_.tasks().at(time, [weak = weak_from_this(), time] {
     const auto self = weak.lock();
     if (!self) return;
     {

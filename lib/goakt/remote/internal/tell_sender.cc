@@ -356,7 +356,7 @@ TellSender::Requests TellSender::take_due_requests(std::size_t finished_tells) {
 
 void TellSender::schedule_expiry() {
   if (!order_.holds_requests() || std::exchange(is_expiry_scheduled_, true)) return;
-  runtime_.after(kExpiryInterval, [weak = weak_from_this()] {
+  runtime_.tasks().after(kExpiryInterval, [weak = weak_from_this()] {
     const auto self = weak.lock();
     if (!self) return;
     MutexLock lock(self->mutex_);

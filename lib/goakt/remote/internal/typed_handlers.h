@@ -83,7 +83,7 @@ void handle_change(Handlers& handlers, HandlerContext& node, std::string_view ac
     }
     RequestResult<BlockingWork<Response>> work = function(query, request);
     if (!work) return finish(responder, tl::unexpected<wire::RemoteError>(work.error()));
-    node.runtime.run_in(
+    node.runtime.tasks().run_in(
         kPool,
         [owner = node.shared_from_this(), work = *std::move(work), finish, share = std::move(share),
          shared = std::make_shared<Responder>(std::move(responder))] { finish(*shared, work()); });

@@ -41,7 +41,7 @@ Result<Pid> spawn_end(ActorSystem& system, std::string_view prefix, Args&&... ar
   do {
     const auto id = static_cast<std::uint32_t>(Rng::local()());
     name = std::string(prefix) + hex_encode({reinterpret_cast<const char*>(&id), sizeof id});
-  } while (RemoteAccess(system).find({}, name));
+  } while (LocalActors(system).find({}, name));
   SpawnOptions options{.supervisor = supervisor,
                        .reentrancy = Reentrancy{ReentrancyMode::allow_all},
                        .keep_on_restart = true,

@@ -112,7 +112,7 @@ void StreamEnd::look_up() {
   const RemoteAccess runtime(*self_.system());
   const StreamRef& ref = *endpoint_;
   if (ref.host == runtime.options().host && ref.port == runtime.options().port) {
-    const Pid endpoint = runtime.find({}, ref.name);
+    const Pid endpoint = runtime.actors().find({}, ref.name);
     if (!endpoint) return close(unexpected(no_endpoint(ref)));
     return open(endpoint, self_.name());
   }
@@ -158,7 +158,7 @@ void StreamEnd::open(const Pid& peer, std::string stream) {
     client_ = nullptr;
     is_peer_goaktd_ = true;
   } else {
-    remote_ = RemoteAccess::pin(peer);
+    remote_ = RemoteHandles::pin(peer);
     client_ = remote::ClientRemoteNodes::client_of(*self_.system());
     if (!remote_ || !client_) return close(fail(ErrorCode::remoting_disabled));
     const HostPort node = wire::node_of(remote_->address);

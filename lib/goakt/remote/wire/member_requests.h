@@ -16,7 +16,7 @@ namespace goakt::wire {
 
 // The header of a lookup that names the datacenter for which it is meant.
 inline constexpr std::string_view kDatacenterHeader = "goaktd-datacenter";
-// The header of a request for the state that asks for RemoteAccess::has_actor instead.
+// The header of a request for the state that asks for LocalActors::has_actor instead.
 inline constexpr std::string_view kHasActorHeader = "goaktd-has-actor";
 // The load that a node reports while it accepts no actors. An error instead would fail the whole
 // placement of a GoAkt (Go) node.
@@ -31,7 +31,7 @@ struct GOAKT_INTERNAL_API FindActor {
   Encoded<Response> encode(const HostPort& node) const;
 };
 
-// Gets RemoteAccess::has_actor of the node, on the connection of tells. For GoAkt (Go), an actor
+// Gets LocalActors::has_actor of the node, on the connection of tells. For GoAkt (Go), an actor
 // that is suspended counts as paused.
 struct GOAKT_INTERNAL_API HasActor {
   using Response = bool;

@@ -264,7 +264,7 @@ void Calls::send_after_lookup(std::unique_ptr<Call> call) {
         });
       });
   // The timer cannot be cancelled, so it must not keep the connection.
-  runtime_.at(deadline, [weak = std::weak_ptr(resume)] {
+  runtime_.tasks().at(deadline, [weak = std::weak_ptr(resume)] {
     if (const auto pending = weak.lock()) (*pending)(fail(ErrorCode::request_timeout));
   });
   remote_kinds_->read(name,

@@ -229,7 +229,7 @@ void Process::move(std::vector<std::string> names, Machine target,
 }
 
 bool Process::is_paused() const {
-  return RemoteAccess(kit_->system()).are_actors_paused();
+  return LocalActors(kit_->system()).are_actors_paused();
 }
 
 void Process::halt() {

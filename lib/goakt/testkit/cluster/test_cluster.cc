@@ -122,7 +122,7 @@ bool TestCluster::is_up(std::size_t number) const {
 
 std::optional<std::size_t> TestCluster::node_of(std::string_view name) const {
   return impl_->find_node(
-      [&](TestKit& kit) { return static_cast<bool>(RemoteAccess(kit.system()).find({}, name)); });
+      [&](TestKit& kit) { return static_cast<bool>(LocalActors(kit.system()).find({}, name)); });
 }
 
 std::optional<std::size_t> TestCluster::node_of(const GrainId& grain) const {

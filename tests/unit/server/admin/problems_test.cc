@@ -93,7 +93,7 @@ TEST_CASE("a runtime that does not respond for two seconds is not alive") {
   auto client = bare.client();
   CHECK(status_of(client, get("/livez")) == 200);
   // No actor handles it, so the runtime's only thread logs a dead letter and blocks in the log.
-  REQUIRE(RemoteAccess(bare.node->system()).user_guardian().tell(google::protobuf::StringValue()));
+  REQUIRE(LocalActors(bare.node->system()).user_guardian().tell(google::protobuf::StringValue()));
   REQUIRE(eventually([&] { return log->reached.load(); }));
   const auto alive = call(client, get("/livez"));
   CHECK(alive.status == 504);

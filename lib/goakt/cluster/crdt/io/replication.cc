@@ -324,7 +324,7 @@ void start_replicator(ActorSystem& system, const config::Settings& settings,
       .anti_entropy_interval = settings.duration("replication.anti-entropy-interval"),
       .datacenter_interval = settings.duration("replication.datacenter-interval"),
       .part_size = max_frame_of(settings) / 16};
-  replica.replicator.set(replica.runtime.add_system_actor(
+  replica.replicator.set(replica.runtime.actors().add_system_actor(
       names::kReplicator, std::make_unique<ReplicatorActor>(replica, options, std::move(client)),
       goakt::internal::behaviour_of<ReplicatorActor>()));
 }

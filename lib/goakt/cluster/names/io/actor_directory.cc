@@ -35,12 +35,12 @@ Error not_joined() {
 std::unique_ptr<RunClaimer> make_run_claimer(const RemoteAccess& runtime, Store* store) {
   if (store == nullptr) return nullptr;
   // The messages of runs are sent by the timer thread, like those of other schedules.
-  const auto post = std::bind_front(&RemoteAccess::after, runtime);
+  const auto post = std::bind_front(&TaskScheduler::after, runtime.tasks());
   return std::make_unique<RunClaimer>(*store, runtime.clock(), post, runtime.options().logger);
 }
 
 ActorRecord record_of(const Pid& actor, Address address, bool is_relocatable) {
-  const SpawnOnOptions options = RemoteAccess::options_of(actor);
+  const SpawnOnOptions options = LocalActors::options_of(actor);
   auto encoded = remote::encode_options(options.actor, options.singleton);
   ActorRecord record;
   record.address = std::move(address);
@@ -159,7 +159,7 @@ class ActorDirectory::Names {
          strand = std::make_shared<coro::Strand>(runtime.clock(), resolver_->timers().inlined())](
             const Address& actor, Callback<bool> done) {
           if (actor.text().starts_with(runtime.prefix()))
-            return done(runtime.has_actor(actor.name()));
+            return done(runtime.actors().has_actor(actor.name()));
           strand->serve<bool>(std::move(done), [&] { return ask_in_turn(client, nodes, actor); });
         };
     const auto lost_connections = [client](const Address& actor) {
@@ -268,7 +268,7 @@ void ActorDirectory::release(std::string_view name) {
   const auto names = this->names();
   if (!names) return;
   const NameResolver& resolver = names->resolver();
-  if (resolver.runtime().find_starting(name))
+  if (resolver.runtime().actors().find_starting(name))
     resolver.registry().serve(nullptr, &Claims::release, std::string(name),
                               Claims::Reason::start_failed);
   else if (auto offered = names->take_offer(name))
@@ -337,7 +337,7 @@ std::vector<Pid> ActorDirectory::singletons() const {
   if (!names) return {};
   std::vector<Pid> actors;
   for (const std::string& name : names->resolver().registry().run(&Claims::singletons))
-    if (const Pid actor = names->resolver().runtime().find({}, name); actor.is_singleton())
+    if (const Pid actor = names->resolver().runtime().actors().find({}, name); actor.is_singleton())
       actors.push_back(actor);
   return actors;
 }

@@ -34,7 +34,7 @@ NameResolver::NameResolver(ActorSystem& system, std::shared_ptr<remote::Client> 
                            std::shared_ptr<Registry> registry,
                            std::shared_ptr<OtherClusters> others)
     : runtime_(system),
-      timers_(std::bind_front(&RemoteAccess::after, runtime_)),
+      timers_(std::bind_front(&TaskScheduler::after, runtime_.tasks())),
       client_(std::move(client)),
       registry_(std::move(registry)),
       others_(std::move(others)) {}
@@ -72,7 +72,7 @@ void NameResolver::start(Search search, Found done) const {
 NameResolver::Search NameResolver::resolve(std::string name) const {
   coro::Strand& strand = coro::Strand::current();
   // An actor may be stopping here because another node has it or will get it.
-  if (const Pid local = runtime_.find({}, name); local && !local.is_stopping())
+  if (const Pid local = runtime_.actors().find({}, name); local && !local.is_stopping())
     co_return Receiver{.local = local};
   const TimePoint began = strand.now();
   if (const Receiver known = cached_at(registry_->cached(name), {}); known.remote) {
@@ -103,11 +103,12 @@ void NameResolver::forget(const Address& address) const {
 
 Result<Receiver> NameResolver::actor_at(const Address& address) const {
   const std::string_view name = address.name();
-  const Pid starting = runtime_.find_starting(name);
+  const Pid starting = runtime_.actors().find_starting(name);
   auto actor = receiver_at(address);
   if (!is_not_found(actor)) return actor;
   forget(address);
-  if (starting || runtime_.find_moved(name)) return fail(ErrorCode::relocation_in_progress);
+  if (starting || runtime_.actors().find_moved(name))
+    return fail(ErrorCode::relocation_in_progress);
   // It has stopped, but its name has not been released yet.
   return unexpected(errors::actor_not_found(name));
 }
@@ -143,7 +144,7 @@ Receiver NameResolver::cached_anywhere(const std::string& name, const Receiver& 
 }
 
 Receiver NameResolver::cached(const std::string& name, const Receiver& likely) const {
-  if (const Pid local = runtime_.find({}, name)) return {.local = local};
+  if (const Pid local = runtime_.actors().find({}, name)) return {.local = local};
   CachedActor known = registry_->cache()->find(name);
   if (!known.is_confirmed) return {};
   if (known.actor->route) return {.remote = std::move(known.actor)};

@@ -15,10 +15,11 @@ void forward_to(const RemoteAccess& runtime, const Receiver& actor, Message mess
   runtime.forward(actor.local, std::move(message), was_held);
 }
 
-// As RemoteAccess::command.
+// As RemoteHandles::command.
 void send_command(const RemoteAccess& runtime, const Receiver& actor, RemoteCommand command,
                   Duration timeout, std::function<void(Status)> done) {
-  if (!actor.remote) return runtime.command(actor.local, command, timeout, std::move(done));
+  if (!actor.remote)
+    return runtime.handles().command(actor.local, command, timeout, std::move(done));
   actor.remote->route->command(actor.remote->address, command, timeout, std::move(done));
 }
 
@@ -30,7 +31,7 @@ Result<std::shared_ptr<NamedRoute>> NamedRoute::create(std::shared_ptr<NameResol
   GOAKT_TRY(const Address address, resolver->address_of(name));
   auto route =
       std::make_shared<NamedRoute>(std::move(resolver), std::string(name), address.text(), nullptr);
-  route->follow({.local = runtime.find({}, name)});
+  route->follow({.local = runtime.actors().find({}, name)});
   return route;
 }
 
@@ -75,7 +76,7 @@ void NamedRoute::forward(const Receiver& actor, Message message, bool was_held) 
 void NamedRoute::ask_again(Message ask) {
   resolver_->start(
       find(),
-      resolver_->runtime().posted<Receiver>(
+      resolver_->runtime().tasks().posted<Receiver>(
           [resolver = resolver_, path = path_,
            held = std::make_shared<Message>(std::move(ask))](const Result<Receiver>& actor) {
             if (actor) return forward_to(resolver->runtime(), *actor, std::move(*held), true);
@@ -97,7 +98,7 @@ Result<Receiver> NamedRoute::receiver_at(const Address& address) const {
 }
 
 bool NamedRoute::is_starting_here() const {
-  return bool(resolver_->runtime().find_starting(name_));
+  return bool(resolver_->runtime().actors().find_starting(name_));
 }
 
 bool NamedRoute::has_stopped(const Receiver& actor) const {
@@ -119,7 +120,7 @@ void NamedRoute::watch(const Address&, const Pid& watcher, std::function<void(St
                      if (!actor) return done(unexpected(std::move(actor).error()));
                      if (const auto& remote = actor->remote)
                        return remote->route->watch(remote->address, watcher, done);
-                     resolver->runtime().watch(actor->local, watcher);
+                     resolver->runtime().handles().watch(actor->local, watcher);
                      done({});
                    });
 }
@@ -127,7 +128,7 @@ void NamedRoute::watch(const Address&, const Pid& watcher, std::function<void(St
 void NamedRoute::unwatch(const Address&, const Pid& watcher) {
   const Receiver actor = cached({});
   if (actor.remote) actor.remote->route->unwatch(actor.remote->address, watcher);
-  if (actor.local) resolver_->runtime().unwatch(actor.local, watcher);
+  if (actor.local) resolver_->runtime().handles().unwatch(actor.local, watcher);
 }
 
 void NamedRoute::command(const Address&, RemoteCommand command, Duration timeout,

@@ -59,7 +59,9 @@ class NamedRoute final : public RemoteRoute, public OrderedRoute<Message, Receiv
 
   Executor timers() const override { return resolver_->timers(); }
 
-  void post(std::function<void()> task) override { resolver_->runtime().post(std::move(task)); }
+  void post(std::function<void()> task) override {
+    resolver_->runtime().tasks().post(std::move(task));
+  }
 
   void on_held(std::int64_t change) override { resolver_->held(is_of_forwarder()) += change; }
 

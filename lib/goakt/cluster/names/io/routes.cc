@@ -81,7 +81,7 @@ bool Routes::is_in_use(const std::string& name) {
 
 void Routes::schedule_sweep(Shard& shard) {
   const RemoteAccess& runtime = resolver_->runtime();
-  runtime.after(kRouteSweepInterval, [weak = weak_from_this(), &shard] {
+  runtime.tasks().after(kRouteSweepInterval, [weak = weak_from_this(), &shard] {
     if (const auto self = weak.lock()) self->sweep(shard);
   });
 }

@@ -55,7 +55,7 @@ Mover::Node node_of(ActorSystem& system, const PlacementDependencies& cluster) {
   Mover::Node node;
   node.names = cluster.directory->locator_environment();
   node.find = [&system, &cluster](const std::string& name) -> std::unique_ptr<MovableActor> {
-    const Pid actor = RemoteAccess(system).find({}, name);
+    const Pid actor = LocalActors(system).find({}, name);
     if (!actor || actor.is_system()) return nullptr;
     return std::make_unique<LocalActor>(actor, *cluster.directory);
   };

@@ -59,7 +59,7 @@ Status run_spawn(const RemoteAccess& runtime, const Begin& begin) {
       has_stopped = !runtime.system().is_running();
       return has_stopped || has_task();
     };
-    return runtime.prepare_wait(is_ready, Duration::max()) && !has_stopped;
+    return runtime.tasks().prepare_wait(is_ready, Duration::max()) && !has_stopped;
   });
 }
 
@@ -84,7 +84,7 @@ void ActorPlacer::close() {
 Status ActorPlacer::wait(Duration duration) {
   const auto is_closed = [this] { return !cluster(); };
   if (const auto open = cluster();
-      open && !open->client->runtime().prepare_wait(is_closed, duration))
+      open && !open->client->runtime().tasks().prepare_wait(is_closed, duration))
     return {};
   const auto until = std::chrono::steady_clock::now() + duration;
   MutexLock lock(mutex_);

@@ -27,7 +27,7 @@ void GrainHandOver::transfer(const wire::HandOverGrains& request, Done done) {
     earlier = std::exchange(self->leaving_[id], batch);
   });
   // A grain may never be located: its post_stop hangs, or another member has it activated here.
-  runtime_.after(kHandOverTime, [weak = weak_from_this(), late = std::weak_ptr(batch)] {
+  runtime_.tasks().after(kHandOverTime, [weak = weak_from_this(), late = std::weak_ptr(batch)] {
     const auto self = weak.lock();
     const auto open = late.lock();
     if (!self || !open) return;

@@ -71,9 +71,9 @@ Result<Pid> unless_ending(const Pid& grain) {
 Executor grain_executor(const RemoteAccess& runtime) {
   const auto post = [runtime](Duration delay, std::function<void()> task) {
     if (delay == Duration::zero())
-      runtime.run_in(ThreadPool::delivery, std::move(task));
+      runtime.tasks().run_in(ThreadPool::delivery, std::move(task));
     else
-      runtime.after(delay, std::move(task));
+      runtime.tasks().after(delay, std::move(task));
   };
   return Executor(post).inlined(ThreadRole::control);
 }

@@ -124,7 +124,7 @@ void RelocationService::hand_over_singletons() {
   for (const Pid& actor : singletons) {
     const PlacedActor singleton{.kind = actor.kind(),
                                 .node = cluster_.states->own().id,
-                                .role = RemoteAccess::role_of(actor),
+                                .role = LocalActors::role_of(actor),
                                 .is_singleton = true};
     const NodeChoice choice = choose_node(singleton, hosts, {}, {.is_live_move = true});
     if (choice.eligible.empty()) continue;

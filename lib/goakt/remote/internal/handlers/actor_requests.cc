@@ -110,7 +110,7 @@ RequestResult<RemoteLookupResponse> location_of(const Pid& pid) {
 void flush(const HandlerContext& node, const RequestResult<Pid>& actor, Duration timeout,
            Responder responder) {
   if (!actor) return responder.fail(actor.error());
-  node.runtime.command(
+  node.runtime.handles().command(
       *actor, RemoteCommand::flush, timeout,
       [shared = std::make_shared<Responder>(std::move(responder))](const Status& flushed) {
         if (flushed) return shared->send(RemoteLookupResponse());
@@ -135,7 +135,7 @@ void add_lookup(Handlers& handlers, HandlerContext& node) {
     const auto& directory = node.runtime.ports().directory;
     const bool has_cluster_name = directory && names::check_user_actor(query.name());
     // The directory knows whether an actor stops in order to run on another node.
-    if (found && *found != node.runtime.find_moved(query.name()) &&
+    if (found && *found != node.runtime.actors().find_moved(query.name()) &&
         !(has_cluster_name && found->is_stopping()))
       return send_result(responder, location_of(*found));
     const wire::RemoteError missing =
@@ -158,7 +158,7 @@ RequestResult<RemoteStateResponse> has_actor(const HandlerContext& node,
                                              const Request& request) {
   if (auto checked = check_request(node, query, request, kNothing); !checked)
     return tl::unexpected<wire::RemoteError>(checked.error());
-  const Result<bool> is_here = node.runtime.has_actor(query.name());
+  const Result<bool> is_here = node.runtime.actors().has_actor(query.name());
   if (is_here && !*is_here)
     return reject(RemoteCode::not_found, errors::address_not_found(node.address_of(query.name())));
   RemoteStateResponse response;
@@ -211,7 +211,7 @@ void add_queries(Handlers& handlers, HandlerContext& node) {
       handlers, [&node](const auto& q, const Request& r) -> RequestResult<RemoteRoleResponse> {
         GOAKT_REQUEST_TRY(const Pid pid, named_actor(node, q, r, kRunning));
         RemoteRoleResponse response;
-        response.set_role(RemoteAccess::role_of(pid));
+        response.set_role(LocalActors::role_of(pid));
         return response;
       });
   handle<RemoteStashSizeRequest>(
@@ -227,7 +227,7 @@ void add_queries(Handlers& handlers, HandlerContext& node) {
       [&node](const auto& q, const Request& r) -> RequestResult<RemotePassivationStrategyResponse> {
         GOAKT_REQUEST_TRY(const Pid pid, named_actor(node, q, r, kRunning));
         RemotePassivationStrategyResponse response;
-        write_passivation(RemoteAccess::passivation_of(pid),
+        write_passivation(LocalActors::passivation_of(pid),
                           *response.mutable_passivation_strategy());
         return response;
       });
@@ -262,7 +262,8 @@ void add_watches(Handlers& handlers, HandlerContext& node) {
         const std::string path = node.address_of(q.name());
         const Pid pid = node.find_receiver(path).pid;
         if (!pid) return reject(RemoteCode::not_found, errors::address_not_found(path));
-        if (const Pid watcher = node.sender(q.watcher_address())) node.runtime.watch(pid, watcher);
+        if (const Pid watcher = node.sender(q.watcher_address()))
+          node.runtime.handles().watch(pid, watcher);
         return RemoteWatchResponse();
       });
   handle<RemoteUnWatchRequest>(
@@ -275,7 +276,7 @@ void add_watches(Handlers& handlers, HandlerContext& node) {
           return reject(RemoteCode::invalid_argument, address.error());
         const Pid pid = node.find_receiver(node.address_of(q.name())).pid;
         if (const Pid watcher = node.sender(q.watcher_address()); pid && watcher)
-          node.runtime.unwatch(pid, watcher);
+          node.runtime.handles().unwatch(pid, watcher);
         return RemoteUnWatchResponse();
       });
 }

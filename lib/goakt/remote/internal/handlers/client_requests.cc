@@ -107,11 +107,11 @@ void find_for_client(const HandlerContext& node, const std::string& name,
                      const std::function<void(Result<Pid>)>& done) {
   if (Status valid = names::check_user_actor(name); !valid)
     return done(unexpected(std::move(valid).error()));
-  if (const Pid local = node.runtime.find({}, name); local && !local.is_stopping())
+  if (const Pid local = node.runtime.actors().find({}, name); local && !local.is_stopping())
     return done(local);
   const auto& directory = node.runtime.ports().directory;
   if (!directory) return done(unexpected(errors::actor_not_found(name)));
-  directory->resolve(name, node.runtime.posted<Pid>(done));
+  directory->resolve(name, node.runtime.tasks().posted<Pid>(done));
 }
 
 // The same as ActorSystem::tell and ask do with a name, without blocking.
@@ -131,7 +131,7 @@ void call_actor(HandlerContext& node, const std::string& name, Message message,
   };
   const auto& directory = node.runtime.ports().directory;
   // A message does not wait for the confirmation of a cached address.
-  if (directory && names::check_user_actor(name) && !node.runtime.find({}, name))
+  if (directory && names::check_user_actor(name) && !node.runtime.actors().find({}, name))
     if (const Pid cached = directory->cached(name)) return deliver(cached);
   find_for_client(node, name, deliver);
 }
@@ -196,7 +196,7 @@ Status command_for_client(const HandlerContext& node, const std::string& name,
   if (command == RemoteCommand::restart) return actor.restart_blocking(timeout);
   if (!actor.is_local())
     return await_call<void>(
-        [&](auto done) { node.runtime.command(actor, command, timeout, done); });
+        [&](auto done) { node.runtime.handles().command(actor, command, timeout, done); });
   reinstate_blocking(actor);
   return {};
 }

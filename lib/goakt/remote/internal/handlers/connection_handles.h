@@ -14,8 +14,8 @@ class HandlesByEntry {
  public:
   // Returns an empty handle unless the address still leads to the one that was kept.
   Pid find(std::uint32_t entry) const {
-    return entry < handles_.size() && RemoteAccess::renew(handles_[entry]) ? handles_[entry]
-                                                                           : Pid();
+    return entry < handles_.size() && RemoteHandles::renew(handles_[entry]) ? handles_[entry]
+                                                                            : Pid();
   }
 
   void keep(std::uint32_t entry, const Pid& handle) {

@@ -240,7 +240,7 @@ class ParkedTells final : public std::enable_shared_from_this<ParkedTells> {
     const auto frames = static_cast<Duration::rep>(node_->parked_frames.load());
     const Duration longest = std::max<Duration>(kStalledPause, frames * kPausePerFrame);
     const Duration pause = std::clamp<Duration>((now - last_progress_) / 2, kMinPause, longest);
-    node_->runtime.at(now + pause, [self = shared_from_this()] { self->attempt(); });
+    node_->runtime.tasks().at(now + pause, [self = shared_from_this()] { self->attempt(); });
   }
 
  private:

@@ -211,7 +211,7 @@ RequestResult<RelocateBatchResponse> relocate(const HandlerContext& node,
     if (!record.relocatable() || !address || !check_user_name(address->name())) return;
     std::string name(address->name());
     // A spawn would wait for the end of that start, and the whole batch with it.
-    if (node.runtime.find_starting(name))
+    if (node.runtime.actors().find_starting(name))
       return refuse(std::move(name), "an actor of that name is still starting");
     auto actor = prepare_relocated(node, name, record);
     if (!actor) return refuse(std::move(name), actor.error().message);

@@ -117,7 +117,7 @@ HandlerResult list_running_names(const Request& request, const operations::Local
   std::uint64_t next = 0;
   if (position < kGrainsCursor) {
     const auto page = node.system().scan_actors(position, kNamesPerPage);
-    const Pid guardian = RemoteAccess(node.system()).user_guardian();
+    const Pid guardian = LocalActors(node.system()).user_guardian();
     for (const Pid& actor : page.actors)
       if (actor.parent() == guardian && !actor.is_stopping() && !is_moving(actor))
         names.push_back(actor.name());

@@ -68,7 +68,7 @@ void add_remoting_metrics(Exposition& out, node::Remoting& link) {
               static_cast<double>(sent.failed_system_messages));
   out.gauge("goakt_remoting_watchers",
             "Watches that actors of other nodes have on actors of this one.",
-            static_cast<double>(link.client().runtime().remote_watchers()));
+            static_cast<double>(link.client().runtime().handles().remote_watchers()));
   out.gauge("goakt_remoting_endpoints",
             "Other nodes that are in use, or to whose actors handles exist.",
             static_cast<double>(sent.endpoints));

@@ -172,7 +172,7 @@ Result<Pid> find_receiver(const Request& request, const operations::LocalNode& n
   const std::string_view name = request.param("name");
   auto here = find_here(node, name);
   if (here) return here;
-  const Pid moved = RemoteAccess(node.system()).find_moved(name);
+  const Pid moved = LocalActors(node.system()).find_moved(name);
   if (!moved || !find_on_any_node(node, name)) return find_named_actor(request, node);
   return moved;
 }

@@ -107,9 +107,9 @@ HandlerResult get_tree(const Request& request, const operations::LocalNode& node
   }
   ActorSystem& system = node.system();
   Json guardians = Json::array();
-  guardians.push_back(subtree(RemoteAccess(system).system_guardian(), "system",
+  guardians.push_back(subtree(LocalActors(system).system_guardian(), "system",
                               query_flag(request, "system") ? *depth : 0, shape, left));
-  Json user = subtree(RemoteAccess(system).user_guardian(), "user", *depth, shape, left);
+  Json user = subtree(LocalActors(system).user_guardian(), "user", *depth, shape, left);
   user.set("actors", system.num_actors());
   guardians.push_back(std::move(user));
   Json top;

@@ -37,8 +37,8 @@ std::optional<const Kind*> local_kind_of(const Ref& to, const operations::LocalN
     const Kind* const kind = node.kinds().find(goakt::internal::GrainIdParts(*grain).kind);
     return kind != nullptr && kind->grain ? kind : nullptr;
   }
-  const RemoteAccess runtime(node.system());
-  const Pid actor = to.handle() != nullptr ? *to.handle() : runtime.find({}, *to.name());
+  const LocalActors local_actors(node.system());
+  const Pid actor = to.handle() != nullptr ? *to.handle() : local_actors.find({}, *to.name());
   if (actor && actor.is_local()) return node.kinds().find(actor.kind());
   if (to.handle() != nullptr || node.registry() != nullptr) return std::nullopt;
   return nullptr;
