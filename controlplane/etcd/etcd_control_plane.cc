@@ -2,6 +2,7 @@
 
 #include "goakt/base/async/pending_call.h"
 #include "goakt/config/etcd.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/net/etcd/etcd_client.h"
 
 #include <algorithm>
@@ -160,16 +161,16 @@ std::unique_ptr<ControlPlane> make_etcd(EtcdOptions options) {
 }
 
 std::unique_ptr<ControlPlane> etcd_from_settings(const config::Settings& settings, const Logger&) {
-  const auto server = config::etcd_connection(settings, config::kDatacenterEtcd);
+  const auto server = config::etcd_connection(settings, config::kDatacenterEtcdConnection);
   const etcd::Credentials user{server.username, server.password};
   return make_etcd({.client = {.endpoints = server.endpoints,
                                .credentials = [user] { return user; },
                                .tls = {.ca_file = server.ca_file,
                                        .cert_file = server.cert_file,
                                        .key_file = server.key_file},
-                               .timeout = settings.duration("datacenter.request-timeout")},
-                    .name_space = settings.text("datacenter.etcd.namespace"),
-                    .ttl = settings.duration("datacenter.etcd.ttl")});
+                               .timeout = settings.get(config::kDatacenterRequestTimeout)},
+                    .name_space = settings.get(config::kDatacenterEtcdNamespace),
+                    .ttl = settings.get(config::kDatacenterTtl)});
 }
 
 }  // namespace goakt::controlplane

@@ -2,6 +2,7 @@
 
 #include "goakt/base/mutex.h"
 #include "goakt/base/thread_role.h"
+#include "goakt/config/node_keys.h"
 
 #include <optional>
 #include <string>
@@ -80,7 +81,7 @@ class LazyBucket {
         {{"bucket", options_.bucket.name},
          {"bucketTtlSeconds", *ttl / kUnit},
          {"ttlSeconds", options_.bucket.ttl / kUnit},
-         {"hint", "raise the maximum age of the bucket in NATS, or lower datacenter.nats.ttl"}});
+         {"hint", "raise the maximum age of the bucket in NATS, or lower datacenter.ttl"}});
   }
 
   const NatsOptions options_;
@@ -200,16 +201,10 @@ std::unique_ptr<ControlPlane> make_nats(NatsOptions options) {
 
 std::unique_ptr<ControlPlane> nats_from_settings(const config::Settings& settings,
                                                  const Logger& log) {
-  return make_nats({.client = {.servers = {settings.text("datacenter.nats.url")},
-                               .username = settings.text("datacenter.nats.username"),
-                               .password = settings.text("datacenter.nats.password"),
-                               .credentials_file = settings.text("datacenter.nats.credentials"),
-                               .tls = {.ca_file = settings.text("datacenter.nats.tls.ca"),
-                                       .cert_file = settings.text("datacenter.nats.tls.cert"),
-                                       .key_file = settings.text("datacenter.nats.tls.key")}},
-                    .bucket = {.name = settings.text("datacenter.nats.bucket"),
-                               .ttl = settings.duration("datacenter.nats.ttl"),
-                               .timeout = settings.duration("datacenter.request-timeout")},
+  return make_nats({.client = nats::options_from_settings(settings),
+                    .bucket = {.name = settings.get(config::kDatacenterNatsBucket),
+                               .ttl = settings.get(config::kDatacenterTtl),
+                               .timeout = settings.get(config::kDatacenterRequestTimeout)},
                     .log = log});
 }
 

@@ -26,7 +26,7 @@ struct NatsOptions {
 // the bucket, and does not report that. Does not connect yet.
 std::unique_ptr<ControlPlane> make_nats(NatsOptions options);
 
-// The factory for Adapters::control_planes, which reads datacenter.nats.*.
+// The factory for Adapters::control_planes, which reads nats.* and datacenter.*.
 std::unique_ptr<ControlPlane> nats_from_settings(const config::Settings& settings,
                                                  const Logger& log);
 

@@ -68,14 +68,14 @@ void HttpCalls::cancel() {
 }
 
 Result<std::vector<http::Address>> server_addresses(const config::Settings& settings,
-                                                    std::string_view key,
+                                                    config::TextKey key,
                                                     std::string_view default_scheme) {
   std::vector<http::Address> addresses;
-  std::istringstream list(settings.text(key));
+  std::istringstream list(settings.get(key));
   for (std::string text; std::getline(list, text, ',');) {
     text.erase(0, text.find_first_not_of(' '));
     auto address = http::Address::parse(text, default_scheme);
-    if (!address) return unexpected(std::move(address).error().while_doing(key));
+    if (!address) return unexpected(std::move(address).error().while_doing(key.name()));
     addresses.push_back(*std::move(address));
   }
   return addresses;

@@ -58,7 +58,7 @@ class HttpCalls {
 
 // Parses a setting that is a comma-separated list of HOST:PORT or URLs. The error names the key.
 [[nodiscard]] Result<std::vector<http::Address>> server_addresses(const config::Settings& settings,
-                                                                  std::string_view key,
+                                                                  config::TextKey key,
                                                                   std::string_view default_scheme);
 
 }  // namespace goakt::discovery

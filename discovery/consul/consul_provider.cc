@@ -4,6 +4,7 @@
 #include "goakt/base/formats/json.h"
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/discovery/cancellation.h"
+#include "goakt/config/node_keys.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -175,15 +176,15 @@ std::unique_ptr<Provider> make_consul(Self self, ConsulOptions options) {
 Result<std::unique_ptr<Provider>> consul_from_settings(const Self& self,
                                                        const config::Settings& settings) {
   ConsulOptions options;
-  GOAKT_TRY(options.agents, server_addresses(settings, "discovery.consul.address", "http"));
-  options.tls = {.ca_file = settings.text("discovery.consul.tls.ca"),
-                 .cert_file = settings.text("discovery.consul.tls.cert"),
-                 .key_file = settings.text("discovery.consul.tls.key")};
-  options.token = settings.text("discovery.consul.token");
-  options.datacenter = settings.text("discovery.consul.datacenter");
-  options.only_passing = settings.flag("discovery.consul.only-passing");
-  options.allow_stale = settings.flag("discovery.consul.allow-stale");
-  options.timeout = settings.duration("discovery.consul.timeout");
+  GOAKT_TRY(options.agents, server_addresses(settings, config::kDiscoveryConsulAddress, "http"));
+  options.tls = {.ca_file = settings.get(config::kDiscoveryConsulTlsCa),
+                 .cert_file = settings.get(config::kDiscoveryConsulTlsCert),
+                 .key_file = settings.get(config::kDiscoveryConsulTlsKey)};
+  options.token = settings.get(config::kDiscoveryConsulToken);
+  options.datacenter = settings.get(config::kDiscoveryConsulDatacenter);
+  options.only_passing = settings.get(config::kDiscoveryConsulOnlyPassing);
+  options.allow_stale = settings.get(config::kDiscoveryConsulAllowStale);
+  options.timeout = settings.get(config::kDiscoveryConsulTimeout);
   return make_consul(self, std::move(options));
 }
 

@@ -4,6 +4,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/discovery/cancellation.h"
 #include "goakt/cluster/discovery/host_names.h"
+#include "goakt/config/node_keys.h"
 
 #include <algorithm>
 #include <arpa/inet.h>
@@ -154,9 +155,9 @@ std::unique_ptr<Provider> make_dns(DnsOptions options) {
 }
 
 std::unique_ptr<Provider> dns_from_settings(const Self&, const config::Settings& settings) {
-  return make_dns({.domain = settings.text("discovery.dns.domain"),
-                   .ipv6 = settings.flag("discovery.dns.ipv6"),
-                   .server = settings.text("discovery.dns.server")});
+  return make_dns({.domain = settings.get(config::kDiscoveryDnsDomain),
+                   .ipv6 = settings.get(config::kDiscoveryDnsIpv6),
+                   .server = settings.get(config::kDiscoveryDnsServer)});
 }
 
 }  // namespace goakt::discovery

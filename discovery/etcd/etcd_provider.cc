@@ -3,6 +3,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/mutex.h"
 #include "goakt/config/etcd.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/net/etcd/etcd_client.h"
 
 #include <algorithm>
@@ -155,16 +156,16 @@ std::unique_ptr<Provider> make_etcd(Self self, EtcdOptions options) {
 }
 
 std::unique_ptr<Provider> etcd_from_settings(const Self& self, const config::Settings& settings) {
-  const auto server = config::etcd_connection(settings, config::kDiscoveryEtcd);
+  const auto server = config::etcd_connection(settings, config::kDiscoveryEtcdConnection);
   const etcd::Credentials user{server.username, server.password};
   EtcdOptions options;
   options.client.endpoints = server.endpoints;
   options.client.credentials = [user] { return user; };
   options.client.tls = {
       .ca_file = server.ca_file, .cert_file = server.cert_file, .key_file = server.key_file};
-  options.client.timeout = settings.duration("discovery.etcd.timeout");
-  options.client.endpoint_timeout = settings.duration("discovery.etcd.dial-timeout");
-  options.ttl = std::chrono::ceil<std::chrono::seconds>(settings.duration("discovery.etcd.ttl"));
+  options.client.timeout = settings.get(config::kDiscoveryEtcdTimeout);
+  options.client.endpoint_timeout = settings.get(config::kDiscoveryEtcdTimeout);
+  options.ttl = std::chrono::ceil<std::chrono::seconds>(settings.get(config::kDiscoveryEtcdTtl));
   return make_etcd(self, std::move(options));
 }
 

@@ -4,6 +4,7 @@
 #include "goakt/base/formats/json.h"
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/discovery/cancellation.h"
+#include "goakt/config/node_keys.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -222,13 +223,13 @@ Result<std::unique_ptr<Provider>> kubernetes_from_settings(const Self&,
                                                            const config::Settings& settings) {
   KubernetesOptions options;
   GOAKT_TRY(options.api_servers,
-            server_addresses(settings, "discovery.kubernetes.api-server", "https"));
-  options.account_folder = settings.text("discovery.kubernetes.account-folder");
-  options.name_space = settings.text("discovery.kubernetes.namespace");
-  options.pod_labels = settings.map("discovery.kubernetes.pod-labels");
-  options.port_name = settings.text("discovery.kubernetes.discovery-port-name");
-  options.service = settings.text("discovery.kubernetes.service");
-  const std::string& family = settings.text("discovery.kubernetes.ip-family");
+            server_addresses(settings, config::kDiscoveryKubernetesApiServer, "https"));
+  options.account_folder = settings.get(config::kDiscoveryKubernetesAccountFolder);
+  options.name_space = settings.get(config::kDiscoveryKubernetesNamespace);
+  options.pod_labels = settings.get(config::kDiscoveryKubernetesPodLabels);
+  options.port_name = settings.get(config::kDiscoveryKubernetesDiscoveryPortName);
+  options.service = settings.get(config::kDiscoveryKubernetesService);
+  const std::string& family = settings.get(config::kDiscoveryKubernetesIpFamily);
   if (family == "ipv4") options.ip_family = KubernetesOptions::IpFamily::v4;
   if (family == "ipv6") options.ip_family = KubernetesOptions::IpFamily::v6;
   return make_kubernetes(std::move(options));

@@ -2,6 +2,7 @@
 
 #include "discovery/common/lan_provider.h"
 #include "discovery/mdns/internal/mdns_service.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/config/remoting.h"
 
 #include <utility>
@@ -14,10 +15,9 @@ std::unique_ptr<Provider> make_mdns(Self self, MdnsOptions options) {
 }
 
 std::unique_ptr<Provider> mdns_from_settings(const Self& self, const config::Settings& settings) {
-  return make_mdns(self, {.service = settings.text("discovery.mdns.service"),
-                          .domain = settings.text("discovery.mdns.domain"),
-                          .instance = settings.text("discovery.mdns.service-name"),
-                          .ipv6 = settings.flag("discovery.mdns.ipv6"),
+  return make_mdns(self, {.service = settings.get(config::kDiscoveryMdnsService),
+                          .instance = settings.get(config::kDiscoveryMdnsServiceName),
+                          .ipv6 = settings.get(config::kDiscoveryMdnsIpv6),
                           .goakt_version = config::goakt_version(settings)});
 }
 

@@ -1,6 +1,7 @@
 #include "discovery/nats/nats_provider.h"
 
 #include "goakt/base/mutex.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/remote/wire/nats_message.h"
 
 #include <algorithm>
@@ -200,17 +201,9 @@ std::unique_ptr<Provider> make_nats(Self self, NatsOptions options) {
 
 std::unique_ptr<Provider> nats_from_settings(const Self& self, const config::Settings& settings) {
   NatsOptions options;
-  options.client.servers = settings.list("discovery.nats.servers");
-  options.client.username = settings.text("discovery.nats.username");
-  options.client.password = settings.text("discovery.nats.password");
-  options.client.token = settings.text("discovery.nats.token");
-  options.client.credentials_file = settings.text("discovery.nats.credentials");
-  options.client.tls.ca_file = settings.text("discovery.nats.tls.ca");
-  options.client.tls.cert_file = settings.text("discovery.nats.tls.cert");
-  options.client.tls.key_file = settings.text("discovery.nats.tls.key");
-  options.subject = settings.text("discovery.nats.subject");
+  options.client = nats::options_from_settings(settings);
+  options.subject = settings.get(config::kDiscoveryNatsSubject);
   if (options.subject.empty()) options.subject = "goakt." + self.system;
-  options.response_time = settings.duration("discovery.nats.timeout");
   return make_nats(self, std::move(options));
 }
 

@@ -23,7 +23,7 @@ struct NatsOptions {
 // Finds the nodes that respond to a request through NATS, as those of GoAkt do.
 std::unique_ptr<Provider> make_nats(Self self, NatsOptions options);
 
-// The Factory of this provider, which reads discovery.nats.*.
+// The Factory of this provider, which reads nats.* and discovery.nats.subject.
 std::unique_ptr<Provider> nats_from_settings(const Self& self, const config::Settings& settings);
 
 }  // namespace goakt::discovery

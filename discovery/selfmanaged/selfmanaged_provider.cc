@@ -2,6 +2,7 @@
 
 #include "discovery/common/lan_provider.h"
 #include "discovery/selfmanaged/internal/broadcast_message.h"
+#include "goakt/config/node_keys.h"
 
 #include <algorithm>
 #include <utility>
@@ -53,9 +54,9 @@ std::unique_ptr<Provider> make_selfmanaged(Self self, SelfmanagedOptions options
 std::unique_ptr<Provider> selfmanaged_from_settings(const Self& self,
                                                     const config::Settings& settings) {
   return make_selfmanaged(
-      self, {.port = static_cast<std::uint16_t>(settings.number("discovery.selfmanaged.port")),
-             .interval = settings.duration("discovery.selfmanaged.interval"),
-             .address = settings.text("discovery.selfmanaged.address")});
+      self, {.port = static_cast<std::uint16_t>(settings.get(config::kDiscoverySelfmanagedPort)),
+             .interval = settings.get(config::kDiscoverySelfmanagedInterval),
+             .address = settings.get(config::kDiscoverySelfmanagedAddress)});
 }
 
 }  // namespace goakt::discovery

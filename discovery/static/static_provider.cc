@@ -2,6 +2,7 @@
 
 #include "goakt/cluster/discovery/cancellation.h"
 #include "goakt/cluster/discovery/host_names.h"
+#include "goakt/config/node_keys.h"
 
 #include <utility>
 
@@ -47,7 +48,7 @@ std::unique_ptr<Provider> make_static(Self self, std::vector<std::string> hosts)
 }
 
 std::unique_ptr<Provider> static_from_settings(const Self& self, const config::Settings& settings) {
-  return make_static(self, settings.list("discovery.static.hosts"));
+  return make_static(self, settings.get(config::kDiscoveryStaticHosts));
 }
 
 }  // namespace goakt::discovery

@@ -35,7 +35,7 @@ start_datacenter() {
       --admin.socket="$work/$n.sock" --cluster.enabled=true --discovery.static.hosts="127.0.0.1:${ports[$2]}" \
       --cluster.discovery-port="${ports[n]}" --cluster.peers-port="${ports[n + 4]}" --remoting.port="${ports[n + 8]}" \
       --datacenter.enabled=true --datacenter.name="$1" --datacenter.control-plane=etcd \
-      --etcd.endpoints="$etcd_url" --datacenter.etcd.ttl=6s --datacenter.heartbeat=1s "${@:3}" \
+      --etcd.endpoints="$etcd_url" --datacenter.ttl=6s --datacenter.heartbeat=1s "${@:3}" \
       >>"$work/$n.log" 2>&1 &
     processes[$n]=$!
     await endpoint --for ready --endpoint "unix://$work/$n.sock"

@@ -74,7 +74,7 @@ int test_input(const std::uint8_t* data, std::size_t size) {
   const MemoryFile again(".toml", settings_as_toml(*settings, {.omit_defaults = true}));
   const auto repeated = load(again.path());
   require(repeated.has_value());
-  for (const Key& key : keys()) require(settings->text(key.name) == repeated->text(key.name));
+  for (const Key& key : keys()) require(settings->text(key) == repeated->text(key));
   return 0;
 }
 

@@ -125,7 +125,7 @@ def test_a_reload_cannot_switch_tls_on(folder):
 
 def test_the_runtime_can_be_tuned_while_it_runs(folder):
     path = folder / "node.toml"
-    rest = "metrics = true\nsystem-threads = 2\n"
+    rest = "metrics = true\n"
     path.write_text(f'[system]\nstall-warning = "1h"\n{rest}', encoding="utf-8")
     with with_stuck_actor(folder, "-c", str(path), "--system.shutdown-timeout=1s") as node:
         node.ready()

@@ -17,8 +17,8 @@ from support.node import run_goaktd
 from support.waiting import eventually
 
 WAREHOUSE = "--datacenter.labels=warehouse=yes"
-SHORT_LEASES = ("--datacenter.etcd.ttl=2s", "--datacenter.nats.ttl=2s", "--datacenter.heartbeat=400ms")
-SOON_STALE = ("--datacenter.cache-refresh=300ms", "--datacenter.max-backoff=300ms", "--datacenter.max-staleness=1s")
+SHORT_LEASES = ("--datacenter.ttl=2s", "--datacenter.heartbeat=400ms")
+SOON_STALE = ("--datacenter.cache-refresh=300ms", "--datacenter.max-staleness=1s")
 
 
 def spawn(node, name, *flags, code=0):
@@ -200,10 +200,9 @@ def test_a_silent_member_does_not_delay_the_answer_of_another(folder, etcd):
 @pytest.mark.parametrize("kind", ["etcd", "nats"])
 def test_a_reload_applies_a_new_password_of_the_control_plane(folder, kind):
     config = folder / "node.toml"
-    section = {"etcd": "etcd", "nats": "datacenter.nats"}[kind]
 
     def configure(password):
-        config.write_text(f'[{section}]\nusername = "root"\npassword = "{password}"\n', encoding="utf-8")
+        config.write_text(f'[{kind}]\nusername = "root"\npassword = "{password}"\n', encoding="utf-8")
 
     with contextlib.ExitStack() as stack:
         plane = stack.enter_context(EtcdPlane(folder, "--bcrypt-cost=4") if kind == "etcd" else NatsPlane(folder))
@@ -217,7 +216,7 @@ def test_a_reload_applies_a_new_password_of_the_control_plane(folder, kind):
         configure("second")
         for node in (fra, nyc):
             node.send(signal.SIGHUP)
-            assert node.said("configuration reloaded")[0]["changed"] == f"{section}.password"
+            assert node.said("configuration reloaded")[0]["changed"] == f"{kind}.password"
         wait_for(fra, fra=1, nyc=1)
         eventually("a spawn in the other datacenter", lambda: fra.try_ctl(
             "spawn", "a@nyc", "--kind", "orders.shipment", "--if-absent").returncode == 0)
@@ -303,14 +302,14 @@ def check_configuration(*flags):
 def test_invalid_settings_are_reported():
     errors = check_configuration("--cluster.store=none", "--datacenter.enabled=true", "--datacenter.name=a/b",
                                  "--datacenter.control-plane=nats", "--datacenter.heartbeat=11s", "--datacenter.labels=goaktd.drain=x")
-    for text in ("requires an actor registry", "only letters", "requires datacenter.nats.url", "reserved prefix",
+    for text in ("requires an actor registry", "only letters", "requires nats.servers", "reserved prefix",
                  "at least 3 times datacenter.heartbeat"):
         assert text in errors
 
 
 def test_a_password_in_the_url_of_a_server_is_rejected_and_not_printed():
-    for key, remedy in (("datacenter.nats.url", "datacenter.nats.username"), ("etcd.endpoints", "etcd.username"),
-                        ("discovery.nats.servers", "discovery.nats.username"), ("discovery.consul.address", "discovery.consul.token"),
+    for key, remedy in (("etcd.endpoints", "etcd.username"),
+                        ("nats.servers", "nats.username"), ("discovery.consul.address", "discovery.consul.token"),
                         ("discovery.kubernetes.api-server", "discovery.kubernetes.account-folder")):
         errors = check_configuration(f"--{key}=https://user:hunter2@127.0.0.1:1")
         assert f"use {remedy}" in errors

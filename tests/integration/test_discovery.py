@@ -27,13 +27,13 @@ from support.waiting import eventually
 @pytest.mark.slow
 def test_nodes_find_each_other_through_nats(folder):
     with Nats(folder, password="secret") as server:
-        check_three_nodes(DiscoveringCluster(folder, 3, "--discovery.providers=nats", f"--discovery.nats.servers={server.url}",
-                                             "--discovery.nats.username=goakt", "--discovery.nats.password=secret"), server)
+        check_three_nodes(DiscoveringCluster(folder, 3, "--discovery.providers=nats", f"--nats.servers={server.url}",
+                                             "--nats.username=goakt", "--nats.password=secret"), server)
 
 
 def test_nodes_can_start_before_nats(folder):
     server = Nats(folder)
-    cluster = DiscoveringCluster(folder, 2, "--discovery.providers=nats", f"--discovery.nats.servers={server.url}",
+    cluster = DiscoveringCluster(folder, 2, "--discovery.providers=nats", f"--nats.servers={server.url}",
                                  "--cluster.bootstrap-timeout=1s")
     with cluster.start(0) as first, cluster.start(1) as second:
         for node in (first, second):
@@ -49,8 +49,8 @@ def test_a_credentials_file_for_nats_can_be_replaced_while_the_node_runs(folder)
     file = folder / "node.creds"
     file.write_text(nats_accounts.credentials(stranger, user), encoding="ascii")
     with Nats(folder, "-c", folder / "nats.conf") as server:
-        cluster = DiscoveringCluster(folder, 2, "--discovery.providers=nats", f"--discovery.nats.servers={server.url}",
-                                     f"--discovery.nats.credentials={file}", "--cluster.bootstrap-timeout=1s")
+        cluster = DiscoveringCluster(folder, 2, "--discovery.providers=nats", f"--nats.servers={server.url}",
+                                     f"--nats.credentials={file}", "--cluster.bootstrap-timeout=1s")
         with cluster.start(0) as first, cluster.start(1) as second:
             first.ready(), second.ready()
             eventually("the user is rejected", lambda: "authorization" in providers(first)[0].get("lastError", "").lower())
@@ -261,7 +261,7 @@ def test_the_status_says_what_is_wrong_with_each_server_and_a_reload_corrects_it
     config = folder / "node.toml"
 
     def configure(etcd, nats_password):
-        config.write_text(f'[discovery]\netcd.connection.endpoints = ["{etcd}"]\nnats.password = "{nats_password}"\n', encoding="utf-8")
+        config.write_text(f'[discovery]\netcd.connection.endpoints = ["{etcd}"]\n[nats]\npassword = "{nats_password}"\n', encoding="utf-8")
 
     with RecordedServer(garbage) as broken, RecordedServer(kubernetes) as api, HangingServer() as hanging, \
             Nats(folder, password="right") as nats:
@@ -270,7 +270,7 @@ def test_the_status_says_what_is_wrong_with_each_server_and_a_reload_corrects_it
                                      f"--discovery.consul.address={hanging.address}", "--discovery.consul.timeout=1s",
                           f"--discovery.kubernetes.api-server={api.url}", f"--discovery.kubernetes.account-folder={folder}",
                                      "--discovery.kubernetes.pod-labels=app=orders", "--discovery.kubernetes.namespace=shop",
-                                     f"--discovery.nats.servers={nats.url}", "--discovery.nats.username=goakt",
+                                     f"--nats.servers={nats.url}", "--nats.username=goakt",
                                      "--cluster.bootstrap-timeout=1s")
 
         def problems(node):
@@ -289,15 +289,15 @@ def test_the_status_says_what_is_wrong_with_each_server_and_a_reload_corrects_it
             eventually("the new token is used", lambda: "kubernetes" not in problems(node))
             configure(etcd.endpoint, "right")
             node.send(signal.SIGHUP)
-            assert node.said("configuration reloaded")[0]["changed"] == "discovery.etcd.connection,discovery.nats.password"
+            assert node.said("configuration reloaded")[0]["changed"] == "discovery.etcd.connection,nats.password"
             eventually("only one problem is left", lambda: list(problems(node)) == ["consul"])
             assert [word for word in ("wrong", "right", "expired") if f'"{word}' in node.log()] == [], "secrets in the log"
 
 
 def test_two_clusters_with_one_subject_remain_separate(folder):
     with Nats(folder, password="secret") as server:
-        cluster = DiscoveringCluster(folder, 3, "--discovery.providers=nats", f"--discovery.nats.servers={server.url}",
-                          "--discovery.nats.username=goakt", "--discovery.nats.password=secret", "--discovery.nats.subject=nodes")
+        cluster = DiscoveringCluster(folder, 3, "--discovery.providers=nats", f"--nats.servers={server.url}",
+                          "--nats.username=goakt", "--nats.password=secret", "--discovery.nats.subject=nodes")
         ids = [cluster.id(number) for number in range(3)]
         with cluster.start(0) as first, cluster.start(1) as second, cluster.start(2, "--system.name=other") as stranger:
             for node in (first, second, stranger):
@@ -315,8 +315,8 @@ def test_a_check_tries_the_servers(folder, etcd):
         def check(password):
             return run_goaktd(
                 "config", "check", "--connect", "--cluster", "--discovery.providers=etcd,nats,static",
-                f"--discovery.nats.servers={nats.url}",
-                "--discovery.nats.username=goakt", f"--discovery.nats.password={password}",
+                f"--nats.servers={nats.url}",
+                "--nats.username=goakt", f"--nats.password={password}",
                 *etcd.store_flags, f"--data.dir={folder}/data", cwd=folder)
 
         eventually("all servers work", lambda: check("secret").returncode == 0)

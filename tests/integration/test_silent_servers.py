@@ -95,7 +95,6 @@ def test_silent_endpoints_of_etcd_are_skipped(folder, etcd, silent):
     endpoints = f"{silent()},{silent()},{silent()},{etcd.endpoint}"
     # Three connect timeouts of the store would exceed the time of a request.
     with one_node(folder, "--cluster.store=etcd", f"--etcd.endpoints={endpoints}", "--discovery.providers=etcd",
-                  "--discovery.etcd.dial-timeout=5m",
                   "--discovery.etcd.timeout=5m", "--demo.kinds=true") as node:
         finds(node, f"127.0.0.1:{node.port}")
         node.ctl("spawn", "sum", "--kind", "demo.counter", "--retries", "0")
@@ -111,7 +110,7 @@ def test_silent_servers_of_nats_are_skipped(folder, silent):
         while sum(each < 14 for each in seconds) < 4:
             assert sum(each >= 14 for each in seconds) < 2, f"{seconds}: at most 6 s for the silent servers, instead of 28 s"
             begin = time.monotonic()
-            with one_node(folder, "--discovery.providers=nats", f"--discovery.nats.servers={servers}") as node:
+            with one_node(folder, "--discovery.providers=nats", f"--nats.servers={servers}") as node:
                 finds(node, f"127.0.0.1:{node.port}")
             seconds.append(time.monotonic() - begin)
 

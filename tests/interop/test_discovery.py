@@ -47,4 +47,4 @@ def test_nodes_find_each_other_through_kubernetes(folder, etcd):
 
 def test_nodes_find_each_other_through_nats(folder):
     with Nats(folder) as nats:
-        find_each_other(folder, nats.url, "--discovery.providers=nats", f"--discovery.nats.servers={nats.url}")
+        find_each_other(folder, nats.url, "--discovery.providers=nats", f"--nats.servers={nats.url}")

@@ -11,7 +11,7 @@ from support.nats import Nats
 from support.node import Node
 from support.waiting import eventually
 
-LONG_LEASES = ("--datacenter.etcd.ttl=10m", "--datacenter.nats.ttl=10m", "--datacenter.heartbeat=3m")
+LONG_LEASES = ("--datacenter.ttl=10m", "--datacenter.heartbeat=3m")
 
 
 class EtcdPlane(Etcd):
@@ -33,7 +33,7 @@ class NatsPlane(Nats):
     def __init__(self, folder):
         self.data = folder / "nats"
         super().__init__(folder, "-js", "-sd", self.data)
-        self.flags = ("--datacenter.control-plane=nats", f"--datacenter.nats.url={self.url}")
+        self.flags = ("--datacenter.control-plane=nats", f"--nats.servers={self.url}")
 
     def is_ready(self):
         return self.request("$JS.API.INFO")

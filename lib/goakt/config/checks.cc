@@ -4,6 +4,7 @@
 #include "goakt/base/log.h"
 #include "goakt/base/text.h"
 #include "goakt/config/etcd.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/config/remoting.h"
 
 #include <algorithm>
@@ -19,20 +20,19 @@ namespace goakt::config {
 namespace {
 
 // The keys without which a discovery provider cannot work.
-constexpr std::pair<std::string_view, std::string_view> kRequiredKeys[] = {
-    {"consul", "discovery.consul.address"},
-    {"dns", "discovery.dns.domain"},
-    {"kubernetes", "discovery.kubernetes.pod-labels"},
-    {"nats", "discovery.nats.servers"},
+constexpr std::pair<std::string_view, KeyRef> kRequiredKeys[] = {
+    {"consul", kDiscoveryConsulAddress},
+    {"dns", kDiscoveryDnsDomain},
+    {"kubernetes", kDiscoveryKubernetesPodLabels},
+    {"nats", kNatsServers},
 };
 
 // The keys with URLs of servers, and those for their credentials.
-constexpr std::pair<std::string_view, std::string_view> kServerKeys[] = {
-    {"datacenter.nats.url", "datacenter.nats.username and .password"},
-    {"discovery.consul.address", "discovery.consul.token"},
-    {"discovery.kubernetes.api-server", "discovery.kubernetes.account-folder"},
-    {"discovery.nats.servers", "discovery.nats.username and .password"},
-    {"etcd.endpoints", "etcd.username and .password"},
+constexpr std::pair<KeyRef, std::string_view> kServerKeys[] = {
+    {kDiscoveryConsulAddress, "discovery.consul.token"},
+    {kDiscoveryKubernetesApiServer, "discovery.kubernetes.account-folder"},
+    {kNatsServers, "nats.username and .password"},
+    {kEtcdEndpoints, "etcd.username and .password"},
 };
 
 // Collects diagnostics. Rules about two keys are skipped if the value of one of them is invalid.
@@ -43,48 +43,54 @@ class Checks {
   explicit Checks(const Settings& settings, Names invalid_keys = {})
       : settings_(settings), invalid_keys_(std::move(invalid_keys)) {}
 
-  void report(std::string_view key, const std::string& text) {
+  void report(KeyRef key, const std::string& text) {
     diagnostics_.push_back(settings_.diagnostic(key, text));
   }
 
-  void requires_value(std::string_view one, std::string_view other) {
+  void requires_value(KeyRef one, KeyRef other) {
     if (are_valid(one, other) && !settings_.text(one).empty() && settings_.text(other).empty())
-      report(one, "requires " + std::string(other));
+      report(one, "requires " + other.name());
   }
 
-  void requires_flag(std::string_view flag, std::string_view other) {
-    if (are_valid(flag, other) && settings_.flag(flag) && !settings_.flag(other))
-      report(flag, "requires " + std::string(other) + " = true");
+  // Both keys must have a value, or neither.
+  void together(KeyRef one, KeyRef other) {
+    requires_value(one, other);
+    requires_value(other, one);
   }
 
-  void different_ports(std::string_view one, std::string_view other) {
-    const auto port = settings_.number(one);
-    if (are_valid(one, other) && port != 0 && port == settings_.number(other))
-      report(one, settings_.text(one) + " is also the value of " + std::string(other));
+  void requires_flag(FlagKey flag, FlagKey other) {
+    if (are_valid(flag, other) && settings_.get(flag) && !settings_.get(other))
+      report(flag, "requires " + other.name() + " = true");
   }
 
-  void at_most(std::string_view one, std::string_view other) {
-    if (are_valid(one, other) && settings_.number(one) > settings_.number(other)) {
-      report(one, settings_.text(one) + " exceeds " + std::string(other) + ", which is " +
+  void different_ports(NumberKey one, NumberKey other) {
+    const auto port = settings_.get(one);
+    if (are_valid(one, other) && port != 0 && port == settings_.get(other))
+      report(one, settings_.text(one) + " is also the value of " + other.name());
+  }
+
+  void at_most(NumberKey one, NumberKey other) {
+    if (are_valid(one, other) && settings_.get(one) > settings_.get(other)) {
+      report(one, settings_.text(one) + " exceeds " + other.name() + ", which is " +
                       settings_.text(other));
     }
   }
 
   // The duration `one` must be at least `times` as long as `other`.
-  void spans(std::string_view one, int times, std::string_view other) {
-    if (are_valid(one, other) && settings_.duration(one) < times * settings_.duration(other))
+  void spans(DurationKey one, int times, DurationKey other) {
+    if (are_valid(one, other) && settings_.get(one) < times * settings_.get(other))
       report(one, settings_.text(one) + " must be at least " + std::to_string(times) + " times " +
-                      std::string(other) + ", which is " + settings_.text(other));
+                      other.name() + ", which is " + settings_.text(other));
   }
 
-  void up_to_an_hour(std::string_view key, std::chrono::seconds least) {
-    if (invalid_keys_.contains(key)) return;
-    if (settings_.duration(key) < least || settings_.duration(key) > std::chrono::hours(1))
+  void up_to_an_hour(DurationKey key, std::chrono::seconds least) {
+    if (invalid_keys_.contains(key.name())) return;
+    if (settings_.get(key) < least || settings_.get(key) > std::chrono::hours(1))
       report(key, settings_.text(key) + " is out of range (" + std::to_string(least.count()) +
                       "s to 1h)");
   }
 
-  void readable(std::string_view key, const std::string& path) {
+  void readable(KeyRef key, const std::string& path) {
     if (path.empty()) return;
     std::error_code error;
     if (std::filesystem::is_directory(path, error))
@@ -95,8 +101,8 @@ class Checks {
 
   std::vector<Diagnostic> take() { return std::move(diagnostics_); }
 
-  bool are_valid(std::string_view one, std::string_view other) const {
-    return !invalid_keys_.contains(one) && !invalid_keys_.contains(other);
+  bool are_valid(KeyRef one, KeyRef other) const {
+    return !invalid_keys_.contains(one.name()) && !invalid_keys_.contains(other.name());
   }
 
  private:
@@ -106,87 +112,80 @@ class Checks {
 };
 
 void check_issuers(const Settings& settings, Checks& checks) {
-  for (const std::string section : {"admin.jwt", "api.jwt"}) {
-    checks.requires_value(section + ".jwks", section + ".issuer");
-    checks.requires_value(section + ".jwks", section + ".audience");
-    checks.requires_value(section + ".issuer", section + ".jwks");
-  }
-  if (!settings.text("admin.jwt.jwks").empty() && settings.list("admin.jwt.roles").empty())
-    checks.report("admin.jwt.jwks", "requires admin.jwt.roles");
-  if (const std::string& audience = settings.text("admin.jwt.audience");
-      !audience.empty() && audience == settings.text("api.jwt.audience"))
-    checks.report("admin.jwt.audience",
+  checks.together(kAdminJwtJwks, kAdminJwtIssuer);
+  checks.requires_value(kAdminJwtJwks, kAdminJwtAudience);
+  checks.together(kApiJwtJwks, kApiJwtIssuer);
+  checks.requires_value(kApiJwtJwks, kApiJwtAudience);
+  if (!settings.get(kAdminJwtJwks).empty() && settings.get(kAdminJwtRoles).empty())
+    checks.report(kAdminJwtJwks, "requires admin.jwt.roles");
+  if (const std::string& audience = settings.get(kAdminJwtAudience);
+      !audience.empty() && audience == settings.get(kApiJwtAudience))
+    checks.report(kAdminJwtAudience,
                   "must differ from api.jwt.audience, or end users could operate the cluster");
 }
 
 void check_memory(const Settings& settings, Checks& checks) {
-  if (settings.number("system.memory.refuse-percent") != 0)
-    checks.at_most("system.memory.evict-percent", "system.memory.refuse-percent");
+  if (settings.get(kSystemMemoryRefusePercent) != 0)
+    checks.at_most(kSystemMemoryEvictPercent, kSystemMemoryRefusePercent);
 }
 
 void check_remoting(const Settings& settings, Checks& checks) {
-  if (settings.flag("cluster.enabled") && settings.text("remoting.enabled") == "false")
-    checks.report("cluster.enabled", "requires remoting.enabled = true");
-  const std::string& bind = settings.text("remoting.bind");
-  const bool is_protected = !settings.text("tls.cert").empty() || is_loopback(bind);
-  if (is_protected || settings.flag("remoting.insecure") || !is_remoting_enabled(settings) ||
-      !checks.are_valid("remoting.bind", "remoting.insecure"))
+  if (settings.get(kClusterEnabled) && settings.get(kRemotingEnabled) == "false")
+    checks.report(kClusterEnabled, "requires remoting.enabled = true");
+  const std::string& bind = settings.get(kRemotingBind);
+  const bool is_protected = !settings.get(kTlsCert).empty() || is_loopback(bind);
+  if (is_protected || settings.get(kRemotingInsecure) || !is_remoting_enabled(settings) ||
+      !checks.are_valid(kRemotingBind, kRemotingInsecure))
     return;
-  checks.report("remoting.bind",
+  checks.report(kRemotingBind,
                 bind +
                     " is reachable from other machines, which requires tls.cert, tls.key and "
                     "tls.ca; if only trusted machines can connect, set remoting.insecure = true");
 }
 
 void check_member(const Settings& settings, Checks& checks) {
-  if (!checks.are_valid("discovery.providers", "cluster.enabled")) return;
-  for (const std::string& provider : settings.list("discovery.providers")) {
-    if (provider == "kubernetes" && !settings.text("discovery.kubernetes.service").empty())
-      continue;
+  if (!checks.are_valid(kDiscoveryProviders, kClusterEnabled)) return;
+  for (const std::string& provider : settings.get(kDiscoveryProviders)) {
+    if (provider == "kubernetes" && !settings.get(kDiscoveryKubernetesService).empty()) continue;
     for (const auto& [name, key] : kRequiredKeys)
       if (provider == name && settings.text(key).empty())
-        checks.report("discovery.providers", "\"" + provider + "\" requires " + std::string(key));
+        checks.report(kDiscoveryProviders, "\"" + provider + "\" requires " + key.name());
   }
-  checks.requires_value("discovery.nats.tls.cert", "discovery.nats.tls.key");
-  for (const std::string& host : settings.list("discovery.static.hosts")) {
+  for (const std::string& host : settings.get(kDiscoveryStaticHosts)) {
     const auto address = parse_host_port(host);
     if (!address || address->port == 0)
-      checks.report("discovery.static.hosts",
+      checks.report(kDiscoveryStaticHosts,
                     "\"" + host + "\" must be a host with a port, such as 10.0.0.1:3322");
   }
 }
 
 void check_datacenter(const Settings& settings, Checks& checks) {
-  for (const char* key : {"datacenter.name", "datacenter.control-plane"})
-    if (settings.text(key).empty() && checks.are_valid(key, "datacenter.enabled"))
-      checks.report("datacenter.enabled", std::string("requires ") + key);
-  if (settings.text("cluster.store") == "none")
-    checks.report("datacenter.enabled", "requires an actor registry: cluster.store = map or etcd");
+  for (const auto key : {kDatacenterName, kDatacenterControlPlane})
+    if (settings.text(key).empty() && checks.are_valid(key, kDatacenterEnabled))
+      checks.report(kDatacenterEnabled, "requires " + key.name());
+  if (settings.get(kClusterStore) == "none")
+    checks.report(kDatacenterEnabled, "requires an actor registry: cluster.store = map or etcd");
   // They are part of the key of the record, and of NAME@DATACENTER.
-  for (const char* key : {"datacenter.name", "datacenter.region", "datacenter.zone"}) {
+  for (const auto key : {kDatacenterName, kDatacenterRegion, kDatacenterZone}) {
     const std::string& text = settings.text(key);
     if (!std::all_of(text.begin(), text.end(),
                      [](char c) { return is_letter_or_digit(c) || c == '-' || c == '_'; }))
       checks.report(key, "\"" + text + "\" may contain only letters, digits, - and _");
   }
-  for (const auto& [label, value] : settings.map("datacenter.labels"))
+  for (const auto& [label, value] : settings.get(kDatacenterLabels))
     if (label.starts_with("goaktd."))
-      checks.report("datacenter.labels", "\"" + label + "\" has the reserved prefix goaktd.");
-  for (const char* key : {"datacenter.heartbeat", "datacenter.cache-refresh",
-                          "datacenter.leader-check", "datacenter.request-timeout"})
-    if (settings.duration(key).count() <= 0) checks.report(key, "must be greater than 0");
-  if (settings.real("datacenter.jitter") > 0.5)
-    checks.report("datacenter.jitter", settings.text("datacenter.jitter") + " exceeds 0.5");
-  checks.spans("datacenter.max-staleness", 2, "datacenter.cache-refresh");
-  const std::string& plane = settings.text("datacenter.control-plane");
+      checks.report(kDatacenterLabels, "\"" + label + "\" has the reserved prefix goaktd.");
+  for (const auto key : {kDatacenterHeartbeat, kDatacenterCacheRefresh, kDatacenterRequestTimeout})
+    if (settings.get(key).count() <= 0) checks.report(key, "must be greater than 0");
+  checks.spans(kDatacenterMaxStaleness, 2, kDatacenterCacheRefresh);
+  const std::string& plane = settings.get(kDatacenterControlPlane);
   if (plane.empty()) return;
-  if (plane != "etcd") checks.requires_value("datacenter.control-plane", "datacenter.nats.url");
-  checks.spans(plane == "etcd" ? "datacenter.etcd.ttl" : "datacenter.nats.ttl", 3,
-               "datacenter.heartbeat");
+  if (plane != "etcd") checks.requires_value(kDatacenterControlPlane, kNatsServers);
+  checks.spans(kDatacenterTtl, 3, kDatacenterHeartbeat);
 }
 
 void check_etcd_tables(const Settings& settings, bool check_files, Checks& checks) {
-  for (const std::string_view key : {kDiscoveryEtcd, kDatacenterEtcd}) {
+  for (const auto key : {kDiscoveryEtcdConnection, kDatacenterEtcdConnection}) {
     if (settings.text(key).empty()) continue;
     const auto table = parse_etcd_connection(settings.text(key));
     if (!table)
@@ -198,21 +197,21 @@ void check_etcd_tables(const Settings& settings, bool check_files, Checks& check
 }
 
 void check_cluster(const Settings& settings, Checks& checks) {
-  checks.requires_flag("datacenter.enabled", "cluster.enabled");
-  checks.different_ports("cluster.discovery-port", "cluster.peers-port");
-  checks.different_ports("remoting.port", "cluster.peers-port");
-  checks.different_ports("remoting.port", "cluster.discovery-port");
-  checks.at_most("cluster.write-quorum", "cluster.replica-count");
-  checks.at_most("cluster.read-quorum", "cluster.replica-count");
-  checks.up_to_an_hour("cluster.split-brain.timeout", std::chrono::seconds(1));
+  checks.requires_flag(kDatacenterEnabled, kClusterEnabled);
+  checks.different_ports(kClusterDiscoveryPort, kClusterPeersPort);
+  checks.different_ports(kRemotingPort, kClusterPeersPort);
+  checks.different_ports(kRemotingPort, kClusterDiscoveryPort);
+  checks.at_most(kClusterWriteQuorum, kClusterReplicaCount);
+  checks.at_most(kClusterReadQuorum, kClusterReplicaCount);
+  checks.up_to_an_hour(kClusterSplitBrainTimeout, std::chrono::seconds(1));
   // With its default settings, etcd grants no shorter lease.
-  checks.up_to_an_hour("cluster.etcd.ttl", std::chrono::seconds(2));
+  checks.up_to_an_hour(kClusterEtcdTtl, std::chrono::seconds(2));
   // Unlike a password, a URL is shown to everybody who may read the settings or the log.
   for (const auto& [key, credentials] : kServerKeys)
     if (settings.text(key).find('@') != std::string::npos)
       checks.report(key, "must not contain credentials; use " + std::string(credentials));
-  if (settings.flag("cluster.enabled")) check_member(settings, checks);
-  if (settings.flag("datacenter.enabled")) check_datacenter(settings, checks);
+  if (settings.get(kClusterEnabled)) check_member(settings, checks);
+  if (settings.get(kDatacenterEnabled)) check_datacenter(settings, checks);
 }
 
 }  // namespace
@@ -220,35 +219,30 @@ void check_cluster(const Settings& settings, Checks& checks) {
 std::vector<Diagnostic> find_errors(const Settings& settings, bool check_files,
                                     const std::set<std::string, std::less<>>& invalid_keys) {
   Checks checks(settings, invalid_keys);
-  for (const auto& [name, level] : settings.map("log.levels")) {
+  for (const auto& [name, level] : settings.get(kLogLevels)) {
     if (!parse_log_level(level))
-      checks.report("log.levels", "\"" + level + "\" of " + name +
-                                      " must be one of debug|info|warn|error|fatal|panic");
+      checks.report(kLogLevels, "\"" + level + "\" of " + name +
+                                    " must be one of debug|info|warn|error|fatal|panic");
   }
-  checks.requires_value("admin.tls.cert", "admin.tls.key");
-  checks.requires_value("admin.tls.key", "admin.tls.cert");
-  checks.requires_value("admin.tls.client-ca", "admin.tls.cert");
+  checks.together(kAdminTlsCert, kAdminTlsKey);
+  checks.requires_value(kAdminTlsClientCa, kAdminTlsCert);
   check_issuers(settings, checks);
-  checks.requires_value("tls.cert", "tls.key");
-  checks.requires_value("tls.cert", "tls.ca");
-  checks.requires_value("tls.key", "tls.cert");
-  checks.requires_value("tls.ca", "tls.cert");
-  checks.requires_value("tls.client-ca", "tls.cert");
+  checks.together(kTlsCert, kTlsKey);
+  checks.together(kTlsCert, kTlsCa);
+  checks.requires_value(kTlsClientCa, kTlsCert);
   // Otherwise, a client could join the cluster by omitting its certificate.
-  if (checks.are_valid("tls.client-ca", "tls.client-auth") &&
-      !settings.text("tls.client-ca").empty() && !settings.flag("tls.client-auth"))
-    checks.report("tls.client-ca", "requires tls.client-auth = true");
-  for (const std::string server : {"datacenter.nats", "discovery.consul", "etcd"}) {
-    checks.requires_value(server + ".tls.cert", server + ".tls.key");
-    checks.requires_value(server + ".tls.key", server + ".tls.cert");
-  }
-  if (settings.text("state.engine") == "postgres")
-    checks.requires_value("state.engine", "state.postgres.url");
+  if (checks.are_valid(kTlsClientCa, kTlsClientAuth) && !settings.get(kTlsClientCa).empty() &&
+      !settings.get(kTlsClientAuth))
+    checks.report(kTlsClientCa, "requires tls.client-auth = true");
+  checks.together(kDiscoveryConsulTlsCert, kDiscoveryConsulTlsKey);
+  checks.together(kEtcdTlsCert, kEtcdTlsKey);
+  checks.together(kNatsTlsCert, kNatsTlsKey);
+  if (settings.get(kStateEngine) == "postgres")
+    checks.requires_value(kStateEngine, kStatePostgresUrl);
   // PostgreSQL would truncate a longer name, so two systems could get the same schema.
-  if (const std::string& schema = settings.text("state.postgres.schema");
+  if (const std::string& schema = settings.get(kStatePostgresSchema);
       schema.size() > 63 || schema.starts_with("pg_"))
-    checks.report("state.postgres.schema",
-                  "must have at most 63 characters, and not start with pg_");
+    checks.report(kStatePostgresSchema, "must have at most 63 characters, and not start with pg_");
   check_memory(settings, checks);
   check_remoting(settings, checks);
   check_cluster(settings, checks);
@@ -257,8 +251,7 @@ std::vector<Diagnostic> find_errors(const Settings& settings, bool check_files,
     for (const Key& key : keys()) {
       const bool names_file =
           key.name.find("tls.") != std::string_view::npos && key.type == KeyType::text;
-      if (names_file || key.name == "admin.token-file")
-        checks.readable(key.name, settings.text(key.name));
+      if (names_file || KeyRef(key) == kAdminTokenFile) checks.readable(key, settings.text(key));
     }
   }
   return checks.take();
@@ -267,33 +260,29 @@ std::vector<Diagnostic> find_errors(const Settings& settings, bool check_files,
 std::vector<Diagnostic> find_warnings(const Settings& settings) {
   Checks checks(settings);
   for (const Key& key : keys()) {
-    if (!key.cluster_only || settings.is_default(key.name)) continue;
-    if (!settings.flag("cluster.enabled"))
-      checks.report(key.name, "has no effect unless cluster.enabled is true");
-    else if (key.name.starts_with("cluster.split-brain.") &&
-             settings.text("cluster.store") != "map")
-      checks.report(key.name, "has no effect unless cluster.store is \"map\"");
-    else if (key.name == "cluster.etcd.ttl" && settings.text("cluster.store") != "etcd")
-      checks.report(key.name, "has no effect unless cluster.store is \"etcd\"");
+    if (!key.cluster_only || settings.is_default(key)) continue;
+    if (!settings.get(kClusterEnabled))
+      checks.report(key, "has no effect unless cluster.enabled is true");
+    else if (key.name.starts_with("cluster.split-brain.") && settings.get(kClusterStore) != "map")
+      checks.report(key, "has no effect unless cluster.store is \"map\"");
+    else if (KeyRef(key) == kClusterEtcdTtl && settings.get(kClusterStore) != "etcd")
+      checks.report(key, "has no effect unless cluster.store is \"etcd\"");
   }
-  if (is_remoting_enabled(settings) && !settings.text("tls.cert").empty() &&
-      !settings.flag("tls.client-auth") && !is_loopback(settings.text("remoting.bind")))
-    checks.report("tls.client-auth", "without client certificates, every machine that reaches " +
-                                         settings.text("remoting.bind") +
-                                         " can spawn, ask and stop actors");
-  if (settings.flag("cluster.enabled") && settings.text("cluster.store") == "map" &&
-      settings.number("cluster.replica-count") == 1)
-    checks.report("cluster.replica-count",
+  if (is_remoting_enabled(settings) && !settings.get(kTlsCert).empty() &&
+      !settings.get(kTlsClientAuth) && !is_loopback(settings.get(kRemotingBind)))
+    checks.report(kTlsClientAuth, "without client certificates, every machine that reaches " +
+                                      settings.get(kRemotingBind) +
+                                      " can spawn, ask and stop actors");
+  if (settings.get(kClusterEnabled) && settings.get(kClusterStore) == "map" &&
+      settings.get(kClusterReplicaCount) == 1)
+    checks.report(kClusterReplicaCount,
                   "with a single copy, the records of a lost member are lost");
-  if (!settings.is_default("state.postgres.schema") && settings.text("state.engine") != "postgres")
-    checks.report("state.postgres.schema", "has no effect unless state.engine is \"postgres\"");
-  if (!settings.text("state.postgres.url").empty() && settings.text("state.engine") != "postgres")
-    checks.report("state.postgres.url", "has no effect unless state.engine is \"postgres\"");
-  if (!settings.is_default("api.threads"))
-    checks.report("api.threads",
-                  "has no effect, because the workers serve the connections; remove it");
-  if (settings.text("admin.listen").empty() && settings.text("admin.socket").empty())
-    checks.report("admin.listen",
+  if (!settings.is_default(kStatePostgresSchema) && settings.get(kStateEngine) != "postgres")
+    checks.report(kStatePostgresSchema, "has no effect unless state.engine is \"postgres\"");
+  if (!settings.get(kStatePostgresUrl).empty() && settings.get(kStateEngine) != "postgres")
+    checks.report(kStatePostgresUrl, "has no effect unless state.engine is \"postgres\"");
+  if (settings.get(kAdminListen).empty() && settings.get(kAdminSocket).empty())
+    checks.report(kAdminListen,
                   "admin.listen and admin.socket are empty: goaktctl cannot reach this node");
   return checks.take();
 }

@@ -1,12 +1,14 @@
 #include "goakt/config/data_directory.h"
 
+#include "goakt/config/node_keys.h"
+
 #include <filesystem>
 #include <unistd.h>
 
 namespace goakt::config {
 
 std::string data_directory(const Settings& settings) {
-  const std::string& path = settings.text("data.dir");
+  const std::string& path = settings.get(kDataDir);
   if (path != "auto") return path;
   const auto variable = [](const char* name) {
     return Settings::process_environment(name).value_or("");

@@ -1,6 +1,7 @@
 #include "goakt/config/etcd.h"
 
 #include "goakt/base/formats/json.h"
+#include "goakt/config/node_keys.h"
 
 #include <algorithm>
 #include <iterator>
@@ -11,17 +12,17 @@ namespace goakt::config {
 namespace {
 
 // The keys of the section, except for the endpoints.
-constexpr std::pair<std::string_view, std::string EtcdConnection::*> kEtcdTexts[] = {
-    {"etcd.username", &EtcdConnection::username}, {"etcd.password", &EtcdConnection::password},
-    {"etcd.tls.ca", &EtcdConnection::ca_file},    {"etcd.tls.cert", &EtcdConnection::cert_file},
-    {"etcd.tls.key", &EtcdConnection::key_file},
+constexpr std::pair<TextKey, std::string EtcdConnection::*> kEtcdTexts[] = {
+    {kEtcdUsername, &EtcdConnection::username}, {kEtcdPassword, &EtcdConnection::password},
+    {kEtcdTlsCa, &EtcdConnection::ca_file},     {kEtcdTlsCert, &EtcdConnection::cert_file},
+    {kEtcdTlsKey, &EtcdConnection::key_file},
 };
 
 Status read_etcd_table(const Json& table, const std::string& prefix, EtcdConnection& connection) {
   for (const auto& [word, value] : table.members()) {
     const std::string name = prefix + word;
     const auto text = std::ranges::find_if(
-        kEtcdTexts, [&name](const auto& known) { return known.first == "etcd." + name; });
+        kEtcdTexts, [&name](const auto& known) { return known.first.name() == "etcd." + name; });
     if (name == "tls" && value.is_object()) {
       GOAKT_CHECK(read_etcd_table(value, "tls.", connection));
     } else if (name == "endpoints") {
@@ -60,21 +61,20 @@ Result<EtcdConnection> parse_etcd_connection(std::string_view json) {
 }
 
 EtcdConnection etcd_connection(const Settings& settings) {
-  EtcdConnection connection{.endpoints = settings.list("etcd.endpoints")};
-  for (const auto& [name, member] : kEtcdTexts) connection.*member = settings.text(name);
+  EtcdConnection connection{.endpoints = settings.get(kEtcdEndpoints)};
+  for (const auto& [key, member] : kEtcdTexts) connection.*member = settings.get(key);
   return connection;
 }
 
-EtcdConnection etcd_connection(const Settings& settings, std::string_view table) {
+EtcdConnection etcd_connection(const Settings& settings, TypedKey<KeyType::table> table) {
   const std::string& json = settings.text(table);
   if (json.empty()) return etcd_connection(settings);
   return parse_etcd_connection(json).value_or(EtcdConnection());
 }
 
 bool does_store_use_etcd(const Settings& settings) {
-  const std::string& store = settings.text("cluster.store");
-  return store == "etcd" ||
-         (store == "map" && settings.text("cluster.split-brain.strategy") == "lease");
+  const std::string& store = settings.get(kClusterStore);
+  return store == "etcd" || (store == "map" && settings.get(kClusterSplitBrainStrategy) == "lease");
 }
 
 bool does_etcd_need_restart(const Settings& current, const Settings& fresh) {
@@ -84,7 +84,7 @@ bool does_etcd_need_restart(const Settings& current, const Settings& fresh) {
     connection.password.clear();
     return connection;
   };
-  return current.flag("cluster.enabled") && does_store_use_etcd(current) &&
+  return current.get(kClusterEnabled) && does_store_use_etcd(current) &&
          server_of(current) != server_of(fresh);
 }
 

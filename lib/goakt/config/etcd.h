@@ -13,11 +13,6 @@
 // none reaches a server for which it was not meant.
 namespace goakt::config {
 
-// The key of the table of the discovery provider.
-inline constexpr std::string_view kDiscoveryEtcd = "discovery.etcd.connection";
-// The key of the table of the control plane.
-inline constexpr std::string_view kDatacenterEtcd = "datacenter.etcd.connection";
-
 // How to reach one etcd cluster. Plain value.
 struct EtcdConnection {
   std::vector<std::string> endpoints = {};
@@ -34,7 +29,8 @@ struct EtcdConnection {
 // Returns the section etcd.*.
 GOAKT_INTERNAL_API EtcdConnection etcd_connection(const Settings& settings);
 // Returns the table with that key if it is set, and otherwise the section.
-GOAKT_INTERNAL_API EtcdConnection etcd_connection(const Settings& settings, std::string_view table);
+GOAKT_INTERNAL_API EtcdConnection etcd_connection(const Settings& settings,
+                                                  TypedKey<KeyType::table> table);
 // Reads the value of such a table. Error: invalid_argument, whose text has none of the values.
 [[nodiscard]] Result<EtcdConnection> parse_etcd_connection(std::string_view json);
 

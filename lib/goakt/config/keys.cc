@@ -1,23 +1,18 @@
 #include "goakt/config/keys.h"
 
 #include "goakt/base/text.h"
-#include "goakt/config/internal/key_sections.h"
 
 #include <algorithm>
 
 namespace goakt::config {
 
 std::span<const Key> keys() {
-  // In the order of the reference and of configuration files.
-  static const std::vector<Key> all = [] {
-    std::vector<Key> keys;
-    for (const auto part :
-         {system_keys(), remoting_keys(), cluster_keys(), discovery_keys(), datacenter_keys(),
-          etcd_keys(), state_keys(), replication_keys(), process_keys()})
-      keys.insert(keys.end(), part.begin(), part.end());
-    return keys;
-  }();
-  return all;
+  static constexpr Key kAll[] = {
+#define GOAKT_KEY(constant, text, kind, ...) {.name = text, .type = KeyType::kind, __VA_ARGS__},
+#include "goakt/config/node_keys.inc"
+#undef GOAKT_KEY
+  };
+  return kAll;
 }
 
 const Key* find_key(std::string_view name) {

@@ -40,13 +40,52 @@ struct Key {
   // "a|b|c": the only valid texts. For other types: words that are valid besides numbers and
   // durations, for example "off".
   std::string_view choices = {};
-  bool reload = false;  // A running node applies a changed value when it reloads its configuration.
-  std::string_view doc = {};
   Form form = Form::any;
+  bool reload = false;  // A running node applies a changed value when it reloads its configuration.
   bool secret = false;  // The value is never printed.
   // The value is checked, but has no effect on a node that is not a member of a cluster.
   bool cluster_only = false;
+  std::string_view doc = {};
 };
+
+// Identifies a setting of any type. It does not own the name.
+class KeyRef {
+ public:
+  // Refers to a row of a table, which must outlive this object.
+  constexpr KeyRef(const Key& key) : name_(key.name) {}  // NOLINT(google-explicit-constructor)
+
+  // Returns the name, for messages: "admin.listen".
+  std::string name() const { return std::string(name_); }
+
+  // Compares the names.
+  friend bool operator==(KeyRef, KeyRef) = default;
+
+ protected:
+  // For TypedKey.
+  constexpr explicit KeyRef(std::string_view name) : name_(name) {}
+
+ private:
+  friend class Settings;
+
+  std::string_view name_;
+};
+
+// Identifies a setting whose type is known, and so selects what Settings::get returns.
+template <KeyType Type>
+class TypedKey : public KeyRef {
+ public:
+  // For the declarations of settings only: those in node_keys.h, and those of plugins.
+  constexpr explicit TypedKey(std::string_view key_name) : KeyRef(key_name) {}
+};
+
+// The key of a string.
+using TextKey = TypedKey<KeyType::text>;
+// The key of a whole number.
+using NumberKey = TypedKey<KeyType::number>;
+// The key of a boolean.
+using FlagKey = TypedKey<KeyType::flag>;
+// The key of a duration.
+using DurationKey = TypedKey<KeyType::duration>;
 
 // The keys that every node has.
 GOAKT_API std::span<const Key> keys();

@@ -2,6 +2,7 @@
 #include "goakt/config/actors.h"
 #include "goakt/config/checks.h"
 #include "goakt/config/file.h"
+#include "goakt/config/removed_keys.h"
 #include "goakt/config/settings.h"
 
 #include <algorithm>
@@ -151,8 +152,11 @@ class Loader {
       const Key* key = sources_.keys.find(entry.key);
       if (key == nullptr) {
         auto& diagnostics = sources_.permissive ? settings_.warnings_ : errors_;
-        diagnostics.push_back({entry.location, "unknown setting " + entry.key +
-                                                   did_you_mean(sources_.keys, entry.key)});
+        const auto removed = removal_notice(entry.key);
+        diagnostics.push_back(
+            {entry.location,
+             removed ? entry.key + " " + *removed
+                     : "unknown setting " + entry.key + did_you_mean(sources_.keys, entry.key)});
         mistyped_keys_.insert(sources_.keys.nearest(entry.key));
       } else if (!entry.error.empty()) {
         invalid_keys_.insert(entry.key);
@@ -186,7 +190,8 @@ class Loader {
     }
   }
 
-  // Only a warning, because the environment is shared with other programs and versions.
+  // An unknown variable causes only a warning, because the environment is shared with other
+  // programs and versions. That of a removed setting was certainly meant for this program.
   void find_unknown_variables() {
     std::vector<std::string> known;
     for (const Key& key : sources_.keys) known.push_back(environment_name(key.name));
@@ -195,6 +200,10 @@ class Loader {
       const bool is_known = std::ranges::any_of(
           known, [&](const std::string& one) { return name == one || name == one + "_FILE"; });
       if (is_known || is_of_kubernetes_service(name, sources_)) continue;
+      if (const auto removed = removal_notice(name)) {
+        (sources_.permissive ? settings_.warnings_ : errors_).push_back({name, *removed});
+        continue;
+      }
       const std::string near = nearest_variable(name, known);
       settings_.warnings_.push_back(
           {name, "unknown variable" + (near.empty() ? "" : "; did you mean " + near + "?")});
@@ -204,12 +213,13 @@ class Loader {
   void read_flag(const std::string& name, const std::string& text) {
     const Key* key = sources_.keys.find(name);
     if (key == nullptr) {
-      errors_.push_back({"--" + name, "unknown setting" + did_you_mean(sources_.keys, name)});
+      errors_.push_back({"--" + name, removal_notice(name).value_or(
+                                          "unknown setting" + did_you_mean(sources_.keys, name))});
       mistyped_keys_.insert(sources_.keys.nearest(name));
       return;
     }
     // A flag for a list or a map may occur several times. Each occurrence adds items.
-    const auto& before = settings_.value(name);
+    const auto& before = settings_.value(*key);
     const bool has_items =
         key->type == KeyType::list || key->type == KeyType::map || key->type == KeyType::tables;
     const bool adds = has_items && before.origin == Origin::flag && !before.text.empty();

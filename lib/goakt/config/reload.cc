@@ -48,25 +48,24 @@ Result<Reloader::Plan> Reloader::prepare(const Settings& before) {
   // Several participants read this section, and all must see the same values.
   if (does_etcd_need_restart(before, plan.settings)) {
     for (const Key& key : before.keys()) {
-      if (section_of(key.name) != "etcd" || plan.settings.text(key.name) == before.text(key.name))
-        continue;
+      if (section_of(key.name) != "etcd" || plan.settings.text(key) == before.text(key)) continue;
       plan.report.needs_restart.emplace_back(key.name);
-      plan.settings.copy_value(key.name, before);
+      plan.settings.copy_value(key, before);
     }
   }
-  std::vector<std::string> fixed;
+  std::vector<KeyRef> fixed;
   for (const auto& [name, hook] : hooks_) {
     GOAKT_TRY(PreparedReload prepared, hook(plan.settings));
     fixed.insert(fixed.end(), prepared.needs_restart.begin(), prepared.needs_restart.end());
     if (prepared.apply) plan.steps.push_back(std::move(prepared.apply));
   }
   for (const Key& key : before.keys()) {
-    if (plan.settings.text(key.name) == before.text(key.name)) continue;
-    if (key.reload && std::find(fixed.begin(), fixed.end(), key.name) == fixed.end()) {
+    if (plan.settings.text(key) == before.text(key)) continue;
+    if (key.reload && std::find(fixed.begin(), fixed.end(), KeyRef(key)) == fixed.end()) {
       plan.report.changed.emplace_back(key.name);
     } else {
       plan.report.needs_restart.emplace_back(key.name);
-      plan.settings.copy_value(key.name, before);
+      plan.settings.copy_value(key, before);
     }
   }
   return plan;

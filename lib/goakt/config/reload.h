@@ -21,7 +21,7 @@ struct ReloadReport {
 // One participant's part of a reload, after everything that it needs has been read and checked.
 struct PreparedReload {
   // Keys whose change the participant cannot apply while it runs.
-  std::vector<std::string> needs_restart = {};
+  std::vector<KeyRef> needs_restart = {};
   // Applies the change; must not fail. It is not called in a dry run, nor if another participant
   // rejects the configuration. An empty function does nothing.
   std::function<void()> apply = {};

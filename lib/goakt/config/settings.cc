@@ -43,52 +43,57 @@ std::optional<std::string> Settings::process_environment(const std::string& name
   return text ? std::optional<std::string>(text) : std::nullopt;
 }
 
-const Settings::Value& Settings::value(std::string_view key) const {
+const Settings::Value& Settings::value(KeyRef key) const {
+  // The key of a plugin is missing if the settings were loaded without that plugin's table.
   static const Value kNone;
-  const auto it = values_.find(key);
+  const auto it = values_.find(key.name_);
   return it == values_.end() ? kNone : it->second;
 }
 
-const std::string& Settings::text(std::string_view key) const {
+const std::string& Settings::text(KeyRef key) const {
   return value(key).text;
 }
 
-std::int64_t Settings::number(std::string_view key) const {
+std::int64_t Settings::get(NumberKey key) const {
+  return parse_whole_number(value(key).text).value_or(0);
+}
+
+std::int64_t Settings::get(TypedKey<KeyType::size> key) const {
   return parse_size(value(key).text).value_or(0);
 }
 
-double Settings::real(std::string_view key) const {
+double Settings::get(TypedKey<KeyType::real> key) const {
   return parse_real(value(key).text).value_or(0);
 }
 
-bool Settings::flag(std::string_view key) const {
+bool Settings::get(FlagKey key) const {
   return value(key).text == "true";
 }
 
-std::chrono::milliseconds Settings::duration(std::string_view key) const {
+std::chrono::milliseconds Settings::get(DurationKey key) const {
   std::chrono::milliseconds duration{};
   if (!parse_duration(value(key).text, duration)) return {};
   return duration;
 }
 
-std::vector<std::string> Settings::list(std::string_view key) const {
+std::vector<std::string> Settings::get(TypedKey<KeyType::list> key) const {
   return parse_list(value(key).text);
 }
 
-std::vector<std::pair<std::string, std::string>> Settings::map(std::string_view key) const {
+std::vector<std::pair<std::string, std::string>> Settings::get(TypedKey<KeyType::map> key) const {
   return parse_map(value(key).text).value_or(std::vector<std::pair<std::string, std::string>>());
 }
 
-Origin Settings::origin(std::string_view key) const {
+Origin Settings::origin(KeyRef key) const {
   return value(key).origin;
 }
 
-const std::string& Settings::location(std::string_view key) const {
+const std::string& Settings::location(KeyRef key) const {
   return value(key).location;
 }
 
-Diagnostic Settings::diagnostic(std::string_view key, const std::string& text) const {
-  const std::string name(key);
+Diagnostic Settings::diagnostic(KeyRef key, const std::string& text) const {
+  const std::string name = key.name();
   const std::string& where = location(key);
   if (where.empty()) return {name, text};
   // The location "--log.level" already names the key, "goaktd.toml:3:8" does not.
@@ -96,8 +101,8 @@ Diagnostic Settings::diagnostic(std::string_view key, const std::string& text) c
   return {where, name + ": " + text};
 }
 
-void Settings::copy_value(std::string_view key, const Settings& from) {
-  values_[std::string(key)] = from.value(key);
+void Settings::copy_value(KeyRef key, const Settings& from) {
+  values_[key.name()] = from.value(key);
 }
 
 }  // namespace goakt::config

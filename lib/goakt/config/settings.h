@@ -94,33 +94,38 @@ class GOAKT_API Settings {
   // Returns the keys, including those of plugins.
   const KeyTable& keys() const { return keys_; }
 
-  // Returns the value of a key as text. The key must exist, here and in the other accessors.
-  const std::string& text(std::string_view key) const;
-  // For numbers, and for sizes in bytes.
-  std::int64_t number(std::string_view key) const;
-  // Returns the value of a key whose type is a floating-point number.
-  double real(std::string_view key) const;
-  // Returns the value of a key whose type is a boolean.
-  bool flag(std::string_view key) const;
-  // Returns zero if the value is a word such as "off".
-  std::chrono::milliseconds duration(std::string_view key) const;
-  // Returns the items of a key whose type is a list.
-  std::vector<std::string> list(std::string_view key) const;
-  // Returns the names and values of a key whose type is a map.
-  std::vector<std::pair<std::string, std::string>> map(std::string_view key) const;
+  // Returns the value of a setting. The keys of a node are in config/node_keys.h.
+  const std::string& get(TextKey key) const { return text(key); }
+
+  // Returns a whole number.
+  std::int64_t get(NumberKey key) const;
+  // Returns a size in bytes.
+  std::int64_t get(TypedKey<KeyType::size> key) const;
+  // Returns a floating-point number.
+  double get(TypedKey<KeyType::real> key) const;
+  // Returns a boolean.
+  bool get(FlagKey key) const;
+  // Returns a duration, which is zero if the value is a word such as "off".
+  std::chrono::milliseconds get(DurationKey key) const;
+  // Returns the items of a list.
+  std::vector<std::string> get(TypedKey<KeyType::list> key) const;
+  // Returns the names and values of a map.
+  std::vector<std::pair<std::string, std::string>> get(TypedKey<KeyType::map> key) const;
+  // Returns a value of any type as it is written on the command line.
+  const std::string& text(KeyRef key) const;
 
   // Returns which source has set the value.
-  Origin origin(std::string_view key) const;
+  Origin origin(KeyRef key) const;
   // The file and line, variable or flag that set the value; empty for a default.
-  const std::string& location(std::string_view key) const;
+  const std::string& location(KeyRef key) const;
 
   // Returns true if no source has set the key. A value that merely equals the default gives false.
-  bool is_default(std::string_view key) const { return origin(key) == Origin::default_value; }
+  bool is_default(KeyRef key) const { return origin(key) == Origin::default_value; }
 
   // Makes a diagnostic about the value of a key, with the location of that value.
-  Diagnostic diagnostic(std::string_view key, const std::string& text) const;
+  Diagnostic diagnostic(KeyRef key, const std::string& text) const;
   // Replaces the value of a key by that of other settings.
-  void copy_value(std::string_view key, const Settings& from);
+  void copy_value(KeyRef key, const Settings& from);
 
   // Returns the problems that load() has found but that do not make the settings invalid.
   const std::vector<Diagnostic>& warnings() const { return warnings_; }
@@ -134,7 +139,7 @@ class GOAKT_API Settings {
     std::string location = {};
   };
 
-  const Value& value(std::string_view key) const;
+  const Value& value(KeyRef key) const;
 
   KeyTable keys_;
   std::map<std::string, Value, std::less<>> values_;

@@ -29,6 +29,7 @@
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/cluster/topics/remote_topics.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/internal/clustering.h"
@@ -128,9 +129,9 @@ std::vector<std::uint32_t> digests_of_handlers(const GrainAccess& grains,
 }  // namespace
 
 ClusterMode cluster_mode(const config::Settings& settings) {
-  if (!settings.flag("cluster.enabled")) return ClusterMode::standalone;
-  return settings.text("cluster.store") == "none" ? ClusterMode::local_names
-                                                  : ClusterMode::registry;
+  if (!settings.get(config::kClusterEnabled)) return ClusterMode::standalone;
+  return settings.get(config::kClusterStore) == "none" ? ClusterMode::local_names
+                                                       : ClusterMode::registry;
 }
 
 ClusterPorts cluster_ports(ClusterMode mode, const Kinds& kinds) {
@@ -198,7 +199,7 @@ ClusterServices::ClusterServices(ActorSystem& system, const Kinds& kinds, config
     status = {.id = self_.peers_address(),
               .remoting = self_.remoting_address(),
               .birthdate = birthdate_.time_since_epoch().count(),
-              .app_version = settings_.text("cluster.app-version")};
+              .app_version = settings_.get(config::kClusterAppVersion)};
   });
 }
 
@@ -268,7 +269,7 @@ void ClusterServices::create_registry() {
   options.birthdate = birthdate_;
   options.check_restart = cluster::restart_check_of(quarantine_of(system_));
   options.take_over = environment_.take_over;
-  options.cache_size = static_cast<std::size_t>(settings_.number("cluster.name-cache-size"));
+  options.cache_size = static_cast<std::size_t>(settings_.get(config::kClusterNameCacheSize));
   options.route_to = [client = environment_.client, self = options.node](const Address& address) {
     if (address.host_port() == self.text()) return std::shared_ptr<RemoteRoute>();
     return client->remote_actor(address).value_or(RemoteActor()).route;
@@ -407,7 +408,7 @@ Status ClusterServices::await_same_store() {
 void ClusterServices::open_directory() {
   cluster::ActorDirectory::Options options;
   options.has_quorum = std::bind_front(&cluster::MemberList::has_quorum, environment_.members);
-  if (settings_.flag("system.relocation"))
+  if (settings_.get(config::kSystemRelocation))
     options.is_relocatable = [&kinds = kinds_](const std::string& kind) {
       return kinds.find(kind) != nullptr;
     };
@@ -460,9 +461,9 @@ void ClusterServices::start_placement_by_registry() {
   balancer_ = std::make_unique<cluster::GrainBalancer>(
       parts(), environment_.bulk,
       cluster::GrainBalancer::Options{
-          .rate = static_cast<std::uint64_t>(settings_.number("cluster.grain-rebalance-rate")),
-          .delay = settings_.duration("cluster.grain-rebalance-delay"),
-          .database_grace = settings_.duration("state.timeout")});
+          .rate = static_cast<std::uint64_t>(settings_.get(config::kClusterGrainRebalanceRate)),
+          .delay = settings_.get(config::kClusterGrainRebalanceDelay),
+          .database_grace = settings_.get(config::kStateTimeout)});
 }
 
 // -- The status of this node

@@ -23,6 +23,7 @@
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/config/data_directory.h"
 #include "goakt/config/etcd.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/config/remoting.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
@@ -92,7 +93,7 @@ class LifecycleHook final : public ShutdownHook {
 };
 
 LogLevel configured_log_level(const config::Settings& settings) {
-  return parse_log_level(settings.text("log.level")).value_or(LogLevel::info);
+  return parse_log_level(settings.get(config::kLogLevel)).value_or(LogLevel::info);
 }
 
 Executor timers_of(ActorSystem& system) {
@@ -104,20 +105,21 @@ Executor timers_of(ActorSystem& system) {
 // Ids of events differ between runs of a node, so that a client cannot mistake one for another.
 std::string origin_of_events(const config::Settings& settings, WallTime birthdate) {
   return stable_hash_text(
-      settings.text("system.name") + std::to_string(birthdate.time_since_epoch().count()), 6);
+      settings.get(config::kSystemName) + std::to_string(birthdate.time_since_epoch().count()), 6);
 }
 
 // Ids of operations contain only the node, so that any run can tell whose they are.
 std::string tag_of_operations(const config::Settings& settings, const operations::LocalNode& node) {
-  return settings.flag("cluster.enabled")
+  return settings.get(config::kClusterEnabled)
              ? operations::Operations::member_tag(node.remoting_address())
-             : stable_hash_text(settings.text("system.name"), 4);
+             : stable_hash_text(settings.get(config::kSystemName), 4);
 }
 
 // See LocalNode::id.
 std::string id_of_node(const config::Settings& settings, const cluster::NodeMeta& self) {
-  return settings.flag("cluster.enabled") ? self.peers_address()
-                                          : self.host + ":" + std::to_string(self.remoting_port);
+  return settings.get(config::kClusterEnabled)
+             ? self.peers_address()
+             : self.host + ":" + std::to_string(self.remoting_port);
 }
 
 // See crdt::OtherDatacenters. Stale records are better than none, because data merges anywhere.
@@ -165,7 +167,7 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
   GOAKT_TRY(SystemOptions system_options, node::system_options(settings));
   system_options.logger = options.log.named("system");
   GOAKT_CHECK(check_state_engine(settings, kinds));
-  const auto url = std::make_shared<Guarded<std::string>>(settings.text("state.postgres.url"));
+  const auto url = std::make_shared<Guarded<std::string>>(settings.get(config::kStatePostgresUrl));
   if (needs_state_engine(settings, kinds)) {
     GOAKT_TRY(system_options.state.engine,
               open_state_engine(settings, [url] { return url->get(); }));
@@ -181,10 +183,10 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
   GOAKT_TRY(auto control_plane,
             make_control_plane(settings, kinds.adapters(), options.log.named("dc")));
   auto audit_log = std::make_unique<telemetry::AuditLog>(options.logs);
-  GOAKT_CHECK(audit_log->open(settings.text("admin.audit-file")));
+  GOAKT_CHECK(audit_log->open(settings.get(config::kAdminAuditFile)));
   ClusterPorts ports = cluster_ports(mode, kinds);
   std::shared_ptr<net::Reactor> reactor;
-  if (config::is_remoting_enabled(settings) || !settings.text("api.listen").empty()) {
+  if (config::is_remoting_enabled(settings) || !settings.get(config::kApiListen).empty()) {
     reactor = std::make_shared<net::Reactor>();
     ports.poller = reactor->poller();
   }
@@ -208,9 +210,8 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
             make_trace_exporter(settings, names->of(id), options.log.named("tracing")));
   system_options.tracer = exporter;
   system_options.extensions.push_back(make_http_client(settings));
-  GOAKT_TRY(auto system, RemoteAccess::create_system(settings.text("system.name"),
+  GOAKT_TRY(auto system, RemoteAccess::create_system(settings.get(config::kSystemName),
                                                      std::move(system_options), std::move(ports)));
-  set_system_threads(*system, static_cast<std::size_t>(settings.number("system.system-threads")));
   plugin::register_types(*system, kinds);
   std::unique_ptr<Node> node(
       new Node(settings, std::move(options),
@@ -218,7 +219,7 @@ Result<std::unique_ptr<Node>> Node::create(const config::Settings& settings, Kin
                 std::move(reactor), std::move(system), std::move(remoting), agreement,
                 std::move(control_plane), names}));
   node->reloader_.on_reload("state", [url](const config::Settings& fresh) {
-    url->set(fresh.text("state.postgres.url"));
+    url->set(fresh.get(config::kStatePostgresUrl));
   });
   return node;
 }
@@ -268,16 +269,17 @@ Node::Node(const config::Settings& settings, NodeOptions options, Dependencies d
       local_, settings, remoting_ ? remoting_->shared_client() : nullptr,
       std::move(dependencies.control_plane), services_->placer(), options_.log.named("dc"));
   set_backfill_host(*system_, std::make_shared<BackfillOperations>(
-                                  local_, operations_, settings.flag("cluster.enabled")));
+                                  local_, operations_, settings.get(config::kClusterEnabled)));
   add_reload_hooks();
   keep_crash_log(settings);
 }
 
 void Node::keep_crash_log(const config::Settings& settings) {
   // The port of a node without a cluster may differ from start to start.
-  NodeProcess self{
-      settings.flag("cluster.enabled") ? services_->self().remoting_address().text() : "standalone",
-      birthdate_.time_since_epoch().count()};
+  NodeProcess self{settings.get(config::kClusterEnabled)
+                       ? services_->self().remoting_address().text()
+                       : "standalone",
+                   birthdate_.time_since_epoch().count()};
   crashes_ = std::make_unique<CrashLogStore>(
       quarantine_of(*system_), std::move(self),
       config::data_directory(settings) + "/crashes-" + std::string(system_->name()) + ".json",
@@ -313,7 +315,7 @@ void Node::add_reload_hooks() {
     return application_->prepare_reload(fresh, *system_);
   });
   reloader_.set_hook("audit", [this](const Settings& fresh) -> Result<PreparedReload> {
-    const std::string path = fresh.text("admin.audit-file");
+    const std::string path = fresh.get(config::kAdminAuditFile);
     // Checked only: opening would create the file, which a dry run must not do.
     GOAKT_CHECK(telemetry::AuditLog::check(path));
     const auto open = [this, path] {
@@ -325,7 +327,7 @@ void Node::add_reload_hooks() {
   });
   if (trace_exporter_)
     reloader_.on_reload("tracing", [this](const Settings& fresh) {
-      trace_exporter_->set_sample_ratio(fresh.real("tracing.sample-ratio"));
+      trace_exporter_->set_sample_ratio(fresh.get(config::kTracingSampleRatio));
     });
 }
 
@@ -343,7 +345,7 @@ Node::~Node() {
 
 Status Node::start() {
   const config::Settings settings = reloader_.settings();
-  if (const Duration interval = settings.duration("replication.snapshot-interval");
+  if (const Duration interval = settings.get(config::kReplicationSnapshotInterval);
       interval > Duration::zero()) {
     const std::string path =
         config::data_directory(settings) + "/replicated-" + std::string(system_->name()) + ".pb";
@@ -358,7 +360,7 @@ Status Node::start() {
     return joined;
   }
   if (datacenters_) start_datacenters(local_, datacenters_, events_);
-  if (datacenters_ && settings.flag("replication.datacenters"))
+  if (datacenters_ && settings.get(config::kReplicationDatacenters))
     crdt::replicate_with(*system_, std::bind_front(&other_endpoints, std::weak_ptr(datacenters_)));
   if (storage::Client* const client = state_client(*system_)) client->start_polling();
   crdt::await_data(*system_);
@@ -368,7 +370,7 @@ Status Node::start() {
 
 Status Node::join() {
   const config::Settings settings = reloader_.settings();
-  if (!settings.flag("cluster.enabled")) return {};
+  if (!settings.get(config::kClusterEnabled)) return {};
   const KeepWaiting keep_waiting = [this](std::string awaited) {
     lifecycle_->awaited.set(std::move(awaited));
     return !options_.is_cancelled || !options_.is_cancelled();
@@ -449,14 +451,15 @@ void Node::start_maintenance() {
       .on_leave = options_.on_leave});
 }
 
-// Applies changes of discovery.*, and of etcd.*.
+// Applies changes of discovery.*, etcd.* and nats.*.
 Result<config::PreparedReload> Node::prepare_servers(const config::Settings& fresh) {
   const config::Settings current = reloader_.settings();
   const bool has_changed =
-      config::etcd_connection(fresh, config::kDiscoveryEtcd) !=
-          config::etcd_connection(current, config::kDiscoveryEtcd) ||
+      config::etcd_connection(fresh, config::kDiscoveryEtcdConnection) !=
+          config::etcd_connection(current, config::kDiscoveryEtcdConnection) ||
       std::any_of(config::keys().begin(), config::keys().end(), [&](const config::Key& key) {
-        return key.name.starts_with("discovery.") && fresh.text(key.name) != current.text(key.name);
+        return (key.name.starts_with("discovery.") || key.name.starts_with("nats.")) &&
+               fresh.text(key) != current.text(key);
       });
   const auto providers = std::make_shared<std::vector<std::unique_ptr<discovery::Provider>>>();
   if (has_changed) {

@@ -2,6 +2,7 @@
 
 #include "goakt/base/host_port.h"
 #include "goakt/base/mutex.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/config/remoting.h"
 #include "goakt/net/connect.h"
 #include "goakt/net/local_address.h"
@@ -24,14 +25,16 @@ namespace {
 
 remote::ProtocolOptions protocols_of(const config::Settings& settings) {
   remote::ProtocolOptions options;
-  if (settings.text("remoting.protocol") == "legacy") options.protocol = remote::Protocol::legacy;
-  if (settings.text("remoting.protocol") == "duplex") options.protocol = remote::Protocol::duplex;
+  if (settings.get(config::kRemotingProtocol) == "legacy")
+    options.protocol = remote::Protocol::legacy;
+  if (settings.get(config::kRemotingProtocol) == "duplex")
+    options.protocol = remote::Protocol::duplex;
   options.allow_duplex_with_goakt = config::goakt_version(settings) == GoaktVersion::v4_6;
   return options;
 }
 
 net::Compression compression_of(const config::Settings& settings) {
-  return net::parse_compression(settings.text("remoting.compression"))
+  return net::parse_compression(settings.get(config::kRemotingCompression))
       .value_or(net::Compression::none);
 }
 
@@ -39,9 +42,7 @@ remote::ServerOptions server_options(const config::Settings& settings, const Pee
                                      const net::Endpoint& endpoint, const Logger& log) {
   remote::ServerOptions options;
   options.endpoint = endpoint;
-  options.idle_timeout = settings.duration("remoting.idle-timeout");
-  options.read_timeout = settings.duration("remoting.read-idle-timeout");
-  options.write_timeout = settings.duration("remoting.write-timeout");
+  options.write_timeout = std::chrono::seconds(10);
   options.compression = compression_of(settings);
   options.tls = tls.remoting_server;
   options.logger = log;
@@ -50,9 +51,6 @@ remote::ServerOptions server_options(const config::Settings& settings, const Pee
 
 remote::SocketDialerOptions dialer_options(const config::Settings& settings, const PeerTls& tls) {
   remote::SocketDialerOptions options;
-  options.timeout = settings.duration("remoting.dial-timeout");
-  options.keep_alive = settings.duration("remoting.keep-alive");
-  options.read_timeout = settings.duration("remoting.read-idle-timeout");
   options.compression = compression_of(settings);
   options.tls = tls.client;
   return options;
@@ -73,13 +71,9 @@ void write_audit_line(const telemetry::AuditLog& audit_log, const remote::Change
 
 remote::ClientOptions client_options(const config::Settings& settings) {
   remote::ClientOptions options;
-  options.max_frame_size = static_cast<std::uint32_t>(settings.number("remoting.max-frame-size"));
-  options.messages_per_frame = static_cast<std::size_t>(settings.number("remoting.coalesce-max"));
-  options.max_idle_connections =
-      static_cast<std::size_t>(settings.number("remoting.max-idle-conns"));
-  options.idle_timeout = settings.duration("remoting.idle-timeout");
+  options.max_frame_size = static_cast<std::uint32_t>(settings.get(config::kRemotingMaxFrameSize));
   options.protocols = protocols_of(settings);
-  options.watch_timeout = settings.duration("system.remote-watch-timeout");
+  options.watch_timeout = settings.get(config::kSystemRemoteWatchTimeout);
   return options;
 }
 
@@ -108,8 +102,8 @@ Result<std::unique_ptr<Remoting>> Remoting::open(const config::Settings& setting
                                                  const Logger& log) {
   auto impl = std::make_unique<Impl>(settings, std::move(reactor), log);
   GOAKT_TRY(impl->tls, PeerTls::open(settings));
-  const auto port = static_cast<std::uint16_t>(settings.number("remoting.port"));
-  std::string ip = settings.text("remoting.bind");
+  const auto port = static_cast<std::uint16_t>(settings.get(config::kRemotingPort));
+  std::string ip = settings.get(config::kRemotingBind);
   if (ip == "0.0.0.0") {
     GOAKT_TRY(ip, net::local_address());  // other nodes need an address that they can connect to
   }
@@ -117,7 +111,7 @@ Result<std::unique_ptr<Remoting>> Remoting::open(const config::Settings& setting
   auto server =
       remote::Server::open(impl->loops, server_options(settings, impl->tls, endpoint, log));
   if (!server && server.error().is(ErrorCode::address_in_use) &&
-      settings.is_default("remoting.port")) {
+      settings.is_default(config::kRemotingPort)) {
     endpoint = endpoint.with_port(0);
     server = remote::Server::open(impl->loops, server_options(settings, impl->tls, endpoint, log));
   }
@@ -223,10 +217,10 @@ std::uint64_t Remoting::tells_for_former_actors() const {
 
 bool Remoting::trusts_nodes() const {
   const config::Settings& settings = impl_->settings;
-  return settings.flag("remoting.insecure") ||
-         (settings.flag("remoting.trust-loopback") &&
-          is_loopback(settings.text("remoting.bind"))) ||
-         (impl_->tls.server != nullptr && settings.flag("tls.client-auth"));
+  return settings.get(config::kRemotingInsecure) ||
+         (settings.get(config::kRemotingTrustLoopback) &&
+          is_loopback(settings.get(config::kRemotingBind))) ||
+         (impl_->tls.server != nullptr && settings.get(config::kTlsClientAuth));
 }
 
 const PeerTls& Remoting::tls() const {

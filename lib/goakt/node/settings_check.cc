@@ -3,6 +3,7 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/clock.h"
 #include "goakt/config/etcd.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/config/remoting.h"
 #include "goakt/net/http/client/address.h"
 #include "goakt/node/internal/clustering.h"
@@ -28,16 +29,17 @@ namespace {
 // any.
 constexpr std::string_view kLongestAddress = "255.255.255.255";
 
-const char* key_of(net::TlsProblem::Source source) {
-  if (source == net::TlsProblem::Source::key) return "tls.key";
-  if (source == net::TlsProblem::Source::authorities) return "tls.ca";
-  if (source == net::TlsProblem::Source::guest_authorities) return "tls.client-ca";
-  return "tls.cert";
+config::TextKey key_of(net::TlsProblem::Source source) {
+  if (source == net::TlsProblem::Source::key) return config::kTlsKey;
+  if (source == net::TlsProblem::Source::authorities) return config::kTlsCa;
+  if (source == net::TlsProblem::Source::guest_authorities) return config::kTlsClientCa;
+  return config::kTlsCert;
 }
 
 // The key that should be changed if the description of the node is too long.
-const char* longest_key(const config::Settings& settings) {
-  return settings.list("cluster.roles").empty() ? "system.name" : "cluster.roles";
+config::KeyRef longest_key(const config::Settings& settings) {
+  if (settings.get(config::kClusterRoles).empty()) return config::kSystemName;
+  return config::kClusterRoles;
 }
 
 // The rules for the names are those of an actor system, which has no threads before its start.
@@ -52,37 +54,38 @@ Status check_dispatchers(const config::Settings& settings) {
 
 std::vector<config::Diagnostic> check_settings(const config::Settings& settings) {
   std::vector<config::Diagnostic> findings;
-  if (const std::string& url = settings.text("tracing.endpoint"); !url.empty())
+  if (const std::string& url = settings.get(config::kTracingEndpoint); !url.empty())
     if (const auto collector = telemetry::Collector::parse(url); !collector)
-      findings.push_back(settings.diagnostic("tracing.endpoint", collector.error().message()));
-  for (const char* const key : {"tracing.ca", "http-client.ca"})
+      findings.push_back(
+          settings.diagnostic(config::kTracingEndpoint, collector.error().message()));
+  for (const config::TextKey key : {config::kTracingCa, config::kHttpClientCa})
     if (const std::string& file = settings.text(key);
         !file.empty() && ::access(file.c_str(), R_OK) != 0)
       findings.push_back(settings.diagnostic(key, "cannot read " + file));
   if (const Status valid = check_dispatchers(settings); !valid)
-    findings.push_back(settings.diagnostic("system.dispatchers", valid.error().message()));
+    findings.push_back(settings.diagnostic(config::kSystemDispatchers, valid.error().message()));
   if (!config::is_remoting_enabled(settings)) return findings;
-  if (!settings.text("tls.cert").empty()) {
+  if (!settings.get(config::kTlsCert).empty()) {
     for (const net::TlsProblem& problem : net::TlsContext::server_problems(tls_options(settings))) {
-      const char* const key = key_of(problem.source);
+      const config::TextKey key = key_of(problem.source);
       // Missing and unreadable files are reported by config::Settings.
       if (::access(settings.text(key).c_str(), R_OK) == 0)
         findings.push_back(settings.diagnostic(key, problem.file + ": " + problem.reason));
     }
   }
-  if (settings.flag("cluster.enabled")) {
+  if (settings.get(config::kClusterEnabled)) {
     const Status carried = cluster::check_node(describe_node(
         settings, std::string(kLongestAddress), std::numeric_limits<std::uint16_t>::max()));
     if (!carried)
       findings.push_back(settings.diagnostic(longest_key(settings), carried.error().message()));
     // A client reads an endpoint only when those before it have failed.
-    const auto check = [&](std::string_view key, const config::EtcdConnection& server) {
+    const auto check = [&](config::KeyRef key, const config::EtcdConnection& server) {
       for (const std::string& endpoint : server.endpoints)
         if (const auto address = http::Address::parse(endpoint, "http"); !address)
           findings.push_back(settings.diagnostic(key, address.error().message()));
     };
-    check("etcd.endpoints", config::etcd_connection(settings));
-    for (const std::string_view key : {config::kDiscoveryEtcd, config::kDatacenterEtcd})
+    check(config::kEtcdEndpoints, config::etcd_connection(settings));
+    for (const auto key : {config::kDiscoveryEtcdConnection, config::kDatacenterEtcdConnection})
       if (!settings.text(key).empty()) check(key, config::etcd_connection(settings, key));
   }
   return findings;
@@ -90,7 +93,8 @@ std::vector<config::Diagnostic> check_settings(const config::Settings& settings)
 
 std::vector<config::Diagnostic> find_warnings(const config::Settings& settings) {
   std::vector<config::Diagnostic> warnings;
-  if (!config::is_remoting_enabled(settings) || settings.text("tls.cert").empty()) return warnings;
+  if (!config::is_remoting_enabled(settings) || settings.get(config::kTlsCert).empty())
+    return warnings;
   net::TlsOptions options = tls_options(settings);
   for (const net::TlsProblem& problem : net::TlsContext::server_warnings(options))
     warnings.push_back(
@@ -98,8 +102,9 @@ std::vector<config::Diagnostic> find_warnings(const config::Settings& settings) 
   options.guest_authorities.clear();
   if (const auto reason = net::TlsContext::trust_problem(options))
     warnings.push_back(settings.diagnostic(
-        "tls.cert", options.certificate + ": the certificate is not signed by an authority in " +
-                        options.authorities + " (" + *reason + "); other nodes reject it"));
+        config::kTlsCert, options.certificate +
+                              ": the certificate is not signed by an authority in " +
+                              options.authorities + " (" + *reason + "); other nodes reject it"));
   return warnings;
 }
 
@@ -117,7 +122,7 @@ Status check_control_plane(const config::Settings& settings, const Adapters& ada
 }  // namespace
 
 Status check_adapters(const config::Settings& settings, const Adapters& adapters) {
-  if (!settings.flag("cluster.enabled")) return {};
+  if (!settings.get(config::kClusterEnabled)) return {};
   GOAKT_CHECK(make_providers(settings, adapters, describe_self(settings, "127.0.0.1")));
   GOAKT_CHECK(make_control_plane(settings, adapters, {}));
   return {};
@@ -125,7 +130,7 @@ Status check_adapters(const config::Settings& settings, const Adapters& adapters
 
 std::vector<Error> check_servers(const config::Settings& settings, const Adapters& adapters) {
   std::vector<Error> errors;
-  if (!settings.flag("cluster.enabled")) return errors;
+  if (!settings.get(config::kClusterEnabled)) return errors;
   const auto add = [&](const std::string& keys, Status status) {
     if (!status) errors.push_back(std::move(status).error().while_doing(keys));
   };
@@ -136,8 +141,8 @@ std::vector<Error> check_servers(const config::Settings& settings, const Adapter
     for (const auto& provider : *providers)
       add("discovery." + std::string(provider->name()), provider->check(kMaxCheckTime));
   }
-  add("cluster." + settings.text("cluster.store"), SharedStore::check(settings));
-  add("datacenter." + settings.text("datacenter.control-plane"),
+  add("cluster." + settings.get(config::kClusterStore), SharedStore::check(settings));
+  add("datacenter." + settings.get(config::kDatacenterControlPlane),
       check_control_plane(settings, adapters));
   return errors;
 }

@@ -1,6 +1,7 @@
 #include "goakt/node/state_engine.h"
 
 #include "goakt/config/data_directory.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/memory.h"
 #include "goakt/durable/storage/postgres/postgres.h"
@@ -16,7 +17,7 @@ namespace goakt::node {
 namespace {
 
 std::filesystem::path sqlite_path(const config::Settings& settings) {
-  const std::string& path = settings.text("state.sqlite.path");
+  const std::string& path = settings.get(config::kStateSqlitePath);
   return path.empty() ? config::data_directory(settings) + "/state.db" : path;
 }
 
@@ -35,16 +36,16 @@ Result<std::shared_ptr<storage::Engine>> open_sqlite_file(const std::filesystem:
 }  // namespace
 
 bool needs_state_engine(const config::Settings& settings, const Kinds& kinds) {
-  return !settings.is_default("state.engine") ||
+  return !settings.is_default(config::kStateEngine) ||
          std::ranges::any_of(kinds.all(),
                              [](const Kind* kind) { return kind->durable.has_value(); });
 }
 
 Status check_state_engine(const config::Settings& settings, const Kinds& kinds) {
-  const std::string& engine = settings.text("state.engine");
+  const std::string& engine = settings.get(config::kStateEngine);
   const bool is_private =
-      engine == "memory" || (engine == "sqlite" && settings.text("state.sqlite.path").empty());
-  if (!is_private || !settings.flag("cluster.enabled") || !needs_state_engine(settings, kinds))
+      engine == "memory" || (engine == "sqlite" && settings.get(config::kStateSqlitePath).empty());
+  if (!is_private || !settings.get(config::kClusterEnabled) || !needs_state_engine(settings, kinds))
     return {};
   return unexpected(
       Error(ErrorCode::invalid_argument,
@@ -58,24 +59,25 @@ Status check_state_engine(const config::Settings& settings, const Kinds& kinds) 
 Result<std::shared_ptr<storage::Engine>> open_state_engine(
     const config::Settings& settings, std::function<Result<std::string>()> url) {
   const storage::EngineOptions options{
-      .timeout = settings.duration("state.timeout"),
-      .event_retention = settings.duration("state.event-retention")};
-  const std::string& engine = settings.text("state.engine");
+      .timeout = settings.get(config::kStateTimeout),
+      .event_retention = settings.get(config::kStateEventRetention)};
+  const std::string& engine = settings.get(config::kStateEngine);
   if (engine == "memory") return storage::open_memory(nullptr, options);
   if (engine == "postgres")
-    return storage::open_postgres(std::move(url), options, settings.text("state.postgres.schema"));
+    return storage::open_postgres(std::move(url), options,
+                                  settings.get(config::kStatePostgresSchema));
   return open_sqlite_file(sqlite_path(settings), options);
 }
 
 Status try_state_engine(const config::Settings& settings, const Kinds& kinds) {
   if (!needs_state_engine(settings, kinds)) return {};
-  const bool is_sqlite = settings.text("state.engine") == "sqlite";
+  const bool is_sqlite = settings.get(config::kStateEngine) == "sqlite";
   if (std::error_code error;
       is_sqlite && !std::filesystem::exists(sqlite_path(settings), error) && !error)
     return {};
   GOAKT_TRY(const auto engine,
-            open_state_engine(settings, [&] { return settings.text("state.postgres.url"); }));
-  Status checked = engine->check(settings.text("system.name"));
+            open_state_engine(settings, [&] { return settings.get(config::kStatePostgresUrl); }));
+  Status checked = engine->check(settings.get(config::kSystemName));
   if (checked) return {};
   return unexpected(std::move(checked).error().while_doing(is_sqlite ? "state.sqlite.path"
                                                                      : "state.postgres.url"));

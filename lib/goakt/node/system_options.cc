@@ -1,6 +1,7 @@
 #include "goakt/node/system_options.h"
 
 #include "goakt/actor/inspection/inspect.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/plugin/http_client/transfers.h"
 
 #include <charconv>
@@ -21,16 +22,16 @@ Directive directive_of(std::string_view word) {
 }
 
 Status add_eviction(const config::Settings& settings, SystemOptions& options) {
-  const std::string& policy = settings.text("system.eviction.policy");
+  constexpr int kEvictedPercentage = 10;
+  const std::string& policy = settings.get(config::kSystemEvictionPolicy);
   if (policy == "off") return {};
   const EvictionPolicy chosen = policy == "lru"   ? EvictionPolicy::lru
                                 : policy == "lfu" ? EvictionPolicy::lfu
                                                   : EvictionPolicy::mru;
-  GOAKT_TRY(options.eviction,
-            EvictionStrategy::create(
-                static_cast<std::size_t>(settings.number("system.eviction.limit")), chosen,
-                static_cast<int>(settings.number("system.eviction.percentage"))));
-  options.eviction_interval = settings.duration("system.eviction.interval");
+  GOAKT_TRY(
+      options.eviction,
+      EvictionStrategy::create(static_cast<std::size_t>(settings.get(config::kSystemEvictionLimit)),
+                               chosen, kEvictedPercentage));
   return {};
 }
 
@@ -39,7 +40,7 @@ Status add_eviction(const config::Settings& settings, SystemOptions& options) {
 Result<std::map<std::string, std::size_t>> dispatchers_of(const config::Settings& settings) {
   constexpr std::size_t kMaxThreads = 4'096;
   std::map<std::string, std::size_t> dispatchers;
-  for (const auto& [name, text] : settings.map("system.dispatchers")) {
+  for (const auto& [name, text] : settings.get(config::kSystemDispatchers)) {
     std::size_t& threads = dispatchers[name];
     const char* const end = text.data() + text.size();
     const bool is_number = std::from_chars(text.data(), end, threads).ptr == end;
@@ -54,70 +55,68 @@ Result<SystemOptions> system_options(const config::Settings& settings) {
   SystemOptions options;
   GOAKT_CHECK(add_eviction(settings, options));
   GOAKT_TRY(options.dispatchers, dispatchers_of(settings));
-  options.workers = static_cast<std::size_t>(settings.number("system.dispatcher-workers"));
-  options.blocking_threads = static_cast<std::size_t>(settings.number("system.blocking-threads"));
-  options.throughput_budget =
-      static_cast<std::uint32_t>(settings.number("system.throughput-budget"));
-  options.ask_timeout = settings.duration("system.ask-timeout");
-  options.shutdown_timeout = settings.duration("system.shutdown-timeout");
-  options.passivation_timeout = settings.duration("system.passivation-timeout");
-  options.actor_init_timeout = settings.duration("system.actor-init-timeout");
+  options.workers = static_cast<std::size_t>(settings.get(config::kSystemDispatcherWorkers));
+  options.blocking_threads = static_cast<std::size_t>(settings.get(config::kSystemBlockingThreads));
+  options.ask_timeout = settings.get(config::kSystemAskTimeout);
+  options.shutdown_timeout = settings.get(config::kSystemShutdownTimeout);
+  options.passivation_timeout = settings.get(config::kSystemPassivationTimeout);
+  options.actor_init_timeout = settings.get(config::kSystemActorInitTimeout);
   options.actor_init_max_retries =
-      static_cast<int>(settings.number("system.actor-init-max-retries"));
-  options.inline_ask = settings.flag("system.inline-ask");
-  options.stall_warning = settings.duration("system.stall-warning");
-  options.stall_timeout = settings.duration("system.stall-timeout");
-  options.wait_warning = settings.duration("system.wait-warning");
-  options.memory.limit = static_cast<std::uint64_t>(settings.number("system.memory.limit"));
-  options.memory.evict_percent = static_cast<int>(settings.number("system.memory.evict-percent"));
-  options.memory.refuse_percent = static_cast<int>(settings.number("system.memory.refuse-percent"));
+      static_cast<int>(settings.get(config::kSystemActorInitMaxRetries));
+  options.stall_warning = settings.get(config::kSystemStallWarning);
+  options.stall_timeout = settings.get(config::kSystemStallTimeout);
+  options.wait_warning = settings.get(config::kSystemWaitWarning);
+  options.memory.limit = static_cast<std::uint64_t>(settings.get(config::kSystemMemoryLimit));
+  options.memory.evict_percent = static_cast<int>(settings.get(config::kSystemMemoryEvictPercent));
+  options.memory.refuse_percent =
+      static_cast<int>(settings.get(config::kSystemMemoryRefusePercent));
   options.mailbox_soft_limit =
-      static_cast<std::uint64_t>(settings.number("system.mailbox-soft-limit"));
-  if (!settings.is_default("system.default-supervisor")) {
+      static_cast<std::uint64_t>(settings.get(config::kSystemMailboxSoftLimit));
+  if (!settings.is_default(config::kSystemDefaultSupervisor)) {
     auto supervisor = std::make_shared<Supervisor>();
-    supervisor->any_error(directive_of(settings.text("system.default-supervisor")));
+    supervisor->any_error(directive_of(settings.get(config::kSystemDefaultSupervisor)));
     options.default_supervisor = std::move(supervisor);
   }
-  options.dead_letters_kept = static_cast<std::size_t>(settings.number("system.dead-letters"));
-  options.metrics = settings.flag("system.metrics");
-  options.message_retention = settings.duration("system.message-retention");
-  options.state.connections = static_cast<std::size_t>(settings.number("state.connections"));
-  options.state.timeout = settings.duration("state.timeout");
-  options.state.max_size = static_cast<std::size_t>(settings.number("state.max-size"));
-  options.state.key_retention = settings.duration("state.key-retention");
-  options.state.user_budget = static_cast<std::size_t>(settings.number("state.user-budget"));
+  options.dead_letters_kept = static_cast<std::size_t>(settings.get(config::kSystemDeadLetters));
+  options.metrics = settings.get(config::kSystemMetrics);
+  options.message_retention = settings.get(config::kSystemMessageRetention);
+  options.state.connections = static_cast<std::size_t>(settings.get(config::kStateConnections));
+  options.state.timeout = settings.get(config::kStateTimeout);
+  options.state.max_size = static_cast<std::size_t>(settings.get(config::kStateMaxSize));
+  options.state.key_retention = settings.get(config::kStateKeyRetention);
+  options.state.user_budget = static_cast<std::size_t>(settings.get(config::kStateUserBudget));
   return options;
 }
 
 void tune_system(ActorSystem& system, const config::Settings& settings) {
-  set_stall_warning(system, settings.duration("system.stall-warning"));
+  set_stall_warning(system, settings.get(config::kSystemStallWarning));
   set_mailbox_soft_limit(system,
-                         static_cast<std::uint64_t>(settings.number("system.mailbox-soft-limit")));
+                         static_cast<std::uint64_t>(settings.get(config::kSystemMailboxSoftLimit)));
 }
 
 Result<std::shared_ptr<telemetry::TraceExporter>> make_trace_exporter(
     const config::Settings& settings, const std::string& instance, const Logger& log) {
-  if (settings.text("tracing.endpoint").empty()) return nullptr;
+  if (settings.get(config::kTracingEndpoint).empty()) return nullptr;
   GOAKT_TRY(telemetry::Collector collector,
-            telemetry::Collector::parse(settings.text("tracing.endpoint")));
-  const std::string& service = settings.text("tracing.service-name");
+            telemetry::Collector::parse(settings.get(config::kTracingEndpoint)));
+  const std::string& service = settings.get(config::kTracingServiceName);
   telemetry::TraceExporter::Options options{
       .collector = std::move(collector),
-      .tls = {.ca_file = settings.text("tracing.ca")},
-      .resource = {{"service.name", service.empty() ? settings.text("system.name") : service},
+      .tls = {.ca_file = settings.get(config::kTracingCa)},
+      .resource = {{"service.name", service.empty() ? settings.get(config::kSystemName) : service},
                    {"service.instance.id", instance}},
       .log = log};
-  for (auto& [name, value] : settings.map("tracing.headers"))
+  for (auto& [name, value] : settings.get(config::kTracingHeaders))
     options.headers.push_back({std::move(name), std::move(value)});
   auto exporter = std::make_shared<telemetry::TraceExporter>(std::move(options));
-  exporter->set_sample_ratio(settings.real("tracing.sample-ratio"));
+  exporter->set_sample_ratio(settings.get(config::kTracingSampleRatio));
   return exporter;
 }
 
 std::shared_ptr<Extension> make_http_client(const config::Settings& settings) {
   return std::make_shared<http_client::Transfers>(http_client::TransferOptions{
-      .ca_file = settings.text("http-client.ca"),
-      .max_body = static_cast<std::size_t>(settings.number("http-client.max-body"))});
+      .ca_file = settings.get(config::kHttpClientCa),
+      .max_body = static_cast<std::size_t>(settings.get(config::kHttpClientMaxBody))});
 }
 
 }  // namespace goakt::node

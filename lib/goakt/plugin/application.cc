@@ -2,6 +2,7 @@
 
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/plugin/internal/timed_call.h"
 
 #include <algorithm>
@@ -12,9 +13,6 @@ namespace goakt::plugin {
 
 namespace {
 
-constexpr std::string_view kStartTimeoutKey = "plugins.start-timeout";
-constexpr std::string_view kStopTimeoutKey = "plugins.stop-timeout";
-
 // Returns the functions that put the values into effect, and adds the errors to `errors`.
 std::vector<std::function<void()>> read_sections(const Kinds& kinds,
                                                  const config::Settings& settings,
@@ -22,8 +20,9 @@ std::vector<std::function<void()>> read_sections(const Kinds& kinds,
   std::vector<std::function<void()>> steps;
   for (const SettingsSection& section : kinds.sections()) {
     const std::size_t before = errors.size();
-    for (const std::string& key : section.required)
-      if (settings.text(key).empty()) errors.push_back(settings.diagnostic(key, "must be set"));
+    for (const std::string& name : section.required)
+      if (const config::Key key{.name = name, .type = {}}; settings.text(key).empty())
+        errors.push_back(settings.diagnostic(key, "must be set"));
     if (errors.size() != before) continue;
     const Status read = guarded([&]() -> Status {
       GOAKT_TRY(steps.emplace_back(), section.read(settings));
@@ -76,7 +75,8 @@ Result<std::unique_ptr<Application>> Application::create(const Kinds& kinds,
       return {};
     };
     const std::string what = "plugin " + factory.from + ": its extension could not be created";
-    const Status result = self->call(what, kStartTimeoutKey, make, self->options_.is_cancelled);
+    const Status result =
+        self->call(what, config::kPluginsStartTimeout, make, self->options_.is_cancelled);
     if (!result) {
       // The call may be using the earlier extensions.
       if (has_abandoned_calls()) static_cast<void>(self.release());
@@ -95,20 +95,20 @@ Result<std::unique_ptr<Application>> Application::create(const Kinds& kinds,
   return self;
 }
 
-Status Application::call(const std::string& what, std::string_view timeout_key,
+Status Application::call(const std::string& what, config::DurationKey timeout_key,
                          std::function<Status()> code, const std::function<bool()>& is_cancelled) {
   bool was_cancelled = false;
-  std::optional<Status> result =
-      options_.runs_inline ? guarded(code)
-                           : call_within(initial_.duration(timeout_key), std::move(code), [&] {
-                               return was_cancelled = is_cancelled && is_cancelled();
-                             });
+  std::optional<Status> result = options_.runs_inline
+                                     ? guarded(code)
+                                     : call_within(initial_.get(timeout_key), std::move(code), [&] {
+                                         return was_cancelled = is_cancelled && is_cancelled();
+                                       });
   if (result && *result) return {};
   if (result) return unexpected(std::move(*result).error().while_doing(what));
   if (was_cancelled) return fail(ErrorCode::system_shutting_down);
   return unexpected(Error(ErrorCode::request_timeout,
                           what + ": it has not returned within " + initial_.text(timeout_key))
-                        .with_hint(std::string(timeout_key) + " sets the limit"));
+                        .with_hint(timeout_key.name() + " sets the limit"));
 }
 
 Status Application::run(const Hook& hook, ActorSystem& system) {
@@ -116,12 +116,13 @@ Status Application::run(const Hook& hook, ActorSystem& system) {
   const std::string what =
       "plugin " + hook.from + ": its " + kNames[static_cast<int>(hook.time)] + " hook failed";
   const auto code = [&hook, &system] { return hook.run(system); };
-  if (hook.time != HookTime::start) return call(what, kStopTimeoutKey, code);
+  if (hook.time != HookTime::start) return call(what, config::kPluginsStopTimeout, code);
   // When the actors have stopped, a start hook has only the time of a stop hook to notice it.
   std::optional<TimePoint> limit;
-  return call(what, kStartTimeoutKey, code, [&] {
+  return call(what, config::kPluginsStartTimeout, code, [&] {
     const TimePoint now = SystemClock::instance().now();
-    if (!limit && !system.is_running()) limit = time_after(now, initial_.duration(kStopTimeoutKey));
+    if (!limit && !system.is_running())
+      limit = time_after(now, initial_.get(config::kPluginsStopTimeout));
     return limit && now >= *limit;
   });
 }
@@ -166,7 +167,7 @@ Status Application::stop_readiness_checks() {
   }
   for (ReadinessMonitor& monitor : monitors) monitor.request_stop();
   const TimePoint deadline =
-      time_after(SystemClock::instance().now(), initial_.duration(kStopTimeoutKey));
+      time_after(SystemClock::instance().now(), initial_.get(config::kPluginsStopTimeout));
   Status all;
   auto check = kinds_.readiness_checks.begin();
   for (ReadinessMonitor& monitor : monitors)
@@ -193,7 +194,7 @@ Status Application::stop(HookTime time, ActorSystem& system) {
 Result<config::PreparedReload> Application::prepare_reload(config::Settings fresh,
                                                            ActorSystem& system) {
   for (const config::Key& key : initial_.keys())
-    if (!key.reload) fresh.copy_value(key.name, initial_);
+    if (!key.reload) fresh.copy_value(key, initial_);
   GOAKT_TRY(auto apply, prepare_settings(kinds_, fresh));
   return config::PreparedReload{{}, [this, &system, apply = std::move(apply)] {
                                   apply();

@@ -69,9 +69,8 @@ class GOAKT_INTERNAL_API Application {
  private:
   Application(const Kinds& kinds, const config::Settings& settings, Options options);
 
-  // `timeout_key` is a setting.
-  Status call(const std::string& what, std::string_view timeout_key, std::function<Status()> code,
-              const std::function<bool()>& is_cancelled = {});
+  Status call(const std::string& what, config::DurationKey timeout_key,
+              std::function<Status()> code, const std::function<bool()>& is_cancelled = {});
   Status run(const Hook& hook, ActorSystem& system);
   void run_reload_hooks(ActorSystem& system);
   Status stop_readiness_checks();

@@ -150,8 +150,8 @@ class GOAKT_API Plugin {
                       .max = is.max,
                       .choices = is.choices,
                       .reload = is.reload,
-                      .doc = is.doc,
-                      .secret = is.secret});
+                      .secret = is.secret,
+                      .doc = is.doc});
       if (is.required) entry.required.push_back(member.name);
     }
     entry.read = [members, current](const config::Settings& all) -> Result<std::function<void()>> {

@@ -91,9 +91,10 @@ Setting<S>::Setting(std::string key, T S::*member, SettingOptions chosen)
   using Values = const config::Settings&;
   const auto use = [&](KeyType of_member, auto get) {
     type = of_member;
-    read = [member, get](Values values, const std::string& full_name, S& to) {
+    read = [member, of_member, get](Values values, const std::string& full_name, S& to) {
       // The key may lack the member's default, because that is secret or has no text.
-      if (!values.is_default(full_name)) to.*member = get(values, full_name);
+      if (!values.is_default(config::Key{full_name, of_member}))
+        to.*member = get(values, full_name);
     };
   };
   const auto append = [&](const std::string& item) {
@@ -101,37 +102,44 @@ Setting<S>::Setting(std::string key, T S::*member, SettingOptions chosen)
   };
   const T initial = S().*member;
   if constexpr (std::same_as<T, std::string>) {
-    use(KeyType::text, [](Values values, const std::string& k) { return values.text(k); });
+    use(KeyType::text,
+        [](Values values, const std::string& k) { return values.get(config::TextKey(k)); });
     default_value = initial;
   } else if constexpr (std::same_as<T, bool>) {
-    use(KeyType::flag, [](Values values, const std::string& k) { return values.flag(k); });
+    use(KeyType::flag,
+        [](Values values, const std::string& k) { return values.get(config::FlagKey(k)); });
     default_value = initial ? "true" : "false";
   } else if constexpr (std::integral<T>) {
-    use(KeyType::number,
-        [](Values values, const std::string& k) { return static_cast<T>(values.number(k)); });
+    use(KeyType::number, [](Values values, const std::string& k) {
+      return static_cast<T>(values.get(config::NumberKey(k)));
+    });
     using Limits = std::numeric_limits<T>;
     if (std::cmp_less(options.min, Limits::min())) options.min = Limits::min();
     if (std::cmp_greater(options.max, Limits::max()))
       options.max = static_cast<std::int64_t>(Limits::max());
     default_value = std::to_string(initial);
   } else if constexpr (std::same_as<T, double>) {
-    use(KeyType::real, [](Values values, const std::string& k) { return values.real(k); });
+    use(KeyType::real, [](Values values, const std::string& k) {
+      return values.get(config::TypedKey<KeyType::real>(k));
+    });
     default_value = config::real_text(initial);
   } else if constexpr (requires { std::chrono::ceil<std::chrono::milliseconds>(initial); }) {
     use(KeyType::duration, [](Values values, const std::string& k) {
-      return std::chrono::ceil<T>(values.duration(k));
+      return std::chrono::ceil<T>(values.get(config::DurationKey(k)));
     });
     const auto ms = std::chrono::ceil<std::chrono::milliseconds>(initial).count();
     if (ms > 0)
       append(ms % 1000 == 0 ? std::to_string(ms / 1000) + "s" : std::to_string(ms) + "ms");
   } else if constexpr (std::same_as<T, std::vector<std::string>>) {
-    use(KeyType::list, [](Values values, const std::string& k) { return values.list(k); });
+    use(KeyType::list, [](Values values, const std::string& k) {
+      return values.get(config::TypedKey<KeyType::list>(k));
+    });
     for (const std::string& item : initial) append(item);
   } else {
     static_assert(std::same_as<T, std::map<std::string, std::string>>,
                   "a setting cannot have this type: see goakt/plugin/plugin_settings.h");
     use(KeyType::map, [](Values values, const std::string& k) {
-      const auto items = values.map(k);
+      const auto items = values.get(config::TypedKey<KeyType::map>(k));
       return T(items.begin(), items.end());
     });
     for (const auto& [item, value] : initial) append(item + "=" + value);

@@ -1,6 +1,7 @@
 #include "goakt/config/actors.h"
 
 #include "goakt/config/documents.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"
 
 #include <doctest/doctest.h>
@@ -48,7 +49,7 @@ Result<Settings> load(const File& file) {
 
 std::vector<std::string> requests_of(const Result<Settings>& settings) {
   if (!settings) FAIL(settings.error().message());
-  return spawn_requests(settings->text("actors"));
+  return spawn_requests(settings->text(kActors));
 }
 
 using Requests = std::vector<std::string>;
@@ -169,7 +170,7 @@ TEST_CASE("a printed list of actors can be read back") {
   REQUIRE(settings);
   const auto again = load(File(settings_as_toml(*settings)));
   CHECK(requests_of(again) == kListRequests);
-  CHECK(again->text("log.level") == "warn");
+  CHECK(again->get(kLogLevel) == "warn");
 }
 
 }  // namespace actors_test

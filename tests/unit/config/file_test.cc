@@ -2,6 +2,7 @@
 
 #include "goakt/config/documents.h"
 #include "goakt/config/etcd.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/config/reload.h"
 #include "goakt/config/remoting.h"
 #include "goakt/config/settings.h"
@@ -81,8 +82,8 @@ max-frame-size = "64KiB"
 names = ["a.example", "b.example"]
 [log]
 levels = {admin = "debug", actor = "warn"}
-[datacenter]
-jitter = 0.25
+[tracing]
+sample-ratio = 0.25
 [etcd]
 username = "shop"
 )");
@@ -93,49 +94,49 @@ username = "shop"
   REQUIRE(files.size() == 3);
   auto settings = Settings::load(Sources{.environment = with({}), .files = {main}});
   REQUIRE(settings);
-  CHECK(settings->text("system.name") == "shop");
-  CHECK(settings->origin("system.name") == Origin::file);
-  CHECK(settings->location("system.name") == main + ":2:1");
-  CHECK(settings->duration("system.ask-timeout") == 250ms);
-  CHECK(settings->duration("system.shutdown-timeout") == 90s);
-  CHECK(settings->number("system.eviction.limit") == 7);
-  CHECK(settings->number("remoting.max-frame-size") == 65536);
-  CHECK(settings->list("admin.names") == std::vector<std::string>{"a.example", "b.example"});
-  CHECK(settings->map("log.levels") ==
+  CHECK(settings->get(kSystemName) == "shop");
+  CHECK(settings->origin(kSystemName) == Origin::file);
+  CHECK(settings->location(kSystemName) == main + ":2:1");
+  CHECK(settings->get(kSystemAskTimeout) == 250ms);
+  CHECK(settings->get(kSystemShutdownTimeout) == 90s);
+  CHECK(settings->get(kSystemEvictionLimit) == 7);
+  CHECK(settings->get(kRemotingMaxFrameSize) == 65536);
+  CHECK(settings->get(kAdminNames) == std::vector<std::string>{"a.example", "b.example"});
+  CHECK(settings->get(kLogLevels) ==
         std::vector<std::pair<std::string, std::string>>{{"actor", "warn"}, {"admin", "debug"}});
-  CHECK(settings->real("datacenter.jitter") == doctest::Approx(0.25));
-  CHECK(settings->text("etcd.username") == "shop");
+  CHECK(settings->get(kTracingSampleRatio) == doctest::Approx(0.25));
+  CHECK(settings->get(kEtcdUsername) == "shop");
   settings = Settings::load(Sources{.flags = {{"system.name", "flagged"}},
                                     .environment = with({{"GOAKTD_SYSTEM_ASK_TIMEOUT", "1s"}}),
                                     .files = files});
   REQUIRE(settings);
-  CHECK(settings->text("system.name") == "flagged");
-  CHECK(settings->duration("system.ask-timeout") == 1s);
-  CHECK(settings->list("admin.names").empty());
+  CHECK(settings->get(kSystemName) == "flagged");
+  CHECK(settings->get(kSystemAskTimeout) == 1s);
+  CHECK(settings->get(kAdminNames).empty());
   settings = Settings::load(Sources{.environment = with({}), .files = files});
   REQUIRE(settings);
-  CHECK(settings->text("system.name") == "third");
+  CHECK(settings->get(kSystemName) == "third");
 }
 
 TEST_CASE("a JSON file with the same keys has the same effect") {
   const Folder folder;
   const std::string path = folder.write(
       "node.json",
-      R"({"system": {"name": "j", "inline-ask": false}, "log": {"levels": {"a": "warn"}},
+      R"({"system": {"name": "j", "relocation": false}, "log": {"levels": {"a": "warn"}},
                        "plugins": {"load": ["x", "y"]}})");
   const auto settings = Settings::load(Sources{.environment = with({}), .files = {path}});
   REQUIRE(settings);
-  CHECK(settings->text("system.name") == "j");
-  CHECK(!settings->flag("system.inline-ask"));
-  CHECK(settings->list("plugins.load") == std::vector<std::string>{"x", "y"});
-  CHECK(settings->text("log.levels") == "a=warn");
+  CHECK(settings->get(kSystemName) == "j");
+  CHECK(!settings->get(kSystemRelocation));
+  CHECK(settings->get(kPluginsLoad) == std::vector<std::string>{"x", "y"});
+  CHECK(settings->text(kLogLevels) == "a=warn");
 }
 
 TEST_CASE("all errors in files are reported together, with line, column and the nearest key") {
   const Folder folder;
   const std::string path = folder.write("bad.toml", R"([system]
 nmae = "x"
-throughput-budget = "many"
+blocking-threads = "many"
 ask-timeout = [1, 2
 ]
 [admin]
@@ -146,7 +147,7 @@ level2 = 2
 )");
   const std::string text = problems_of({.environment = with({}), .files = {path}});
   has(text, path + ":2:1: unknown setting system.nmae; did you mean system.name?");
-  has(text, path + ":3:1: system.throughput-budget: \"many\" must be a whole number from 1 to");
+  has(text, path + ":3:1: system.blocking-threads: \"many\" must be a whole number from 1 to");
   has(text, path + ":4:1: system.ask-timeout: \"1,2\" must be a duration");
   has(text, path + ":7:1: admin.tls.cert must not be quoted");
   has(text, path + ":9:1: log.level: \"inf\" must be one of");
@@ -193,8 +194,8 @@ name = "${WHO}-${WHERE:-here}"
 region = "$$ 5 ${EMPTY:-filled} $x"
 )")}});
   REQUIRE(settings);
-  CHECK(settings->text("system.name") == "me-here");
-  CHECK(settings->text("datacenter.region") == "$ 5 filled $x");
+  CHECK(settings->get(kSystemName) == "me-here");
+  CHECK(settings->get(kDatacenterRegion) == "$ 5 filled $x");
 }
 
 TEST_CASE("a variable may name a file with the value, but not if the value itself is set") {
@@ -203,7 +204,7 @@ TEST_CASE("a variable may name a file with the value, but not if the value itsel
   const std::map<std::string, std::string> one = {{"GOAKTD_DISCOVERY_CONSUL_TOKEN_FILE", path}};
   const auto settings = Settings::load(Sources{.environment = with(one)});
   REQUIRE(settings);
-  CHECK(settings->text("discovery.consul.token") == "s3cret");
+  CHECK(settings->get(kDiscoveryConsulToken) == "s3cret");
   auto two = one;
   two["GOAKTD_DISCOVERY_CONSUL_TOKEN"] = "other";
   has(problems_of({.environment = with(two)}), "set only one of them");
@@ -286,7 +287,6 @@ TEST_CASE("settings without effect are reported, with and without a cluster") {
                 {"cluster.store", "none"},
                 {"cluster.split-brain.quorum", "3"}}),
       "--cluster.split-brain.quorum: has no effect unless cluster.store is");
-  has(warnings({{"api.threads", "4"}}), "--api.threads: has no effect");
 }
 
 TEST_CASE("nodes that accept clients without a certificate are reported") {
@@ -327,7 +327,7 @@ TEST_CASE("printed settings can be read back, and so can the defaults without co
   if (!again) FAIL(again.error().message());
   for (const Key& key : keys()) {
     CAPTURE(key.name);
-    CHECK(again->text(key.name) == settings->text(key.name));
+    CHECK(again->text(key) == settings->text(key));
   }
   std::string defaults;
   std::istringstream lines(defaults_as_toml());
@@ -341,8 +341,8 @@ TEST_CASE("printed settings can be read back, and so can the defaults without co
   if (!plain) FAIL(plain.error().message());
   for (const Key& key : keys()) {
     CAPTURE(key.name);
-    CHECK(plain->origin(key.name) == Origin::file);
-    CHECK(plain->text(key.name) == std::string(key.default_value));
+    CHECK(plain->origin(key) == Origin::file);
+    CHECK(plain->text(key) == std::string(key.default_value));
   }
 }
 
@@ -362,10 +362,10 @@ tls.ca = "/dev/null"
 )")}});
   if (!settings) FAIL(settings.error().message());
   CHECK(etcd_connection(*settings).password == "local");
-  CHECK(etcd_connection(*settings, kDiscoveryEtcd) == etcd_connection(*settings));
+  CHECK(etcd_connection(*settings, kDiscoveryEtcdConnection) == etcd_connection(*settings));
   const EtcdConnection far{
       .endpoints = {"https://far:2379"}, .password = "s3cret", .ca_file = "/dev/null"};
-  CHECK(etcd_connection(*settings, kDatacenterEtcd) == far);
+  CHECK(etcd_connection(*settings, kDatacenterEtcdConnection) == far);
   CHECK(settings_as_toml(*settings, {}).find("s3cret") == std::string::npos);
   CHECK(settings_as_json(*settings).find("s3cret") == std::string::npos);
 }
@@ -399,7 +399,7 @@ TEST_CASE("a reload does not send the password of another etcd to that of the st
     Reloader reloader(*load(store, "near:2379", "old"), std::move(options));
     const auto report = reloader.reload();
     REQUIRE(report);
-    const std::string password = reloader.settings().text("etcd.password");
+    const std::string password = reloader.settings().get(kEtcdPassword);
     CHECK(report->needs_restart.size() == (password == "old" ? 2U : 0U));
     return password;
   };

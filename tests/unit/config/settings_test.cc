@@ -1,5 +1,7 @@
 #include "goakt/config/settings.h"
 
+#include "goakt/config/node_keys.h"
+
 #include <doctest/doctest.h>
 
 #include <set>
@@ -28,9 +30,9 @@ TEST_CASE("presets replace defaults, and everything else overrides them") {
   sources.environment = with({{"GOAKTD_LOG_FORMAT", "text"}});
   const auto settings = config::Settings::load(sources);
   REQUIRE(settings);
-  CHECK(settings->text("log.level") == "debug");
-  CHECK(settings->text("log.format") == "text");
-  CHECK(settings->number("admin.rate") == 7);
+  CHECK(settings->get(kLogLevel) == "debug");
+  CHECK(settings->get(kLogFormat) == "text");
+  CHECK(settings->get(kAdminRate) == 7);
 }
 
 TEST_CASE("every key has a unique lower-case dotted name, a description and a valid default") {
@@ -56,13 +58,13 @@ TEST_CASE("a flag wins over the environment, which wins over the default") {
                            {"GOAKTD_SYSTEM_ASK_TIMEOUT", "250ms"},
                            {"GOAKTD_PLUGINS_LOAD", "z"}}));
   REQUIRE(settings);
-  CHECK(settings->text("system.name") == "flagged");
-  CHECK(settings->origin("system.name") == Origin::flag);
-  CHECK(settings->duration("system.ask-timeout") == 250ms);
-  CHECK(settings->origin("system.ask-timeout") == Origin::environment);
-  CHECK(settings->number("system.throughput-budget") == 32);
-  CHECK(settings->is_default("system.throughput-budget"));
-  CHECK(settings->list("plugins.load") == std::vector<std::string>{"a", "b"});
+  CHECK(settings->get(kSystemName) == "flagged");
+  CHECK(settings->origin(kSystemName) == Origin::flag);
+  CHECK(settings->get(kSystemAskTimeout) == 250ms);
+  CHECK(settings->origin(kSystemAskTimeout) == Origin::environment);
+  CHECK(settings->get(kSystemBlockingThreads) == 64);
+  CHECK(settings->is_default(kSystemBlockingThreads));
+  CHECK(settings->get(kPluginsLoad) == std::vector<std::string>{"a", "b"});
 }
 
 TEST_CASE("all errors are reported together, each with its location") {
@@ -90,7 +92,7 @@ TEST_CASE("invalid values, invalid combinations and errors of the program are re
                             {"cluster.peers-port", "none"},
                             {"remoting.port", "3320"}}};
   sources.extra_checks = [](const Settings& settings) {
-    return std::vector{settings.diagnostic("admin.tls.cert", "is empty")};
+    return std::vector{settings.diagnostic(kAdminTlsCert, "is empty")};
   };
   const auto settings = Settings::load(sources);
   REQUIRE(!settings);
@@ -109,8 +111,8 @@ TEST_CASE("invalid values, invalid combinations and errors of the program are re
 TEST_CASE("a diagnostic has the location and the key, unless the location is the flag") {
   const auto settings = Settings::load({{"log.level", "warn"}}, with({{"GOAKTD_LOG_KEEP", "1"}}));
   REQUIRE(settings);
-  CHECK(to_text({settings->diagnostic("log.level", "x"), settings->diagnostic("log.keep", "y"),
-                 settings->diagnostic("log.file", "z")}) ==
+  CHECK(to_text({settings->diagnostic(kLogLevel, "x"), settings->diagnostic(kLogKeep, "y"),
+                 settings->diagnostic(kLogFile, "z")}) ==
         "--log.level: x\nGOAKTD_LOG_KEEP: log.keep: y\nlog.file: z");
 }
 

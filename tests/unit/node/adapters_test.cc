@@ -79,12 +79,11 @@ TEST_CASE("a plugin cannot replace a provider") {
 
 TEST_CASE("a node has no adapters but those that its program passes") {
   CHECK(error_of(Kinds(), {}) == "discovery.providers: \"static\" is not part of this program");
-  const auto created =
-      node::Node::create(member_with({{"datacenter.enabled", "true"},
-                                      {"datacenter.name", "east"},
-                                      {"datacenter.control-plane", "nats"},
-                                      {"datacenter.nats.url", "nats://127.0.0.1:1"}}),
-                         Kinds());
+  const auto created = node::Node::create(member_with({{"datacenter.enabled", "true"},
+                                                       {"datacenter.name", "east"},
+                                                       {"datacenter.control-plane", "nats"},
+                                                       {"nats.servers", "nats://127.0.0.1:1"}}),
+                                          Kinds());
   REQUIRE_FALSE(created);
   CHECK(created.error().message() ==
         "datacenter.control-plane: \"nats\" is not part of this program");

@@ -3,6 +3,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/logging/log_format.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/node/operations/lookup.h"
 #include "goakt/plugin/plugin.h"
 
@@ -251,13 +252,13 @@ TEST_CASE("each reload reports the keys that need a restart, and does not apply 
   REQUIRE(tried);
   CHECK(tried->changed == std::vector<std::string>{"log.level"});
   CHECK(tried->needs_restart == std::vector<std::string>{"system.name"});
-  CHECK(node->reloader().settings().text("log.level") == "info");
+  CHECK(node->reloader().settings().get(config::kLogLevel) == "info");
   const auto first = node->reloader().reload();
   REQUIRE(first);
   CHECK(first->changed == std::vector<std::string>{"log.level"});
   CHECK(first->needs_restart == std::vector<std::string>{"system.name"});
-  CHECK(node->reloader().settings().text("system.name") == "goakt");
-  CHECK(node->reloader().settings().text("log.level") == "debug");
+  CHECK(node->reloader().settings().get(config::kSystemName) == "goakt");
+  CHECK(node->reloader().settings().get(config::kLogLevel) == "debug");
   const auto second = node->reloader().reload();
   REQUIRE(second);
   CHECK(second->changed.empty());

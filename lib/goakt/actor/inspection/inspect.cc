@@ -221,10 +221,6 @@ void set_mailbox_soft_limit(ActorSystem& system, std::uint64_t limit) {
                                                         std::memory_order_relaxed);
 }
 
-void set_system_threads(ActorSystem& system, std::size_t threads) {
-  internal::System::of(system).dispatcher.set_system_threads(threads);
-}
-
 Result<std::size_t> ActorSystem::replay_dead_letters(const DeadLetterQuery& query) {
   if (!system_->running()) return fail(ErrorCode::actor_system_not_started);
   std::size_t sent = 0;

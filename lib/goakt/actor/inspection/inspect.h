@@ -146,8 +146,4 @@ GOAKT_INTERNAL_API void set_stall_warning(ActorSystem& system, std::chrono::mill
 // Changes SystemOptions::mailbox_soft_limit. Applies from each actor's next turn on.
 GOAKT_INTERNAL_API void set_mailbox_soft_limit(ActorSystem& system, std::uint64_t limit);
 
-// Sets the number of threads for the runtime's own actors. The default is one. Call before start()
-// only.
-GOAKT_INTERNAL_API void set_system_threads(ActorSystem& system, std::size_t threads);
-
 }  // namespace goakt

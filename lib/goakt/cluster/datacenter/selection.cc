@@ -83,7 +83,7 @@ Error staleness_error(const Snapshot& snapshot) {
   const std::string cause = snapshot.error.empty() ? "" : ": " + snapshot.error;
   if (!snapshot.is_ready)
     return Error(ErrorCode::datacenter_not_ready, "the control plane has not responded yet" + cause)
-        .with_hint("check etcd.endpoints, datacenter.etcd.connection or datacenter.nats.url");
+        .with_hint("check etcd.endpoints, datacenter.etcd.connection or nats.servers");
   return Error(ErrorCode::datacenter_stale_records, "the records of datacenters are stale" + cause)
       .with_hint("check the control plane; datacenter.fail-on-stale = false uses stale records");
 }

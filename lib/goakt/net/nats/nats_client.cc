@@ -4,6 +4,8 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
+#include "goakt/config/node_keys.h"
+#include "goakt/config/settings.h"
 #include "goakt/net/http/client/failover.h"
 #include "goakt/net/nats/internal/handles.h"
 
@@ -259,6 +261,17 @@ std::string Client::make_inbox() {
   if (natsInbox_Create(&inbox) == NATS_OK) text = inbox;
   natsInbox_Destroy(inbox);
   return text;
+}
+
+Options options_from_settings(const config::Settings& settings) {
+  return {.servers = settings.get(config::kNatsServers),
+          .username = settings.get(config::kNatsUsername),
+          .password = settings.get(config::kNatsPassword),
+          .token = settings.get(config::kNatsToken),
+          .credentials_file = settings.get(config::kNatsCredentials),
+          .tls = {.ca_file = settings.get(config::kNatsTlsCa),
+                  .cert_file = settings.get(config::kNatsTlsCert),
+                  .key_file = settings.get(config::kNatsTlsKey)}};
 }
 
 }  // namespace goakt::nats

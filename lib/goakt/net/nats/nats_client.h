@@ -11,6 +11,10 @@
 #include <string_view>
 #include <vector>
 
+namespace goakt::config {
+class Settings;
+}
+
 namespace goakt::nats {
 
 struct Options {
@@ -30,6 +34,9 @@ struct Options {
   // Maximum time that one server may take to accept the client.
   std::chrono::milliseconds server_timeout{2'000};
 };
+
+// Returns the section nats.*, which says how all parts of a node reach NATS.
+Options options_from_settings(const config::Settings& settings);
 
 struct Message {
   std::string subject;

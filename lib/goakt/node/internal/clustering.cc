@@ -5,6 +5,7 @@
 #include "goakt/base/names.h"
 #include "goakt/base/text.h"
 #include "goakt/base/thread_role.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/node/cluster_services.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/providers.h"
@@ -22,22 +23,22 @@ namespace goakt::node {
 
 namespace {
 
-std::uint16_t port_of(const config::Settings& settings, std::string_view key) {
-  return static_cast<std::uint16_t>(settings.number(key));
+std::uint16_t port_of(const config::Settings& settings, config::NumberKey key) {
+  return static_cast<std::uint16_t>(settings.get(key));
 }
 
 // The configured port of the admin API, 0 for the default: the node may listen on another port if
 // the default one is in use.
 std::uint16_t admin_port(const config::Settings& settings) {
-  const std::string& listen = settings.text("admin.listen");
-  if (settings.is_default("admin.listen") || listen.empty()) return 0;
+  const std::string& listen = settings.get(config::kAdminListen);
+  if (settings.is_default(config::kAdminListen) || listen.empty()) return 0;
   const auto address = parse_host_port(listen);
   return address ? address->port : 0;
 }
 
 // See NodeMeta::name. On loopback, the host name would be that of all members.
 std::string configured_name(const config::Settings& settings, const std::string& address) {
-  if (const std::string& name = settings.text("node.name"); !name.empty()) return name;
+  if (const std::string& name = settings.get(config::kNodeName); !name.empty()) return name;
   std::array<char, 256> buffer{};
   if (is_loopback(address) || ::gethostname(buffer.data(), buffer.size() - 1) != 0) return {};
   const std::string host = buffer.data();
@@ -52,7 +53,7 @@ Result<std::unique_ptr<discovery::PeerFinder>> find_peers(const config::Settings
   discovery::PeerFinderOptions options;
   options.self = describe_self(settings, host);
   GOAKT_TRY(options.providers, make_providers(settings, adapters, options.self));
-  options.startup_window = settings.duration("cluster.bootstrap-timeout");
+  options.startup_window = settings.get(config::kClusterBootstrapTimeout);
   options.log = log.named("discovery");
   options.on_found = [&membership](const auto& addresses) { membership.set_seeds(addresses); };
   return std::make_unique<discovery::PeerFinder>(std::move(options));
@@ -61,10 +62,10 @@ Result<std::unique_ptr<discovery::PeerFinder>> find_peers(const config::Settings
 // Returns the remedies for the defaults that do not suit a cluster with GoAkt (Go) members.
 std::vector<std::string> warnings_beside_go(const config::Settings& settings, bool has_tls) {
   std::vector<std::string> remedies;
-  if (settings.is_default("cluster.replica-count"))
+  if (settings.is_default(config::kClusterReplicaCount))
     remedies.emplace_back(
         "set cluster.replica-count to its value: 1 for GoAkt 4.2.13, and 2 by default later");
-  if (has_tls && settings.is_default("cluster.split-brain.timeout"))
+  if (has_tls && settings.is_default(config::kClusterSplitBrainTimeout))
     remedies.emplace_back("with TLS, set cluster.split-brain.timeout to 20s");
   return remedies;
 }
@@ -74,17 +75,17 @@ std::vector<std::string> warnings_beside_go(const config::Settings& settings, bo
 cluster::NodeMeta describe_node(const config::Settings& settings, std::string host,
                                 std::uint16_t remoting_port) {
   cluster::NodeMeta meta;
-  meta.system = settings.text("system.name");
+  meta.system = settings.get(config::kSystemName);
   meta.name = configured_name(settings, host);
   meta.host = std::move(host);
-  meta.discovery_port = port_of(settings, "cluster.discovery-port");
-  meta.peers_port = port_of(settings, "cluster.peers-port");
+  meta.discovery_port = port_of(settings, config::kClusterDiscoveryPort);
+  meta.peers_port = port_of(settings, config::kClusterPeersPort);
   meta.remoting_port = remoting_port;
-  meta.roles = settings.list("cluster.roles");
+  meta.roles = settings.get(config::kClusterRoles);
   std::sort(meta.roles.begin(), meta.roles.end());
   meta.roles.erase(std::unique(meta.roles.begin(), meta.roles.end()), meta.roles.end());
-  meta.goaktd =
-      cluster::NodeMeta::Mark{1, admin_port(settings), {}, settings.flag("replication.enabled")};
+  meta.goaktd = cluster::NodeMeta::Mark{
+      1, admin_port(settings), {}, settings.get(config::kReplicationEnabled)};
   return meta;
 }
 
@@ -101,11 +102,11 @@ Result<JoinedCluster> join_cluster(const config::Settings& settings, const Adapt
   options.names = std::move(names);
   options.birthdate = birthdate;
   // Only the members of a distributed map may join nodes of GoAkt, which assign them partitions.
-  if (!store.map) options.store_kind = settings.text("cluster.store");
+  if (!store.map) options.store_kind = settings.get(config::kClusterStore);
   options.expects_seeds = true;
   options.server_tls = remoting.tls().server;
   options.client_tls = remoting.tls().client;
-  options.quorum = static_cast<std::size_t>(settings.number("cluster.minimum-peers-quorum"));
+  options.quorum = static_cast<std::size_t>(settings.get(config::kClusterMinimumPeersQuorum));
   options.map = store.map;
   options.resolver = store.resolver;
   options.log = log.named("cluster");
@@ -130,7 +131,7 @@ Result<JoinedCluster> join_cluster(const config::Settings& settings, const Adapt
   GOAKT_TRY(joined.membership, std::move(opened));
   GOAKT_TRY(joined.peer_finder,
             find_peers(settings, adapters, remoting.host(), log, *joined.membership));
-  GOAKT_CHECK(joined.membership->join(settings.duration("cluster.bootstrap-timeout")));
+  GOAKT_CHECK(joined.membership->join(settings.get(config::kClusterBootstrapTimeout)));
   return joined;
 }
 

@@ -8,6 +8,7 @@
 #include "goakt/cluster/names/io/actor_directory.h"
 #include "goakt/config/etcd.h"
 #include "goakt/config/keys.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/node/internal/providers.h"
 
 #include <algorithm>
@@ -18,22 +19,20 @@ namespace goakt::node {
 namespace {
 
 controlplane::Datacenter own_datacenter(const config::Settings& settings) {
-  const auto labels = settings.map("datacenter.labels");
-  return {.name = settings.text("datacenter.name"),
-          .region = settings.text("datacenter.region"),
-          .zone = settings.text("datacenter.zone"),
+  const auto labels = settings.get(config::kDatacenterLabels);
+  return {.name = settings.get(config::kDatacenterName),
+          .region = settings.get(config::kDatacenterRegion),
+          .zone = settings.get(config::kDatacenterZone),
           .labels = {labels.begin(), labels.end()}};
 }
 
 datacenter::DatacentersOptions datacenter_options(const config::Settings& settings, Logger log) {
   return {.controller = {.self = own_datacenter(settings),
-                         .heartbeat = settings.duration("datacenter.heartbeat"),
-                         .refresh = settings.duration("datacenter.cache-refresh"),
-                         .max_staleness = settings.duration("datacenter.max-staleness"),
-                         .max_backoff = settings.duration("datacenter.max-backoff"),
-                         .jitter = settings.real("datacenter.jitter")},
-          .leader_check = settings.duration("datacenter.leader-check"),
-          .fail_on_stale = settings.flag("datacenter.fail-on-stale"),
+                         .heartbeat = settings.get(config::kDatacenterHeartbeat),
+                         .refresh = settings.get(config::kDatacenterCacheRefresh),
+                         .max_staleness = settings.get(config::kDatacenterMaxStaleness),
+                         .max_backoff = settings.get(config::kDatacenterMaxStaleness)},
+          .fail_on_stale = settings.get(config::kDatacenterFailOnStale),
           .log = std::move(log)};
 }
 
@@ -57,7 +56,7 @@ datacenter::Members datacenter_members(const operations::LocalNode& node) {
 }  // namespace
 
 std::string datacenter_id(const config::Settings& settings) {
-  return settings.flag("datacenter.enabled") ? own_datacenter(settings).id() : std::string();
+  return settings.get(config::kDatacenterEnabled) ? own_datacenter(settings).id() : std::string();
 }
 
 std::shared_ptr<datacenter::Datacenters> set_up_datacenters(
@@ -72,7 +71,7 @@ std::shared_ptr<datacenter::Datacenters> set_up_datacenters(
                                                             std::move(control_plane));
     placer.datacenters = datacenters;
     placer.client = std::move(client);
-    placer.timeout = settings.duration("datacenter.request-timeout");
+    placer.timeout = settings.get(config::kDatacenterRequestTimeout);
     // ActorSystem::actor_of must report "not found" before its own timeout has elapsed.
     const Duration lookup_timeout = std::min(placer.timeout, node.ask_timeout() * 3 / 4);
     static_cast<cluster::ActorDirectory&>(*RemoteAccess(node.system()).ports().directory)
@@ -101,14 +100,15 @@ config::ReloadHook control_plane_reload(datacenter::Datacenters& datacenters,
           log = std::move(log)](const config::Settings& fresh) -> Result<config::PreparedReload> {
     // Keys that need a restart keep their values.
     config::Settings settings = current.settings();
-    bool has_changed = settings.text("datacenter.control-plane") == "etcd" &&
-                       config::etcd_connection(fresh, config::kDatacenterEtcd) !=
-                           config::etcd_connection(settings, config::kDatacenterEtcd);
+    const std::string kind = settings.get(config::kDatacenterControlPlane);
+    bool has_changed =
+        kind == "etcd" && config::etcd_connection(fresh, config::kDatacenterEtcdConnection) !=
+                              config::etcd_connection(settings, config::kDatacenterEtcdConnection);
     for (const config::Key& key : config::keys()) {
       if (!key.reload) continue;
-      if (key.name.starts_with("datacenter."))
-        has_changed = has_changed || fresh.text(key.name) != settings.text(key.name);
-      settings.copy_value(key.name, fresh);
+      if (key.name.starts_with("datacenter.") || (kind == "nats" && key.name.starts_with("nats.")))
+        has_changed = has_changed || fresh.text(key) != settings.text(key);
+      settings.copy_value(key, fresh);
     }
     if (!has_changed) return config::PreparedReload();
     const auto plane = std::make_shared<std::unique_ptr<controlplane::ControlPlane>>();

@@ -1,5 +1,7 @@
 #include "goakt/node/internal/peer_tls.h"
 
+#include "goakt/config/node_keys.h"
+
 namespace goakt::node {
 
 namespace {
@@ -18,22 +20,23 @@ Result<PeerTls> load_peer_tls(net::TlsOptions options) {
 
 net::TlsOptions tls_options(const config::Settings& settings) {
   net::TlsOptions options;
-  options.certificate = settings.text("tls.cert");
-  options.key = settings.text("tls.key");
-  options.authorities = settings.text("tls.ca");
-  options.guest_authorities = settings.text("tls.client-ca");
-  options.require_client_certificate = settings.flag("tls.client-auth");
+  options.certificate = settings.get(config::kTlsCert);
+  options.key = settings.get(config::kTlsKey);
+  options.authorities = settings.get(config::kTlsCa);
+  options.guest_authorities = settings.get(config::kTlsClientCa);
+  options.require_client_certificate = settings.get(config::kTlsClientAuth);
   return options;
 }
 
 Result<PeerTls> PeerTls::open(const config::Settings& settings) {
-  if (settings.text("tls.cert").empty()) return PeerTls();
+  if (settings.get(config::kTlsCert).empty()) return PeerTls();
   return load_peer_tls(tls_options(settings));
 }
 
 Result<config::PreparedReload> PeerTls::prepare_reload() const {
   config::PreparedReload prepared;
-  prepared.needs_restart = {"tls.cert", "tls.key", "tls.ca", "tls.client-ca", "tls.client-auth"};
+  prepared.needs_restart = {config::kTlsCert, config::kTlsKey, config::kTlsCa, config::kTlsClientCa,
+                            config::kTlsClientAuth};
   if (!server) return prepared;
   GOAKT_TRY(PeerTls fresh, load_peer_tls(options));
   prepared.apply = [tls = *this, fresh = std::move(fresh)] {

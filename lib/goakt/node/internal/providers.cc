@@ -3,6 +3,7 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/text.h"
+#include "goakt/config/node_keys.h"
 
 #include <map>
 #include <utility>
@@ -51,14 +52,14 @@ Result<std::unique_ptr<discovery::Provider>> make_provider(const std::string& na
 }  // namespace
 
 discovery::Self describe_self(const config::Settings& settings, const std::string& host) {
-  return {.system = settings.text("system.name"),
-          .address = join_host_port(host, settings.number("cluster.discovery-port"))};
+  return {.system = settings.get(config::kSystemName),
+          .address = join_host_port(host, settings.get(config::kClusterDiscoveryPort))};
 }
 
 Result<std::vector<std::unique_ptr<discovery::Provider>>> make_providers(
     const config::Settings& settings, const Adapters& adapters, const discovery::Self& self) {
   std::vector<std::unique_ptr<discovery::Provider>> providers;
-  for (const std::string& name : settings.list("discovery.providers")) {
+  for (const std::string& name : settings.get(config::kDiscoveryProviders)) {
     GOAKT_TRY(const auto* make,
               find_factory(adapters.discovery_providers, "discovery.providers", name));
     GOAKT_TRY(auto provider, make_provider(name, *make, self, settings));
@@ -69,9 +70,9 @@ Result<std::vector<std::unique_ptr<discovery::Provider>>> make_providers(
 
 Result<std::unique_ptr<controlplane::ControlPlane>> make_control_plane(
     const config::Settings& settings, const Adapters& adapters, const Logger& log) {
-  if (!settings.flag("datacenter.enabled")) return nullptr;
-  const std::string key = "datacenter.control-plane";
-  GOAKT_TRY(const auto* make, find_factory(adapters.control_planes, key, settings.text(key)));
+  if (!settings.get(config::kDatacenterEnabled)) return nullptr;
+  const auto key = config::kDatacenterControlPlane;
+  GOAKT_TRY(const auto* make, find_factory(adapters.control_planes, key.name(), settings.get(key)));
   return (*make)(settings, log);
 }
 

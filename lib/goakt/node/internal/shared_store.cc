@@ -6,6 +6,7 @@
 #include "goakt/cluster/store/io/etcd_store.h"
 #include "goakt/cluster/store/io/map_store.h"
 #include "goakt/config/etcd.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/config/remoting.h"
 #include "goakt/node/internal/peer_tls.h"
 #include "goakt/node/internal/split_brain.h"
@@ -46,30 +47,27 @@ std::unique_ptr<cluster::Store> open_etcd(const config::Settings& settings,
       .ca_file = server.ca_file, .cert_file = server.cert_file, .key_file = server.key_file};
   // Discovery has the prefix SYSTEM/, as in GoAkt. No name of a system contains a dot.
   return std::make_unique<cluster::EtcdStore>(
-      std::move(options), "goakt.registry/" + lower_case(settings.text("system.name")) + "/");
+      std::move(options), "goakt.registry/" + lower_case(settings.get(config::kSystemName)) + "/");
 }
 
 dmap::Config map_config(const config::Settings& settings) {
-  const auto number = [&](std::string_view key) {
-    return static_cast<std::size_t>(settings.number(key));
-  };
+  const auto number = [&](auto key) { return static_cast<std::size_t>(settings.get(key)); };
   dmap::Config config;
-  config.partitions = number("cluster.partition-count");
-  config.max_size = number("cluster.max-map-size");
+  config.partitions = number(config::kClusterPartitionCount);
+  config.max_size = number(config::kClusterMaxMapSize);
   config.shares_time = true;
   config.group_of = &cluster::group_of_record;
   config.goakt_version = config::goakt_version(settings);
-  config.replicas = number("cluster.replica-count");
-  config.member_quorum = number("cluster.minimum-peers-quorum");
-  config.write_quorum = number("cluster.write-quorum");
-  config.read_quorum = number("cluster.read-quorum");
-  config.push_interval = settings.duration("cluster.state-sync-interval");
-  config.balance_interval = settings.duration("cluster.balancer-interval");
-  config.bootstrap_timeout = settings.duration("cluster.bootstrap-timeout");
+  config.replicas = number(config::kClusterReplicaCount);
+  config.member_quorum = number(config::kClusterMinimumPeersQuorum);
+  config.write_quorum = number(config::kClusterWriteQuorum);
+  config.read_quorum = number(config::kClusterReadQuorum);
+  config.push_interval = settings.get(config::kClusterStateSyncInterval);
+  config.bootstrap_timeout = settings.get(config::kClusterBootstrapTimeout);
   // A member that passes a request on must not give up before the node that waits for it.
   config.call_timeout =
-      std::max<Duration>({config.call_timeout, settings.duration("cluster.read-timeout"),
-                          settings.duration("cluster.write-timeout")});
+      std::max<Duration>({config.call_timeout, settings.get(config::kClusterReadTimeout),
+                          settings.get(config::kClusterWriteTimeout)});
   return config;
 }
 
@@ -77,7 +75,7 @@ Result<std::shared_ptr<dmap::MapService>> open_map(const config::Settings& setti
                                                    const Remoting& remoting) {
   dmap::MapServiceOptions options;
   options.config = map_config(settings);
-  const auto port = static_cast<std::uint16_t>(settings.number("cluster.peers-port"));
+  const auto port = static_cast<std::uint16_t>(settings.get(config::kClusterPeersPort));
   GOAKT_TRY(options.bind, net::Endpoint::parse(remoting.host(), port));
   options.server_tls = remoting.tls().server;
   options.client_tls = remoting.tls().client;
@@ -103,7 +101,7 @@ void SharedStore::check_replica_count(const config::Settings& settings, const Lo
     copies = std::min(copies, 1 + partition.backups.size());
     owners.insert(partition.owners.front());
   }
-  const auto wanted = static_cast<std::size_t>(settings.number("cluster.replica-count"));
+  const auto wanted = static_cast<std::size_t>(settings.get(config::kClusterReplicaCount));
   if (copies <= wanted && copies >= std::min(wanted, owners.size())) return;
   log.warn("cluster.replica-count differs from that of the leader; set the same on all members",
            {{"configured", wanted},
@@ -133,7 +131,7 @@ Status SharedStore::check(const config::Settings& settings) {
 Result<SharedStore> SharedStore::open(const config::Settings& settings, const Remoting& remoting,
                                       cluster::NameOf name_of) {
   SharedStore shared;
-  const std::string& kind = settings.text("cluster.store");
+  const std::string& kind = settings.get(config::kClusterStore);
   std::shared_ptr<cluster::Store> etcd;
   if (config::does_store_use_etcd(settings)) {
     const auto credentials =
@@ -145,7 +143,7 @@ Result<SharedStore> SharedStore::open(const config::Settings& settings, const Re
   }
   if (kind == "etcd") {
     shared.store = std::make_shared<operations::MeteredStore>(etcd);
-    shared.session_ttl = settings.duration("cluster.etcd.ttl");
+    shared.session_ttl = settings.get(config::kClusterEtcdTtl);
   }
   if (kind != "map") return shared;
   GOAKT_TRY(shared.map, open_map(settings, remoting));
@@ -153,9 +151,9 @@ Result<SharedStore> SharedStore::open(const config::Settings& settings, const Re
       SystemClock::instance(), split_brain_options(settings, std::move(name_of)), std::move(etcd));
   cluster::MapStoreOptions options;
   options.check = [resolver = shared.resolver] { return resolver->check(); };
-  options.partitions = static_cast<std::size_t>(settings.number("cluster.partition-count"));
-  options.read_timeout = settings.duration("cluster.read-timeout");
-  options.write_timeout = settings.duration("cluster.write-timeout");
+  options.partitions = static_cast<std::size_t>(settings.get(config::kClusterPartitionCount));
+  options.read_timeout = settings.get(config::kClusterReadTimeout);
+  options.write_timeout = settings.get(config::kClusterWriteTimeout);
   options.goakt_version = config::goakt_version(settings);
   shared.store = std::make_shared<operations::MeteredStore>(
       std::make_shared<cluster::MapStore>(shared.map, options));

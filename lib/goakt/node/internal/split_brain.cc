@@ -4,6 +4,7 @@
 #include "goakt/actor/ports/move.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/cluster/names/io/actor_directory.h"
+#include "goakt/config/node_keys.h"
 
 #include <algorithm>
 #include <cstddef>
@@ -39,13 +40,13 @@ cluster::SplitBrainOptions split_brain_options(const config::Settings& settings,
                                                cluster::NameOf name_of) {
   using Strategy = cluster::SplitBrainStrategy;
   cluster::SplitBrainOptions options;
-  options.strategy.kind = Strategy::parse(settings.text("cluster.split-brain.strategy"))
+  options.strategy.kind = Strategy::parse(settings.get(config::kClusterSplitBrainStrategy))
                               .value_or(Strategy::Kind::keep_majority);
   if (options.strategy.kind == Strategy::Kind::static_quorum)
     options.strategy.quorum =
-        static_cast<std::size_t>(settings.number("cluster.split-brain.quorum"));
-  options.timeout = settings.duration("cluster.split-brain.timeout");
-  options.stable_after = settings.duration("cluster.split-brain.stable-after");
+        static_cast<std::size_t>(settings.get(config::kClusterSplitBrainQuorum));
+  options.timeout = settings.get(config::kClusterSplitBrainTimeout);
+  options.stable_after = settings.get(config::kClusterSplitBrainStableAfter);
   options.name_of = std::move(name_of);
   return options;
 }

@@ -9,6 +9,7 @@
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/timing.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/config/reload.h"
 #include "goakt/node/operations/internal/waiting_tells.h"
 #include "goakt/plugin/kinds.h"
@@ -166,7 +167,7 @@ OrRefusal<> Drainer::check_survivors() const {
 }
 
 std::vector<cluster::PlacedActor> Drainer::local_actors() const {
-  const bool relocates = parts_.configuration.settings().flag("system.relocation");
+  const bool relocates = parts_.configuration.settings().get(config::kSystemRelocation);
   const std::string id = parts_.membership.id();
   std::vector<cluster::PlacedActor> actors;
   for (const Pid& actor : parts_.system.actors()) {
@@ -346,7 +347,7 @@ bool Drainer::has_decided_to_leave() const {
 
 void Drainer::drain_for_shutdown(const Cause& cause) {
   const config::Settings settings = parts_.configuration.settings();
-  if (!settings.flag("shutdown.drain") || !parts_.system.is_running() ||
+  if (!settings.get(config::kShutdownDrain) || !parts_.system.is_running() ||
       parts_.membership.size() == 1)
     return;
   if (LocalActors(parts_.system).are_actors_paused() || !parts_.membership.has_quorum() ||
@@ -356,8 +357,8 @@ void Drainer::drain_for_shutdown(const Cause& cause) {
                       {{"remaining", count_movable_actors()}});
     return;
   }
-  const MoveLimits limits{.grace = settings.duration("shutdown.actor-grace"),
-                          .deadline = settings.duration("shutdown.drain-timeout")};
+  const MoveLimits limits{.grace = settings.get(config::kShutdownActorGrace),
+                          .deadline = settings.get(config::kShutdownDrainTimeout)};
   const bool has_succeeded = run_forced_drain(cause, limits);
   // If all other members stop too, there was no place for the actors.
   is_drain_incomplete_ =
@@ -411,7 +412,7 @@ void Drainer::shut_down() {
   hand_over_last_schedules();
 
   // Clients need time to finish their requests, and to fetch the result of the operation.
-  const Duration linger = parts_.configuration.settings().duration("shutdown.linger");
+  const Duration linger = parts_.configuration.settings().get(config::kShutdownLinger);
   lock.lock();
   if (was_requested || has_drained_grains || parts_.placement.is_forwarding())
     hurried_.wait_for(lock, linger, [this]() GOAKT_REQUIRES(mutex_) { return is_hurried_; });
@@ -419,7 +420,7 @@ void Drainer::shut_down() {
 
 void Drainer::finish_forwarding() {
   const bool is_quiet = parts_.mover.close(cluster::kForwardingTimeout);
-  const Duration timeout = parts_.configuration.settings().duration("shutdown.drain-timeout");
+  const Duration timeout = parts_.configuration.settings().get(config::kShutdownDrainTimeout);
   const std::uint64_t tells = await_waiting_tells(parts_, [&](std::uint64_t) {
     const bool is_running = parts_.system.is_running();
     MutexLock lock(mutex_);

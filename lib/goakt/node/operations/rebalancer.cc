@@ -9,6 +9,7 @@
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/load_query.h"
 #include "goakt/cluster/timing.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/config/reload.h"
 #include "goakt/node/operations/move_operation.h"
 #include "goakt/remote/peer_client.h"
@@ -82,7 +83,7 @@ Json transfer_json(const cluster::GrainTransfer& transfer, std::uint64_t moved,
 Rebalancer::Rebalancer(const Parts& parts, coro::Strand& strand)
     : parts_(parts),
       strand_(strand),
-      is_joining_(parts.configuration.settings().flag("cluster.rebalance-on-join")),
+      is_joining_(parts.configuration.settings().get(config::kClusterRebalanceOnJoin)),
       join_deadline_(SystemClock::instance().now() + kJoinRebalanceTimeout) {}
 
 Result<cluster::MovePlan> Rebalancer::plan(const RebalanceOptions& options) const {

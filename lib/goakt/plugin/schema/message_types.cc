@@ -1,5 +1,6 @@
 #include "goakt/plugin/schema/message_types.h"
 
+#include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"
 #include "goakt/plugin/schema/internal/descriptor_sets.h"
 #include "goakt/plugin/schema/internal/example_message.h"
@@ -133,8 +134,8 @@ std::unique_ptr<google::protobuf::Message> MessageTypes::make(const Descriptor& 
 }
 
 Result<std::shared_ptr<const MessageTypes>> load_types(const config::Settings& settings) {
-  return MessageTypes::load(settings.text("plugins.proto-dir"),
-                            !settings.is_default("plugins.proto-dir"));
+  return MessageTypes::load(settings.get(config::kPluginsProtoDir),
+                            !settings.is_default(config::kPluginsProtoDir));
 }
 
 }  // namespace goakt::schema

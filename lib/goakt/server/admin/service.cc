@@ -1,5 +1,6 @@
 #include "goakt/server/admin/service.h"
 
+#include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"
 #include "goakt/net/reactor.h"
 #include "goakt/net/tls.h"
@@ -24,6 +25,7 @@ namespace goakt::admin {
 namespace {
 
 constexpr int kPortAttempts = 100;
+constexpr std::size_t kRequestThreads = 8;
 constexpr std::size_t kTcpConnections = 64;  // in addition to one per stream
 // Concurrent requests that wait for a reply of an actor. Each occupies a thread.
 constexpr std::size_t kMaxWaits = 64;
@@ -45,7 +47,7 @@ Result<net::ServerSocket> listen_tcp(const net::Endpoint& at, bool is_default, b
 
 Service::Service(const config::Settings& settings, node::Node& node)
     : node_(node),
-      admin_metrics_(static_cast<std::size_t>(settings.number("admin.max-streams")), kMaxWaits),
+      admin_metrics_(static_cast<std::size_t>(settings.get(config::kAdminMaxStreams)), kMaxWaits),
       reactor_(std::make_shared<net::Reactor>(net::ReactorOptions{.name = "goakt-admin"})) {
   add_routes(router_, node, admin_metrics_);
   add_startup_routes(startup_routes_, node, admin_metrics_);
@@ -65,8 +67,9 @@ Result<config::PreparedReload> Service::prepare_reload(const config::Settings& f
   config::PreparedReload prepared;
   std::shared_ptr<net::TlsContext> certificates;
   // An open listener cannot change between HTTP and HTTPS.
-  if (fresh.text("admin.tls.cert").empty() != (tls_ == nullptr)) {
-    prepared.needs_restart = {"admin.tls.cert", "admin.tls.key", "admin.tls.client-ca"};
+  if (fresh.get(config::kAdminTlsCert).empty() != (tls_ == nullptr)) {
+    prepared.needs_restart = {config::kAdminTlsCert, config::kAdminTlsKey,
+                              config::kAdminTlsClientCa};
   } else if (tls_) {
     GOAKT_TRY(certificates, open_tls(fresh));
   }
@@ -87,10 +90,9 @@ Result<config::PreparedReload> Service::prepare_reload(const config::Settings& f
 Status Service::serve(net::ServerSocket listener, const config::Settings& settings) {
   HttpServer::Options options;
   options.reactor = reactor_;
-  // Streams and waiting requests occupy threads. Their numbers are limited, so that admin.threads
+  // Streams and waiting requests occupy threads. Their numbers are limited, so that kRequestThreads
   // remain for all other requests.
-  options.threads = static_cast<std::size_t>(settings.number("admin.threads")) +
-                    admin_metrics_.streams.capacity() + kMaxWaits;
+  options.threads = kRequestThreads + admin_metrics_.streams.capacity() + kMaxWaits;
   if (!listener.is_unix()) {
     options.limits.connections = kTcpConnections + admin_metrics_.streams.capacity();
     options.tls = tls_;
@@ -101,7 +103,7 @@ Status Service::serve(net::ServerSocket listener, const config::Settings& settin
   }
   // stop() waits for the workers in any case, so their responses can as well be sent.
   options.limits.stop = std::chrono::hours(24);
-  options.admit = [this, names = settings.list("admin.names")](
+  options.admit = [this, names = settings.get(config::kAdminNames)](
                       const http::server::Request& head,
                       Request& request) -> std::optional<Response> {
     const bool is_unix = request.listener == ListenerKind::socket;
@@ -137,16 +139,16 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
                                                    service->provider_.get(),
                                                    remoting != nullptr && remoting->trusts_nodes()};
   GOAKT_TRY(service->pipeline_, RequestPipeline::open(settings, dependencies));
-  if (!settings.text("admin.tls.cert").empty()) {
+  if (!settings.get(config::kAdminTlsCert).empty()) {
     GOAKT_TRY(service->tls_, open_tls(settings));
     service->admin_metrics_.set_tls(service->tls_);
   }
-  const std::string& address = settings.text("admin.listen");
-  const std::string& socket = settings.text("admin.socket");
+  const std::string& address = settings.get(config::kAdminListen);
+  const std::string& socket = settings.get(config::kAdminSocket);
   std::optional<net::ServerSocket> tcp;
   if (!address.empty()) {
     GOAKT_TRY(const net::Endpoint at, parse_listen_address(address));
-    auto listener = listen_tcp(at, settings.is_default("admin.listen"), service->moved_);
+    auto listener = listen_tcp(at, settings.is_default(config::kAdminListen), service->moved_);
     if (!listener) return unexpected(std::move(listener).error().while_doing("admin.listen"));
     tcp.emplace(*std::move(listener));
   }

@@ -1,6 +1,7 @@
 #include "goakt/server/admin/settings_check.h"
 
 #include "goakt/base/host_port.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/server/admin/pipeline/identity_provider.h"
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/common/auth/access.h"
@@ -30,40 +31,40 @@ class Checks {
   std::vector<config::Diagnostic> run() {
     const bool has_tokens = check_tokens();
     for (const std::string& text : Access::rule_problems(settings_))
-      report("admin.tls.roles", text);
+      report(config::kAdminTlsRoles, text);
     const bool has_tls = check_tls();
     check_audit_file();
     check_socket();
     const bool is_secure =
-        has_tls && (has_tokens || !settings_.text("admin.tls.client-ca").empty());
+        has_tls && (has_tokens || !settings_.get(config::kAdminTlsClientCa).empty());
     for (const std::string& text : IdentityProvider::rule_problems(settings_))
-      report("admin.jwt.roles", text);
+      report(config::kAdminJwtRoles, text);
     const bool has_provider = check_issuer(kOperatorIssuer);
-    check_listen("admin.listen", is_secure || (has_tls && has_provider),
+    check_listen(config::kAdminListen, is_secure || (has_tls && has_provider),
                  ", or the unix socket through ssh");
     const bool has_end_users = check_issuer(kEndUserIssuer);
-    check_listen("api.listen", is_secure || (has_tls && has_end_users), "");
+    check_listen(config::kApiListen, is_secure || (has_tls && has_end_users), "");
     if (has_end_users) check_no_anonymous_callers();
     check_origins();
     return std::move(findings_);
   }
 
  private:
-  void report(std::string_view key, const std::string& text) {
+  void report(config::KeyRef key, const std::string& text) {
     findings_.push_back(settings_.diagnostic(key, text));
   }
 
   // Returns true if there are tokens, also if some of them are invalid.
   bool check_tokens() {
-    const std::string& file = settings_.text("admin.token-file");
+    const std::string& file = settings_.get(config::kAdminTokenFile);
     if (file.empty()) return false;
     if (::access(file.c_str(), R_OK) != 0) return true;  // reported by config::Settings
     std::vector<std::string> problems;
     const auto tokens = scan_tokens(file, problems);
     for (std::size_t i = 0; i < std::min(problems.size(), kMaxTokenProblems); ++i)
-      report("admin.token-file", problems[i]);
+      report(config::kAdminTokenFile, problems[i]);
     if (problems.size() > kMaxTokenProblems) {
-      report("admin.token-file",
+      report(config::kAdminTokenFile,
              "and " + std::to_string(problems.size() - kMaxTokenProblems) + " more lines");
     }
     return !tokens.empty() || !problems.empty() || phase_ == CheckPhase::reload;
@@ -71,31 +72,31 @@ class Checks {
 
   // Returns true if that issuer is configured.
   bool check_issuer(const IssuerSettings& names) {
-    if (settings_.text(names.jwks).empty()) return false;
+    if (settings_.get(names.jwks).empty()) return false;
     if (const Status valid = server::Issuer::check(settings_, names); !valid)
       report(names.jwks, valid.error().message());
     return true;
   }
 
   void check_no_anonymous_callers() {
-    constexpr std::string_view kKey = "api.loopback-role";
-    if (!settings_.is_default(kKey) && settings_.text(kKey) != "none")
-      report(kKey,
+    if (!settings_.is_default(config::kApiLoopbackRole) &&
+        settings_.get(config::kApiLoopbackRole) != "none")
+      report(config::kApiLoopbackRole,
              "must be none with api.jwt.jwks, because end users behind a proxy could omit their "
              "tokens; give services a token with `goaktd token new --role caller`");
   }
 
   void check_origins() {
-    for (const std::string& origin : settings_.list("api.allowed-origins"))
+    for (const std::string& origin : settings_.get(config::kApiAllowedOrigins))
       if (!is_origin_pattern(origin))
-        report("api.allowed-origins",
+        report(config::kApiAllowedOrigins,
                "\"" + origin + "\" is neither * nor an origin such as https://shop.example");
   }
 
   bool check_tls() {
-    const bool has_certificate = !settings_.text("admin.tls.cert").empty();
+    const bool has_certificate = !settings_.get(config::kAdminTlsCert).empty();
     // Missing and unreadable files are reported by config::Settings.
-    if (!has_certificate || settings_.text("admin.tls.key").empty()) return has_certificate;
+    if (!has_certificate || settings_.get(config::kAdminTlsKey).empty()) return has_certificate;
     for (const auto& [key, text] : tls_problems(settings_))
       if (::access(settings_.text(key).c_str(), R_OK) == 0) report(key, text);
     return true;
@@ -103,26 +104,27 @@ class Checks {
 
   // Does not create the file.
   void check_audit_file() {
-    const std::string& file = settings_.text("admin.audit-file");
+    const std::string& file = settings_.get(config::kAdminAuditFile);
     if (file.empty()) return;
     std::error_code error;
     if (fs::is_directory(file, error))
-      return report("admin.audit-file", "\"" + file + "\" is a directory, not a file");
+      return report(config::kAdminAuditFile, "\"" + file + "\" is a directory, not a file");
     const bool exists = fs::exists(file, error);
     const fs::path folder = fs::path(file).parent_path();
     const std::string what = exists ? file : folder.empty() ? "." : folder.string();
     if (::access(what.c_str(), exists ? W_OK : W_OK | X_OK) != 0)
-      report("admin.audit-file", "\"" + file + "\" cannot be written: " + std::strerror(errno));
+      report(config::kAdminAuditFile,
+             "\"" + file + "\" cannot be written: " + std::strerror(errno));
   }
 
   void check_socket() {
-    const std::string& socket = settings_.text("admin.socket");
+    const std::string& socket = settings_.get(config::kAdminSocket);
     if (socket.empty()) return;
     const Status usable = net::check_socket_path(socket == "auto" ? default_socket_path() : socket);
-    if (!usable) report("admin.socket", usable.error().message());
+    if (!usable) report(config::kAdminSocket, usable.error().message());
   }
 
-  void check_listen(std::string_view key, bool is_secure, const char* alternative) {
+  void check_listen(config::KeyRef key, bool is_secure, const char* alternative) {
     const std::string& listen = settings_.text(key);
     if (listen.empty()) return;
     const auto at = parse_listen_address(listen);

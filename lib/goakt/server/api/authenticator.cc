@@ -1,6 +1,7 @@
 #include "goakt/server/api/authenticator.h"
 
 #include "goakt/base/metrics/exposition.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/operations/health.h"
 #include "goakt/server/common/auth/cors.h"
@@ -16,8 +17,8 @@ using server::ProblemDetails;
 
 namespace {
 
-RateLimit rate_limit_of(const config::Settings& settings, std::string_view key) {
-  const auto rate = static_cast<double>(settings.number(key));
+RateLimit rate_limit_of(const config::Settings& settings, config::NumberKey key) {
+  const auto rate = static_cast<double>(settings.get(key));
   return {rate, rate, SystemClock::instance()};
 }
 
@@ -39,18 +40,18 @@ Authenticator::Authenticator(const config::Settings& settings, const operations:
                              Logger log)
     : health_(health),
       log_(std::move(log)),
-      names_(settings.list("admin.names")),
-      is_tls_(!settings.text("admin.tls.cert").empty()),
-      origins_(settings.list("api.allowed-origins")),
-      service_rate_(rate_limit_of(settings, "api.rate")),
-      user_rate_(rate_limit_of(settings, "api.jwt.rate")),
-      user_places_(static_cast<std::size_t>(settings.number("api.jwt.max-open"))) {}
+      names_(settings.get(config::kAdminNames)),
+      is_tls_(!settings.get(config::kAdminTlsCert).empty()),
+      origins_(settings.get(config::kApiAllowedOrigins)),
+      service_rate_(rate_limit_of(settings, config::kApiRate)),
+      user_rate_(rate_limit_of(settings, config::kApiJwtRate)),
+      user_places_(static_cast<std::size_t>(settings.get(config::kApiJwtMaxOpen))) {}
 
 Result<std::unique_ptr<Authenticator>> Authenticator::open(const config::Settings& settings,
                                                            operations::Health& health, Logger log) {
   std::unique_ptr<Authenticator> self(new Authenticator(settings, health, log));
   GOAKT_TRY(self->access_, server::Access::open(settings));
-  if (!settings.text("api.jwt.jwks").empty()) {
+  if (!settings.get(config::kApiJwtJwks).empty()) {
     const auto note = [&health](const std::string& error) { health.api_jwks_error.set(error); };
     GOAKT_TRY(self->issuer_,
               server::Issuer::open(settings, server::kEndUserIssuer, std::move(log), note));
@@ -61,7 +62,7 @@ Result<std::unique_ptr<Authenticator>> Authenticator::open(const config::Setting
 
 // End users who come through a proxy on this machine must not gain by omitting their token.
 bool Authenticator::trusts_loopback(const config::Settings& settings) const {
-  return !issuer_ && settings.text("api.loopback-role") == "caller";
+  return !issuer_ && settings.get(config::kApiLoopbackRole) == "caller";
 }
 
 void Authenticator::set_loopback(bool is_trusted) {
@@ -76,10 +77,10 @@ Result<std::function<void()>> Authenticator::prepare_reload(const config::Settin
     GOAKT_TRY(apply_keys, issuer_->prepare_reload());
   }
   return [this, apply_access, apply_keys, trusts = trusts_loopback(fresh),
-          origins = fresh.list("api.allowed-origins"),
-          service_rate = static_cast<double>(fresh.number("api.rate")),
-          user_rate = static_cast<double>(fresh.number("api.jwt.rate")),
-          places = static_cast<std::size_t>(fresh.number("api.jwt.max-open"))] {
+          origins = fresh.get(config::kApiAllowedOrigins),
+          service_rate = static_cast<double>(fresh.get(config::kApiRate)),
+          user_rate = static_cast<double>(fresh.get(config::kApiJwtRate)),
+          places = static_cast<std::size_t>(fresh.get(config::kApiJwtMaxOpen))] {
     apply_access();
     if (apply_keys) apply_keys();
     set_loopback(trusts);

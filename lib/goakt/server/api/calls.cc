@@ -4,6 +4,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/base/limits.h"
 #include "goakt/base/names.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/plugin/kinds.h"
@@ -188,10 +189,10 @@ Calls::Calls(const operations::LocalNode& node, const schema::CurrentTypes& type
     : node_(node),
       types_(types),
       runtime_(node.system()),
-      max_calls_(static_cast<std::size_t>(settings.number("api.max-calls"))),
-      max_body_(static_cast<std::size_t>(settings.number("api.max-body"))),
+      max_calls_(static_cast<std::size_t>(settings.get(config::kApiMaxCalls))),
+      max_body_(static_cast<std::size_t>(settings.get(config::kApiMaxBody))),
       max_user_body_(
-          std::min(max_body_, static_cast<std::size_t>(settings.number("api.jwt.max-body")))),
+          std::min(max_body_, static_cast<std::size_t>(settings.get(config::kApiJwtMaxBody)))),
       remote_kinds_(std::make_shared<server::KindCache>(node)) {}
 
 std::size_t Calls::max_body_of(const server::Request& request) const {

@@ -2,6 +2,7 @@
 
 #include "goakt/base/metrics/exposition.h"
 #include "goakt/base/uuid.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/net/listener.h"
 #include "goakt/net/tls.h"
 #include "goakt/node/node.h"
@@ -29,8 +30,8 @@ server::HttpServer::Options server_options(const config::Settings& settings) {
   server::HttpServer::Options options;
   // Only the readiness and the OpenAPI document need a worker.
   options.threads = 1;
-  options.limits.connections = static_cast<std::size_t>(settings.number("api.max-connections"));
-  options.limits.body = static_cast<std::size_t>(settings.number("api.max-body"));
+  options.limits.connections = static_cast<std::size_t>(settings.get(config::kApiMaxConnections));
+  options.limits.body = static_cast<std::size_t>(settings.get(config::kApiMaxBody));
   options.body_hint = "api.max-body sets the limit, and api.jwt.max-body that of end users";
   options.limits.unfinished = std::max(options.limits.unfinished, 2 * options.limits.body);
   options.limits.stop = Calls::kMaxTimeout + options.limits.write;
@@ -40,7 +41,7 @@ server::HttpServer::Options server_options(const config::Settings& settings) {
 // A stream keeps its connection, so an eighth of the connections is left for calls.
 std::size_t max_streams(const config::Settings& settings) {
   const std::size_t connections =
-      net::connection_limit(static_cast<std::size_t>(settings.number("api.max-connections")));
+      net::connection_limit(static_cast<std::size_t>(settings.get(config::kApiMaxConnections)));
   return connections - connections / 8;
 }
 
@@ -87,13 +88,13 @@ Service::~Service() {
 
 Result<std::unique_ptr<Service>> Service::listen(const config::Settings& settings,
                                                  node::Node& node) {
-  if (settings.text("api.listen").empty()) return nullptr;
+  if (settings.get(config::kApiListen).empty()) return nullptr;
   std::unique_ptr<Service> service(new Service(settings, node));
   GOAKT_TRY(service->authenticator_, Authenticator::open(settings, node.health(), service->log_));
-  if (!settings.text("admin.tls.cert").empty()) {
+  if (!settings.get(config::kAdminTlsCert).empty()) {
     GOAKT_TRY(service->tls_, server::open_tls(settings));
   }
-  GOAKT_TRY(const net::Endpoint at, server::parse_listen_address(settings.text("api.listen")));
+  GOAKT_TRY(const net::Endpoint at, server::parse_listen_address(settings.get(config::kApiListen)));
   auto socket = net::ServerSocket::tcp(at);
   if (!socket) return unexpected(std::move(socket).error().while_doing("api.listen"));
   server::HttpServer::Options options = server_options(settings);
@@ -120,7 +121,7 @@ void Service::stop() {
 Result<config::PreparedReload> Service::prepare_reload(const config::Settings& fresh) {
   // The admin API reports that TLS cannot be turned on or off without a restart.
   std::shared_ptr<net::TlsContext> certificates;
-  if (tls_ && !fresh.text("admin.tls.cert").empty()) {
+  if (tls_ && !fresh.get(config::kAdminTlsCert).empty()) {
     GOAKT_TRY(certificates, server::open_tls(fresh));
   }
   GOAKT_TRY(auto apply_access, authenticator_->prepare_reload(fresh));

@@ -1,5 +1,6 @@
 #include "goakt/server/common/tls.h"
 
+#include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"
 #include "goakt/net/tls.h"
 
@@ -9,22 +10,22 @@ namespace {
 
 net::TlsOptions tls_options(const config::Settings& settings) {
   net::TlsOptions options;
-  options.certificate = settings.text("admin.tls.cert");
-  options.key = settings.text("admin.tls.key");
-  options.authorities = settings.text("admin.tls.client-ca");
+  options.certificate = settings.get(config::kAdminTlsCert);
+  options.key = settings.get(config::kAdminTlsKey);
+  options.authorities = settings.get(config::kAdminTlsClientCa);
   options.require_client_certificate = false;
   return options;
 }
 
-const char* key_of(net::TlsProblem::Source source) {
-  if (source == net::TlsProblem::Source::key) return "admin.tls.key";
-  if (source == net::TlsProblem::Source::authorities) return "admin.tls.client-ca";
-  return "admin.tls.cert";
+config::TextKey key_of(net::TlsProblem::Source source) {
+  if (source == net::TlsProblem::Source::key) return config::kAdminTlsKey;
+  if (source == net::TlsProblem::Source::authorities) return config::kAdminTlsClientCa;
+  return config::kAdminTlsCert;
 }
 
-std::vector<std::pair<std::string, std::string>> by_key(
+std::vector<std::pair<config::TextKey, std::string>> by_key(
     const std::vector<net::TlsProblem>& problems) {
-  std::vector<std::pair<std::string, std::string>> texts;
+  std::vector<std::pair<config::TextKey, std::string>> texts;
   for (const net::TlsProblem& problem : problems)
     texts.emplace_back(key_of(problem.source),
                        (problem.file.empty() ? "" : problem.file + ": ") + problem.reason);
@@ -33,12 +34,14 @@ std::vector<std::pair<std::string, std::string>> by_key(
 
 }  // namespace
 
-std::vector<std::pair<std::string, std::string>> tls_problems(const config::Settings& settings) {
+std::vector<std::pair<config::TextKey, std::string>> tls_problems(
+    const config::Settings& settings) {
   return by_key(net::TlsContext::server_problems(tls_options(settings)));
 }
 
-std::vector<std::pair<std::string, std::string>> tls_warnings(const config::Settings& settings) {
-  if (settings.text("admin.tls.cert").empty()) return {};
+std::vector<std::pair<config::TextKey, std::string>> tls_warnings(
+    const config::Settings& settings) {
+  if (settings.get(config::kAdminTlsCert).empty()) return {};
   return by_key(net::TlsContext::server_warnings(tls_options(settings)));
 }
 
@@ -46,7 +49,7 @@ Result<std::shared_ptr<net::TlsContext>> open_tls(const config::Settings& settin
   // Checked first, because these errors name the setting.
   if (const auto problems = tls_problems(settings); !problems.empty())
     return fail(ErrorCode::invalid_tls_configuration,
-                problems.front().first + ": " + problems.front().second);
+                problems.front().first.name() + ": " + problems.front().second);
   return net::TlsContext::server(tls_options(settings));
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/result.h"
+#include "goakt/config/keys.h"
 
 #include <memory>
 #include <string>
@@ -20,11 +21,11 @@ class TlsContext;
 namespace goakt::server {
 
 // Returns the settings whose files cannot be used, each with the reason.
-std::vector<std::pair<std::string, std::string>> tls_problems(const config::Settings& settings);
+std::vector<std::pair<config::TextKey, std::string>> tls_problems(const config::Settings& settings);
 
 // Returns the settings whose certificates are accepted by this node but not by its clients, each
 // with the reason.
-std::vector<std::pair<std::string, std::string>> tls_warnings(const config::Settings& settings);
+std::vector<std::pair<config::TextKey, std::string>> tls_warnings(const config::Settings& settings);
 
 // Loads the certificates. Error: invalid_tls_configuration, with the first problem.
 [[nodiscard]] Result<std::shared_ptr<net::TlsContext>> open_tls(const config::Settings& settings);

@@ -3,6 +3,8 @@
 #include "goakt/base/text.h"
 #include "goakt/config/file.h"
 #include "goakt/config/keys.h"
+#include "goakt/config/node_keys.h"
+#include "goakt/config/removed_keys.h"
 #include "goakt/node/settings_check.h"
 #include "goakt/plugin/application.h"
 #include "goakt/server/common/listen_address.h"
@@ -47,8 +49,8 @@ std::string value_placeholder(const config::Key& key) {
 }
 
 // Returns the default port of a key, shifted for node N of --dev.
-int dev_port(std::string_view key, int number) {
-  return std::stoi(std::string(config::find_key(key)->default_value)) + 100 * number;
+std::int64_t dev_port(config::NumberKey key, int number) {
+  return config::Settings().get(key) + 100 * number;
 }
 
 std::filesystem::path dev_directory(const std::string& name) {
@@ -62,14 +64,15 @@ std::filesystem::path dev_directory(const std::string& name) {
 void add_dev_cluster(int number, CommandLine& line) {
   line.presets.emplace_back("state.sqlite.path", dev_directory("dev") / "state.db");
   line.presets.emplace_back("remoting.trust-loopback", "true");
-  for (const char* port : {"remoting.port", "cluster.discovery-port", "cluster.peers-port"})
-    line.presets.emplace_back(port, std::to_string(dev_port(port, number)));
+  for (const auto port :
+       {config::kRemotingPort, config::kClusterDiscoveryPort, config::kClusterPeersPort})
+    line.presets.emplace_back(port.name(), std::to_string(dev_port(port, number)));
   const auto is_seeds = [](const auto& one) { return one.first == "discovery.static.hosts"; };
   if (std::any_of(line.flags.begin(), line.flags.end(), is_seeds)) return;
   for (int member = 1; member <= kDevSeeds; ++member)
     line.presets.emplace_back(
         "discovery.static.hosts",
-        "127.0.0.1:" + std::to_string(dev_port("cluster.discovery-port", member)));
+        "127.0.0.1:" + std::to_string(dev_port(config::kClusterDiscoveryPort, member)));
 }
 
 // Adds the settings of --dev N: a name, addresses and directories that no other node on this
@@ -108,6 +111,10 @@ std::string describe_extra_arguments(const std::vector<std::string>& words,
     const std::string word = is_flag ? argument.substr(0, argument.find('=')) : argument;
     const bool needs_value = is_flag && word == argument && word.find('.') != word.npos;
     if (std::exchange(is_value, needs_value) && !is_flag) continue;
+    if (const auto removed = config::removal_notice(word.starts_with("--") ? word.substr(2) : "")) {
+      text += "goaktd: " + word + " " + *removed + "\n";
+      continue;
+    }
     std::string near = nearest(word, is_flag ? flags : commands);
     if (near.empty() && word.starts_with("--"))
       if (const std::string key = keys.nearest(word.substr(2)); !key.empty()) near = "--" + key;

@@ -3,6 +3,7 @@
 #include "goakt/base/thread_role.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/config/data_directory.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/crash_log_store.h"
 #include "goakt/node/node.h"
@@ -111,9 +112,9 @@ const char* signal_of(StopCause cause) {
 
 // Returns nothing if the node keeps running without a quorum.
 std::optional<QuorumLoss> watch_quorum(const config::Settings& settings) {
-  constexpr std::string_view kKey = "shutdown.exit-on-quorum-loss";
-  if (!settings.flag("cluster.enabled") || settings.text(kKey) == "never") return std::nullopt;
-  return QuorumLoss(settings.duration(kKey));
+  constexpr auto kKey = config::kShutdownExitOnQuorumLoss;
+  if (!settings.get(config::kClusterEnabled) || settings.text(kKey) == "never") return std::nullopt;
+  return QuorumLoss(settings.get(kKey));
 }
 
 // Handles signals until the node should stop.
@@ -337,7 +338,7 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
   const Signals signals;
   const auto log = NodeLog::open(settings);
   if (!log) return report_error(kIo, log.error(), &settings);
-  handle_fatal_signals(log->format, settings.text("log.file"));
+  handle_fatal_signals(log->format, settings.get(config::kLogFile));
   // libprotobuf prints a line for each string that is not valid UTF-8, which a peer could use to
   // flood standard error. The callers of its parsers report errors themselves, at a limited rate.
   google::protobuf::SetLogHandler(nullptr);
@@ -386,7 +387,7 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
   if (const auto exit = start_actors(running, actors)) return *exit;
   (*admin)->open();
   if (*api) (*api)->open();
-  announce(**node, **admin, api->get(), settings.text("system.name"), log->logger, begin);
+  announce(**node, **admin, api->get(), settings.get(config::kSystemName), log->logger, begin);
   manager.ready("running");
   (*node)->crashes().note_ready();
 

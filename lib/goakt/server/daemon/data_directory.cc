@@ -1,5 +1,7 @@
 #include "goakt/server/daemon/data_directory.h"
 
+#include "goakt/config/node_keys.h"
+
 #include <cerrno>
 #include <cstring>
 #include <fcntl.h>
@@ -35,7 +37,7 @@ bool DirectoryLock::try_lock() const {
 }
 
 Result<DirectoryLock> make_data_directory(const config::Settings& settings) {
-  const std::string& path = settings.text("data.dir");
+  const std::string& path = settings.get(config::kDataDir);
   if (path == "auto") return DirectoryLock();
   GOAKT_CHECK(prepare_data_directory(path));
   DirectoryLock lock(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
@@ -49,7 +51,7 @@ Result<DirectoryLock> make_data_directory(const config::Settings& settings) {
 }
 
 Status check_data_directory(const config::Settings& settings) {
-  const std::string& path = settings.text("data.dir");
+  const std::string& path = settings.get(config::kDataDir);
   if (path == "auto") return {};
   // Missing directories would be created in the nearest parent that exists.
   std::error_code error;

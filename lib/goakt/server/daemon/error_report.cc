@@ -13,8 +13,9 @@ namespace {
 // Adds the location of the value to a message such as "admin.listen: ...".
 std::string with_location(std::string message, const config::Settings& settings) {
   const std::string name = message.substr(0, message.find(':'));
-  if (settings.keys().find(name) == nullptr || settings.location(name).empty()) return message;
-  const std::string& location = settings.location(name);
+  const config::Key* const key = settings.keys().find(name);
+  if (key == nullptr || settings.location(*key).empty()) return message;
+  const std::string& location = settings.location(*key);
   // The location "--admin.listen" replaces the name of the key, others precede it.
   if (location == "--" + name) return location + message.substr(name.size());
   return location + ": " + message;

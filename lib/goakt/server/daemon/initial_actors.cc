@@ -3,6 +3,7 @@
 #include "goakt/base/text.h"
 #include "goakt/cluster/members/node_meta.h"
 #include "goakt/config/actors.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/node/operations/lookup.h"
 #include "goakt/plugin/application.h"
 #include "goakt/server/admin/resources/spawn_body.h"
@@ -51,7 +52,9 @@ Status check_initial_grain(const SpawnRequest& grain, const Json& entry) {
 class ActorStarter {
  public:
   ActorStarter(node::Node& node, const Logger& log)
-      : node_(node), log_(log), is_clustered_(node.reloader().settings().flag("cluster.enabled")) {}
+      : node_(node),
+        log_(log),
+        is_clustered_(node.reloader().settings().get(config::kClusterEnabled)) {}
 
   Status start(const SpawnRequest& actor) {
     if (const GrainOptions* const options = grain_options_of(actor, node_.local().kinds()))
@@ -112,7 +115,7 @@ class ActorStarter {
 
   bool has_role(const std::string& role) const {
     return !is_clustered_ ||
-           cluster::has_role(node_.reloader().settings().list("cluster.roles"), role);
+           cluster::has_role(node_.reloader().settings().get(config::kClusterRoles), role);
   }
 
   void skip(const std::string& name, const std::string& reason) {
@@ -130,7 +133,7 @@ class ActorStarter {
 
 InitialActors read_initial_actors(const config::Settings& settings, const Kinds& kinds) {
   InitialActors actors;
-  for (const std::string& request : config::spawn_requests(settings.text("actors"))) {
+  for (const std::string& request : config::spawn_requests(settings.text(config::kActors))) {
     const auto json = Json::parse(request);
     if (!json) continue;  // spawn_requests() returns valid JSON.
     server::Fields fields(*json);

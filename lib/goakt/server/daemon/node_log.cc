@@ -1,5 +1,6 @@
 #include "goakt/server/daemon/node_log.h"
 
+#include "goakt/config/node_keys.h"
 #include "goakt/node/telemetry/stacks.h"
 
 #include <unistd.h>
@@ -11,17 +12,17 @@ bool on_terminal() {
 }
 
 Result<NodeLog> NodeLog::open(const config::Settings& settings) {
-  const std::string& format = settings.text("log.format");
+  const std::string& format = settings.get(config::kLogFormat);
   LogOutput::Options options;
   options.format =
       format == "text" || (format == "auto" && on_terminal()) ? LogFormat::text : LogFormat::json;
-  options.file = settings.text("log.file");
-  options.max_size = static_cast<std::uint64_t>(settings.number("log.max-size"));
-  options.keep = static_cast<unsigned>(settings.number("log.keep"));
+  options.file = settings.get(config::kLogFile);
+  options.max_size = static_cast<std::uint64_t>(settings.get(config::kLogMaxSize));
+  options.keep = static_cast<unsigned>(settings.get(config::kLogKeep));
   auto output = LogOutput::open(options);
   if (!output) return unexpected(std::move(output).error().while_doing("log.file"));
   LogOptions levels;
-  levels.level = parse_log_level(settings.text("log.level")).value_or(LogLevel::info);
+  levels.level = parse_log_level(settings.get(config::kLogLevel)).value_or(LogLevel::info);
   auto lines = std::make_shared<telemetry::LogRing>(*output);
   NodeLog log{*std::move(output), lines, Logger(lines, levels), options.format};
   log.set_levels(settings, settings);
@@ -29,14 +30,15 @@ Result<NodeLog> NodeLog::open(const config::Settings& settings) {
 }
 
 Status NodeLog::check(const config::Settings& settings) {
-  Status usable = LogOutput::check(settings.text("log.file"));
+  Status usable = LogOutput::check(settings.get(config::kLogFile));
   if (usable) return {};
   return unexpected(std::move(usable).error().while_doing("log.file"));
 }
 
 void NodeLog::set_levels(const config::Settings& before, const config::Settings& now) const {
-  for (const auto& [name, level] : before.map("log.levels")) logger.set_level(name, std::nullopt);
-  for (const auto& [name, level] : now.map("log.levels"))
+  for (const auto& [name, level] : before.get(config::kLogLevels))
+    logger.set_level(name, std::nullopt);
+  for (const auto& [name, level] : now.get(config::kLogLevels))
     logger.set_level(name, parse_log_level(level));
 }
 

@@ -1,5 +1,6 @@
 #include "goakt/server/daemon/registration.h"
 
+#include "goakt/config/node_keys.h"
 #include "goakt/plugin/plugin.h"
 #include "goakt/server/daemon/plugin_loader.h"
 
@@ -20,9 +21,9 @@ Status register_with(Kinds& kinds, const std::string& name, const Registrar& reg
 // With demo.kinds = "auto", a configuration file or a program of its own means that the node is not
 // just being tried out.
 bool has_demo_kinds(const config::Settings& settings, const Program& program) {
-  if (settings.text("demo.kinds") != "auto") return settings.flag("demo.kinds");
+  if (settings.get(config::kDemoKinds) != "auto") return settings.get(config::kDemoKinds) == "true";
   for (const config::Key& key : config::keys())
-    if (settings.origin(key.name) == config::Origin::file) return false;
+    if (settings.origin(key) == config::Origin::file) return false;
   return !program.body;
 }
 
@@ -42,8 +43,8 @@ Result<Kinds> register_kinds(const CommandLine& line, const Program& program) {
   GOAKT_CHECK(register_with(kinds, program.name, program.body));
   if (has_demo_kinds(settings, program))
     GOAKT_CHECK(register_with(kinds, "demo", line.is_dev ? program.dev_kinds : program.demo_kinds));
-  for (const std::string& name : settings.list("plugins.load"))
-    GOAKT_CHECK(load_plugin(plugin_path(name, settings.text("plugins.dir")), kinds));
+  for (const std::string& name : settings.get(config::kPluginsLoad))
+    GOAKT_CHECK(load_plugin(plugin_path(name, settings.get(config::kPluginsDir)), kinds));
   return kinds;
 }
 

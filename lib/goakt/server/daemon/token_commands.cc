@@ -1,6 +1,7 @@
 #include "goakt/server/daemon/token_commands.h"
 
 #include "goakt/base/text.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/server/daemon/error_report.h"
 #include "goakt/server/daemon/exit_codes.h"
 #include "goakt/server/daemon/token_file.h"
@@ -66,7 +67,7 @@ int run_token_command(const CommandLine& line) {
   sources.check_files = false;  // The token file may not exist yet.
   const auto settings = config::Settings::load(sources);
   if (!settings) return report_error(settings_exit(settings.error()), settings.error());
-  if (settings->text("admin.token-file").empty()) {
+  if (settings->get(config::kAdminTokenFile).empty()) {
     const Error error = Error(ErrorCode::invalid_argument, "admin.token-file is not set")
                             .with_hint(
                                 "set it in the configuration, or use goaktd "
@@ -74,7 +75,7 @@ int run_token_command(const CommandLine& line) {
                                 line.command);
     return report_error(kConfiguration, error);
   }
-  TokenFile file(settings->text("admin.token-file"));
+  TokenFile file(settings->get(config::kAdminTokenFile));
   if (line.command == "token new") return make(line, *settings, file);
   if (line.command == "token list") return list(*settings, file);
   return revoke(line, *settings, file);

@@ -9,6 +9,7 @@
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
 #include "goakt/cluster/timing.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/cluster_services.h"
@@ -140,7 +141,7 @@ Status Process::create_system() {
       if (is_up()) report(actor, error);
     };
     ClusterPorts ports = node::cluster_ports(node::ClusterMode::registry, kinds_);
-    GOAKT_TRY(auto system, RemoteAccess::create_system(settings_.text("system.name"),
+    GOAKT_TRY(auto system, RemoteAccess::create_system(settings_.get(config::kSystemName),
                                                        std::move(of_kit), std::move(ports)));
     services_ = std::make_unique<node::ClusterServices>(
         *system, kinds_, settings_, birthdate_, log_,
@@ -160,8 +161,8 @@ Status Process::create_system() {
 }
 
 void Process::open_remoting() {
-  sockets_ = std::make_shared<Sockets>(site_.world, site_.listeners, machine_,
-                                       settings_.duration("remoting.dial-timeout"));
+  constexpr auto kDialTimeout = std::chrono::seconds(5);  // as with real sockets
+  sockets_ = std::make_shared<Sockets>(site_.world, site_.listeners, machine_, kDialTimeout);
   remote::ClientOptions client = node::client_options(settings_);
   client.serializers = kinds_.serializers();
   client_ = std::make_shared<remote::Client>(kit_->system(), sockets_, client);
@@ -180,7 +181,7 @@ Status Process::join() {
   const cluster::NodeMeta& self = services_->self();
   site_.running[machine_] = {
       .id = self.peers_address(), .since = birthdate_, .node = self, .birthdate = birthdate_};
-  const auto quorum = static_cast<std::size_t>(settings_.number("cluster.minimum-peers-quorum"));
+  const auto quorum = static_cast<std::size_t>(settings_.get(config::kClusterMinimumPeersQuorum));
   members_ = std::make_shared<Members>(site_.world, site_.running, machine_, quorum);
   update_members();
   const Executor executor = std::bind_front(&Process::post, this);
@@ -188,7 +189,7 @@ Status Process::join() {
   GOAKT_CHECK(services_->open({.members = members_,
                                .client = client_,
                                .store = site_.servers.connect_store(to_servers_),
-                               .session_ttl = settings_.duration("cluster.etcd.ttl"),
+                               .session_ttl = settings_.get(config::kClusterEtcdTtl),
                                .control = executor,
                                .bulk = executor}));
   services_->start_placement();
@@ -253,13 +254,13 @@ void Process::drain() {
   };
   const GrainAccess grains(kit_->system());
   const auto& clock = site_.world.clock();
-  const TimePoint deadline = clock.now() + settings_.duration("shutdown.drain-timeout");
+  const TimePoint deadline = clock.now() + settings_.get(config::kShutdownDrainTimeout);
   if (std::ranges::count(placement.others(), cluster::NodeState::active,
                          &cluster::MemberStatus::state) == 0)
     return;
   enter(cluster::NodeState::draining);
   while (grains.count() != 0 && clock.now() < deadline) {
-    placement.evacuate_some_grains(settings_.duration("shutdown.actor-grace"));
+    placement.evacuate_some_grains(settings_.get(config::kShutdownActorGrace));
     wait(cluster::kEvacuationInterval);
   }
   stream_refs::drain_endpoints(kit_->system());

@@ -72,11 +72,9 @@ struct Bare {
   }
 
   ScratchFolder folder;
-  const config::Settings settings =
-      must(config::Settings::load(config::Sources{.flags = {{"admin.listen", ""},
-                                                            {"admin.socket", folder / "admin.sock"},
-                                                            {"system.system-threads", "1"}},
-                                                  .check_files = false}));
+  const config::Settings settings = must(config::Settings::load(
+      config::Sources{.flags = {{"admin.listen", ""}, {"admin.socket", folder / "admin.sock"}},
+                      .check_files = false}));
   const std::unique_ptr<node::Node> node;
   const std::unique_ptr<Service> service;
 };

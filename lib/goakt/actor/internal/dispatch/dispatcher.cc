@@ -31,10 +31,6 @@ Result<ThreadPool> Dispatcher::find_pool(std::string_view name) const {
           .with_hint("add it to the setting system.dispatchers, or to SystemOptions::dispatchers"));
 }
 
-void Dispatcher::set_system_threads(std::size_t threads) {
-  if (threads != system_->size()) system_ = std::make_unique<WorkerPool>(threads, false);
-}
-
 void Dispatcher::start() {
   if (seeded_) return;
   normal_->start();

@@ -36,9 +36,6 @@ class Dispatcher {
 
   explicit Dispatcher(const Options& options);
 
-  // Call before start() only.
-  void set_system_threads(std::size_t threads);
-
   void start();
   // Returns false if a thread has not returned from a handler by the deadline (WorkerPool::stop).
   bool stop(std::chrono::steady_clock::time_point deadline);

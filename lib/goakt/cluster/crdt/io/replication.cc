@@ -11,6 +11,7 @@
 #include "goakt/cluster/crdt/io/replicator_finder.h"
 #include "goakt/cluster/crdt/replica.h"
 #include "goakt/cluster/members/io/membership.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
 
@@ -299,14 +300,14 @@ class ReplicatorActor final : public Actor {
 };
 
 std::size_t max_frame_of(const config::Settings& settings) {
-  return static_cast<std::size_t>(settings.number("remoting.max-frame-size"));
+  return static_cast<std::size_t>(settings.get(config::kRemotingMaxFrameSize));
 }
 
 }  // namespace
 
 void configure_store(ActorSystem& system, const config::Settings& settings) {
   core::StoreOptions options;
-  options.tombstone_ttl = settings.duration("replication.tombstone-ttl");
+  options.tombstone_ttl = settings.get(config::kReplicationTombstoneTtl);
   // A merged value, which may be four times as large, then fills half a frame.
   options.max_value_size = max_frame_of(settings) / 8;
   Replica::of(system, options);
@@ -315,14 +316,14 @@ void configure_store(ActorSystem& system, const config::Settings& settings) {
 void start_replicator(ActorSystem& system, const config::Settings& settings,
                       std::weak_ptr<remote::Client> client) {
   Replica& replica = Replica::of(system);
-  replica.is_disabled = !settings.flag("replication.enabled");
+  replica.is_disabled = !settings.get(config::kReplicationEnabled);
   if (replica.is_disabled) return;
   const core::ReplicatorOptions options{
       .address = replica.runtime.prefix() + std::string(names::kReplicator),
-      .datacenter = {settings.text("datacenter.name"), settings.text("datacenter.region"),
-                     settings.text("datacenter.zone")},
-      .anti_entropy_interval = settings.duration("replication.anti-entropy-interval"),
-      .datacenter_interval = settings.duration("replication.datacenter-interval"),
+      .datacenter = {settings.get(config::kDatacenterName), settings.get(config::kDatacenterRegion),
+                     settings.get(config::kDatacenterZone)},
+      .anti_entropy_interval = settings.get(config::kReplicationAntiEntropyInterval),
+      .datacenter_interval = settings.get(config::kReplicationDatacenterInterval),
       .part_size = max_frame_of(settings) / 16};
   replica.replicator.set(replica.runtime.actors().add_system_actor(
       names::kReplicator, std::make_unique<ReplicatorActor>(replica, options, std::move(client)),

@@ -1,5 +1,6 @@
 #include "goakt/server/admin/pipeline/identity_provider.h"
 
+#include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/operations/health.h"
 #include "goakt/server/common/auth/tokens.h"
@@ -29,22 +30,22 @@ std::optional<RoleRule> parse_claim_rule(std::string_view text) {
 
 std::vector<std::string> IdentityProvider::rule_problems(const config::Settings& settings) {
   std::vector<std::string> problems;
-  for (const std::string& text : settings.list("admin.jwt.roles"))
+  for (const std::string& text : settings.get(config::kAdminJwtRoles))
     if (!parse_claim_rule(text))
       problems.push_back("\"" + text + "\" is not a rule such as groups=ops-*:operator");
   return problems;
 }
 
 IdentityProvider::IdentityProvider(const config::Settings& settings)
-    : end_user_audience_(settings.text("api.jwt.audience")) {
-  for (const std::string& text : settings.list("admin.jwt.roles"))
+    : end_user_audience_(settings.get(config::kApiJwtAudience)) {
+  for (const std::string& text : settings.get(config::kAdminJwtRoles))
     if (auto rule = parse_claim_rule(text)) rules_.push_back(*std::move(rule));
 }
 
 Result<std::unique_ptr<IdentityProvider>> IdentityProvider::open(const config::Settings& settings,
                                                                  operations::Health& health,
                                                                  Logger log) {
-  if (settings.text("admin.jwt.jwks").empty()) return nullptr;
+  if (settings.get(config::kAdminJwtJwks).empty()) return nullptr;
   std::unique_ptr<IdentityProvider> self(new IdentityProvider(settings));
   const auto note = [&health](const std::string& error) { health.admin_jwks_error.set(error); };
   GOAKT_TRY(self->issuer_, Issuer::open(settings, kOperatorIssuer, std::move(log), note));

@@ -1,5 +1,6 @@
 #include "goakt/server/admin/pipeline/request_pipeline.h"
 
+#include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/server/admin/console/console.h"
@@ -58,8 +59,8 @@ RequestPipeline::RequestPipeline(const config::Settings& settings, const Depende
       access_(std::move(access)),
       provider_(dependencies.provider),
       // Writes are limited to two fifths: 20 of the default 50 requests per second.
-      rate_limit_(static_cast<double>(settings.number("admin.rate")),
-                  static_cast<double>(settings.number("admin.rate")) * 0.4,
+      rate_limit_(static_cast<double>(settings.get(config::kAdminRate)),
+                  static_cast<double>(settings.get(config::kAdminRate)) * 0.4,
                   SystemClock::instance()),
       idempotency_(SystemClock::instance()),
       audit_(dependencies.audit_log, admin_metrics_.unaudited_refusals, SystemClock::instance()) {

@@ -256,10 +256,10 @@ Json config_json(const config::Settings& settings) {
   Json items = Json::array();
   for (const config::Key& key : settings.keys()) {
     Json item;
-    const bool masked = key.secret && !settings.text(key.name).empty();
+    const bool masked = key.secret && !settings.text(key).empty();
     item.set("key", key.name);
-    item.set("value", masked ? std::string("<masked>") : settings.text(key.name));
-    item.set("origin", origin_text(settings.origin(key.name))).set("reload", key.reload);
+    item.set("value", masked ? std::string("<masked>") : settings.text(key));
+    item.set("origin", origin_text(settings.origin(key))).set("reload", key.reload);
     items.push_back(std::move(item));
   }
   return list_json(std::move(items));

@@ -1,5 +1,6 @@
 #include "goakt/server/admin/routes/routes.h"
 
+#include "goakt/config/node_keys.h"
 #include "goakt/node/node.h"
 #include "goakt/server/admin/findings/monitor.h"
 #include "goakt/server/admin/resources/rates.h"
@@ -31,8 +32,8 @@ void add_routes(Router& router, node::Node& whole, AdminMetrics& admin_metrics) 
                               whole.trace_exporter()};
   const auto rates = std::make_shared<Rates>();
   const auto monitor = std::make_shared<FindingMonitor>(
-      node, health, settings.flag("cluster.enabled") ? whole.remoting() : nullptr, whole.events(),
-      whole.options().log.named("cluster"));
+      node, health, settings.get(config::kClusterEnabled) ? whole.remoting() : nullptr,
+      whole.events(), whole.options().log.named("cluster"));
   add_health_routes(router, node.system(), health);
   add_metric_routes(router, sources, admin_metrics, monitor);
   add_meta_routes(router, node);
@@ -44,7 +45,7 @@ void add_routes(Router& router, node::Node& whole, AdminMetrics& admin_metrics) 
   add_top_routes(router, node, admin_metrics);
   add_kind_routes(router, node, types);
   add_schedule_routes(router, node, types);
-  add_state_routes(router, node, types, operations, settings.text("state.engine") == "sqlite",
+  add_state_routes(router, node, types, operations, settings.get(config::kStateEngine) == "sqlite",
                    admin_metrics);
   add_projection_routes(router, node, types);
   add_data_routes(router, node, types);
@@ -64,7 +65,7 @@ void add_routes(Router& router, node::Node& whole, AdminMetrics& admin_metrics) 
   add_placement_routes(router, node, whole.events());
   add_quarantine_routes(router, node);
   add_partition_routes(router, node,
-                       static_cast<std::size_t>(settings.number("cluster.replica-count")));
+                       static_cast<std::size_t>(settings.get(config::kClusterReplicaCount)));
   add_datacenter_routes(router, node);
   add_discovery_routes(router, node);
 }

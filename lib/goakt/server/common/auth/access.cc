@@ -1,5 +1,6 @@
 #include "goakt/server/common/auth/access.h"
 
+#include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"
 
 #include <openssl/crypto.h>
@@ -26,7 +27,7 @@ std::string common_name(const std::string& subject) {
 std::vector<RoleRule> Access::parse_rules(const config::Settings& settings,
                                           std::vector<std::string>& problems) {
   std::vector<RoleRule> rules;
-  for (const std::string& text : settings.list("admin.tls.roles")) {
+  for (const std::string& text : settings.get(config::kAdminTlsRoles)) {
     if (const auto rule = RoleRule::parse(text))
       rules.push_back(*rule);
     else
@@ -44,20 +45,21 @@ std::vector<std::string> Access::rule_problems(const config::Settings& settings)
 Result<Access::Rules> Access::read(const config::Settings& settings,
                                    const RevocationTokens& previous) {
   Rules rules;
-  parse_role(settings.text("admin.loopback-role"), rules.loopback);
+  parse_role(settings.get(config::kAdminLoopbackRole), rules.loopback);
   // Users who come through a proxy on this machine must not gain by omitting their token.
-  if (!settings.text("admin.jwt.jwks").empty() && settings.is_default("admin.loopback-role"))
+  if (!settings.get(config::kAdminJwtJwks).empty() &&
+      settings.is_default(config::kAdminLoopbackRole))
     rules.loopback = Role::none;
   std::vector<std::string> problems;
   rules.certificates = parse_rules(settings, problems);
   if (!problems.empty())
     return fail(ErrorCode::invalid_argument, "admin.tls.roles: " + problems.front());
-  const auto revocation_token_of = [&](const std::string& key) {
-    return rules.revocation_tokens.issue(key + "=" + settings.text(key), previous);
+  const auto revocation_token_of = [&](config::KeyRef key) {
+    return rules.revocation_tokens.issue(key.name() + "=" + settings.text(key), previous);
   };
-  rules.of_loopback = revocation_token_of("admin.loopback-role");
-  rules.of_certificates = revocation_token_of("admin.tls.roles");
-  const std::string& file = settings.text("admin.token-file");
+  rules.of_loopback = revocation_token_of(config::kAdminLoopbackRole);
+  rules.of_certificates = revocation_token_of(config::kAdminTlsRoles);
+  const std::string& file = settings.get(config::kAdminTokenFile);
   if (file.empty()) return rules;
   GOAKT_TRY(const std::vector<Token> tokens, read_tokens(file));
   for (const Token& token : tokens)

@@ -1,6 +1,7 @@
 #include "goakt/server/common/jwt/issuer.h"
 
 #include "goakt/base/clock.h"
+#include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"
 
 #include <algorithm>
@@ -39,12 +40,19 @@ std::string string_claim(const Json& claims, std::string_view name) {
 
 }  // namespace
 
+constexpr IssuerSettings kOperatorIssuer{config::kAdminJwtIssuer, config::kAdminJwtAudience,
+                                         config::kAdminJwtJwks, config::kAdminJwtRefresh,
+                                         config::kAdminJwtTlsCa};
+constexpr IssuerSettings kEndUserIssuer{config::kApiJwtIssuer, config::kApiJwtAudience,
+                                        config::kApiJwtJwks, config::kApiJwtRefresh,
+                                        config::kApiJwtTlsCa};
+
 bool has_form_of_jwt(std::string_view token) {
   return std::ranges::count(token, '.') == 2;
 }
 
 Status Issuer::check(const config::Settings& settings, const IssuerSettings& names) {
-  const std::string& source = settings.text(names.jwks);
+  const std::string& source = settings.get(names.jwks);
   if (is_key_url(source)) {
     GOAKT_CHECK(KeyUrl::parse(source));
   } else {
@@ -54,9 +62,9 @@ Status Issuer::check(const config::Settings& settings, const IssuerSettings& nam
 }
 
 Issuer::Issuer(const config::Settings& settings, const IssuerSettings& names)
-    : name_(settings.text(names.issuer)),
-      audience_(settings.text(names.audience)),
-      source_(settings.text(names.jwks)) {}
+    : name_(settings.get(names.issuer)),
+      audience_(settings.get(names.audience)),
+      source_(settings.get(names.jwks)) {}
 
 Result<std::unique_ptr<Issuer>> Issuer::open(const config::Settings& settings,
                                              const IssuerSettings& names, Logger log,
@@ -68,7 +76,7 @@ Result<std::unique_ptr<Issuer>> Issuer::open(const config::Settings& settings,
     return issuer;
   }
   GOAKT_TRY(KeyUrl url, KeyUrl::parse(issuer->source_));
-  auto receive = [self = issuer.get(), what = "the keys of " + std::string(names.jwks),
+  auto receive = [self = issuer.get(), what = "the keys of " + names.jwks.name(),
                   log = std::move(log), observe = std::move(observe),
                   previous = std::string()](Result<std::string> fetched) mutable {
     const Status replaced = self->replace_keys(std::move(fetched));
@@ -81,8 +89,8 @@ Result<std::unique_ptr<Issuer>> Issuer::open(const config::Settings& settings,
       log.warn(what + " cannot be fetched", {{"error", error}});
     return replaced.has_value();
   };
-  issuer->fetcher_.emplace(std::move(url), http::Tls{.ca_file = settings.text(names.tls_ca)},
-                           settings.duration(names.refresh), std::move(receive));
+  issuer->fetcher_.emplace(std::move(url), http::Tls{.ca_file = settings.get(names.tls_ca)},
+                           settings.get(names.refresh), std::move(receive));
   return issuer;
 }
 

@@ -4,6 +4,7 @@
 #include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
+#include "goakt/config/keys.h"
 #include "goakt/server/common/auth/credential.h"
 #include "goakt/server/common/jwt/key_fetcher.h"
 #include "goakt/server/common/jwt/key_set.h"
@@ -30,14 +31,13 @@ bool has_form_of_jwt(std::string_view token);
 
 // The names of the settings that describe an issuer.
 struct IssuerSettings {
-  std::string_view issuer, audience, jwks, refresh, tls_ca;
+  config::TextKey issuer, audience, jwks;
+  config::DurationKey refresh;
+  config::TextKey tls_ca;
 };
 
-inline constexpr IssuerSettings kOperatorIssuer{"admin.jwt.issuer", "admin.jwt.audience",
-                                                "admin.jwt.jwks", "admin.jwt.refresh",
-                                                "admin.jwt.tls.ca"};
-inline constexpr IssuerSettings kEndUserIssuer{"api.jwt.issuer", "api.jwt.audience", "api.jwt.jwks",
-                                               "api.jwt.refresh", "api.jwt.tls.ca"};
+extern const IssuerSettings kOperatorIssuer;  // admin.jwt.*
+extern const IssuerSettings kEndUserIssuer;   // api.jwt.*
 
 // An issuer of JSON Web Tokens (RFC 7519). Its keys come from a file or a URL. They are only ever
 // replaced by another set, so a failure of their source does not end them. Thread-safe.
