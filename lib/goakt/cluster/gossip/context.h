@@ -6,7 +6,7 @@
 #include "goakt/cluster/gossip/config.h"
 #include "goakt/cluster/gossip/delegate.h"
 #include "goakt/cluster/gossip/outputs.h"
-#include "goakt/cluster/gossip/timers.h"
+#include "goakt/base/async/timer_queue.h"
 
 #include <array>
 #include <cstdint>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/actor/internal/dispatch/blocking_pool.h"
+#include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/async/quota.h"
 #include "goakt/base/circuit_breaker.h"
 #include "goakt/base/clock.h"

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/actor/internal/cell/cell.h"
-#include "goakt/actor/internal/dispatch/blocking_pool.h"
+#include "goakt/base/async/blocking_pool.h"
 #include "goakt/actor/internal/dispatch/worker_pool.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"

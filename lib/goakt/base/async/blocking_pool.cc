@@ -1,4 +1,4 @@
-#include "goakt/actor/internal/dispatch/blocking_pool.h"
+#include "goakt/base/async/blocking_pool.h"
 
 #include "goakt/actor/internal/dispatch/turn.h"
 
