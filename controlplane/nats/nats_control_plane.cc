@@ -1,13 +1,12 @@
 #include "controlplane/nats/nats_control_plane.h"
 
+#include "goakt/base/async/task_thread.h"
 #include "goakt/base/mutex.h"
-#include "goakt/base/thread_role.h"
 #include "goakt/config/node_keys.h"
 
 #include <optional>
 #include <string>
 #include <string_view>
-#include <thread>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -92,36 +91,26 @@ class LazyBucket {
 class NatsWatch final : public Watch {
  public:
   NatsWatch(LazyBucket& bucket, ControlPlane::Listener listener)
-      : bucket_(bucket), listener_(std::move(listener)), thread_([this] { run(); }) {}
+      : bucket_(bucket), listener_(std::move(listener)) {
+    thread_.repeat([this] {
+      // Errors are not reported here: the other calls of the control plane have the same ones.
+      static_cast<void>(bucket_.use([this](const nats::Bucket& open) { return follow(open); }));
+      return kWatchRetryInterval;
+    });
+  }
 
   ~NatsWatch() override {
     bucket_.drop_if_disconnected();
-    {
-      MutexLock lock(mutex_);
-      is_stopped_ = true;
-      if (current_ != nullptr) current_->cancel();
-    }
-    stopped_.notify_all();
-    thread_.join();
+    thread_.request_stop();
+    MutexLock lock(mutex_);
+    if (current_ != nullptr) current_->cancel();
   }
 
  private:
-  void run() {
-    name_thread("goakt-dc-watch", ThreadRole::application);
-    for (;;) {
-      // Errors are not reported here: the other calls of the control plane have the same ones.
-      static_cast<void>(bucket_.use([this](const nats::Bucket& open) { return follow(open); }));
-      MutexLock lock(mutex_);
-      if (stopped_.wait_for(lock, kWatchRetryInterval,
-                            [this]() GOAKT_REQUIRES(mutex_) { return is_stopped_; }))
-        return;
-    }
-  }
-
   Status follow(const nats::Bucket& bucket) {
     GOAKT_TRY(nats::Watch changes, bucket.watch());
     MutexLock lock(mutex_);
-    if (is_stopped_) return {};
+    if (thread_.is_stop_requested()) return {};
     current_ = &changes;
     lock.unlock();
     Status ended = report(changes);
@@ -145,10 +134,8 @@ class NatsWatch final : public Watch {
   LazyBucket& bucket_;
   const ControlPlane::Listener listener_;
   Mutex mutex_;
-  CondVar stopped_;
-  bool is_stopped_ GOAKT_GUARDED_BY(mutex_) = false;
   nats::Watch* current_ GOAKT_GUARDED_BY(mutex_) = nullptr;
-  std::thread thread_;  // last, because it uses the other members
+  TaskThread thread_{"goakt-dc"};  // last, because it uses the other members
 };
 
 class NatsControlPlane final : public ControlPlane {

@@ -1,7 +1,7 @@
 #include "discovery/common/lan_provider.h"
 
+#include "goakt/base/async/thread.h"
 #include "goakt/base/mutex.h"
-#include "goakt/base/thread_role.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -120,10 +120,9 @@ Status LanProvider::publish(Duration) {
   }
   started_ = last_announcement_ = now();
   is_stopped_ = false;
-  thread_ = std::thread([this] {
-    name_thread("goakt-discovery", ThreadRole::application);
-    run();
-  });
+  auto started = start_thread("goakt-discovery", ThreadRole::application, [this] { run(); });
+  if (!started) socket_.reset();
+  GOAKT_TRY(thread_, std::move(started));
   return {};
 }
 

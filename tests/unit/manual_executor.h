@@ -1,11 +1,11 @@
 #pragma once
 
 #include "goakt/base/async/executor.h"
+#include "goakt/base/async/timer_queue.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 
 #include <functional>
-#include <map>
 #include <memory>
 #include <utility>
 
@@ -24,7 +24,7 @@ class ManualExecutor {
       if (delay <= Duration::zero()) return task();
       if (const auto timers = weak.lock()) {
         MutexLock lock(timers->mutex);
-        timers->tasks.emplace(clock.now() + delay, std::move(task));
+        timers->tasks.at(clock.now() + delay, std::move(task));
       }
     };
   }
@@ -36,14 +36,12 @@ class ManualExecutor {
  private:
   struct Timers {
     Mutex mutex;
-    std::multimap<TimePoint, std::function<void()>> tasks;
+    TimerQueue<> tasks;
   };
 
   std::function<void()> take_due() {
     MutexLock lock(timers_->mutex);
-    auto& tasks = timers_->tasks;
-    if (tasks.empty() || tasks.begin()->first > clock_.now()) return nullptr;
-    return std::move(tasks.extract(tasks.begin()).mapped());
+    return timers_->tasks.take_due(clock_.now());
   }
 
   Clock& clock_;

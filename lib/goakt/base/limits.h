@@ -12,6 +12,7 @@
 // raises an alert. Each needs a row in docs/reference/limits.md, which scripts/check verifies.
 // clang-format off
 #define GOAKT_LIMITS(X) \
+  X(threads, delayed) \
   X(dead_letters, evicted) \
   X(dead_letter_receivers, evicted) \
   X(subscriber_events, evicted) \

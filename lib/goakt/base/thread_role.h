@@ -25,8 +25,8 @@ enum class ThreadRole : std::uint8_t {
 // The role of the calling thread. It is not exported, so only libgoakt can use it.
 extern constinit thread_local ThreadRole thread_role __attribute__((tls_model("initial-exec")));
 
-// Gives the calling thread its name, of at most 15 characters, and its role. Every thread of a
-// node begins with this call, and is listed in docs/threads.md.
+// Gives the calling thread its name, of at most 15 characters, and its role. Only start_thread()
+// calls it.
 GOAKT_INTERNAL_API void name_thread(const char* name, ThreadRole role);
 
 // Returns the signal that makes a thread record its stack for diagnostics. No thread may block it.

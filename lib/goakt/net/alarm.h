@@ -4,9 +4,10 @@
 
 namespace goakt::net {
 
-// The earliest time at which its owner has work, for timers that cannot be cancelled. The owner
-// starts a timer if set() returns true, and ignores a timer for which ring() returns false. After a
-// ring, it sets the alarm again for the work that remains. Not thread-safe.
+// Lets many deadlines share one timer, so that a request costs a comparison instead of the start
+// and the cancellation of a timer. The owner starts a timer if set() returns true, and ignores one
+// for which ring() returns false. After a ring, it sets the alarm again for the deadlines that
+// remain. Not thread-safe.
 class Alarm {
  public:
   // Returns false if the alarm rings no later than that anyway.

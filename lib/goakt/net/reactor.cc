@@ -1,13 +1,11 @@
 #include "goakt/net/reactor.h"
 
 #include "goakt/base/assert.h"
-#include "goakt/base/thread_role.h"
+#include "goakt/base/async/thread.h"
 #include "goakt/net/internal/reactor_core.h"
 
 #include <boost/asio/post.hpp>
 
-#include <csignal>
-#include <pthread.h>
 #include <utility>
 
 namespace goakt::net {
@@ -20,21 +18,6 @@ namespace {
 constexpr int kMaxEventsPerPoll = 256;
 // See ReactorCore::wait.
 constexpr std::uint32_t kWaitsPerPoll = 32;
-
-// Blocks all signals on the new thread, except those of program errors and the one that asks for
-// its stack.
-template <class Run>
-std::thread thread_without_signals(Run run) {
-  sigset_t all;
-  sigset_t before;
-  ::sigfillset(&all);
-  for (const int signal : {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT, SIGTRAP, stack_signal()})
-    ::sigdelset(&all, signal);
-  ::pthread_sigmask(SIG_SETMASK, &all, &before);
-  std::thread thread(std::move(run));
-  ::pthread_sigmask(SIG_SETMASK, &before, nullptr);
-  return thread;
-}
 
 }  // namespace
 
@@ -64,7 +47,7 @@ void ReactorCore::attach(polling::Scheduler& scheduler) {
   const bool was_attached = is_attached_.exchange(true);
   GOAKT_ASSERT(!was_attached);
   interrupt();
-  if (thread_.joinable()) thread_.join();
+  while (is_serving_) thread_changed_.wait(lock);
   set_attached(scheduler);
 }
 
@@ -72,22 +55,37 @@ void ReactorCore::detach() {
   clear_attached();
   MutexLock lock(thread_mutex_);
   is_attached_ = false;
-  if (!is_stopped_)
-    thread_ = thread_without_signals([this, self = shared_from_this()] { serve(); });
+  thread_changed_.notify_all();
+}
+
+void ReactorCore::start() {
+  const BlockedSignals blocked;
+  // The task keeps this object alive, because a callback may destroy the Reactor.
+  thread_.submit([this, self = shared_from_this()] { run_own_thread(); });
 }
 
 void ReactorCore::stop() {
   MutexLock lock(thread_mutex_);
   is_stopped_ = true;
-  std::thread ending = std::move(thread_);
+  thread_changed_.notify_all();
   lock.unlock();
-  if (!ending.joinable()) return;
   interrupt();
-  // A thread cannot join itself. It keeps this object alive until it ends.
-  if (ending.get_id() == std::this_thread::get_id())
-    ending.detach();
-  else
-    ending.join();
+  thread_.stop();
+}
+
+void ReactorCore::run_own_thread() {
+  enlist_thread();
+  MutexLock lock(thread_mutex_);
+  do {
+    thread_changed_.wait(lock, [this] { return !is_attached_ || is_stopped_; });
+    if (is_attached_) return;
+    is_serving_ = true;
+    lock.unlock();
+    serve();
+    lock.lock();
+    is_serving_ = false;
+    thread_changed_.notify_all();
+  } while (!is_stopped_);
 }
 
 bool ReactorCore::keep(polling::Poller& poller, polling::Job& job) {
@@ -106,8 +104,6 @@ polling::Scheduler::Lend ReactorCore::lending() const {
 }
 
 void ReactorCore::serve() {
-  name_thread(options_.name.substr(0, 15).c_str(), ThreadRole::shared);
-  enlist_thread();
   for (;;) {
     for (std::uint32_t ready = queued(); ready > 0; --ready)
       if (polling::Job* const job = take()) run(*job);
@@ -127,7 +123,7 @@ void ReactorCore::serve() {
 
 Reactor::Reactor(const ReactorOptions& options)
     : core_(std::make_shared<internal::ReactorCore>(options)) {
-  core_->detach();
+  core_->start();
 }
 
 Reactor::~Reactor() {

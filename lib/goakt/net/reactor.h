@@ -25,7 +25,7 @@ struct ReactorOptions {
 
 // Waits for the sockets and timers of any number of loops. While an actor system that has its
 // poller is running, the workers of that system do so, and run the loops. Before and afterwards,
-// the reactor has a thread of its own, on which all signals are blocked. Thread-safe.
+// a thread of the reactor does, on which all signals are blocked. Thread-safe.
 class GOAKT_INTERNAL_API Reactor {
  public:
   explicit Reactor(const ReactorOptions& options = {});

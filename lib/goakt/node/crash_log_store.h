@@ -100,7 +100,7 @@ class GOAKT_INTERNAL_API CrashLogStore {
   const Logger log_;
   const telemetry::AddEvent add_event_;
   const std::function<void()> on_verdict_ended_;
-  TaskThread thread_{"goakt-keeper", ThreadRole::application};
+  TaskThread thread_{"goakt-crashes"};
   const std::shared_ptr<coro::Strand> strand_;
 
   std::optional<Cluster> cluster_;

@@ -2,9 +2,9 @@
 
 #include "goakt/base/errors.h"
 #include "goakt/base/mutex.h"
-#include "goakt/base/thread_role.h"
 #include "goakt/plugin/internal/timed_call.h"
 
+#include <algorithm>
 #include <chrono>
 #include <optional>
 #include <utility>
@@ -19,37 +19,31 @@ constexpr std::chrono::seconds kReadinessTimeout{5};
 }  // namespace
 
 struct ReadinessMonitor::State {
-  void repeat(const std::function<Status()>& check, const Logger& log) {
-    name_thread("goakt-readiness", ThreadRole::application);
-    bool has_failed = false;
+  Duration run(const std::function<Status()>& check, const Logger& log) {
     MutexLock lock(mutex);
-    while (!is_stopped) {
-      running_since = SystemClock::instance().now();
-      lock.unlock();
-      const Status result = guarded(check);
-      if (!result && !has_failed) log.log(LogLevel::warn, "readiness check failed", result.error());
-      if (result && has_failed) log.info("readiness check succeeded again");
-      has_failed = !result;
-      lock.lock();
-      running_since.reset();
-      failure = result ? "" : result.error().message();
-      if (!result && failure.empty()) failure = "an error without a text";
-      changed.notify_all();
-      changed.wait_for(lock, kReadinessInterval,
-                       [this]() GOAKT_REQUIRES(mutex) { return is_stopped; });
-    }
+    running_since = SystemClock::instance().now();
+    lock.unlock();
+    const Status result = guarded(check);
+    if (!result && !has_failed) log.log(LogLevel::warn, "readiness check failed", result.error());
+    if (result && has_failed) log.info("readiness check succeeded again");
+    has_failed = !result;
+    lock.lock();
+    running_since.reset();
+    failure = result ? "" : result.error().message();
+    if (!result && failure.empty()) failure = "an error without a text";
+    return kReadinessInterval;
   }
 
+  bool has_failed = false;  // belongs to the thread
   Mutex mutex;
-  CondVar changed;
   std::string failure GOAKT_GUARDED_BY(mutex) = "it has no result yet";
   std::optional<TimePoint> running_since GOAKT_GUARDED_BY(mutex);
-  bool is_stopped GOAKT_GUARDED_BY(mutex) = false;
 };
 
 ReadinessMonitor::ReadinessMonitor(std::function<Status()> check, Logger log)
-    : state_(std::make_shared<State>()),
-      thread_(&State::repeat, state_, std::move(check), std::move(log)) {}
+    : state_(std::make_shared<State>()) {
+  thread_->repeat(std::bind_front(&State::run, state_, std::move(check), std::move(log)));
+}
 
 std::string ReadinessMonitor::failure() const {
   MutexLock lock(state_->mutex);
@@ -59,23 +53,12 @@ std::string ReadinessMonitor::failure() const {
   return state_->failure;
 }
 
-void ReadinessMonitor::request_stop() {
-  MutexLock lock(state_->mutex);
-  state_->is_stopped = true;
-  state_->changed.notify_all();
-}
-
 bool ReadinessMonitor::join(TimePoint deadline) {
-  State& state = *state_;
-  MutexLock lock(state.mutex);
-  const bool is_idle = state.changed.wait_until(
-      lock, deadline, [&]() GOAKT_REQUIRES(state.mutex) { return !state.running_since; });
-  lock.unlock();
-  if (is_idle)
-    thread_.join();
-  else
-    abandon(std::move(thread_));
-  return is_idle;
+  // An idle thread needs a moment to end, even if no time is left.
+  const TimePoint soon = SystemClock::instance().now() + std::chrono::milliseconds(100);
+  if (thread_->stop(std::max(deadline, soon))) return true;
+  abandon(std::move(thread_));
+  return false;
 }
 
 }  // namespace goakt::plugin

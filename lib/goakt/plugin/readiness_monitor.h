@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/async/task_thread.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/log.h"
 #include "goakt/base/result.h"
@@ -7,7 +8,6 @@
 #include <functional>
 #include <memory>
 #include <string>
-#include <thread>
 
 namespace goakt::plugin {
 
@@ -20,8 +20,10 @@ class ReadinessMonitor {
 
   // Returns why the check fails, or an empty text.
   std::string failure() const;
+
   // Prevents further calls of the check.
-  void request_stop();
+  void request_stop() { thread_->request_stop(); }
+
   // After request_stop(). Returns false if a call is still running at the deadline, which is then
   // abandoned.
   bool join(TimePoint deadline);
@@ -29,8 +31,8 @@ class ReadinessMonitor {
  private:
   struct State;
 
-  const std::shared_ptr<State> state_;
-  std::thread thread_;
+  const std::shared_ptr<State> state_;  // shared with the thread, which may be abandoned
+  std::unique_ptr<TaskThread> thread_ = std::make_unique<TaskThread>("goakt-checks");
 };
 
 }  // namespace goakt::plugin

@@ -186,7 +186,7 @@ TEST_CASE("large functions are kept too, and destroyed when the timers end") {
 
 TEST_CASE("the thread wakes up for a timer that is set while it sleeps") {
   Timers timers(SystemClock::instance());
-  timers.start();
+  REQUIRE(timers.start());
   std::atomic<int> fired{0};
   timers.after(1h, [&] { fired = -1; });
   for (int round = 1; round <= 3; ++round) {
@@ -199,7 +199,7 @@ TEST_CASE("the thread wakes up for a timer that is set while it sleeps") {
 
 TEST_CASE("threads set and cancel at the same time: each timer fires or is cancelled, never both") {
   Timers timers(SystemClock::instance());
-  timers.start();
+  REQUIRE(timers.start());
   constexpr int kPerThread = 5'000;
   std::atomic<int> fired{0};
   std::atomic<int> cancelled{0};

@@ -168,8 +168,9 @@ DispatcherStats inspect_dispatcher(const ActorSystem& system) {
   stats.ready += pool.queued();
   stats.stalled = runtime.watchdog.stalled_handlers().size();
   const auto timeout = runtime.options.stall_timeout;
-  for (const internal::BlockingPool& threads : runtime.dispatcher.pools()) {
-    stats.pools.push_back({threads.name(), threads.threads(), threads.queued(),
+  for (const BlockingPool& threads : runtime.dispatcher.pools()) {
+    stats.pools.push_back({internal::Dispatcher::name_of(threads), threads.threads(),
+                           threads.queued(),
                            timeout.count() != 0 && threads.saturated_for() >= timeout});
   }
   return stats;

@@ -2,8 +2,8 @@
 
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
+#include "goakt/base/async/thread.h"
 #include "goakt/base/checked_time.h"
-#include "goakt/base/thread_role.h"
 
 #include <utility>
 
@@ -62,11 +62,10 @@ void HookExecution::execute() {
   changed_.notify_all();
 }
 
-void HookExecution::begin(const std::shared_ptr<HookExecution>& run) {
-  run->thread_ = std::thread([run] {
-    name_thread("goakt-hook", ThreadRole::application);
-    run->execute();
-  });
+Status HookExecution::begin(const std::shared_ptr<HookExecution>& run) {
+  GOAKT_TRY(run->thread_,
+            start_thread("goakt-lifecycle", ThreadRole::application, [run] { run->execute(); }));
+  return {};
 }
 
 bool HookExecution::wait(Duration timeout) {
@@ -90,19 +89,16 @@ void Shutdown::add(Status status) {
 
 bool Shutdown::run(const std::shared_ptr<ShutdownHook>& hook, TimePoint deadline) {
   auto run = std::make_shared<HookExecution>(hook, system_);
-  if (system_.dispatcher.seeded()) {
-    run->execute();  // a seeded system has one thread
-  } else {
-    HookExecution::begin(run);
-    if (!run->wait(deadline - system_.clock.now())) {
-      run->cancel_retries();
-      system_.abandoned_hook = std::move(run);
-      add(unexpected(Error(ErrorCode::request_timeout)
-                         .while_doing("stopping the actor system: a shutdown hook has not returned")
-                         .with_hint("the remaining hooks were skipped; raise the shutdown timeout, "
-                                    "or make the hook return sooner")));
-      return false;
-    }
+  if (system_.dispatcher.seeded() || !HookExecution::begin(run)) {
+    run->execute();  // Without another thread, the hook has no timeout.
+  } else if (!run->wait(deadline - system_.clock.now())) {
+    run->cancel_retries();
+    system_.abandoned_hook = std::move(run);
+    add(unexpected(Error(ErrorCode::request_timeout)
+                       .while_doing("stopping the actor system: a shutdown hook has not returned")
+                       .with_hint("the remaining hooks were skipped; raise the shutdown timeout, "
+                                  "or make the hook return sooner")));
+    return false;
   }
   add(run->take_status());
   return run->allows_next();

@@ -24,7 +24,7 @@ class HookExecution {
 
   // Both run the hook with the retries that it asks for: begin() on a new thread, execute() on the
   // calling one.
-  static void begin(const std::shared_ptr<HookExecution>& run);
+  static Status begin(const std::shared_ptr<HookExecution>& run);
   void execute();
   // Returns false if the hook has not ended within `timeout`.
   bool wait(Duration timeout);

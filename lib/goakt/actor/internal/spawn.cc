@@ -14,6 +14,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/actor/supervisor.h"
 #include "goakt/base/assert.h"
+#include "goakt/base/async/thread.h"
 #include "goakt/base/backoff.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
@@ -387,20 +388,18 @@ void start_independently(std::size_t count, const std::function<void(std::size_t
       start(i);
     }
   };
-  const auto work_apart = [&] {
-    name_thread("goakt-spawn", ThreadRole::application);
-    work();
+  std::vector<std::thread> threads;
+  const auto grow_to = [&](std::size_t wanted) {
+    while (threads.size() < wanted) {
+      auto thread = start_thread("goakt-placement", ThreadRole::application, work);
+      if (!thread) return work();
+      threads.push_back(*std::move(thread));
+    }
   };
-  std::vector<std::jthread> threads;
-  try {
-    threads.emplace_back(work_apart);
-    await_claims();
-    while (!all_begun.wait(kMaxWait))
-      for (const auto wanted = std::min(2 * threads.size(), limit); threads.size() < wanted;)
-        threads.emplace_back(work_apart);
-  } catch (const std::system_error&) {
-    work();  // The process cannot have more threads.
-  }
+  grow_to(1);
+  await_claims();
+  while (!all_begun.wait(kMaxWait)) grow_to(std::min(2 * threads.size(), limit));
+  for (std::thread& thread : threads) thread.join();
 }
 
 }  // namespace

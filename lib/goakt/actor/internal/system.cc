@@ -8,10 +8,10 @@
 #include "goakt/actor/internal/shutdown.h"
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/messages.h"
+#include "goakt/base/async/thread.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/names.h"
-#include "goakt/base/thread_role.h"
 
 #include <algorithm>
 #include <sched.h>
@@ -32,16 +32,29 @@ std::size_t usable_cpus() {
 // A system actor that handles no messages: it has a place in the tree and is the parent of others.
 struct Guardian : Actor {};
 
+// An actor cannot wait for the stop of its own system.
+void stop_in_background(ActorSystem& system) {
+  const auto stop = [&system] { static_cast<void>(system.stop()); };
+  if (auto thread = start_thread("goakt-lifecycle", ThreadRole::application, stop))
+    thread->detach();
+  else
+    System::of(system).timers.after(kThreadRetryDelay, [&system] { stop_in_background(system); });
+}
+
+Status start_threads_of(System& system) {
+  if (system.dispatcher.seeded()) return {};
+  GOAKT_CHECK(system.dispatcher.start());
+  GOAKT_CHECK(system.watchdog.start());
+  return system.timers.start();
+}
+
 // The parent of the system actors. If one of them fails, it stops the actor system.
 struct SystemGuardian final : Actor {
   void panicked(const PanicSignal& signal, ReceiveContext& ctx) {
     ActorSystem& system = ctx.system();
     System::of(system).options.logger.error("a system actor failed: stopping the actor system",
                                             {{"reason", signal.reason}});
-    std::thread([&system] {
-      name_thread("goakt-stop", ThreadRole::application);
-      static_cast<void>(system.stop());
-    }).detach();
+    stop_in_background(system);
   }
 
  public:
@@ -220,10 +233,11 @@ Status System::start() {
             .with_hint("a stopped actor system cannot be started again; create a new one"));
   }
   dispatcher.normal().on_watch([this] { watchdog.wake(); });
-  dispatcher.start();
-  if (!dispatcher.seeded()) {
-    watchdog.start();
-    timers.start();
+  if (Status started = start_threads_of(*this); !started) {
+    watchdog.stop();
+    dispatcher.stop(TimePoint::max());
+    state.store(State::stopped, std::memory_order_release);
+    return started;
   }
   const Behaviour& nothing = no_behaviour();
   root = &make_guardian(*this, nullptr, names::kRootGuardian, std::make_unique<Guardian>(), nothing,

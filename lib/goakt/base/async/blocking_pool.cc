@@ -1,90 +1,165 @@
 #include "goakt/base/async/blocking_pool.h"
 
-#include "goakt/actor/internal/dispatch/turn.h"
+#include "goakt/base/async/thread.h"
+#include "goakt/base/mutex.h"
 
+#include <deque>
+#include <map>
+#include <optional>
 #include <thread>
-#include <utility>
 
-namespace goakt::internal {
+namespace goakt {
 
-namespace {
-constexpr auto kMaxIdleTime = std::chrono::seconds(60);
-// Linux ignores a longer name.
-constexpr std::size_t kMaxThreadName = 15;
-}  // namespace
+struct BlockingPool::State : std::enable_shared_from_this<State> {
+  using Tasks = std::deque<std::function<void()>>;
 
-BlockingPool::BlockingPool(std::string_view name, std::size_t max_threads, ThreadRole role)
-    : name_(name), max_threads_(max_threads), role_(role) {}
+  State(std::string thread_name, std::size_t limit, ThreadRole given_role, Duration idle_limit)
+      : name(std::move(thread_name)), max_threads(limit), role(given_role), max_idle(idle_limit) {}
 
-void BlockingPool::schedule(Cell& cell) {
-  submit([this, &cell] {
-    if (run_turn(cell) == TurnEnd::yielded) schedule(cell);
-  });
-}
-
-void BlockingPool::submit(std::function<void()> task) {
-  MutexLock lock(mutex_);
-  if (stopping_) return;
-  jobs_.push_back(std::move(task));
-  if (idle_ >= jobs_.size()) {
-    work_.notify_one();
-  } else if (threads_ < max_threads_) {
-    ++threads_;
-    std::thread([this] { run(); }).detach();
-  } else if (!saturated_since_) {
-    saturated_since_ = std::chrono::steady_clock::now();
+  ~State() {
+    if (last_ended.joinable()) last_ended.detach();  // Its task has destroyed the pool.
   }
-}
 
-void BlockingPool::run() {
-  name_thread(("goakt-" + name_).substr(0, kMaxThreadName).c_str(), role_);
-  MutexLock lock(mutex_);
-  for (;;) {
-    if (jobs_.empty() && !stopping_) {
-      ++idle_;
-      work_.wait_for(lock, kMaxIdleTime,
-                     [this]() GOAKT_REQUIRES(mutex_) { return stopping_ || !jobs_.empty(); });
-      --idle_;
+  // Starts a thread for each task that no idle one will take.
+  void grow() GOAKT_REQUIRES(mutex) {
+    while (idle < tasks.size()) {
+      if (threads.size() < max_threads && add_thread()) continue;
+      if (!saturated_since) saturated_since = SystemClock::instance().now();
+      return;
     }
-    if (jobs_.empty() || stopping_) break;
-    Job job = std::move(jobs_.front());
-    jobs_.pop_front();
-    if (jobs_.empty()) saturated_since_.reset();
-    lock.unlock();
-    job();
-    job = nullptr;
-    lock.lock();
   }
-  if (--threads_ == 0) ended_.notify_all();
+
+  bool add_thread() GOAKT_REQUIRES(mutex) {
+    if (auto thread = start_thread(name, role, [self = shared_from_this()] { self->work(); })) {
+      const std::thread::id id = thread->get_id();
+      threads.emplace(id, *std::move(thread));
+      ++idle;
+      return true;
+    }
+    if (!std::exchange(awaits_retry, true))
+      retry_thread_start([self = shared_from_this()] { self->retry(); });
+    return false;
+  }
+
+  void retry() {
+    MutexLock lock(mutex);
+    awaits_retry = false;
+    if (!is_closed) grow();
+  }
+
+  void work() {
+    MutexLock lock(mutex);
+    const auto has_news = [this]() GOAKT_REQUIRES(mutex) { return is_closed || !tasks.empty(); };
+    for (;; ++idle) {
+      if (!has_news()) changed.wait_for(lock, max_idle, has_news);
+      --idle;
+      if (tasks.empty()) break;
+      std::function<void()> task = std::move(tasks.front());
+      tasks.pop_front();
+      if (tasks.empty()) saturated_since.reset();
+      lock.unlock();
+      task();
+      task = nullptr;
+      lock.lock();
+    }
+    std::thread previous =
+        std::exchange(last_ended, std::move(threads.extract(std::this_thread::get_id()).mapped()));
+    thread_ended.notify_all();
+    lock.unlock();
+    if (previous.joinable()) previous.join();
+  }
+
+  // Refuses further tasks, and returns those that have not begun.
+  Tasks take_tasks() {
+    MutexLock lock(mutex);
+    is_closed = true;
+    return std::exchange(tasks, {});
+  }
+
+  // Refuses further tasks, and waits until the threads have run the others and ended.
+  bool join(TimePoint deadline) {
+    MutexLock lock(mutex);
+    is_closed = true;
+    changed.notify_all();
+    if (deadline == TimePoint::max()) {
+      while (threads.size() > threads.count(std::this_thread::get_id())) thread_ended.wait(lock);
+    } else if (!thread_ended.wait_until(
+                   lock, deadline, [this]() GOAKT_REQUIRES(mutex) { return threads.empty(); })) {
+      return false;
+    }
+    std::thread last = std::move(last_ended);
+    lock.unlock();
+    if (last.joinable()) last.join();
+    return true;
+  }
+
+  const std::string name;
+  const std::size_t max_threads;
+  const ThreadRole role;
+  const Duration max_idle;
+
+  Mutex mutex;
+  CondVar changed;
+  CondVar thread_ended;
+  Tasks tasks GOAKT_GUARDED_BY(mutex);
+  std::map<std::thread::id, std::thread> threads GOAKT_GUARDED_BY(mutex);
+  // Each thread that ends joins the one before it, so joining this one waits for all. A detached
+  // thread could still be destroying its thread-local data while the process exits.
+  std::thread last_ended GOAKT_GUARDED_BY(mutex);
+  // The number of threads without a task, including those that are starting.
+  std::size_t idle GOAKT_GUARDED_BY(mutex) = 0;
+  std::optional<TimePoint> saturated_since GOAKT_GUARDED_BY(mutex);
+  bool awaits_retry GOAKT_GUARDED_BY(mutex) = false;
+  bool is_closed GOAKT_GUARDED_BY(mutex) = false;
+};
+
+BlockingPool::BlockingPool(std::string name, std::size_t max_threads, ThreadRole role,
+                           Duration max_idle)
+    : state_(std::make_shared<State>(std::move(name), max_threads, role, max_idle)) {}
+
+BlockingPool::~BlockingPool() {
+  stop();
 }
 
-bool BlockingPool::stop(std::chrono::steady_clock::time_point deadline) {
-  std::deque<Job> dropped;  // destroyed without the mutex
-  MutexLock lock(mutex_);
-  stopping_ = true;
-  dropped.swap(jobs_);
-  work_.notify_all();
-  const auto all_ended = [this]() GOAKT_REQUIRES(mutex_) { return threads_ == 0; };
-  if (deadline != std::chrono::steady_clock::time_point::max())
-    return ended_.wait_until(lock, deadline, all_ended);
-  ended_.wait(lock, all_ended);
-  return true;
+void BlockingPool::enqueue(std::function<void()> task) {
+  State& state = *state_;
+  MutexLock lock(state.mutex);
+  if (state.is_closed) return;
+  state.tasks.push_back(std::move(task));
+  if (state.idle >= state.tasks.size())
+    state.changed.notify_one();
+  else
+    state.grow();
+}
+
+bool BlockingPool::stop(TimePoint deadline) {
+  const State::Tasks dropped = state_->take_tasks();
+  return state_->join(deadline);
+}
+
+void BlockingPool::finish() {
+  state_->join(TimePoint::max());
+  for (const auto& task : state_->take_tasks()) task();
+}
+
+const std::string& BlockingPool::name() const {
+  return state_->name;
 }
 
 std::size_t BlockingPool::threads() const {
-  MutexLock lock(mutex_);
-  return threads_;
-}
-
-std::chrono::nanoseconds BlockingPool::saturated_for() const {
-  MutexLock lock(mutex_);
-  if (!saturated_since_) return {};
-  return std::chrono::steady_clock::now() - *saturated_since_;
+  MutexLock lock(state_->mutex);
+  return state_->threads.size();
 }
 
 std::size_t BlockingPool::queued() const {
-  MutexLock lock(mutex_);
-  return jobs_.size();
+  MutexLock lock(state_->mutex);
+  return state_->tasks.size();
 }
 
-}  // namespace goakt::internal
+Duration BlockingPool::saturated_for() const {
+  MutexLock lock(state_->mutex);
+  const std::optional<TimePoint> since = state_->saturated_since;
+  return since ? SystemClock::instance().now() - *since : Duration::zero();
+}
+
+}  // namespace goakt

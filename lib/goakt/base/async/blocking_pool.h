@@ -1,59 +1,62 @@
 #pragma once
 
-#include "goakt/actor/internal/cell/cell.h"
-#include "goakt/base/mutex.h"
+#include "goakt/base/clock.h"
+#include "goakt/base/export.h"
 #include "goakt/base/thread_role.h"
 
 #include <chrono>
+#include <concepts>
 #include <cstddef>
-#include <deque>
 #include <functional>
-#include <optional>
+#include <memory>
 #include <string>
-#include <string_view>
+#include <utility>
 
-namespace goakt::internal {
+namespace goakt {
 
-// The threads of a ThreadPool. Runs tasks, and the actors that have it as their dispatcher.
-// Grows up to a maximum when all threads are busy; a thread that has been
-// idle for a minute ends. Thread-safe.
-class BlockingPool {
+// Runs tasks that may block, on threads that start when they are needed and end when they have been
+// idle for a while. Give each kind of work a pool of its own, so that it cannot delay the others.
+//
+// Tasks wait in order while all threads are busy, and also while the operating system refuses
+// another thread; the pool then keeps trying. The caller must bound the queue. Thread-safe.
+class GOAKT_API BlockingPool {
  public:
-  BlockingPool(std::string_view name, std::size_t max_threads,
-               ThreadRole role = ThreadRole::application);
+  // `name` is that of the threads, such as "goakt-state".
+  BlockingPool(std::string name, std::size_t max_threads, ThreadRole role = ThreadRole::application,
+               Duration max_idle = std::chrono::minutes(1));
+  // Calls stop().
+  ~BlockingPool();
+  BlockingPool(const BlockingPool&) = delete;
+  BlockingPool& operator=(const BlockingPool&) = delete;
 
-  ~BlockingPool() { stop(std::chrono::steady_clock::time_point::max()); }
+  // Queues a task, which need not be copyable. After stop() or finish(), the task is dropped.
+  template <std::invocable Task>
+  void submit(Task task) {
+    if constexpr (std::copy_constructible<Task>)
+      enqueue(std::move(task));
+    else
+      enqueue([shared = std::make_shared<Task>(std::move(task))] { (*shared)(); });
+  }
 
-  const std::string& name() const { return name_; }
+  // Drops the tasks that have not begun, and waits for the others. Returns false if some still run
+  // at the deadline. A task that calls this without a deadline does not wait for itself.
+  bool stop(TimePoint deadline = TimePoint::max());
+  // Stops after all queued tasks. If the pool has no thread for them, the caller runs them.
+  void finish();
 
-  // Runs an actor that the caller has activated.
-  void schedule(Cell& cell);
-  void submit(std::function<void()> task);
-  // Drops the tasks that have not begun and waits for the others. Returns false if some still run
-  // at the deadline.
-  bool stop(std::chrono::steady_clock::time_point deadline);
+  const std::string& name() const;
   std::size_t threads() const;
-  // Returns the number of tasks and actors that wait for a thread.
+  // Returns the number of tasks that wait for a thread.
   std::size_t queued() const;
-  // Returns for how long all threads have been busy while others waited; zero if that is not so.
-  std::chrono::nanoseconds saturated_for() const;
+  // Returns for how long tasks have been waiting because no thread was available, or zero.
+  Duration saturated_for() const;
 
  private:
-  using Job = std::function<void()>;
+  struct State;
 
-  void run();
+  void enqueue(std::function<void()> task);
 
-  const std::string name_;
-  const std::size_t max_threads_;
-  const ThreadRole role_;
-  mutable Mutex mutex_;
-  CondVar work_;
-  CondVar ended_;
-  std::deque<Job> jobs_ GOAKT_GUARDED_BY(mutex_);
-  std::size_t threads_ GOAKT_GUARDED_BY(mutex_) = 0;
-  std::size_t idle_ GOAKT_GUARDED_BY(mutex_) = 0;
-  std::optional<std::chrono::steady_clock::time_point> saturated_since_ GOAKT_GUARDED_BY(mutex_);
-  bool stopping_ GOAKT_GUARDED_BY(mutex_) = false;
+  const std::shared_ptr<State> state_;  // shared with the threads
 };
 
-}  // namespace goakt::internal
+}  // namespace goakt

@@ -57,8 +57,8 @@ void Scope::start(Task<> task) {
 void Scope::run() {
   if (is_running_) return;
   is_running_ = true;
-  while (!timers_.empty() && timers_.begin()->first <= clock_.now())
-    wake(timers_.extract(timers_.begin()).mapped());
+  while (!timers_.empty() && *timers_.next() <= clock_.now())
+    wake(timers_.take_due(TimePoint::max()));
   // A coroutine may add others.
   for (std::size_t i = 0; i < ready_.size(); ++i) std::coroutine_handle<>(ready_[i]).resume();
   ready_.clear();

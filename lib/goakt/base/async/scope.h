@@ -1,11 +1,11 @@
 #pragma once
 
 #include "goakt/base/async/task.h"
+#include "goakt/base/async/timer_queue.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 
 #include <coroutine>
-#include <map>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -90,7 +90,7 @@ class GOAKT_INTERNAL_API Scope {
 
       bool await_ready() const noexcept { return false; }
 
-      void await_suspend(std::coroutine_handle<> waiting) { scope.timers_.emplace(until, waiting); }
+      void await_suspend(std::coroutine_handle<> waiting) { scope.timers_.at(until, waiting); }
 
       void await_resume() const noexcept {}
     };
@@ -113,7 +113,7 @@ class GOAKT_INTERNAL_API Scope {
   Clock& clock_;
   // Not a deque, which allocates when it is created: each lookup of a route has a scope.
   std::vector<std::coroutine_handle<>> ready_;
-  std::multimap<TimePoint, std::coroutine_handle<>> timers_;
+  TimerQueue<std::coroutine_handle<>> timers_;
   // The head of a list of the coroutines that were started and have not ended.
   RootPromise* newest_root_ = nullptr;
   bool is_running_ = false;

@@ -1,6 +1,7 @@
 #include "goakt/base/async/strand.h"
 
 #include "goakt/base/assert.h"
+#include "goakt/base/checked_time.h"
 #include "goakt/base/thread_role.h"
 
 #include <cstddef>
@@ -57,6 +58,7 @@ void Strand::close() {
   run([this] {
     is_closed_ = true;
     scope_.close();
+    timers_.clear();
   });
   MutexLock lock(outputs_mutex_);
   while (runner_ != std::thread::id() && runner_ != std::this_thread::get_id())
@@ -87,6 +89,14 @@ void Strand::run_outputs() {
   outputs_done_.notify_all();
 }
 
+TimerId Strand::set_timer(Duration delay, std::function<void()> input) {
+  const TimerId timer = timers_.at(time_after(now(), delay), std::move(input));
+  after(delay, [this, timer] {
+    if (const auto due = timers_.cancel(timer)) due();
+  });
+  return timer;
+}
+
 Task<> Strand::sleep(Duration duration) {
   const auto state = std::make_shared<Pending<bool>::State>();
   Pending<bool> elapsed(state);
@@ -97,20 +107,18 @@ Task<> Strand::sleep(Duration duration) {
 }
 
 void Notification::set() {
-  state_->is_set = true;
-  state_->signal.notify(strand_);
+  is_set_ = true;
+  signal_.notify(strand_);
 }
 
 Task<> Notification::wait_for(Duration timeout) {
-  const std::uint64_t wait = ++state_->waits;
-  if (!state_->is_set) {
-    strand_.after(timeout, [&strand = strand_, state = state_, wait] {
-      if (state->waits == wait) state->signal.notify(strand);
-    });
-    Signal& signal = state_->signal;
+  if (!is_set_) {
+    const TimerId timer = strand_.set_timer(timeout, [this] { signal_.notify(strand_); });
+    Signal& signal = signal_;
     co_await signal;
+    strand_.cancel(timer);
   }
-  state_->is_set = false;
+  is_set_ = false;
 }
 
 }  // namespace goakt::coro

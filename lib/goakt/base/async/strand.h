@@ -2,6 +2,7 @@
 
 #include "goakt/base/async/executor.h"
 #include "goakt/base/async/scope.h"
+#include "goakt/base/async/timer_queue.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
@@ -9,7 +10,6 @@
 
 #include <atomic>
 #include <coroutine>
-#include <cstdint>
 #include <functional>
 #include <memory>
 #include <mutex>
@@ -139,6 +139,12 @@ class GOAKT_INTERNAL_API Strand : public std::enable_shared_from_this<Strand> {
     return call_with<T>(std::move(begin), /*may_borrow=*/false);
   }
 
+  // Runs the input after a delay, unless cancel() comes first. Both happen inside the strand, so a
+  // timer that was cancelled never fires, even if the executor is already about to run it.
+  TimerId set_timer(Duration delay, std::function<void()> input);
+
+  void cancel(TimerId timer) { timers_.cancel(timer); }
+
   Task<> sleep(Duration duration);
 
   // `co_await yield()` continues on the executor's own thread.
@@ -226,6 +232,7 @@ class GOAKT_INTERNAL_API Strand : public std::enable_shared_from_this<Strand> {
   std::atomic<bool> is_closed_{false};
   // The current input has added an output.
   bool has_output_ = false;
+  TimerQueue<> timers_;
 
   Mutex outputs_mutex_;
   CondVar outputs_done_;
@@ -301,15 +308,9 @@ class Notification {
   Task<> wait_for(Duration timeout);
 
  private:
-  // Shared with the timers, which cannot be cancelled.
-  struct State {
-    Signal signal;
-    bool is_set = false;
-    std::uint64_t waits = 0;
-  };
-
   Strand& strand_;
-  const std::shared_ptr<State> state_ = std::make_shared<State>();
+  Signal signal_;
+  bool is_set_ = false;
 };
 
 }  // namespace goakt::coro

@@ -1,36 +1,41 @@
 #pragma once
 
+#include "goakt/base/async/timer_queue.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 
 #include <functional>
-#include <map>
 #include <utility>
 
 namespace goakt {
 
-// The tasks that one thread runs, in the order of their times. Thread-safe.
+// Lets one thread wait for the tasks of a TimerQueue, on the real clock. Thread-safe.
 class TaskQueue {
  public:
-  void add(Duration delay, std::function<void()> task) {
+  TimerId add(Duration delay, std::function<void()> task) {
     MutexLock lock(mutex_);
-    if (is_stopped_) return;
-    tasks_.emplace(time_after(SystemClock::instance().now(), delay), std::move(task));
+    if (is_stopped_) return {};
     changed_.notify_all();
+    return tasks_.at(time_after(SystemClock::instance().now(), delay), std::move(task));
+  }
+
+  // Has no effect if take() has returned the task.
+  void cancel(TimerId id) {
+    std::function<void()> dropped;  // destroyed without the mutex
+    MutexLock lock(mutex_);
+    dropped = tasks_.cancel(id);
   }
 
   // Waits until a task is due. Returns null after stop().
   std::function<void()> take() {
     MutexLock lock(mutex_);
     while (!is_stopped_) {
-      const TimePoint now = SystemClock::instance().now();
-      if (tasks_.empty())
-        changed_.wait(lock);
-      else if (const TimePoint due = tasks_.begin()->first; due > now)
-        changed_.wait_for(lock, due - now);
+      if (auto task = tasks_.take_due(SystemClock::instance().now())) return task;
+      if (const auto due = tasks_.next())
+        changed_.wait_until(lock, *due);
       else
-        return std::move(tasks_.extract(tasks_.begin()).mapped());
+        changed_.wait(lock);
     }
     return nullptr;
   }
@@ -41,19 +46,22 @@ class TaskQueue {
   }
 
   void stop() {
-    Tasks dropped;  // destroyed without the mutex
+    TimerQueue<> dropped;  // destroyed without the mutex
     MutexLock lock(mutex_);
     is_stopped_ = true;
-    dropped.swap(tasks_);
+    std::swap(dropped, tasks_);
     changed_.notify_all();
   }
 
- private:
-  using Tasks = std::multimap<TimePoint, std::function<void()>>;
+  bool is_stopped() {
+    MutexLock lock(mutex_);
+    return is_stopped_;
+  }
 
+ private:
   Mutex mutex_;
   CondVar changed_;
-  Tasks tasks_ GOAKT_GUARDED_BY(mutex_);
+  TimerQueue<> tasks_ GOAKT_GUARDED_BY(mutex_);
   bool is_stopped_ GOAKT_GUARDED_BY(mutex_) = false;
 };
 

@@ -1,20 +1,30 @@
 #pragma once
 
+#include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/async/executor.h"
+#include "goakt/base/async/timer_queue.h"
+#include "goakt/base/export.h"
+#include "goakt/base/mutex.h"
 #include "goakt/base/thread_role.h"
 
+#include <functional>
 #include <memory>
-#include <thread>
+#include <optional>
+#include <string>
 
 namespace goakt {
 
 class TaskQueue;
 
-// The thread of an executor, which several strands can share.
-class TaskThread {
+// A thread for work that happens at certain times: the tasks of an executor, which several strands
+// can share, or a periodic step. If the operating system refuses the thread, the work waits for it.
+// Declare it after the members that the work uses, so that it stops first. Thread-safe.
+class GOAKT_API TaskThread {
  public:
-  // `name` must be a literal.
-  TaskThread(const char* name, ThreadRole role);
+  // Does one round of periodic work, and returns the pause before the next.
+  using Step = std::function<Duration()>;
+
+  explicit TaskThread(std::string name, ThreadRole role = ThreadRole::application);
   // Calls stop().
   ~TaskThread();
   TaskThread(const TaskThread&) = delete;
@@ -23,12 +33,29 @@ class TaskThread {
   // The result may be used for longer than this object. It drops its tasks then.
   Executor executor() const;
 
-  // Waits for the running task and drops the others. Must not be called by a task.
-  void stop();
+  // Runs the step after the delay, and again after each pause. Call it at most once.
+  void repeat(Step step, Duration delay = {});
+
+  // Ends the pause or, if the step is running, skips the next one. Has no effect before repeat().
+  void wake() { schedule_step({}); }
+
+  // Drops all work that has not begun, without waiting.
+  void request_stop();
+  bool is_stop_requested() const;
+  // Calls request_stop(), and waits for the running task or step, which must not be the caller.
+  // Returns false if that still runs at the deadline.
+  bool stop(TimePoint deadline = TimePoint::max());
 
  private:
+  // Makes the step run after that delay at the latest.
+  void schedule_step(Duration delay);
+  void run_step();
+
   const std::shared_ptr<TaskQueue> queue_;
-  std::thread thread_;
+  Mutex mutex_;
+  Step step_;  // changes with the mutex, and only while it cannot run
+  std::optional<TimerId> next_step_ GOAKT_GUARDED_BY(mutex_);
+  BlockingPool thread_;
 };
 
 }  // namespace goakt

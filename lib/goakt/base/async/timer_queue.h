@@ -9,9 +9,9 @@
 #include <optional>
 #include <utility>
 
-namespace goakt::gossip {
+namespace goakt {
 
-// Identifies a timer. Timers with the same deadline are ordered by the time of their creation.
+// Identifies a timer of a TimerQueue. The default value identifies none.
 struct TimerId {
   TimePoint due{};
   std::uint64_t order = 0;
@@ -19,38 +19,43 @@ struct TimerId {
   auto operator<=>(const TimerId&) const = default;
 };
 
-// The timers of one Memberlist. The code that runs it needs a single real timer, set to next().
-// Not thread-safe.
-class Timers {
+// Keeps actions until they are due or cancelled. It has neither a clock nor a thread: its owner
+// waits until next(), and runs what take_due() returns. Actions with the same deadline keep the
+// order in which they were added. Not thread-safe.
+template <class Action = std::function<void()>>
+class TimerQueue {
  public:
-  using Action = std::function<void()>;
-
   TimerId at(TimePoint due, Action action) {
-    const TimerId id{due, ++armed_};
+    const TimerId id{due, ++added_};
     pending_.emplace(id, std::move(action));
     return id;
   }
 
-  // Has no effect if the timer has fired or was cancelled.
-  void cancel(TimerId id) { pending_.erase(id); }
+  // Removes a timer and returns its action, which is empty if the timer was removed before.
+  Action cancel(TimerId id) {
+    const auto timer = pending_.extract(id);
+    return timer ? std::move(timer.mapped()) : Action();
+  }
 
   void clear() { pending_.clear(); }
 
+  bool empty() const { return pending_.empty(); }
+
   // Returns the earliest deadline.
   std::optional<TimePoint> next() const {
-    if (pending_.empty()) return std::nullopt;
+    if (empty()) return std::nullopt;
     return pending_.begin()->first.due;
   }
 
-  // Removes the first timer that is due and returns its action, or an empty function.
+  // Removes the first timer that is due and returns its action, which is empty if there is none.
   Action take_due(TimePoint now) {
-    if (pending_.empty() || pending_.begin()->first.due > now) return {};
-    return pending_.extract(pending_.begin()).mapped();
+    if (empty() || pending_.begin()->first.due > now) return {};
+    return std::move(pending_.extract(pending_.begin()).mapped());
   }
 
  private:
   std::map<TimerId, Action> pending_;
-  std::uint64_t armed_ = 0;
+  std::uint64_t added_ = 0;
 };
 
-}  // namespace goakt::gossip
+}  // namespace goakt

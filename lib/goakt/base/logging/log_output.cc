@@ -1,8 +1,8 @@
 #include "goakt/base/logging/log_output.h"
 
+#include "goakt/base/async/thread.h"
 #include "goakt/base/logging/log_file.h"
 #include "goakt/base/mutex.h"
-#include "goakt/base/thread_role.h"
 
 #include <algorithm>
 #include <cerrno>
@@ -56,7 +56,7 @@ class LogOutput::Writer {
 
   Status start() {
     GOAKT_CHECK(file_.open());
-    thread_ = std::thread([this] { run(); });
+    GOAKT_TRY(thread_, start_thread("goakt-log", ThreadRole::application, [this] { run(); }));
     return {};
   }
 
@@ -100,7 +100,6 @@ class LogOutput::Writer {
 
  private:
   void run() {
-    name_thread("goakt-log", ThreadRole::application);
     MutexLock lock(mutex_);
     for (bool is_last = false; !is_last;) {
       while (queue_.empty() && !is_reopen_requested_ && !is_stopping_) has_work_.wait(lock);

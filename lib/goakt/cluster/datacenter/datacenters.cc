@@ -1,7 +1,6 @@
 #include "goakt/cluster/datacenter/datacenters.h"
 
 #include "goakt/base/random.h"
-#include "goakt/base/thread_role.h"
 #include "goakt/cluster/datacenter/selection.h"
 
 #include <algorithm>
@@ -43,25 +42,20 @@ Datacenters::~Datacenters() {
 }
 
 void Datacenters::start(Hooks hooks) {
-  thread_ = std::thread([this, hooks = std::move(hooks)] {
-    name_thread("goakt-dc", ThreadRole::application);
-    run(hooks);
-  });
+  is_started_ = true;
+  thread_.repeat(std::bind_front(&Datacenters::step, this, std::move(hooks)));
 }
 
 void Datacenters::stop() {
-  {
-    MutexLock lock(mutex_);
-    is_stopping_ = true;
-  }
-  members_changed();
-  if (thread_.joinable()) thread_.join();
+  is_leaving_ = true;
+  thread_.wake();
+  if (is_started_) has_left_.wait();
+  thread_.stop();
+  watch_.reset();
 }
 
 void Datacenters::members_changed() {
-  MutexLock lock(mutex_);
-  has_input_ = true;
-  woken_.notify_one();
+  thread_.wake();
 }
 
 void Datacenters::set_plane(std::unique_ptr<controlplane::ControlPlane> plane) {
@@ -69,8 +63,7 @@ void Datacenters::set_plane(std::unique_ptr<controlplane::ControlPlane> plane) {
   std::shared_ptr<controlplane::ControlPlane> previous;
   MutexLock lock(mutex_);
   previous = std::exchange(plane_, std::move(plane));
-  has_input_ = true;
-  woken_.notify_one();
+  thread_.wake();
 }
 
 std::shared_ptr<controlplane::ControlPlane> Datacenters::plane() const {
@@ -81,44 +74,38 @@ std::shared_ptr<controlplane::ControlPlane> Datacenters::plane() const {
 void Datacenters::on_event(const controlplane::Event& event) {
   MutexLock lock(mutex_);
   controller_.on_event(event);
-  has_input_ = true;
-  woken_.notify_one();
+  thread_.wake();
 }
 
-void Datacenters::run(const Hooks& hooks) {
-  std::shared_ptr<controlplane::ControlPlane> watched;
-  std::unique_ptr<controlplane::Watch> watch;
-  Snapshot reported;
-  for (;;) {
-    MutexLock lock(mutex_);
-    has_input_ = false;
-    const bool is_stopping = is_stopping_;
-    lock.unlock();
-    if (auto latest = plane(); latest != watched) {
-      watch.reset();
-      watched = std::move(latest);
-      watch = watched->watch([this](const controlplane::Event& event) { on_event(event); });
-    }
-    Members members = hooks.members();
-
-    lock.lock();
-    controller_.set_members(std::move(members));
-    if (is_stopping) controller_.leave();
-    if (controller_.has_left()) return;
-    const auto request = controller_.next_request();
-    Snapshot current = controller_.snapshot();
-    lock.unlock();
-    report(reported, current, hooks);
-    reported = std::move(current);
-    Response response = request ? execute(*request, *watched) : Response();
-
-    lock.lock();
-    const TimePoint now = SystemClock::instance().now();
-    if (request)
-      controller_.on_response(std::move(response));
-    else if (!has_input_)
-      woken_.wait_until(lock, std::clamp(controller_.wakeup(), now, now + options_.leader_check));
+Duration Datacenters::step(const Hooks& hooks) {
+  const bool is_leaving = is_leaving_;
+  if (auto latest = plane(); latest != watched_) {
+    watch_.reset();
+    watched_ = std::move(latest);
+    watch_ = watched_->watch([this](const controlplane::Event& event) { on_event(event); });
   }
+  Members members = hooks.members();
+
+  MutexLock lock(mutex_);
+  controller_.set_members(std::move(members));
+  if (is_leaving) controller_.leave();
+  if (controller_.has_left()) {
+    thread_.request_stop();
+    has_left_.count_down();
+    return {};
+  }
+  const auto request = controller_.next_request();
+  Snapshot current = controller_.snapshot();
+  lock.unlock();
+  report(reported_, current, hooks);
+  reported_ = std::move(current);
+  Response response = request ? execute(*request, *watched_) : Response();
+
+  lock.lock();
+  const TimePoint now = SystemClock::instance().now();
+  if (!request) return std::clamp(controller_.wakeup(), now, now + options_.leader_check) - now;
+  controller_.on_response(std::move(response));
+  return Duration::zero();
 }
 
 void Datacenters::report(const Snapshot& before, const Snapshot& now, const Hooks& hooks) {

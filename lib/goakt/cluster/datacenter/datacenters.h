@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/spawn_options.h"
+#include "goakt/base/async/task_thread.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
@@ -13,11 +14,11 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
+#include <latch>
 #include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <thread>
 #include <vector>
 
 namespace goakt::datacenter {
@@ -84,19 +85,25 @@ class GOAKT_INTERNAL_API Datacenters {
 
  private:
   std::shared_ptr<controlplane::ControlPlane> plane() const;
-  void run(const Hooks& hooks);
+  // Makes the request that is due, if any, and returns the pause before the next call.
+  Duration step(const Hooks& hooks);
   void on_event(const controlplane::Event& event);
   void report(const Snapshot& before, const Snapshot& now, const Hooks& hooks);
 
   const DatacentersOptions options_;
   std::atomic<std::uint64_t> changes_{0};
   mutable Mutex mutex_;
-  CondVar woken_;
   Controller controller_ GOAKT_GUARDED_BY(mutex_);
   std::shared_ptr<controlplane::ControlPlane> plane_ GOAKT_GUARDED_BY(mutex_);
-  bool has_input_ GOAKT_GUARDED_BY(mutex_) = false;
-  bool is_stopping_ GOAKT_GUARDED_BY(mutex_) = false;
-  std::thread thread_;
+  bool is_started_ = false;
+  std::atomic<bool> is_leaving_ = false;
+  std::latch has_left_{1};
+
+  // These belong to the thread.
+  std::shared_ptr<controlplane::ControlPlane> watched_;
+  std::unique_ptr<controlplane::Watch> watch_;
+  Snapshot reported_;
+  TaskThread thread_{"goakt-dc"};
 };
 
 }  // namespace goakt::datacenter

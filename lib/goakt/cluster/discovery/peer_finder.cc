@@ -1,14 +1,15 @@
 #include "goakt/cluster/discovery/peer_finder.h"
 
+#include "goakt/base/async/blocking_pool.h"
+#include "goakt/base/async/task_thread.h"
 #include "goakt/base/backoff.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
-#include "goakt/base/thread_role.h"
 #include "goakt/cluster/discovery/host_names.h"
 
 #include <algorithm>
+#include <deque>
 #include <future>
-#include <thread>
 #include <utility>
 
 namespace goakt::discovery {
@@ -68,17 +69,15 @@ void resolve_all(Answer& answer, std::uint16_t default_port, const OnEarly& on_e
       answer.add_error(std::move(found).error());
   };
   std::vector<std::future<Endpoints>> names;
+  BlockingPool lookups("goakt-resolve", kMaxParallelNames);
   for (const std::string& address : answer.addresses) {
     if (net::Endpoint::parse(address) || net::Endpoint::parse(address, default_port)) {
       add(resolve_address(address, default_port));
     } else {
-      const bool is_parallel = names.size() < kMaxParallelNames;
-      names.push_back(std::async(is_parallel ? std::launch::async : std::launch::deferred,
-                                 [is_parallel, name = std::string_view(address), default_port] {
-                                   if (is_parallel)
-                                     name_thread("goakt-resolve", ThreadRole::application);
-                                   return resolve_address(name, default_port);
-                                 }));
+      std::packaged_task<Endpoints()> lookup(
+          [&address, default_port] { return resolve_address(address, default_port); });
+      names.push_back(lookup.get_future());
+      lookups.submit(std::move(lookup));
     }
   }
   const auto deadline = std::chrono::steady_clock::now() + kResolveGrace;
@@ -89,6 +88,7 @@ void resolve_all(Answer& answer, std::uint16_t default_port, const OnEarly& on_e
     if (status == std::future_status::timeout) is_late = true;
   }
   if (is_late) on_early(answer.endpoints);
+  lookups.finish();
   for (auto& name : names)
     if (name.valid()) add(name.get());
 }
@@ -136,28 +136,25 @@ class PeerFinder::Search {
  private:
   struct Source {
     std::unique_ptr<Provider> provider;
-    std::thread thread;
+    unsigned failures = 0;  // in a row
+    TaskThread thread{"goakt-discovery"};
 
     // Guarded by mutex_.
     ProviderStatus status = {};
     std::vector<net::Endpoint> endpoints = {};
     // The last search was complete.
     bool has_answered = false;
-    // The thread only withdraws this node.
-    bool has_ended = false;
   };
 
-  // Runs on the thread of the source.
-  void run(Source& source);
+  // Runs on the thread of the source, and returns the pause before the next search.
+  Duration step(Source& source);
   void record(Source& source, Answer& answer);
   // Reports a part of an answer, in addition to the previous one.
   void add_early(Source& source, const std::vector<net::Endpoint>& endpoints);
+  // Ends the search of the source, and removes the record of this node.
   void withdraw(Source& source);
   // Calls on_found() if there is something new.
   void report() GOAKT_REQUIRES(mutex_);
-  // Returns early if the search ends.
-  void sleep(Duration duration);
-  bool is_stopping() const;
 
   bool is_starting() const { return SystemClock::instance().now() < startup_end_; }
 
@@ -166,11 +163,9 @@ class PeerFinder::Search {
   const std::function<void(const std::vector<net::Endpoint>&)> on_found_;
   const net::Endpoint self_;
   const TimePoint startup_end_;
-  std::vector<Source> sources_;
+  std::deque<Source> sources_;
 
   mutable Mutex mutex_;
-  CondVar changed_;
-  bool is_stopping_ GOAKT_GUARDED_BY(mutex_) = false;
   // The addresses that on_found() was called with.
   std::optional<std::vector<net::Endpoint>> reported_ GOAKT_GUARDED_BY(mutex_);
 };
@@ -186,37 +181,29 @@ PeerFinder::Search::Search(const PeerFinderOptions& options,
                    (known ? Duration::zero() : options.startup_window)),
       reported_(std::move(known)) {
   for (auto& provider : providers) {
-    sources_.push_back({.provider = std::move(provider), .thread = {}});
-    Source& source = sources_.back();
+    Source& source = sources_.emplace_back();
+    source.provider = std::move(provider);
     source.status.provider = source.provider->name();
     if (reported_) source.endpoints = *reported_;
   }
   // The threads read all sources.
-  for (Source& source : sources_) {
-    source.thread = std::thread([this, &source] {
-      name_thread("goakt-discovery", ThreadRole::application);
-      run(source);
-    });
-  }
+  for (Source& source : sources_) source.thread.repeat([this, &source] { return step(source); });
 }
 
-void PeerFinder::Search::run(Source& source) {
-  for (unsigned failures = 0; !is_stopping();) {
-    Answer answer = search(*source.provider, self_.port(),
-                           [&](const auto& endpoints) { add_early(source, endpoints); });
-    // A call that was cancelled has not failed.
-    if (is_stopping()) break;
-    const bool is_complete = !answer.error && (!answer.is_empty || !is_starting());
-    record(source, answer);
-    if (is_complete) {
-      failures = 0;
-      source.provider->wait_for_change(with_jitter(interval_));
-      sleep(with_jitter(kMinInterval));
-    } else {
-      sleep(with_jitter(kRetryDelay.after(++failures)));
-    }
-  }
-  withdraw(source);
+Duration PeerFinder::Search::step(Source& source) {
+  Answer answer = search(*source.provider, self_.port(),
+                         [&](const auto& endpoints) { add_early(source, endpoints); });
+  // A call that was cancelled has not failed.
+  if (source.thread.is_stop_requested()) return {};
+  const bool is_complete = !answer.error && (!answer.is_empty || !is_starting());
+  record(source, answer);
+  source.failures = is_complete ? 0 : source.failures + 1;
+  if (is_complete) source.provider->wait_for_change(with_jitter(interval_));
+  const Duration pause =
+      with_jitter(is_complete ? kMinInterval : kRetryDelay.after(source.failures));
+  // The start must end on time.
+  const TimePoint now = SystemClock::instance().now();
+  return now < startup_end_ ? std::min(pause, startup_end_ - now) : pause;
 }
 
 void PeerFinder::Search::record(Source& source, Answer& answer) {
@@ -276,11 +263,9 @@ void PeerFinder::Search::report() {
 }
 
 void PeerFinder::Search::withdraw(Source& source) {
-  {
-    MutexLock lock(mutex_);
-    source.has_ended = true;
-  }
-  changed_.notify_all();
+  do {
+    source.provider->cancel();
+  } while (!source.thread.stop(SystemClock::instance().now() + kCancelInterval));
   if (!source.provider->publishes()) return;
   if (const Status removed = source.provider->remove(kRemoveTimeout); !removed)
     log_.log(LogLevel::warn, "this node was not withdrawn; its record remains until it expires",
@@ -288,36 +273,14 @@ void PeerFinder::Search::withdraw(Source& source) {
 }
 
 void PeerFinder::Search::stop() {
-  {
-    MutexLock lock(mutex_);
-    is_stopping_ = true;
-    changed_.notify_all();
-    for (bool is_searching = true; is_searching;) {
-      is_searching = false;
-      for (const Source& source : sources_) {
-        if (source.has_ended) continue;
-        source.provider->cancel();
-        is_searching = true;
-      }
-      if (is_searching) changed_.wait_for(lock, kCancelInterval);
-    }
+  // A server that does not respond must not delay the withdrawal from the others.
+  BlockingPool withdrawals("goakt-discovery", sources_.size());
+  for (Source& source : sources_) {
+    if (source.thread.is_stop_requested()) continue;
+    source.thread.request_stop();
+    withdrawals.submit([this, &source] { withdraw(source); });
   }
-  for (Source& source : sources_)
-    if (source.thread.joinable()) source.thread.join();
-}
-
-void PeerFinder::Search::sleep(Duration duration) {
-  const TimePoint now = SystemClock::instance().now();
-  TimePoint end = now + duration;
-  // Ends the start on time.
-  if (now < startup_end_) end = std::min(end, startup_end_);
-  MutexLock lock(mutex_);
-  changed_.wait_until(lock, end, [this]() GOAKT_REQUIRES(mutex_) { return is_stopping_; });
-}
-
-bool PeerFinder::Search::is_stopping() const {
-  MutexLock lock(mutex_);
-  return is_stopping_;
+  withdrawals.finish();
 }
 
 std::vector<ProviderStatus> PeerFinder::Search::status() const {

@@ -24,7 +24,7 @@ struct Self {
 // Finds the addresses of other nodes through a server or the network. The providers in
 // discovery/ do that as those of the same name in GoAkt do, so that nodes of both find each other.
 //
-// All functions block, and are called on one thread, except cancel(). They must not throw. Errors:
+// All functions block, and are called one at a time, except cancel(). They must not throw. Errors:
 // `unreachable`, `request_timeout` and `connection_lost` are temporary, others need another
 // configuration.
 class GOAKT_API Provider {

@@ -1,12 +1,12 @@
 #pragma once
 
+#include "goakt/base/async/timer_queue.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/random.h"
 #include "goakt/cluster/gossip/awareness.h"
 #include "goakt/cluster/gossip/config.h"
 #include "goakt/cluster/gossip/delegate.h"
 #include "goakt/cluster/gossip/outputs.h"
-#include "goakt/base/async/timer_queue.h"
 
 #include <array>
 #include <cstdint>
@@ -45,7 +45,7 @@ struct Context {
   Delegate& delegate;
   Rng random;
   Awareness health;
-  Timers timers;
+  TimerQueue<> timers;
   Outputs outputs;
   Counters counters;
   // The time of the current input.

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/base/clock.h"
 #include "goakt/base/async/timer_queue.h"
+#include "goakt/base/clock.h"
 #include "goakt/cluster/gossip/timing.h"
 
 #include <algorithm>

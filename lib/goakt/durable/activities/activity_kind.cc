@@ -47,7 +47,7 @@ ActivityKind::ActivityKind(System& system, ActivityFactory factory)
       breaker_(options_.breaker ? std::make_unique<CircuitBreaker>(*options_.breaker, system.clock)
                                 : nullptr),
       metric_{factory_.get()->kind},
-      threads_(DispatcherKind::blocking, options_.concurrency) {}
+      threads_("goakt-blocking", options_.concurrency) {}
 
 void ActivityKind::replace(ActivityFactory factory) {
   factory_.set(std::make_shared<const ActivityFactory>(std::move(factory)));

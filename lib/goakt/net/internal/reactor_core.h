@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/async/poller.h"
 #include "goakt/base/mutex.h"
 #include "goakt/net/reactor.h"
@@ -10,7 +11,6 @@
 #include <atomic>
 #include <cstdint>
 #include <optional>
-#include <thread>
 
 namespace goakt::net::internal {
 
@@ -26,6 +26,7 @@ class ReactorCore final : private polling::Scheduler, public polling::Poller {
   explicit ReactorCore(const ReactorOptions& options)
       : Poller(static_cast<polling::Scheduler&>(*this)), options_(options) {}
 
+  void start();
   // Ends its own thread for good, after the jobs that are ready. Waits for that, unless it is
   // called on that thread.
   void stop();
@@ -46,6 +47,7 @@ class ReactorCore final : private polling::Scheduler, public polling::Poller {
 
   // Returns false if there was no event.
   bool poll_all();
+  void run_own_thread();
   void serve();
 
   const ReactorOptions options_;
@@ -56,7 +58,10 @@ class ReactorCore final : private polling::Scheduler, public polling::Poller {
   std::atomic<bool> is_attached_{false};
   std::atomic<bool> is_stopped_{false};
   Mutex thread_mutex_;
-  std::thread thread_ GOAKT_GUARDED_BY(thread_mutex_);
+  CondVar thread_changed_;
+  bool is_serving_ GOAKT_GUARDED_BY(thread_mutex_) = false;
+  // It sleeps while a scheduler is attached, so that a shutdown needs no new thread.
+  BlockingPool thread_{options_.name, 1, ThreadRole::shared};
 };
 
 }  // namespace goakt::net::internal

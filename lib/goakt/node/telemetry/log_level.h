@@ -1,12 +1,17 @@
 #pragma once
 
 #include "goakt/base/async/executor.h"
+#include "goakt/base/async/timer_queue.h"
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
 
 #include <chrono>
 #include <memory>
 #include <optional>
+
+namespace goakt::coro {
+class Strand;
+}
 
 namespace goakt::telemetry {
 
@@ -16,6 +21,9 @@ class GOAKT_INTERNAL_API LogLevelControl {
  public:
   // `timers` ends the overrides that have a time limit.
   LogLevelControl(Logger log, LogLevel configured, Executor timers);
+  ~LogLevelControl();
+  LogLevelControl(const LogLevelControl&) = delete;
+  LogLevelControl& operator=(const LogLevelControl&) = delete;
 
   LogLevel level() const;
   // Overrides the configured level. After `duration`, if given, the configured level returns.
@@ -24,10 +32,14 @@ class GOAKT_INTERNAL_API LogLevelControl {
   void configure(LogLevel level);
 
  private:
-  class Levels;
+  // Sets the level, and cancels the end of the previous override.
+  void apply(LogLevel level);
 
-  const Executor timers_;
-  const std::shared_ptr<Levels> levels_;  // shared with the timers, which cannot be cancelled
+  const Logger log_;
+  const std::shared_ptr<coro::Strand> strand_;  // guards the members below
+  LogLevel configured_;
+  LogLevel current_;
+  std::optional<TimerId> end_of_override_;
 };
 
 }  // namespace goakt::telemetry

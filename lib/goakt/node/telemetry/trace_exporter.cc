@@ -1,7 +1,6 @@
 #include "goakt/node/telemetry/trace_exporter.h"
 
 #include "goakt/base/random.h"
-#include "goakt/base/thread_role.h"
 
 #include <algorithm>
 #include <chrono>
@@ -40,8 +39,9 @@ Result<Collector> Collector::parse(std::string_view url) {
 
 TraceExporter::TraceExporter(Options options)
     : options_(std::move(options)),
-      client_(options_.collector.address, kExportTimeouts, options_.tls),
-      thread_([this] { run(); }) {}
+      client_(options_.collector.address, kExportTimeouts, options_.tls) {
+  thread_.repeat([this] { return export_periodically(); }, kExportInterval);
+}
 
 TraceExporter::~TraceExporter() {
   close();
@@ -55,40 +55,39 @@ void TraceExporter::record(SpanRecord span) noexcept {
   MutexLock lock(mutex_);
   if (is_closed_ || queue_.size() == kMaxQueued) return static_cast<void>(++dropped_);
   queue_.push_back(std::move(span));
-  if (queue_.size() == kMaxBatch) changed_.notify_one();
+  if (queue_.size() == kMaxBatch && !is_failing_) thread_.wake();
 }
 
 void TraceExporter::close() {
   {
     MutexLock lock(mutex_);
-    is_closed_ = true;
-    changed_.notify_one();
+    if (std::exchange(is_closed_, true)) return;
   }
-  if (thread_.joinable()) thread_.join();
+  thread_.stop();
+  if (has_failed_while_closing_) return;
+  const TimePoint end = SystemClock::instance().now() + kExportCloseTimeout;
+  while (export_batch() && SystemClock::instance().now() < end) {
+  }
 }
 
-void TraceExporter::run() {
-  name_thread("goakt-spans", ThreadRole::application);
-  using Clock = std::chrono::steady_clock;
-  std::vector<SpanRecord> batch;  // stays until the collector has taken or rejected it
-  Clock::time_point end = Clock::time_point::max();
+Duration TraceExporter::export_periodically() {
+  const bool is_accepted = export_batch();
   MutexLock lock(mutex_);
-  for (;;) {
-    changed_.wait_for(lock, kExportInterval, [&]() GOAKT_REQUIRES(mutex_) {
-      return is_closed_ || (!is_failing_ && queue_.size() >= kMaxBatch);
-    });
-    if (is_closed_) end = std::min(end, Clock::now() + kExportCloseTimeout);
-    for (; batch.size() < kMaxBatch && !queue_.empty(); queue_.pop_front())
-      batch.push_back(std::move(queue_.front()));
-    if (batch.empty() && is_closed_) return;
-    if (batch.empty()) continue;
-    lock.unlock();
-    const Outcome outcome = send(batch);
-    if (outcome != Outcome::unavailable)
-      (outcome == Outcome::accepted ? exported_ : dropped_) += std::exchange(batch, {}).size();
-    lock.lock();
-    if (is_closed_ && (is_failing_ || Clock::now() >= end)) return;
+  has_failed_while_closing_ = is_closed_ && is_failing_;
+  return is_accepted && queue_.size() >= kMaxBatch ? Duration::zero() : Duration(kExportInterval);
+}
+
+bool TraceExporter::export_batch() {
+  {
+    MutexLock lock(mutex_);
+    for (; batch_.size() < kMaxBatch && !queue_.empty(); queue_.pop_front())
+      batch_.push_back(std::move(queue_.front()));
   }
+  if (batch_.empty()) return false;
+  const Outcome outcome = send(batch_);
+  if (outcome != Outcome::unavailable)
+    (outcome == Outcome::accepted ? exported_ : dropped_) += std::exchange(batch_, {}).size();
+  return outcome == Outcome::accepted;
 }
 
 TraceExporter::Outcome TraceExporter::send(std::span<const SpanRecord> batch) {
@@ -98,10 +97,10 @@ TraceExporter::Outcome TraceExporter::send(std::span<const SpanRecord> batch) {
                                       .body = encode_otlp(options_.resource, batch),
                                       .content_type = "application/x-protobuf"});
   if (response && response->status / 100 == 2) {
-    if (std::exchange(is_failing_, false)) options_.log.info("the collector accepts spans again");
+    if (is_failing_.exchange(false)) options_.log.info("the collector accepts spans again");
     return Outcome::accepted;
   }
-  if (!std::exchange(is_failing_, true))
+  if (!is_failing_.exchange(true))
     options_.log.warn("the collector does not accept spans",
                       {{"collector", options_.collector.address.to_string()},
                        {"error", response ? "HTTP status " + std::to_string(response->status)

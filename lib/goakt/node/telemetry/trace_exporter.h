@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/span.h"
+#include "goakt/base/async/task_thread.h"
 #include "goakt/base/export.h"
 #include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
@@ -14,7 +15,6 @@
 #include <span>
 #include <string>
 #include <string_view>
-#include <thread>
 #include <vector>
 
 namespace goakt::telemetry {
@@ -60,20 +60,24 @@ class GOAKT_INTERNAL_API TraceExporter final : public Tracer {
  private:
   enum class Outcome { accepted, rejected, unavailable };
 
-  void run();
+  // Returns the pause before the next call.
+  Duration export_periodically();
+  // Returns false if there was no span, or the collector has not accepted them.
+  bool export_batch();
   Outcome send(std::span<const SpanRecord> batch);
 
   const Options options_;
   http::Client client_;
-  bool is_failing_ = false;  // for the thread
+  std::vector<SpanRecord> batch_;  // stays until the collector has accepted or rejected it
+  bool has_failed_while_closing_ = false;
+  std::atomic<bool> is_failing_ = false;
   std::atomic<double> sample_ratio_ = 0;
   std::atomic<std::uint64_t> exported_ = 0;
   std::atomic<std::uint64_t> dropped_ = 0;
   Mutex mutex_;
-  CondVar changed_;
   std::deque<SpanRecord> queue_ GOAKT_GUARDED_BY(mutex_);
   bool is_closed_ GOAKT_GUARDED_BY(mutex_) = false;
-  std::thread thread_;
+  TaskThread thread_{"goakt-spans"};
 };
 
 }  // namespace goakt::telemetry

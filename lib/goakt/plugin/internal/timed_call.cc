@@ -2,53 +2,64 @@
 
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
-#include "goakt/base/thread_role.h"
+#include "goakt/base/mutex.h"
 #include "goakt/plugin/application.h"
 
-#include <atomic>
 #include <chrono>
 #include <future>
-#include <thread>
 #include <utility>
+#include <vector>
 
 namespace goakt::plugin {
 
 namespace {
 
-std::atomic<int> abandoned_calls = 0;
+struct AbandonedThreads {
+  // The object is never destroyed, because that would wait for the threads.
+  static AbandonedThreads& instance() {
+    static auto& all = *new AbandonedThreads;
+    return all;
+  }
+
+  void remove_ended() GOAKT_REQUIRES(mutex) {
+    const TimePoint now = SystemClock::instance().now();
+    std::erase_if(threads, [now](const auto& thread) { return thread->stop(now); });
+  }
+
+  Mutex mutex;
+  std::vector<std::unique_ptr<TaskThread>> threads GOAKT_GUARDED_BY(mutex);
+};
 
 }  // namespace
 
 bool has_abandoned_calls() {
-  return abandoned_calls != 0;
+  AbandonedThreads& all = AbandonedThreads::instance();
+  MutexLock lock(all.mutex);
+  all.remove_ended();
+  return !all.threads.empty();
 }
 
 std::optional<Status> call_within(Duration timeout, std::function<Status()> function,
                                   const std::function<bool()>& is_cancelled) {
   constexpr std::chrono::milliseconds kPollInterval{100};
   const TimePoint deadline = time_after(SystemClock::instance().now(), timeout);
-  std::packaged_task<Status()> task([function = std::move(function)] { return guarded(function); });
-  std::future<Status> result = task.get_future();
-  std::thread thread([run = std::move(task)]() mutable {
-    name_thread("goakt-hook", ThreadRole::application);
-    run();
-  });
+  const auto done = std::make_shared<std::promise<Status>>();
+  std::future<Status> result = done->get_future();
+  auto thread = std::make_unique<TaskThread>("goakt-lifecycle");
+  thread->executor()({}, [done, run = std::move(function)] { done->set_value(guarded(run)); });
   while (result.wait_for(kPollInterval) != std::future_status::ready) {
     if (SystemClock::instance().now() < deadline && !is_cancelled()) continue;
     abandon(std::move(thread));
     return std::nullopt;
   }
-  thread.join();
   return result.get();
 }
 
-void abandon(std::thread thread) {
-  ++abandoned_calls;
-  std::thread([late = std::move(thread)]() mutable {
-    name_thread("goakt-hook", ThreadRole::application);
-    late.join();
-    --abandoned_calls;
-  }).detach();
+void abandon(std::unique_ptr<TaskThread> thread) {
+  AbandonedThreads& all = AbandonedThreads::instance();
+  MutexLock lock(all.mutex);
+  all.threads.push_back(std::move(thread));
+  all.remove_ended();
 }
 
 }  // namespace goakt::plugin

@@ -1,11 +1,12 @@
 #pragma once
 
+#include "goakt/base/async/task_thread.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 
 #include <functional>
+#include <memory>
 #include <optional>
-#include <thread>
 
 namespace goakt::plugin {
 
@@ -16,6 +17,6 @@ std::optional<Status> call_within(Duration timeout, std::function<Status()> func
                                   const std::function<bool()>& is_cancelled);
 
 // Stops waiting for a thread. has_abandoned_calls() is true until it has ended.
-void abandon(std::thread thread);
+void abandon(std::unique_ptr<TaskThread> thread);
 
 }  // namespace goakt::plugin

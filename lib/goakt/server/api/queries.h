@@ -1,10 +1,10 @@
 #pragma once
 
+#include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/async/quota.h"
 #include "goakt/durable/query/query_access.h"
 #include "goakt/plugin/schema/message_types.h"
 #include "goakt/server/api/exchange.h"
-#include "goakt/server/common/worker_pool.h"
 
 #include <cstddef>
 #include <memory>
@@ -25,7 +25,7 @@ class Queries {
   Queries(const operations::LocalNode& node, const schema::CurrentTypes& types)
       : node_(node), types_(types) {}
 
-  ~Queries() { workers_->shutdown(); }
+  ~Queries() { workers_->finish(); }
 
   // The route's parameter is {kind}. Requires: check_access() has admitted the request. Never
   // blocks.
@@ -43,8 +43,8 @@ class Queries {
   const schema::CurrentTypes& types_;
   Quota open_{Limit::api_queries, kMaxOpen};
   // Shared, because a result can arrive after the server has stopped.
-  const std::shared_ptr<server::WorkerPool> workers_ =
-      std::make_shared<server::WorkerPool>(kThreads);
+  const std::shared_ptr<BlockingPool> workers_ =
+      std::make_shared<BlockingPool>("goakt-http-job", kThreads);
 };
 
 }  // namespace goakt::api

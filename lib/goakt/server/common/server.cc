@@ -110,7 +110,8 @@ HttpServer::HttpServer(ListenerKind kind, Options options, Handle handle)
     : kind_(kind),
       options_(std::move(options)),
       handle_(std::move(handle)),
-      pool_(options_.threads) {}
+      pool_("goakt-http-job", options_.threads, ThreadRole::application,
+            /*max_idle=*/std::chrono::seconds(2)) {}
 
 Result<std::unique_ptr<HttpServer>> HttpServer::start(net::ServerSocket socket, Options options,
                                                       Handle handle) {
@@ -140,7 +141,7 @@ HttpServer::~HttpServer() {
 void HttpServer::stop() {
   is_stopping_ = true;  // streams notice it within a second, send their closing text and end
   if (server_) server_->stop();
-  pool_.shutdown();
+  pool_.finish();
 }
 
 http::server::Server::Admission HttpServer::admit(const http::server::Request& head) {

@@ -1,9 +1,9 @@
 #pragma once
 
+#include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/async/quota.h"
 #include "goakt/net/http/server/server.h"
 #include "goakt/server/common/message.h"
-#include "goakt/server/common/worker_pool.h"
 
 #include <atomic>
 #include <functional>
@@ -71,7 +71,7 @@ class HttpServer {
   std::atomic<bool> is_stopping_ = false;
   // A request stays in the pool after its client has gone, so connections do not limit it.
   Quota in_pool_{Limit::admin_requests, options_.max_request_bytes};
-  WorkerPool pool_;
+  BlockingPool pool_;
   std::unique_ptr<http::server::Server> server_;
 };
 

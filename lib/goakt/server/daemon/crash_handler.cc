@@ -3,7 +3,6 @@
 #include "goakt/actor/inspection/running_actor.h"
 #include "goakt/actor/quarantine/crash_log.h"
 #include "goakt/base/clock.h"
-#include "goakt/base/thread_role.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/node/crash_log_store.h"
 #include "goakt/server/daemon/crash_line.h"
@@ -188,21 +187,21 @@ void handle_fatal_signals(LogFormat format, const std::string& log_file) {
                 &the_crash.earlier_actions[static_cast<std::size_t>(signal.number)]);
 }
 
-CrashReporter::CrashReporter(node::CrashLogStore& store, Logger log)
-    : thread_([&store, log = std::move(log)] {
-        name_thread("goakt-crashes", ThreadRole::application);
-        while (::sem_wait(&the_crash.wakes_reporter) != 0) {
-        }
-        if (!the_crash.is_described) return;
-        if (!the_crash.actor.root.empty())
-          store.note_crash(blame_for(the_crash.actor, the_crash.signal_name));
-        log.flush();
-        the_crash.is_reported = true;
-      }) {}
+CrashReporter::CrashReporter(node::CrashLogStore& store, Logger log) {
+  thread_.submit([&store, log = std::move(log)] {
+    while (::sem_wait(&the_crash.wakes_reporter) != 0) {
+    }
+    if (!the_crash.is_described) return;
+    if (!the_crash.actor.root.empty())
+      store.note_crash(blame_for(the_crash.actor, the_crash.signal_name));
+    log.flush();
+    the_crash.is_reported = true;
+  });
+}
 
 CrashReporter::~CrashReporter() {
   ::sem_post(&the_crash.wakes_reporter);
-  thread_.join();
+  thread_.finish();
 }
 
 }  // namespace goakt::daemon

@@ -1,10 +1,10 @@
 #pragma once
 
+#include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/log.h"
 #include "goakt/base/logging/log_format.h"
 
 #include <string>
-#include <thread>
 
 namespace goakt::node {
 class CrashLogStore;
@@ -32,7 +32,7 @@ class CrashReporter {
   CrashReporter& operator=(const CrashReporter&) = delete;
 
  private:
-  std::thread thread_;
+  BlockingPool thread_{"goakt-crashes", 1};
 };
 
 }  // namespace goakt::daemon

@@ -1,6 +1,7 @@
 #include "goakt/server/daemon/daemon.h"
 
-#include "goakt/base/thread_role.h"
+#include "goakt/base/async/blocking_pool.h"
+#include "goakt/base/async/task_thread.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/config/data_directory.h"
 #include "goakt/config/node_keys.h"
@@ -44,7 +45,6 @@
 #include <string>
 #include <string_view>
 #include <sys/resource.h>
-#include <thread>
 #include <unistd.h>
 #include <vector>
 
@@ -90,6 +90,8 @@ struct Running {
   const ServiceManager& manager;
   node::Node& node;
   api::Service* api;  // null if api.listen is empty
+  // It starts early, so that a node that can get no further thread still stops.
+  TaskThread& stopper;
 };
 
 // Returns null if the node cannot be drained.
@@ -167,8 +169,7 @@ std::optional<Status> stop_node(const Running& running, StopRequest& request) {
   // Uses another thread, so that this one can handle signals and notify the service manager.
   std::optional<Status> outcome;
   std::atomic<bool> done = false;
-  std::thread stopper([&] {
-    name_thread("goakt-stop", ThreadRole::application);
+  running.stopper.executor()({}, [&] {
     // First, so that the calls in flight end while all actors can still be reached.
     if (running.api != nullptr) running.api->stop();
     outcome.emplace(running.node.stop());
@@ -188,11 +189,10 @@ std::optional<Status> stop_node(const Running& running, StopRequest& request) {
         request = StopRequest(SystemClock::instance().now());
         continue;
       }
-      stopper.detach();  // The process ends shortly.
-      return std::nullopt;
+      return std::nullopt;  // The process ends shortly.
     }
   }
-  stopper.join();
+  running.stopper.stop();
   return outcome;
 }
 
@@ -231,8 +231,8 @@ std::optional<int> start_actors(const Running& running,
                                 const std::vector<operations::SpawnRequest>& actors) {
   Status started;
   std::atomic<bool> done = false;
-  std::thread starter([&] {
-    name_thread("goakt-start", ThreadRole::application);
+  BlockingPool starter("goakt-lifecycle", 1);
+  starter.submit([&] {
     started = start_initial_actors(running.node, actors, running.log.logger);
     done.store(true, std::memory_order_release);
     running.signals.wake();
@@ -248,7 +248,7 @@ std::optional<int> start_actors(const Running& running,
   }
   const bool is_cancelled = ends_node(signal);
   if (!is_cancelled) {
-    starter.join();
+    starter.stop();
     if (started) {
       for (const int other : later) std::raise(other);  // It is blocked, so serve() handles it.
       return std::nullopt;
@@ -266,7 +266,7 @@ std::optional<int> start_actors(const Running& running,
         stopped ? stopped->error().message() : "a second signal ended the wait for actors");
   plugin::Application& application = running.node.application();
   if (is_cancelled) {
-    starter.join();
+    starter.stop();
     // The start hook that was running may have succeeded, and made further stop hooks due.
     for (const HookTime time : {HookTime::before_drain, HookTime::after_actors})
       if (const Status late = application.stop(time, running.node.system()); !late)
@@ -383,7 +383,8 @@ int run_node(const CommandLine& line, const config::Settings& settings, Kinds ki
     return kOk;
   }
   std::optional<EventLogger> events(std::in_place, (*node)->system(), log->logger);
-  const Running running{signals, *log, manager, **node, api->get()};
+  TaskThread stopper("goakt-lifecycle");
+  const Running running{signals, *log, manager, **node, api->get(), stopper};
   if (const auto exit = start_actors(running, actors)) return *exit;
   (*admin)->open();
   if (*api) (*api)->open();

@@ -1,7 +1,6 @@
 #include "goakt/server/daemon/event_logger.h"
 
 #include "goakt/actor/lookup.h"
-#include "goakt/base/thread_role.h"
 
 #include <variant>
 
@@ -68,8 +67,7 @@ EventLogger::EventLogger(ActorSystem& system, const Logger& log)
   auto events = system.subscribe(std::move(options));
   if (!events) return;  // The system has stopped, so there will be no events.
   events_ = *std::move(events);
-  thread_ = std::thread([this] {
-    name_thread("goakt-events", ThreadRole::application);
+  thread_.submit([this] {
     while (events_->active()) {
       if (const auto event = events_->next(std::chrono::hours(1)))
         std::visit(EventWriter{log_}, *event);
@@ -82,7 +80,7 @@ EventLogger::~EventLogger() {
   if (!events_) return;
   static_cast<void>(system_.unsubscribe(*events_));
   events_->shutdown();
-  thread_.join();
+  thread_.finish();
 }
 
 }  // namespace goakt::daemon

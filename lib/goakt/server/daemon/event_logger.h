@@ -1,10 +1,10 @@
 #pragma once
 
 #include "goakt/actor/system.h"
+#include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/log.h"
 
 #include <memory>
-#include <thread>
 
 namespace goakt::daemon {
 
@@ -20,7 +20,7 @@ class EventLogger {
   ActorSystem& system_;
   Logger log_;
   std::shared_ptr<Subscriber> events_;
-  std::thread thread_;
+  BlockingPool thread_{"goakt-log", 1};
 };
 
 }  // namespace goakt::daemon

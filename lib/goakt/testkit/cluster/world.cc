@@ -9,7 +9,7 @@
 namespace goakt::testkit {
 
 void World::after(Duration delay, Task task) {
-  if (!is_closed_) events_.emplace(time_after(clock_.now(), delay), std::move(task));
+  if (!is_closed_) events_.at(time_after(clock_.now(), delay), std::move(task));
 }
 
 Duration World::latency() {
@@ -46,13 +46,14 @@ bool World::step() {
 }
 
 bool World::run_event() {
-  if (events_.empty() || events_.begin()->first > clock_.now()) return false;
-  events_.extract(events_.begin()).mapped()();
+  Task event = events_.take_due(clock_.now());
+  if (!event) return false;
+  event();
   return true;
 }
 
 TimePoint World::next() const {
-  TimePoint due = events_.empty() ? TimePoint::max() : events_.begin()->first;
+  TimePoint due = events_.next().value_or(TimePoint::max());
   for (const ActorSystem* system : systems_) due = std::min(due, next_timer(*system));
   return due;
 }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/async/timer_queue.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/random.h"
@@ -106,7 +107,7 @@ class GOAKT_INTERNAL_API World {
   FakeClock& clock_;
   Rng random_;
   std::vector<ActorSystem*> systems_;
-  std::multimap<TimePoint, Task> events_;
+  TimerQueue<Task> events_;
   std::set<std::pair<Machine, Machine>> cut_;
   std::vector<Task> held_;
   std::shared_ptr<ConnectionFaults> connection_faults_ = std::make_shared<ConnectionFaults>();

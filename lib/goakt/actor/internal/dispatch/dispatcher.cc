@@ -5,6 +5,26 @@
 
 namespace goakt::internal {
 
+namespace {
+
+constexpr std::string_view kPoolThreadPrefix = "goakt-";
+
+std::string pool_thread_name(std::string_view pool) {
+  return std::string(kPoolThreadPrefix).append(pool);
+}
+
+void run_turns_in(BlockingPool& pool, Cell& cell) {
+  pool.submit([&pool, &cell] {
+    if (run_turn(cell) == TurnEnd::yielded) run_turns_in(pool, cell);
+  });
+}
+
+}  // namespace
+
+std::string Dispatcher::name_of(const BlockingPool& pool) {
+  return pool.name().substr(kPoolThreadPrefix.size());
+}
+
 Dispatcher::Dispatcher(const Options& options)
     : seeded_(options.seed.has_value()),
       random_(options.seed.value_or(0)),
@@ -12,29 +32,30 @@ Dispatcher::Dispatcher(const Options& options)
       system_(std::make_unique<WorkerPool>(1, false)) {
   const auto add = [this](ThreadPool which, std::size_t threads, ThreadRole role) {
     GOAKT_ASSERT(static_cast<std::size_t>(which) == pools_.size());
-    pools_.emplace_back(kThreadPoolNames[pools_.size()], threads, role);
+    pools_.emplace_back(pool_thread_name(kThreadPoolNames[pools_.size()]), threads, role);
   };
   add(ThreadPool::blocking, options.blocking_threads, ThreadRole::application);
   add(ThreadPool::requests, kMaxServiceThreads, ThreadRole::application);
   add(ThreadPool::placement, kMaxServiceThreads, ThreadRole::application);
   add(ThreadPool::delivery, 1, ThreadRole::shared);
   add(ThreadPool::eviction, 1, ThreadRole::application);
-  for (const auto& [name, threads] : options.named) pools_.emplace_back(name, threads);
+  for (const auto& [name, threads] : options.named)
+    pools_.emplace_back(pool_thread_name(name), threads);
 }
 
 Result<ThreadPool> Dispatcher::find_pool(std::string_view name) const {
-  if (name.empty() || name == pools_.front().name()) return ThreadPool::blocking;
+  if (name.empty() || name == kThreadPoolNames.front()) return ThreadPool::blocking;
   for (std::size_t i = kThreadPoolNames.size(); i < pools_.size(); ++i)
-    if (pools_[i].name() == name) return static_cast<ThreadPool>(i);
+    if (name_of(pools_[i]) == name) return static_cast<ThreadPool>(i);
   return unexpected(
       Error(ErrorCode::invalid_argument, "there is no dispatcher \"" + std::string(name) + '"')
           .with_hint("add it to the setting system.dispatchers, or to SystemOptions::dispatchers"));
 }
 
-void Dispatcher::start() {
-  if (seeded_) return;
-  normal_->start();
-  system_->start();
+Status Dispatcher::start() {
+  if (seeded_) return {};
+  GOAKT_CHECK(normal_->start());
+  return system_->start();
 }
 
 bool Dispatcher::stop(std::chrono::steady_clock::time_point deadline) {
@@ -59,7 +80,7 @@ void Dispatcher::schedule_specially(Cell& cell) {
   if (cell.has(kSystemPool))
     system_->schedule(cell);
   else
-    pool(cell.pool).schedule(cell);
+    run_turns_in(pool(cell.pool), cell);
 }
 
 void Dispatcher::submit(ThreadPool which, std::function<void()> task) {

@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/actor/internal/cell/cell.h"
-#include "goakt/base/async/blocking_pool.h"
 #include "goakt/actor/internal/dispatch/worker_pool.h"
+#include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
 #include "goakt/base/result.h"
@@ -36,7 +36,7 @@ class Dispatcher {
 
   explicit Dispatcher(const Options& options);
 
-  void start();
+  Status start();
   // Returns false if a thread has not returned from a handler by the deadline (WorkerPool::stop).
   bool stop(std::chrono::steady_clock::time_point deadline);
 
@@ -64,6 +64,9 @@ class Dispatcher {
 
   // The index of a pool is its ThreadPool.
   const std::deque<BlockingPool>& pools() const { return pools_; }
+
+  // Returns the name of one of them in settings and metrics.
+  static std::string name_of(const BlockingPool& pool);
 
   // Returns the pool for SpawnOptions::dispatcher; for the workers, the one that runs their actors'
   // tasks. Error: invalid_argument.

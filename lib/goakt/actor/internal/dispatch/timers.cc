@@ -1,6 +1,6 @@
 #include "goakt/actor/internal/dispatch/timers.h"
 
-#include "goakt/base/thread_role.h"
+#include "goakt/base/async/thread.h"
 
 #include <algorithm>
 
@@ -20,8 +20,9 @@ Timers::~Timers() {
   stop();
 }
 
-void Timers::start() {
-  thread_ = std::thread([this] { run(); });
+Status Timers::start() {
+  GOAKT_TRY(thread_, start_thread("goakt-timers", ThreadRole::shared, [this] { run(); }));
+  return {};
 }
 
 void Timers::stop() {
@@ -138,7 +139,6 @@ void Timers::wake() {
 }
 
 void Timers::run() {
-  name_thread("goakt-timers", ThreadRole::shared);
   while (!stopping_.load(std::memory_order_relaxed)) {
     fire_due();
     // From here on every new timer wakes this thread, because the loop below may miss it.

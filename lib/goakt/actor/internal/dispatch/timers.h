@@ -4,6 +4,7 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
 
 #include <array>
 #include <atomic>
@@ -31,7 +32,7 @@ class Timers {
   explicit Timers(Clock& clock);
   ~Timers();
 
-  void start();
+  Status start();
   // Destroys all pending functions without calling them. No timer can be set afterwards.
   void stop();
 

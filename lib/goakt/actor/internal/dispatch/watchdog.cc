@@ -1,7 +1,7 @@
 #include "goakt/actor/internal/dispatch/watchdog.h"
 
+#include "goakt/base/async/thread.h"
 #include "goakt/base/resources.h"
-#include "goakt/base/thread_role.h"
 
 #include <algorithm>
 #include <utility>
@@ -28,8 +28,9 @@ Watchdog::Watchdog(WorkerPool& pool, std::chrono::milliseconds limit,
       report_(std::move(report)),
       observed_(pool.size()) {}
 
-void Watchdog::start() {
-  thread_ = std::thread([this] { run(); });
+Status Watchdog::start() {
+  GOAKT_TRY(thread_, start_thread("goakt-watchdog", ThreadRole::application, [this] { run(); }));
+  return {};
 }
 
 void Watchdog::stop() {
@@ -56,7 +57,6 @@ void Watchdog::wake() {
 }
 
 void Watchdog::run() {
-  name_thread("goakt-watchdog", ThreadRole::application);
   const auto period = pool_.has_poller() ? kPollingPeriod : kStallPeriod;
   std::vector<std::uint32_t> job_marks;
   Clock::time_point last_active = Clock::now();

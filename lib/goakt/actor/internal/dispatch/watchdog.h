@@ -2,6 +2,7 @@
 
 #include "goakt/actor/internal/dispatch/worker_pool.h"
 #include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
 
 #include <atomic>
 #include <chrono>
@@ -40,7 +41,7 @@ class Watchdog {
 
   ~Watchdog() { stop(); }
 
-  void start();
+  Status start();
   void stop();
 
   // Applies from the next check on.

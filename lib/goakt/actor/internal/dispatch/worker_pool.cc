@@ -2,7 +2,7 @@
 
 #include "goakt/actor/internal/cell/spin.h"
 #include "goakt/actor/internal/dispatch/signal_stack.h"
-#include "goakt/base/thread_role.h"
+#include "goakt/base/async/thread.h"
 
 #include <algorithm>
 #include <array>
@@ -67,13 +67,18 @@ WorkerPool::~WorkerPool() {
                   });
 }
 
-void WorkerPool::start() {
+Status WorkerPool::start() {
   if (poller_) {
     poller_->attach(*this);
     is_serving_ = true;
     give_up_poller();
   }
-  for (auto& worker : workers_) worker->thread = std::thread([this, w = worker.get()] { run(*w); });
+  const char* const name = with_lanes_ ? "goakt-worker" : "goakt-system";
+  for (auto& worker : workers_) {
+    GOAKT_TRY(worker->thread,
+              start_thread(name, ThreadRole::application, [this, w = worker.get()] { run(*w); }));
+  }
+  return {};
 }
 
 bool WorkerPool::stop(std::chrono::steady_clock::time_point deadline) {
@@ -101,7 +106,6 @@ bool WorkerPool::stop(std::chrono::steady_clock::time_point deadline) {
 }
 
 void WorkerPool::run(Worker& worker) {
-  name_thread(with_lanes_ ? "goakt-worker" : "goakt-system", ThreadRole::application);
   this_thread.worker = &worker;
   worker.thread_id.store(::gettid(), std::memory_order_relaxed);
   ensure_signal_stack();

@@ -8,6 +8,7 @@
 #include "goakt/base/async/poller.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
+#include "goakt/base/result.h"
 
 #include <atomic>
 #include <chrono>
@@ -115,7 +116,7 @@ class WorkerPool final : private polling::Scheduler {
   // Returns the poller and its jobs to its own thread. Does not wait for handlers.
   void release_poller();
 
-  void start();
+  Status start();
   // Ends each thread after its current turn; actors that are still scheduled do not run any more.
   // Returns false if a thread has not ended by the deadline. It stays in its handler, so everything
   // that it uses must outlive it.

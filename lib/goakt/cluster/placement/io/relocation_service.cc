@@ -4,8 +4,8 @@
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/address.h"
+#include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/async/pending_call.h"
-#include "goakt/base/thread_role.h"
 #include "goakt/cluster/members/io/member_states.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
@@ -118,9 +118,8 @@ void RelocationService::hand_over_singletons() {
   const std::vector<Host> hosts = query_loads_blocking(
       *cluster_.client, known_members(*cluster_.membership, cluster_.states.get()),
       kRelocationLoadQueryTimeout);
-  // At the same time, so that a slow start delays no other. If the process cannot have another
-  // thread, a call is deferred.
-  std::vector<std::future<void>> transfers;
+  // At the same time, so that a slow start delays no other.
+  BlockingPool transfers("goakt-placement", singletons.size());
   for (const Pid& actor : singletons) {
     const PlacedActor singleton{.kind = actor.kind(),
                                 .node = cluster_.states->own().id,
@@ -128,13 +127,9 @@ void RelocationService::hand_over_singletons() {
                                 .is_singleton = true};
     const NodeChoice choice = choose_node(singleton, hosts, {}, {.is_live_move = true});
     if (choice.eligible.empty()) continue;
-    transfers.push_back(std::async(std::launch::async | std::launch::deferred,
-                                   [this, actor, target = hosts[choice.best]] {
-                                     name_thread("goakt-handover", ThreadRole::application);
-                                     hand_over(actor, target);
-                                   }));
+    transfers.submit([this, actor, target = hosts[choice.best]] { hand_over(actor, target); });
   }
-  for (const auto& transfer : transfers) transfer.wait();
+  transfers.finish();
 }
 
 void RelocationService::hand_over(const Pid& actor, const Host& target) {

@@ -2,7 +2,6 @@
 
 #include "goakt/base/limits.h"
 #include "goakt/base/metrics/exposition.h"
-#include "goakt/base/thread_role.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/node/operations/health.h"
 #include "goakt/node/operations/local_node.h"
@@ -37,27 +36,9 @@ Findings findings_without(const Findings& findings, const Findings& others) {
 FindingMonitor::FindingMonitor(const operations::LocalNode& node, const operations::Health& health,
                                node::Remoting* remoting, telemetry::EventLog& events, Logger log)
     : node_(node), health_(health), remoting_(remoting), events_(events), log_(std::move(log)) {
-  if (remoting_ != nullptr) thread_ = std::thread([this] { run(); });
-}
-
-FindingMonitor::~FindingMonitor() {
-  {
-    MutexLock lock(mutex_);
-    is_stopping_ = true;
-  }
-  stopping_.notify_all();
-  if (thread_.joinable()) thread_.join();
-}
-
-void FindingMonitor::run() {
-  name_thread("goakt-checks", ThreadRole::application);
-  MutexLock lock(mutex_);
-  while (!stopping_.wait_for(lock, cluster::kCheckInterval,
-                             [this]() GOAKT_REQUIRES(mutex_) { return is_stopping_; })) {
-    lock.unlock();
-    check();
-    lock.lock();
-  }
+  if (is_standalone()) return;
+  thread_.emplace("goakt-checks");
+  post_repeatedly(thread_->executor(), cluster::kCheckInterval, [this] { check(); });
 }
 
 void FindingMonitor::announce(const Finding& finding, bool is_raised) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/async/task_thread.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
@@ -7,8 +8,8 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string_view>
-#include <thread>
 
 namespace goakt::metrics {
 class Exposition;
@@ -27,10 +28,6 @@ class FindingMonitor {
   // The arguments must outlive it. `remoting` is null unless the node is to join a cluster.
   FindingMonitor(const operations::LocalNode& node, const operations::Health& health,
                  node::Remoting* remoting, telemetry::EventLog& events, Logger log);
-  // Waits for a periodic check that is running.
-  ~FindingMonitor();
-  FindingMonitor(const FindingMonitor&) = delete;
-  FindingMonitor& operator=(const FindingMonitor&) = delete;
 
   // Returns true if the node is not to join a cluster. It is then checked only on request, so its
   // findings become neither events nor metrics, which nothing would clear.
@@ -48,7 +45,6 @@ class FindingMonitor {
     TimePoint noticed_at{};
   };
 
-  void run();
   void announce(const Finding& finding, bool is_raised);
   // Adds a finding for each limit at which this process has refused work recently.
   void add_refusals(Findings& found) GOAKT_REQUIRES(mutex_);
@@ -59,14 +55,12 @@ class FindingMonitor {
   telemetry::EventLog& events_;
   const Logger log_;
   mutable Mutex mutex_;
-  CondVar stopping_;
-  bool is_stopping_ GOAKT_GUARDED_BY(mutex_) = false;
   Findings findings_ GOAKT_GUARDED_BY(mutex_);
   // When the check of `findings_` began.
   TimePoint checked_at_ GOAKT_GUARDED_BY(mutex_){};
   // By the name of the limit.
   std::map<std::string_view, Refusals> refusals_ GOAKT_GUARDED_BY(mutex_);
-  std::thread thread_;
+  std::optional<TaskThread> thread_;
 };
 
 }  // namespace goakt::admin

@@ -50,7 +50,9 @@ ForwardedRequests::ForwardedRequests(node::Node& node, RequestPipeline& pipeline
     Quota::Share share =
         (converts ? in_conversion_ : in_pool_).take_request(bytes_of_forwarded(forwarded));
     if (!share) return respond(refusal_of_forwarded(forwarded));
-    WorkerPool& workers = converts ? converters_ : forwarded.method == "GET" ? readers_ : changers_;
+    BlockingPool& workers = converts                    ? converters_
+                            : forwarded.method == "GET" ? readers_
+                                                        : changers_;
     workers.submit([this, &node, converts, forwarded = std::move(forwarded),
                     respond = std::move(respond), share = std::move(share)] {
       respond(converts ? Converter(node.local(), node.types().get()).serve(forwarded)
@@ -67,6 +69,7 @@ ForwardedRequests::ForwardedRequests(node::Node& node, RequestPipeline& pipeline
 ForwardedRequests::~ForwardedRequests() {
   remoting_.set_admin_handler({});
   remoting_.set_token_handler({});
+  for (BlockingPool* pool : {&converters_, &changers_, &readers_}) pool->finish();
 }
 
 remote::AdminResponse ForwardedRequests::handle(remote::AdminRequest forwarded) {

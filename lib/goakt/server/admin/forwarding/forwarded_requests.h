@@ -1,8 +1,8 @@
 #pragma once
 
+#include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/async/quota.h"
 #include "goakt/server/admin/rest.h"
-#include "goakt/server/common/worker_pool.h"
 
 #include <cstddef>
 #include <string>
@@ -48,11 +48,11 @@ class ForwardedRequests {
   RequestPipeline& pipeline_;
   Quota in_pool_{Limit::admin_requests, Quota::kRequestBytes};
   // A change may wait for an actor for a minute, which must not make this node look silent.
-  WorkerPool readers_{8};
-  WorkerPool changers_{64};
+  BlockingPool readers_{"goakt-http-job", 8};
+  BlockingPool changers_{"goakt-http-job", 64};
   // Applications cause these, and must not keep operators out.
   Quota in_conversion_{Limit::conversions, Quota::kRequestBytes};
-  WorkerPool converters_{4};
+  BlockingPool converters_{"goakt-http-job", 4};
 };
 
 }  // namespace goakt::admin

@@ -2,7 +2,6 @@
 
 #include "goakt/base/backoff.h"
 #include "goakt/base/host_port.h"
-#include "goakt/base/thread_role.h"
 #include "goakt/server/common/jwt/key_set.h"
 
 #include <algorithm>
@@ -40,50 +39,26 @@ KeyFetcher::KeyFetcher(KeyUrl url, const http::Tls& tls, Duration interval, Rece
     : target_(std::move(url.target)),
       interval_(interval),
       receive_(std::move(receive)),
-      client_(std::move(url.server), kKeyServerTimeouts, tls),
-      thread_([this] { run(); }) {}
+      client_(std::move(url.server), kKeyServerTimeouts, tls) {
+  thread_.repeat([this] { return refresh(); });
+}
 
 KeyFetcher::~KeyFetcher() {
-  {
-    MutexLock lock(mutex_);
-    is_stopping_ = true;
-  }
-  changed_.notify_one();
+  thread_.request_stop();
   client_.cancel();
-  thread_.join();
 }
 
-void KeyFetcher::refresh_now() {
-  MutexLock lock(mutex_);
-  if (!std::exchange(is_refresh_requested_, true)) changed_.notify_one();
-}
-
-void KeyFetcher::run() {
-  name_thread("goakt-jwks", ThreadRole::application);
-  for (unsigned failures = 0;;) {
-    Result<std::string> document = fetch();
-    // A fetch that the destructor has cancelled is no failure of the server.
-    if (is_stopping()) return;
-    failures = receive_(std::move(document)) ? 0 : failures + 1;
-    if (!pause(failures == 0 ? interval_ : std::min(interval_, kKeyFetchBackoff.after(failures))))
-      return;
-  }
-}
-
-bool KeyFetcher::is_stopping() {
-  MutexLock lock(mutex_);
-  return is_stopping_;
-}
-
-bool KeyFetcher::pause(Duration duration) {
-  const Duration fixed = std::min(duration, kMinPause);
-  MutexLock lock(mutex_);
-  changed_.wait_for(lock, fixed, [this]() GOAKT_REQUIRES(mutex_) { return is_stopping_; });
-  changed_.wait_for(lock, duration - fixed, [this]() GOAKT_REQUIRES(mutex_) {
-    return is_stopping_ || is_refresh_requested_;
-  });
-  is_refresh_requested_ = false;
-  return !is_stopping_;
+Duration KeyFetcher::refresh() {
+  const Clock& clock = SystemClock::instance();
+  if (const TimePoint now = clock.now(); now < earliest_fetch_) return earliest_fetch_ - now;
+  Result<std::string> document = fetch();
+  // A fetch that the destructor has cancelled is no failure of the server.
+  if (thread_.is_stop_requested()) return {};
+  failures_ = receive_(std::move(document)) ? 0 : failures_ + 1;
+  const Duration pause =
+      failures_ == 0 ? interval_ : std::min(interval_, kKeyFetchBackoff.after(failures_));
+  earliest_fetch_ = clock.now() + std::min(pause, kMinPause);
+  return pause;
 }
 
 Result<std::string> KeyFetcher::fetch() {

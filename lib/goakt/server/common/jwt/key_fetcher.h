@@ -1,7 +1,7 @@
 #pragma once
 
+#include "goakt/base/async/task_thread.h"
 #include "goakt/base/clock.h"
-#include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/net/http/client/client.h"
 
@@ -9,7 +9,6 @@
 #include <functional>
 #include <string>
 #include <string_view>
-#include <thread>
 
 namespace goakt::server {
 
@@ -38,24 +37,20 @@ class KeyFetcher {
   ~KeyFetcher();
 
   // Makes the next fetch begin as soon as kMinPause permits.
-  void refresh_now();
+  void refresh_now() { thread_.wake(); }
 
  private:
-  void run();
+  // Returns the pause before the next call.
+  Duration refresh();
   [[nodiscard]] Result<std::string> fetch();
-  bool is_stopping();
-  // Returns false if the object is being destroyed.
-  bool pause(Duration duration);
 
   const std::string target_;
   const Duration interval_;
   const Receiver receive_;
   http::Client client_;
-  Mutex mutex_;
-  CondVar changed_;
-  bool is_refresh_requested_ GOAKT_GUARDED_BY(mutex_) = false;
-  bool is_stopping_ GOAKT_GUARDED_BY(mutex_) = false;
-  std::thread thread_;
+  unsigned failures_ = 0;
+  TimePoint earliest_fetch_{};
+  TaskThread thread_{"goakt-jwks"};
 };
 
 }  // namespace goakt::server

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/async/task_thread.h"
 #include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
@@ -9,7 +10,6 @@
 #include <cstddef>
 #include <functional>
 #include <string>
-#include <thread>
 #include <vector>
 
 namespace goakt::cluster {
@@ -35,8 +35,6 @@ class SeedSearch {
   // With `expects_seeds`, the first search lasts at least until set_seeds() is called.
   SeedSearch(const std::vector<std::string>& seeds, bool expects_seeds, Logger log);
 
-  ~SeedSearch() { stop(); }
-
   // Calls `on_first_search_ended` at most once, on the thread of the search.
   void start(Contact contact, std::function<void()> on_first_search_ended);
   // Waits for the thread. Attempts that are under way still refer to this object.
@@ -50,19 +48,18 @@ class SeedSearch {
   void give_up_first_search();
 
  private:
-  void run(const Contact& contact, const std::function<void()>& on_first_search_ended);
+  // Makes the attempts that are due, and returns the time until the next.
+  Duration step(const Contact& contact, const std::function<void()>& on_first_search_ended);
   void on_contacted(const std::string& address, const Status& joined);
   void end_first_search() GOAKT_REQUIRES(mutex_);
 
   const Logger log_;
-  std::thread thread_;
 
   Mutex mutex_;
-  CondVar changed_;
   JoinPolicy policy_ GOAKT_GUARDED_BY(mutex_);
   FirstSearch first_search_ GOAKT_GUARDED_BY(mutex_);
   View view_ GOAKT_GUARDED_BY(mutex_);
-  bool is_stopping_ GOAKT_GUARDED_BY(mutex_) = false;
+  TaskThread thread_{"goakt-discovery"};
 };
 
 }  // namespace goakt::cluster
