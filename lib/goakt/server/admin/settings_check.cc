@@ -4,7 +4,7 @@
 #include "goakt/config/node_keys.h"
 #include "goakt/server/admin/pipeline/identity_provider.h"
 #include "goakt/server/admin/rest.h"
-#include "goakt/server/common/auth/access.h"
+#include "goakt/server/common/auth/authenticator.h"
 #include "goakt/server/common/auth/cors.h"
 #include "goakt/server/common/auth/tokens.h"
 #include "goakt/server/common/jwt/issuer.h"

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/base/result.h"
-#include "goakt/server/api/authenticator.h"
+#include "goakt/server/api/admission_control.h"
 #include "goakt/server/api/calls.h"
 #include "goakt/server/api/exchange.h"
 #include "goakt/server/api/queries.h"

@@ -1,4 +1,4 @@
-#include "goakt/server/common/auth/access.h"
+#include "goakt/server/common/auth/authenticator.h"
 
 #include "goakt/base/text.h"
 #include "goakt/server/admin/rest.h"

@@ -9,7 +9,7 @@
 #include "goakt/server/admin/pipeline/identity_provider.h"
 #include "goakt/server/admin/pipeline/request_audit.h"
 #include "goakt/server/admin/rest.h"
-#include "goakt/server/common/auth/access.h"
+#include "goakt/server/common/auth/authenticator.h"
 
 #include <atomic>
 #include <functional>

@@ -1,4 +1,4 @@
-#include "goakt/server/common/auth/access.h"
+#include "goakt/server/common/auth/authenticator.h"
 
 #include "goakt/config/node_keys.h"
 #include "goakt/config/settings.h"

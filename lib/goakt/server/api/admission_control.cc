@@ -1,4 +1,4 @@
-#include "goakt/server/api/authenticator.h"
+#include "goakt/server/api/admission_control.h"
 
 #include "goakt/base/metrics/exposition.h"
 #include "goakt/config/node_keys.h"

@@ -6,7 +6,7 @@
 #include "goakt/base/result.h"
 #include "goakt/net/http/server/message.h"
 #include "goakt/server/api/user_quota.h"
-#include "goakt/server/common/auth/access.h"
+#include "goakt/server/common/auth/authenticator.h"
 #include "goakt/server/common/jwt/issuer.h"
 #include "goakt/server/common/message.h"
 #include "goakt/server/common/problem_details.h"
