@@ -25,6 +25,8 @@ RULES = [
     # HTTP clients
 
     # Following and authentication
+    Rule(r"\bIssuer::open\(|\bbearer_token\(", "let server::Authenticator check credentials, with a PortPolicy",
+         ("server/common/auth/", "server/common/jwt/issuer.cc")),
 
     # Settings
 

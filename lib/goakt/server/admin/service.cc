@@ -7,7 +7,6 @@
 #include "goakt/node/node.h"
 #include "goakt/node/remoting.h"
 #include "goakt/server/admin/forwarding/forwarded_requests.h"
-#include "goakt/server/admin/pipeline/identity_provider.h"
 #include "goakt/server/admin/pipeline/request_pipeline.h"
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/admin/routes/routes.h"
@@ -73,16 +72,10 @@ Result<config::PreparedReload> Service::prepare_reload(const config::Settings& f
   } else if (tls_) {
     GOAKT_TRY(certificates, open_tls(fresh));
   }
-  GOAKT_TRY(auto apply_pipeline, pipeline_->prepare_reload(fresh));
-  std::function<void()> apply_keys;
-  if (provider_) {
-    GOAKT_TRY(apply_keys, provider_->prepare_reload());
-  }
-  prepared.apply = [this, certificates = std::move(certificates), apply_keys,
-                    apply_pipeline = std::move(apply_pipeline)] {
+  GOAKT_TRY(auto apply_access, authenticator_->prepare_reload(fresh));
+  prepared.apply = [this, certificates, apply_access] {
     if (certificates) tls_->replace(*certificates);
-    if (apply_keys) apply_keys();
-    apply_pipeline();
+    apply_access();
   };
   return prepared;
 }
@@ -97,9 +90,9 @@ Status Service::serve(net::ServerSocket listener, const config::Settings& settin
     options.limits.connections = kTcpConnections + admin_metrics_.streams.capacity();
     options.tls = tls_;
   }
-  if (provider_) {
+  if (authenticator_->issuer() != nullptr) {
     options.limits.head = kHeadWithJwt;
-    options.is_costly = std::bind_front(&IdentityProvider::has_new_token, provider_.get());
+    options.is_costly = std::bind_front(&Authenticator::has_new_token, authenticator_.get());
   }
   // stop() waits for the workers in any case, so their responses can as well be sent.
   options.limits.stop = std::chrono::hours(24);
@@ -127,8 +120,11 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
   if (const auto findings = check_settings(settings); !findings.empty())
     return fail(ErrorCode::invalid_argument, config::to_text(findings));
   std::unique_ptr<Service> service(new Service(settings, node));
-  GOAKT_TRY(service->provider_,
-            IdentityProvider::open(settings, node.health(), node.options().log.named("admin")));
+  const auto note = [&node](const std::string& error) {
+    node.health().admin_jwks_error.set(error);
+  };
+  GOAKT_TRY(service->authenticator_, Authenticator::open(PortPolicy::admin(), settings,
+                                                         node.options().log.named("admin"), note));
   node::Remoting* const remoting = node.remoting();
   const RequestPipeline::Dependencies dependencies{node.local(),
                                                    node.health(),
@@ -136,9 +132,9 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
                                                    service->router_,
                                                    service->startup_routes_,
                                                    service->admin_metrics_,
-                                                   service->provider_.get(),
+                                                   *service->authenticator_,
                                                    remoting != nullptr && remoting->trusts_nodes()};
-  GOAKT_TRY(service->pipeline_, RequestPipeline::open(settings, dependencies));
+  service->pipeline_ = std::make_unique<RequestPipeline>(settings, dependencies);
   if (!settings.get(config::kAdminTlsCert).empty()) {
     GOAKT_TRY(service->tls_, open_tls(settings));
     service->admin_metrics_.set_tls(service->tls_);

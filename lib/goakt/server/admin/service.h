@@ -28,10 +28,13 @@ namespace goakt::node {
 class Node;
 }
 
+namespace goakt::server {
+class Authenticator;
+}
+
 namespace goakt::admin {
 
 class ForwardedRequests;
-class IdentityProvider;
 class RequestPipeline;
 
 // The admin API of one node: its routes, and the listeners that the settings configure. The node
@@ -75,7 +78,7 @@ class Service {
   AdminMetrics admin_metrics_;
   Router router_;
   Router startup_routes_;
-  std::unique_ptr<IdentityProvider> provider_;  // null without admin.jwt.jwks
+  std::unique_ptr<Authenticator> authenticator_;
   std::unique_ptr<RequestPipeline> pipeline_;
   std::shared_ptr<net::TlsContext> tls_;
   // It is not the node's reactor, because health checks must not wait for the loops of

@@ -2,7 +2,6 @@
 
 #include "goakt/base/host_port.h"
 #include "goakt/config/node_keys.h"
-#include "goakt/server/admin/pipeline/identity_provider.h"
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/common/auth/authenticator.h"
 #include "goakt/server/common/auth/cors.h"
@@ -30,14 +29,14 @@ class Checks {
 
   std::vector<config::Diagnostic> run() {
     const bool has_tokens = check_tokens();
-    for (const std::string& text : Access::rule_problems(settings_))
+    for (const std::string& text : Authenticator::certificate_rule_problems(settings_))
       report(config::kAdminTlsRoles, text);
     const bool has_tls = check_tls();
     check_audit_file();
     check_socket();
     const bool is_secure =
         has_tls && (has_tokens || !settings_.get(config::kAdminTlsClientCa).empty());
-    for (const std::string& text : IdentityProvider::rule_problems(settings_))
+    for (const std::string& text : Authenticator::claim_rule_problems(settings_))
       report(config::kAdminJwtRoles, text);
     const bool has_provider = check_issuer(kOperatorIssuer);
     check_listen(config::kAdminListen, is_secure || (has_tls && has_provider),

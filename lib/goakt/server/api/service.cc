@@ -90,7 +90,7 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
                                                  node::Node& node) {
   if (settings.get(config::kApiListen).empty()) return nullptr;
   std::unique_ptr<Service> service(new Service(settings, node));
-  GOAKT_TRY(service->authenticator_, Authenticator::open(settings, node.health(), service->log_));
+  GOAKT_TRY(service->admission_, AdmissionControl::open(settings, node.health(), service->log_));
   if (!settings.get(config::kAdminTlsCert).empty()) {
     GOAKT_TRY(service->tls_, server::open_tls(settings));
   }
@@ -102,10 +102,11 @@ Result<std::unique_ptr<Service>> Service::listen(const config::Settings& setting
   options.tls = service->tls_;
   Service* const self = service.get();
   options.admit = std::bind_front(&Service::admit, self);
-  Authenticator* const authenticator = self->authenticator_.get();
-  options.allowed_origin = std::bind_front(&Authenticator::allowed_origin, authenticator);
-  if (authenticator->has_end_users())
-    options.is_costly = std::bind_front(&Authenticator::has_new_token, authenticator);
+  options.allowed_origin =
+      std::bind_front(&AdmissionControl::allowed_origin, self->admission_.get());
+  const server::Authenticator& authenticator = self->admission_->authenticator();
+  if (authenticator.issuer() != nullptr)
+    options.is_costly = std::bind_front(&server::Authenticator::has_new_token, &authenticator);
   GOAKT_TRY(service->server_, server::HttpServer::start(*std::move(socket), std::move(options),
                                                         std::bind_front(&Service::handle, self)));
   node.reloader().set_hook(
@@ -124,7 +125,7 @@ Result<config::PreparedReload> Service::prepare_reload(const config::Settings& f
   if (tls_ && !fresh.get(config::kAdminTlsCert).empty()) {
     GOAKT_TRY(certificates, server::open_tls(fresh));
   }
-  GOAKT_TRY(auto apply_access, authenticator_->prepare_reload(fresh));
+  GOAKT_TRY(auto apply_access, admission_->prepare_reload(fresh));
   return config::PreparedReload{{}, [this, certificates, apply_access] {
                                   if (certificates) tls_->replace(*certificates);
                                   apply_access();
@@ -168,7 +169,7 @@ void Service::add_routes() {
 
 std::optional<server::Response> Service::admit(const http::server::Request& head,
                                                server::Request& request) const {
-  std::optional<server::Response> response = authenticator_->apply_cors(head, request);
+  std::optional<server::Response> response = admission_->apply_cors(head, request);
   if (!response)
     if (const auto refusal = find_refusal(head, request)) response = refusal->to_response(request);
   if (response) counters_->requests.count(request.route_path(), response->status, {});
@@ -183,7 +184,7 @@ std::optional<ProblemDetails> Service::find_refusal(const http::server::Request&
   if (request.route != nullptr && request.route->role == Role::none) {
     treat_as_outsider(head, request, log_);
   } else {
-    auto grant = authenticator_->admit(head, request);
+    auto grant = admission_->admit(head, request);
     if (!grant || request.identity.is_user()) treat_as_outsider(head, request, log_);
     if (!grant) return std::move(grant).error();
     request.kinds = std::move(grant->kinds);
@@ -249,7 +250,7 @@ void Service::write_metrics(metrics::Exposition& out) const {
             static_cast<double>(counters_->streams.used()));
   out.counter("goakt_api_event_reads_total", "Queries for pages of events and for their followers.",
               static_cast<double>(feed_.reads()));
-  authenticator_->write_metrics(out);
+  admission_->write_metrics(out);
   counters_->requests.write(out, "goakt_api", "the API for applications");
 }
 

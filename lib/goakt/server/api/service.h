@@ -78,7 +78,7 @@ class Service {
   node::Node& node_;
   const Logger log_;
   std::atomic<Phase> phase_ = Phase::starting;
-  std::unique_ptr<Authenticator> authenticator_;
+  std::unique_ptr<AdmissionControl> admission_;
   std::shared_ptr<net::TlsContext> tls_;
   const std::shared_ptr<Counters> counters_;
   Calls calls_;

@@ -1,8 +1,7 @@
-#include "goakt/server/common/auth/authenticator.h"
-
 #include "goakt/base/text.h"
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/admin/settings_check.h"
+#include "goakt/server/common/auth/authenticator.h"
 #include "tests/unit/server/admin/running_node.h"
 
 #include <fstream>
@@ -16,6 +15,17 @@ namespace {
 
 config::Settings settings_with(const config::Settings::KeyValues& given) {
   return must(config::Settings::load(config::Sources{.flags = given, .check_files = false}));
+}
+
+auto open_port(const config::Settings& settings, const PortPolicy& policy = PortPolicy::admin()) {
+  return Authenticator::open(policy, settings, Logger(), {});
+}
+
+void identify(const Authenticator& authenticator, Request& request) {
+  const Credential credential = authenticator.authenticate(request).credential;
+  request.caller = caller_name(request, credential);
+  request.role = credential.grant.role;
+  request.validity = credential.validity;
 }
 
 Request at(ListenerKind listener) {
@@ -36,27 +46,65 @@ http::Request bearer(http::Request request, const std::string& token) {
 }  // namespace
 
 TEST_CASE("the kind of listener decides the role of a caller without credentials") {
-  const auto access = must(Access::open(settings_with({})));
+  const auto access = must(open_port(settings_with({})));
   Request request = at(ListenerKind::socket);
-  access->identify(request);
+  identify(*access, request);
   CHECK(request.role == Role::admin);
   request = at(ListenerKind::loopback);
-  access->identify(request);
+  identify(*access, request);
   CHECK(request.role == Role::viewer);
   CHECK(request.caller == "loopback");
   request = at(ListenerKind::network);
-  access->identify(request);
+  identify(*access, request);
   CHECK(request.role == Role::none);
+}
+
+TEST_CASE("each port weighs the listener, the certificate and the token by its policy") {
+  const ScratchFolder folder;
+  const std::string file = folder / "tokens";
+  std::ofstream(file) << line_of("caller", "app", "app") << line_of("viewer", "eye", "eye");
+  const auto settings =
+      settings_with({{"admin.token-file", file},
+                     {"admin.tls.roles", "CN=ops:operator,CN=app:caller,CN=gone:none"}});
+  const auto admin_port = must(open_port(settings));
+  const auto api_port = must(open_port(settings, PortPolicy::api()));
+
+  struct Row {
+    ListenerKind listener;
+    std::string certificate, token;
+    Role on_admin, on_api;
+  };
+
+  const Row rows[] = {
+      {ListenerKind::socket, "", "", Role::admin, Role::none},
+      {ListenerKind::socket, "", "app", Role::none, Role::caller},
+      {ListenerKind::proxy, "", "", Role::none, Role::none},
+      {ListenerKind::loopback, "", "", Role::viewer, Role::caller},
+      {ListenerKind::loopback, "", "unknown", Role::none, Role::none},
+      {ListenerKind::loopback, "CN=gone", "", Role::viewer, Role::none},
+      {ListenerKind::network, "CN=app", "", Role::none, Role::caller},
+      {ListenerKind::network, "CN=ops", "eye", Role::operate, Role::viewer},
+      {ListenerKind::network, "CN=ops", "app", Role::none, Role::caller},
+      {ListenerKind::network, "CN=ops", "un.known.jwt", Role::none, Role::none},
+  };
+  for (const Row& row : rows) {
+    INFO("row ", (&row - rows));
+    Request request = at(row.listener);
+    request.certificate = row.certificate;
+    if (!row.token.empty()) request.headers["authorization"] = "Bearer " + row.token;
+    CHECK(admin_port->authenticate(request).credential.grant.role == row.on_admin);
+    CHECK(api_port->authenticate(request).credential.grant.role == row.on_api);
+  }
 }
 
 TEST_CASE("a certificate is valid until it expires or the rules change") {
   const auto with_rules = [](const char* rules) {
     return settings_with({{"admin.tls.roles", rules}});
   };
-  const auto access = must(Access::open(with_rules("CN=*:operator")));
+  const auto access = must(open_port(with_rules("CN=*:operator")));
   Request request = at(ListenerKind::network);
   request.certificate = "CN=alice";
-  access->identify(request);
+  identify(*access, request);
   must(access->prepare_reload(with_rules("CN=*:operator")))();
   // A dry run does not apply what it has prepared.
   REQUIRE(access->prepare_reload(with_rules("CN=bob:operator")));
@@ -65,17 +113,18 @@ TEST_CASE("a certificate is valid until it expires or the rules change") {
   CHECK_FALSE(request.validity.holds());
 
   request.certificate = "CN=bob";
-  CHECK(access->credential_of(request)->validity.holds());
+  CHECK(access->authenticate(request).credential.validity.holds());
   request.certificate_expiry = SystemClock::instance().wall();
-  CHECK_FALSE(access->credential_of(request)->validity.holds());
+  CHECK_FALSE(access->authenticate(request).credential.validity.holds());
 }
 
 TEST_CASE("a certificate cannot take the name of another one") {
-  const auto access = must(Access::open(settings_with({{"admin.tls.roles", "*:caller"}})));
+  const auto access =
+      must(open_port(settings_with({{"admin.tls.roles", "*:caller"}}), PortPolicy::api()));
   const auto name_of = [&](const char* subject) {
     Request request = at(ListenerKind::network);
     request.certificate = subject;
-    return std::string(access->credential_of(request)->identity.subject());
+    return std::string(access->authenticate(request).credential.identity.subject());
   };
   CHECK(name_of("O=x,CN=shop") == "cert:shop");
   CHECK(name_of("OU=CN=shop,CN=evil") == "cert:evil");
@@ -85,32 +134,32 @@ TEST_CASE("a certificate cannot take the name of another one") {
 
 TEST_CASE("a certificate has the role of the first rule that matches its subject") {
   const auto access =
-      must(Access::open(settings_with({{"admin.tls.cert", "node.pem"},
-                                       {"admin.tls.key", "node.key"},
-                                       {"admin.tls.client-ca", "ca.pem"},
-                                       {"admin.tls.roles", "CN=ops-*:operator,CN=*:viewer"}})));
+      must(open_port(settings_with({{"admin.tls.cert", "node.pem"},
+                                    {"admin.tls.key", "node.key"},
+                                    {"admin.tls.client-ca", "ca.pem"},
+                                    {"admin.tls.roles", "CN=ops-*:operator,CN=*:viewer"}})));
   Request request = at(ListenerKind::network);
   request.certificate = "CN=ops-7,O=x";
-  access->identify(request);
+  identify(*access, request);
   CHECK(request.role == Role::operate);
   CHECK(request.caller == "cert:ops-7");
   request.certificate = "CN=alice";
-  access->identify(request);
+  identify(*access, request);
   CHECK(request.role == Role::viewer);
   request.certificate = "O=nobody";
-  access->identify(request);
+  identify(*access, request);
   CHECK(request.role == Role::none);
-  CHECK(!Access::open(settings_with({{"admin.tls.roles", "CN=x"}})));
-  CHECK(!Access::open(settings_with({{"admin.tls.roles", "CN=x:king"}})));
+  CHECK(!open_port(settings_with({{"admin.tls.roles", "CN=x"}})));
+  CHECK(!open_port(settings_with({{"admin.tls.roles", "CN=x:king"}})));
 }
 
 TEST_CASE("an invalid token file is rejected with the number of the line") {
   const ScratchFolder folder;
   const std::string file = folder / "tokens";
-  CHECK(!Access::open(settings_with({{"admin.token-file", file}})));
+  CHECK(!open_port(settings_with({{"admin.token-file", file}})));
   for (const char* bad : {"viewer:x:12", "king:x:00", "viewer", "viewer:x:zz", ":", "viewer::"}) {
     std::ofstream(file) << "# comment\n\n" << bad << "\n";
-    const auto access = Access::open(settings_with({{"admin.token-file", file}}));
+    const auto access = open_port(settings_with({{"admin.token-file", file}}));
     REQUIRE_MESSAGE(!access, bad);
     CHECK(contains(access.error().message(), ":3 "));
   }

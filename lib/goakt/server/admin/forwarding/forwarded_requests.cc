@@ -60,7 +60,7 @@ ForwardedRequests::ForwardedRequests(node::Node& node, RequestPipeline& pipeline
     });
   });
   remoting_.set_token_handler([&pipeline](std::string_view header) -> remote::TokenHolder {
-    const auto token = pipeline.access().token_of(header);
+    const auto token = pipeline.authenticator().token_of(header);
     if (!token) return {};
     return {"token:" + token->name, token->grant.role >= Role::operate};
   });

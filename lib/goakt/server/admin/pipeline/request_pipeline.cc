@@ -8,7 +8,6 @@
 #include "goakt/server/admin/resources/query_check.h"
 #include "goakt/server/admin/resources/query_values.h"
 #include "goakt/server/admin/routes/routes.h"
-#include "goakt/server/common/auth/tokens.h"
 
 #include <algorithm>
 #include <chrono>
@@ -41,23 +40,14 @@ std::string seconds_text(Duration wait) {
 
 }  // namespace
 
-Result<std::unique_ptr<RequestPipeline>> RequestPipeline::open(const config::Settings& settings,
-                                                               const Dependencies& dependencies) {
-  GOAKT_TRY(auto access, Access::open(settings));
-  return std::unique_ptr<RequestPipeline>(
-      new RequestPipeline(settings, dependencies, std::move(access)));
-}
-
-RequestPipeline::RequestPipeline(const config::Settings& settings, const Dependencies& dependencies,
-                                 std::unique_ptr<Access> access)
+RequestPipeline::RequestPipeline(const config::Settings& settings, const Dependencies& dependencies)
     : node_(dependencies.node),
       health_(dependencies.health),
       router_(dependencies.router),
       admin_metrics_(dependencies.admin_metrics),
       forwarder_(node_, dependencies.trusts_nodes, router_, admin_metrics_),
       startup_routes_(dependencies.startup_routes),
-      access_(std::move(access)),
-      provider_(dependencies.provider),
+      authenticator_(dependencies.authenticator),
       // Writes are limited to two fifths: 20 of the default 50 requests per second.
       rate_limit_(static_cast<double>(settings.get(config::kAdminRate)),
                   static_cast<double>(settings.get(config::kAdminRate)) * 0.4,
@@ -67,35 +57,18 @@ RequestPipeline::RequestPipeline(const config::Settings& settings, const Depende
   add_console_routes(console_routes_);
 }
 
-Result<std::function<void()>> RequestPipeline::prepare_reload(const config::Settings& settings) {
-  return access_->prepare_reload(settings);
-}
-
 std::optional<Response> RequestPipeline::admit(Request& request) {
   auto refusal = find_refusal(request);
   if (refusal) record_refusal(request, *refusal);
   return refusal;
 }
 
-std::optional<ProblemDetails> RequestPipeline::identify(Request& request) const {
-  access_->identify(request);
-  const std::string_view token = bearer_token(request.header("authorization"));
-  if (provider_ == nullptr || !has_form_of_jwt(token) || access_->credential_of(request))
-    return std::nullopt;
-  const auto credential = provider_->authenticate(token);
-  if (!credential) return credential.error();
-  // The token alone decides, because the listener and the certificate may be those of a proxy.
-  request.caller = credential->identity.subject();
-  request.role = credential->grant.role;
-  request.validity = credential->validity;
-  if (request.role != Role::none) return std::nullopt;
-  return ProblemDetails(Problem::forbidden, "the token of " + request.caller + " grants no role")
-      .with_hint("admin.jwt.roles maps the claims of tokens to roles");
-}
-
 std::optional<Response> RequestPipeline::find_refusal(Request& request) {
   // Requests with invalid credentials continue without a role, so that health checks still work.
-  const auto token_problem = identify(request);
+  const auto [credential, token_problem] = authenticator_.authenticate(request);
+  request.caller = caller_name(request, credential);
+  request.role = credential.grant.role;
+  request.validity = credential.validity;
   // Not limited, because a page without its script could not report the limit.
   if (is_console_path(request.path)) return refusal_of(console_routes_, request);
   if (request.listener != ListenerKind::socket) {

@@ -2,18 +2,14 @@
 
 #include "goakt/base/async/rate_limit.h"
 #include "goakt/base/clock.h"
-#include "goakt/base/result.h"
 #include "goakt/server/admin/admin_metrics.h"
 #include "goakt/server/admin/forwarding/forwarder.h"
 #include "goakt/server/admin/pipeline/idempotency.h"
-#include "goakt/server/admin/pipeline/identity_provider.h"
 #include "goakt/server/admin/pipeline/request_audit.h"
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/common/auth/authenticator.h"
 
 #include <atomic>
-#include <functional>
-#include <memory>
 #include <optional>
 #include <string>
 
@@ -41,13 +37,11 @@ class RequestPipeline {
     const Router& router;
     const Router& startup_routes;
     AdminMetrics& admin_metrics;
-    const IdentityProvider* provider;  // null without admin.jwt.jwks
-    bool trusts_nodes;                 // see node::Remoting
+    const Authenticator& authenticator;
+    bool trusts_nodes;  // see node::Remoting
   };
 
-  // Errors: those of Access::open.
-  [[nodiscard]] static Result<std::unique_ptr<RequestPipeline>> open(
-      const config::Settings& settings, const Dependencies& dependencies);
+  RequestPipeline(const config::Settings& settings, const Dependencies& dependencies);
 
   // Sets the caller and the role of a request whose body has not been read, and returns the
   // response if it is refused. Does not block.
@@ -58,23 +52,14 @@ class RequestPipeline {
   // this node.
   Response handle_forwarded(Request& request);
 
-  const Access& access() const { return *access_; }
+  const Authenticator& authenticator() const { return authenticator_; }
 
   // Ends the startup phase, in which only the startup routes are served.
   void open_all_routes() { is_open_ = true; }
 
   bool is_open() const { return is_open_; }
 
-  // Reads and checks what the pipeline takes from a new configuration, without using it. The
-  // returned function applies it. Errors: those of Access.
-  [[nodiscard]] Result<std::function<void()>> prepare_reload(const config::Settings& settings);
-
  private:
-  RequestPipeline(const config::Settings& settings, const Dependencies& dependencies,
-                  std::unique_ptr<Access> access);
-
-  // Returns why the request has no role if its token is that of the identity provider.
-  std::optional<ProblemDetails> identify(Request& request) const;
   std::optional<Response> find_refusal(Request& request);
   std::optional<Response> authorize(Request& request) const;
   Response process(Request& request);
@@ -94,8 +79,7 @@ class RequestPipeline {
   Router console_routes_;
   const Router& startup_routes_;
   std::atomic<bool> is_open_{false};
-  std::unique_ptr<Access> access_;
-  const IdentityProvider* const provider_;
+  const Authenticator& authenticator_;
   RateLimit rate_limit_;
   IdempotencyStore idempotency_;
   RequestAudit audit_;

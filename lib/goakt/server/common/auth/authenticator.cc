@@ -22,43 +22,91 @@ std::string common_name(const std::string& subject) {
   return subject;
 }
 
-}  // namespace
-
-std::vector<RoleRule> Access::parse_rules(const config::Settings& settings,
-                                          std::vector<std::string>& problems) {
-  std::vector<RoleRule> rules;
-  for (const std::string& text : settings.get(config::kAdminTlsRoles)) {
-    if (const auto rule = RoleRule::parse(text))
-      rules.push_back(*rule);
-    else
-      problems.push_back("\"" + text + "\" is not a rule such as CN=ops-*:operator");
-  }
-  return rules;
+// Returns "groups" for the rule "groups=ops-*:operator".
+std::string claim_of(const RoleRule& rule) {
+  return rule.pattern.substr(0, rule.pattern.find('='));
 }
 
-std::vector<std::string> Access::rule_problems(const config::Settings& settings) {
+std::optional<RoleRule> parse_claim_rule(std::string_view text) {
+  auto rule = RoleRule::parse(text);
+  if (!rule || rule->grant.role == Role::caller) return std::nullopt;
+  const std::string claim = claim_of(*rule);
+  if (claim.empty() || claim == rule->pattern || claim.find('*') != std::string::npos)
+    return std::nullopt;
+  return rule;
+}
+
+// Users who come through a proxy on this machine must not gain by omitting their token. With an
+// issuer, the admin API therefore trusts loopback only on request, and the other port never does.
+Role admin_loopback_role(const config::Settings& settings, bool has_issuer) {
+  const bool expects_tokens = has_issuer || !settings.get(config::kAdminJwtJwks).empty();
+  Role role = Role::none;
+  if (!expects_tokens || !settings.is_default(config::kAdminLoopbackRole))
+    parse_role(settings.get(config::kAdminLoopbackRole), role);
+  return role;
+}
+
+Role api_loopback_role(const config::Settings& settings, bool has_issuer) {
+  return !has_issuer && settings.get(config::kApiLoopbackRole) == "caller" ? Role::caller
+                                                                           : Role::none;
+}
+
+}  // namespace
+
+PortPolicy PortPolicy::admin() {
+  return {.issuer = kOperatorIssuer,
+          .loopback_role = admin_loopback_role,
+          .combines_roles = true,
+          .serves_applications = false};
+}
+
+PortPolicy PortPolicy::api() {
+  return {.issuer = kEndUserIssuer,
+          .loopback_role = api_loopback_role,
+          .combines_roles = false,
+          .serves_applications = true};
+}
+
+std::vector<std::string> Authenticator::certificate_rule_problems(
+    const config::Settings& settings) {
   std::vector<std::string> problems;
-  parse_rules(settings, problems);
+  for (const std::string& text : settings.get(config::kAdminTlsRoles))
+    if (!RoleRule::parse(text))
+      problems.push_back("\"" + text + "\" is not a rule such as CN=ops-*:operator");
   return problems;
 }
 
-Result<Access::Rules> Access::read(const config::Settings& settings,
-                                   const RevocationTokens& previous) {
-  Rules rules;
-  parse_role(settings.get(config::kAdminLoopbackRole), rules.loopback);
-  // Users who come through a proxy on this machine must not gain by omitting their token.
-  if (!settings.get(config::kAdminJwtJwks).empty() &&
-      settings.is_default(config::kAdminLoopbackRole))
-    rules.loopback = Role::none;
+std::vector<std::string> Authenticator::claim_rule_problems(const config::Settings& settings) {
   std::vector<std::string> problems;
-  rules.certificates = parse_rules(settings, problems);
-  if (!problems.empty())
+  for (const std::string& text : settings.get(config::kAdminJwtRoles))
+    if (!parse_claim_rule(text))
+      problems.push_back("\"" + text + "\" is not a rule such as groups=ops-*:operator");
+  return problems;
+}
+
+Authenticator::Authenticator(const PortPolicy& policy, const config::Settings& settings)
+    : policy_(policy),
+      end_user_audience_(settings.get(config::kApiJwtAudience)),
+      rules_(std::make_shared<const Rules>()) {
+  for (const std::string& text : settings.get(config::kAdminJwtRoles))
+    if (auto rule = parse_claim_rule(text)) claim_rules_.push_back(*std::move(rule));
+}
+
+Result<Authenticator::Rules> Authenticator::read(const config::Settings& settings) const {
+  if (const auto problems = certificate_rule_problems(settings); !problems.empty())
     return fail(ErrorCode::invalid_argument, "admin.tls.roles: " + problems.front());
-  const auto revocation_token_of = [&](config::KeyRef key) {
-    return rules.revocation_tokens.issue(key.name() + "=" + settings.text(key), previous);
-  };
-  rules.of_loopback = revocation_token_of(config::kAdminLoopbackRole);
-  rules.of_certificates = revocation_token_of(config::kAdminTlsRoles);
+  const auto current = rules_.get();
+  const RevocationTokens& previous = current->revocation_tokens;
+  Rules rules;
+  rules.loopback = policy_.loopback_role(settings, issuer_ != nullptr);
+  rules.of_loopback =
+      rules.revocation_tokens.issue("loopback=" + std::string(role_name(rules.loopback)), previous);
+  std::string all_rules = "certificates=";
+  for (const std::string& text : settings.get(config::kAdminTlsRoles)) {
+    rules.certificates.push_back(*RoleRule::parse(text));
+    all_rules += text + "\n";
+  }
+  rules.of_certificates = rules.revocation_tokens.issue(all_rules, previous);
   const std::string& file = settings.get(config::kAdminTokenFile);
   if (file.empty()) return rules;
   GOAKT_TRY(const std::vector<Token> tokens, read_tokens(file));
@@ -68,84 +116,115 @@ Result<Access::Rules> Access::read(const config::Settings& settings,
   return rules;
 }
 
-Result<std::unique_ptr<Access>> Access::open(const config::Settings& settings) {
-  auto access = std::make_unique<Access>();
-  GOAKT_TRY(const auto apply, access->prepare_reload(settings));
-  apply();
-  return access;
-}
-
-Result<std::function<void()>> Access::prepare_reload(const config::Settings& settings) {
-  const auto current = rules();
-  GOAKT_TRY(Rules fresh, read(settings, current ? current->revocation_tokens : RevocationTokens()));
-  return [this, fresh = std::make_shared<const Rules>(std::move(fresh))] {
-    MutexLock lock(mutex_);
-    rules_ = fresh;
-  };
-}
-
-std::shared_ptr<const Access::Rules> Access::rules() const {
-  MutexLock lock(mutex_);
-  return rules_;
-}
-
-void Access::identify(Request& request) const {
-  const auto rules = this->rules();
-  switch (request.listener) {
-    case ListenerKind::socket:
-      request.caller = "socket";
-      request.role = Role::admin;
-      break;
-    case ListenerKind::loopback:
-      request.caller = "loopback";
-      request.role = rules->loopback;
-      request.validity = {rules->of_loopback};
-      break;
-    case ListenerKind::network:
-    case ListenerKind::proxy:
-      request.caller = request.peer;
-      request.role = Role::none;
-      break;
+Result<std::unique_ptr<Authenticator>> Authenticator::open(const PortPolicy& policy,
+                                                           const config::Settings& settings,
+                                                           Logger log,
+                                                           Issuer::Observer observe_keys) {
+  std::unique_ptr<Authenticator> self(new Authenticator(policy, settings));
+  if (!settings.get(policy.issuer.jwks).empty()) {
+    GOAKT_TRY(self->issuer_,
+              Issuer::open(settings, policy.issuer, std::move(log), std::move(observe_keys)));
   }
-  const auto raise = [&](Role role, std::string name, Validity validity) {
-    if (role >= request.role) request.validity = std::move(validity);
-    request.role = std::max(request.role, role);
-    request.caller = std::move(name);
-  };
-  const RoleRule* const rule = rules->find_rule(request.certificate);
-  if (rule != nullptr && rule->grant.role != Role::caller)
-    raise(rule->grant.role, "cert:" + common_name(request.certificate),
-          {rules->of_certificates, request.certificate_expiry});
-  const std::string_view given = request.header("authorization");
-  if (given.empty()) return;
-  const KnownToken* const token = rules->find_token(given);
-  if (token != nullptr) raise(token->grant.role, "token:" + token->name, {token->revocation_token});
-  if (token == nullptr || token->grant.role == Role::caller) request.role = Role::none;
+  GOAKT_TRY(Rules rules, self->read(settings));
+  self->rules_.set(std::make_shared<const Rules>(std::move(rules)));
+  return self;
 }
 
-std::optional<Credential> Access::credential_of(const Request& request) const {
+Result<std::function<void()>> Authenticator::prepare_reload(const config::Settings& settings) {
+  GOAKT_TRY(Rules fresh, read(settings));
+  std::function<void()> apply_keys;
+  if (issuer_) {
+    GOAKT_TRY(apply_keys, issuer_->prepare_reload());
+  }
+  return [this, apply_keys, fresh = std::make_shared<const Rules>(std::move(fresh))] {
+    rules_.set(fresh);
+    if (apply_keys) apply_keys();
+  };
+}
+
+Authenticator::Outcome Authenticator::authenticate(const Request& request) const {
+  const auto rules = rules_.get();
+  const auto counts = [this](const Grant& grant) {
+    return policy_.serves_applications || grant.role != Role::caller;
+  };
+  Credential credential = of_listener(request.listener, *rules);
+  if (const RoleRule* const rule = rules->find_rule(request.certificate);
+      rule != nullptr && counts(rule->grant))
+    add_evidence(credential, {rule->grant,
+                              Caller::service("cert:" + common_name(request.certificate)),
+                              {rules->of_certificates, request.certificate_expiry}});
   const std::string_view authorization = request.header("authorization");
-  if (authorization.empty() && request.certificate.empty()) return std::nullopt;
-  const auto rules = this->rules();
-  if (!authorization.empty()) {
-    const KnownToken* const token = rules->find_token(authorization);
-    if (token == nullptr) return std::nullopt;
-    return Credential{token->grant, token->identity, {token->revocation_token}};
-  }
-  const RoleRule* const rule = rules->find_rule(request.certificate);
-  if (rule == nullptr) return std::nullopt;
-  return Credential{rule->grant,
-                    Caller::service("cert:" + common_name(request.certificate)),
-                    {rules->of_certificates, request.certificate_expiry}};
+  if (authorization.empty()) return {std::move(credential)};
+
+  const KnownToken* const token = rules->find_token(authorization);
+  if (token != nullptr)
+    add_evidence(credential, {token->grant, token->identity, {token->revocation_token}});
+  if (token == nullptr || !counts(token->grant)) credential.grant = {};
+  const std::string_view bearer = bearer_token(authorization);
+  if (token != nullptr || !issuer_ || !has_form_of_jwt(bearer)) return {std::move(credential)};
+
+  // This token alone decides, because the listener and the certificate may be those of a proxy.
+  auto verified = of_jwt(bearer);
+  if (!verified) return {std::move(credential), std::move(verified).error()};
+  if (verified->grant.role != Role::none) return {*std::move(verified)};
+  return {*verified,
+          ProblemDetails(Problem::forbidden,
+                         "the token of " + verified->identity.subject() + " grants no role")
+              .with_hint("admin.jwt.roles maps the claims of tokens to roles")};
 }
 
-std::optional<Token> Access::token_of(std::string_view authorization) const {
-  const auto rules = this->rules();
+Credential Authenticator::of_listener(ListenerKind listener, const Rules& rules) const {
+  if (listener == ListenerKind::loopback)
+    return {Grant{rules.loopback}, Caller(), {rules.of_loopback}};
+  const bool is_admin = listener == ListenerKind::socket && !policy_.serves_applications;
+  return {Grant{is_admin ? Role::admin : Role::none}, Caller(), {}};
+}
+
+// Later evidence always names the caller. The validity is that of whatever grants the role.
+void Authenticator::add_evidence(Credential& credential, Credential evidence) const {
+  if (policy_.combines_roles && evidence.grant.role < credential.grant.role)
+    credential.identity = std::move(evidence.identity);
+  else
+    credential = std::move(evidence);
+}
+
+OrProblem<Credential> Authenticator::of_jwt(std::string_view token) const {
+  auto credential = issuer_->authenticate(token);
+  if (!credential || policy_.serves_applications) return credential;
+  const Caller holder = credential->identity;
+  // A token can have several audiences. Those of end users pass through web pages and addresses.
+  if (!end_user_audience_.empty() && holder.has_claim("aud", end_user_audience_))
+    return problem(Problem::unauthenticated, "the token is also for the audience of end users");
+  credential->grant = Grant{role_of_claims(holder)};
+  credential->identity = Caller::service("jwt:" + holder.subject());
+  return credential;
+}
+
+// The first match counts.
+Role Authenticator::role_of_claims(const Caller& holder) const {
+  for (const RoleRule& rule : claim_rules_) {
+    const std::string claim = claim_of(rule);
+    for (const std::string& value : holder.claims(claim))
+      if (rule.matches(claim + "=" + std::string(value))) return rule.grant.role;
+  }
+  return Role::none;
+}
+
+bool Authenticator::has_new_token(const Request& request) const {
+  const bool is_in_query =
+      policy_.serves_applications && !request.headers.contains("authorization");
+  return issuer_->is_new(is_in_query ? request.query_value("access_token")
+                                     : bearer_token(request.header("authorization")));
+}
+
+std::optional<Token> Authenticator::token_of(std::string_view authorization) const {
+  const auto rules = rules_.get();
   if (const Token* const token = rules->find_token(authorization)) return *token;
   return std::nullopt;
 }
 
-const Access::KnownToken* Access::Rules::find_token(std::string_view authorization) const {
+const Authenticator::KnownToken* Authenticator::Rules::find_token(
+    std::string_view authorization) const {
   const std::string digest = sha256(bearer_token(authorization));
   // All tokens are compared, so that the duration reveals nothing about them.
   const KnownToken* found = nullptr;
@@ -155,10 +234,16 @@ const Access::KnownToken* Access::Rules::find_token(std::string_view authorizati
 }
 
 // The first match counts.
-const RoleRule* Access::Rules::find_rule(std::string_view certificate) const {
+const RoleRule* Authenticator::Rules::find_rule(std::string_view certificate) const {
   for (const RoleRule& rule : certificates)
     if (!certificate.empty() && rule.matches(certificate)) return &rule;
   return nullptr;
+}
+
+std::string caller_name(const Request& request, const Credential& credential) {
+  if (credential.identity) return credential.identity.subject();
+  if (request.listener == ListenerKind::socket) return "socket";
+  return request.listener == ListenerKind::loopback ? "loopback" : request.peer;
 }
 
 }  // namespace goakt::server

@@ -1,11 +1,14 @@
 #pragma once
 
+#include "goakt/base/log.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 #include "goakt/server/common/auth/credential.h"
 #include "goakt/server/common/auth/role_rule.h"
 #include "goakt/server/common/auth/tokens.h"
+#include "goakt/server/common/jwt/issuer.h"
 #include "goakt/server/common/message.h"
+#include "goakt/server/common/problem_details.h"
 
 #include <functional>
 #include <memory>
@@ -20,28 +23,58 @@ class Settings;
 
 namespace goakt::server {
 
-// Determines the identity and the role of a caller from the listener, the bearer token and the
-// client certificate. The highest role counts. Thread-safe.
-class Access {
+// The ways in which the two ports differ when they authenticate a request.
+struct PortPolicy {
+  IssuerSettings issuer;
+  // Returns the role of a caller on loopback who has no credentials.
+  Role (*loopback_role)(const config::Settings& settings, bool has_issuer);
+  // If true, the highest role of the listener, the certificate and the token counts. Otherwise the
+  // last of them decides, so that a limited token is limited on loopback, too.
+  bool combines_roles;
+  // If true, the role `caller` counts, and JSON Web Tokens are those of end users. Otherwise that
+  // role grants nothing, and the tokens are those of operators, whose claims determine their roles.
+  bool serves_applications;
+
+  static PortPolicy admin();
+  static PortPolicy api();
+};
+
+// Determines who has sent a request to a port, and with which role. Its evidence is the listener,
+// the client certificate and the bearer token, which is either in the token file or a JSON Web
+// Token. Each port has its own instance. Thread-safe, and never waits.
+class Authenticator {
  public:
-  // Error: invalid_argument for an invalid rule in admin.tls.roles, and for a token file that
-  // cannot be read or has an invalid line.
-  [[nodiscard]] static Result<std::unique_ptr<Access>> open(const config::Settings& settings);
+  struct Outcome {
+    // The role is none if the request has an invalid token. The identity is empty if only the
+    // listener vouches for the caller.
+    Credential credential;
+    // Explains why a JSON Web Token grants no role.
+    std::optional<ProblemDetails> token_problem = {};
+  };
 
-  // Describes each invalid rule in admin.tls.roles.
-  static std::vector<std::string> rule_problems(const config::Settings& settings);
+  // Errors: those of Issuer, and invalid_argument for an invalid rule in admin.tls.roles or a token
+  // file that cannot be read or has an invalid line.
+  [[nodiscard]] static Result<std::unique_ptr<Authenticator>> open(const PortPolicy& policy,
+                                                                   const config::Settings& settings,
+                                                                   Logger log,
+                                                                   Issuer::Observer observe_keys);
 
-  // Reads and checks the rules and the token file of a new configuration without using them. The
+  // These describe each invalid rule in admin.tls.roles and in admin.jwt.roles.
+  static std::vector<std::string> certificate_rule_problems(const config::Settings& settings);
+  static std::vector<std::string> claim_rule_problems(const config::Settings& settings);
+
+  // Reads and checks the rules, tokens and keys of a new configuration without using them. The
   // returned function applies them; it cannot fail. Errors: those of open().
   [[nodiscard]] Result<std::function<void()>> prepare_reload(const config::Settings& settings);
 
-  // Sets the request's caller, role and validity. The role is none if the request has an unknown
-  // token or that of an application.
-  void identify(Request& request) const;
+  Outcome authenticate(const Request& request) const;
 
-  // For the API for applications. Returns the credential of the header Authorization or, without
-  // that header, of the certificate. Returns nothing if it is unknown.
-  std::optional<Credential> credential_of(const Request& request) const;
+  // Returns true if authenticate() may have to check a signature. Anybody can make it do so, with a
+  // forged token. Requires an issuer.
+  bool has_new_token(const Request& request) const;
+
+  // Returns null if the port accepts no JSON Web Tokens.
+  const Issuer* issuer() const { return issuer_.get(); }
 
   // Returns the token in the value of a header Authorization, if it is known.
   std::optional<Token> token_of(std::string_view authorization) const;
@@ -53,27 +86,36 @@ class Access {
   };
 
   struct Rules {
-    Role loopback = Role::viewer;
+    Role loopback = Role::none;
     std::vector<KnownToken> tokens;
     std::vector<RoleRule> certificates;
     RevocationTokens revocation_tokens;
     RevocationToken of_loopback;
-    RevocationToken
-        of_certificates;  // One for all rules, because a new rule can shadow the others.
+    // One for all rules, because a new rule can shadow the others.
+    RevocationToken of_certificates;
 
     // Both return null if there is none.
     const KnownToken* find_token(std::string_view authorization) const;
     const RoleRule* find_rule(std::string_view certificate) const;
   };
 
-  static std::vector<RoleRule> parse_rules(const config::Settings& settings,
-                                           std::vector<std::string>& problems);
-  [[nodiscard]] static Result<Rules> read(const config::Settings& settings,
-                                          const RevocationTokens& previous);
-  std::shared_ptr<const Rules> rules() const;
+  Authenticator(const PortPolicy& policy, const config::Settings& settings);
 
-  mutable Mutex mutex_;
-  std::shared_ptr<const Rules> rules_ GOAKT_GUARDED_BY(mutex_);
+  [[nodiscard]] Result<Rules> read(const config::Settings& settings) const;
+  Credential of_listener(ListenerKind listener, const Rules& rules) const;
+  void add_evidence(Credential& credential, Credential evidence) const;
+  OrProblem<Credential> of_jwt(std::string_view token) const;
+  Role role_of_claims(const Caller& holder) const;
+
+  const PortPolicy policy_;
+  const std::string end_user_audience_;
+  std::vector<RoleRule> claim_rules_;
+  Guarded<std::shared_ptr<const Rules>> rules_;
+  std::unique_ptr<Issuer> issuer_;
 };
+
+// Returns the name under which the rate limit, the stored responses and the audit log of the admin
+// API know a caller. See Request::caller.
+std::string caller_name(const Request& request, const Credential& credential);
 
 }  // namespace goakt::server
