@@ -69,7 +69,6 @@ paths:
         - {name: state, in: query, schema: {enum: [active, cordoned, draining, drained, leaving, stopping, suspect, failed, left]}, description: members that have left are listed only if requested}
         - {name: impl, in: query, schema: {enum: [cpp, go, unknown]}}
         - {name: details, in: query, schema: {type: boolean}, description: "ask the other members for their version, load, actors and mailbox as well"}
-        - {$ref: "#/components/parameters/watch"}
         - {$ref: "#/components/parameters/fields"}
       responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/NodeList"}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/nodes/{node}:
@@ -117,7 +116,6 @@ paths:
         - {$ref: "#/components/parameters/page"}
         - {$ref: "#/components/parameters/nodeQuery"}
         - {$ref: "#/components/parameters/consistency"}
-        - {$ref: "#/components/parameters/watch"}
         - {$ref: "#/components/parameters/fields"}
       responses: {"200": {description: a page, content: {application/json: {schema: {$ref: "#/components/schemas/ActorList"}}}}, default: {$ref: "#/components/responses/Problem"}}
     post:
@@ -164,7 +162,6 @@ paths:
         - {$ref: "#/components/parameters/limit"}
         - {$ref: "#/components/parameters/page"}
         - {$ref: "#/components/parameters/nodeQuery"}
-        - {$ref: "#/components/parameters/watch"}
         - {$ref: "#/components/parameters/fields"}
       responses: {"200": {description: a page, content: {application/json: {schema: {$ref: "#/components/schemas/GrainList"}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/grains/{kind}/{name}:
@@ -369,7 +366,6 @@ paths:
         - {name: state, in: query, schema: {enum: [pending, running, cancelling, succeeded, failed, partial, cancelled]}}
         - {name: type, in: query, schema: {type: string}}
         - {$ref: "#/components/parameters/limit"}
-        - {$ref: "#/components/parameters/watch"}
       responses: {"200": {description: list, content: {application/json: {schema: {$ref: "#/components/schemas/OperationList"}}}}, default: {$ref: "#/components/responses/Problem"}}
   /v1/operations/{id}: {parameters: [{$ref: "#/components/parameters/id"}], get: {tags: [operation], operationId: getOperation, x-role: viewer, summary: One operation, description: "If the node of a running drain, move or rebalance has failed, this node takes the operation over and reports its result.", responses: {"200": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/operations/{id}/cancel: {parameters: [{$ref: "#/components/parameters/id"}], post: {tags: [operation], operationId: cancelOperation, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: Cancels an operation; 409 if it has finished, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
@@ -378,7 +374,6 @@ paths:
   /v1/operations/{id}/result: {parameters: [{$ref: "#/components/parameters/id"}], get: {tags: [operation], operationId: getResult, x-role: admin, summary: The file that an operation has produced, responses: {"200": {description: file, content: {application/octet-stream: {}}}, default: {$ref: "#/components/responses/Problem"}}}}
 
   /v1/trace: {post: {tags: [observation], operationId: trace, x-role: operator, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "A stream of the messages that an actor handles; 501 if it has no list of handlers, 409 if another trace is active", requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/TraceRequest"}}}}, responses: {"200": {description: messages, content: {application/vnd.goakt.plan+json: {schema: {$ref: "#/components/schemas/Plan"}}, application/x-ndjson: {schema: {$ref: "#/components/schemas/TracedMessage"}}}}, default: {$ref: "#/components/responses/Problem"}}}}
-  /v1/bench: {post: {tags: [debug], operationId: bench, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Runs a benchmark inside the node; rejected while actors are running, unless forced", requestBody: {required: true, content: {application/json: {schema: {$ref: "#/components/schemas/BenchRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/debug/stacks: {get: {tags: [debug], operationId: stacks, x-role: admin, summary: The stacks of all threads, responses: {"200": {description: stacks, content: {text/plain: {schema: {type: string}}}}, default: {$ref: "#/components/responses/Problem"}}}}
   /v1/debug/bundle: {post: {tags: [debug], operationId: bundle, x-role: admin, parameters: [{$ref: "#/components/parameters/dryRun"}], summary: "Collects diagnostic data in a tar.zst archive, without messages and secrets; the operation's result has the link", requestBody: {content: {application/json: {schema: {$ref: "#/components/schemas/BundleRequest"}}}}, responses: {"200": {$ref: "#/components/responses/Plan"}, "202": {$ref: "#/components/responses/Operation"}, default: {$ref: "#/components/responses/Problem"}}}}
 
@@ -482,7 +477,6 @@ components:
     limit: {name: limit, in: query, schema: {type: integer, minimum: 1, default: 100}}
     page: {name: page, in: query, schema: {type: string}, description: "the value of `next` in the previous page; valid for ten minutes"}
     fields: {name: fields, in: query, schema: {type: string}, description: "the members to return, as dotted paths joined by commas"}
-    watch: {name: watch, in: query, schema: {type: boolean}, description: "return a stream of {type: added|changed|removed, object}; checked every `intervalMs` (2000)"}
     since: {name: since, in: query, schema: {type: string}, description: "a duration before now, such as 10m, or a time such as 2026-01-02T03:04:05Z"}
     follow: {name: follow, in: query, schema: {type: boolean}}
     maxAge: {name: maxAge, in: query, schema: {type: string}, description: the duration after which the stream ends}
@@ -927,34 +921,6 @@ components:
         windowMs: {type: integer, minimum: 0}
         actors: {type: integer, minimum: 0}
         grains: {type: integer, minimum: 0}
-    BenchRequest:
-      type: object
-      additionalProperties: false
-      properties:
-        type: {enum: [tell, ask, spawn], default: tell}
-        target: {type: string}
-        kind: {type: string}
-        messages: {type: integer, minimum: 1, default: 100000}
-        forMs: {type: integer, minimum: 1, maximum: 600000}
-        sizeBytes: {type: integer, minimum: 0, maximum: 1048576, default: 64}
-        senders: {type: integer, minimum: 1, maximum: 64, default: 4}
-        inFlight: {type: integer, minimum: 1, default: 256}
-        message: {$ref: "#/components/schemas/MessageBody", description: the message to send instead of sizeBytes bytes}
-        force: {type: boolean}
-    BenchResult:
-      type: object
-      required: [kind, type, messages, seconds, perSecond, cpuSeconds, sizeBytes, senders, environment]
-      properties:
-        kind: {const: Bench}
-        type: {enum: [tell, ask, spawn]}
-        messages: {type: integer}
-        seconds: {type: number}
-        perSecond: {type: number}
-        cpuSeconds: {type: number}
-        sizeBytes: {type: integer}
-        senders: {type: integer}
-        latencyNanos: {type: object, required: [p50, p90, p99, p99_9, max, mean], properties: {p50: {type: integer}, p90: {type: integer}, p99: {type: integer}, p99_9: {type: integer}, max: {type: integer}, mean: {type: number}}}
-        environment: {type: object, required: [cores, build, compiler], properties: {cores: {type: integer}, build: {type: string}, compiler: {type: string}}}
     TraceRequest: {type: object, additionalProperties: false, required: [actor], properties: {actor: {type: string}, forMs: {type: integer, minimum: 1, maximum: 3600000, default: 10000}, max: {type: integer, minimum: 1, default: 1000}, bodies: {type: boolean}}}
     TracedMessage:
       type: object

@@ -17,8 +17,7 @@ std::vector<Command> all_commands() {
         projection_commands, data_commands,       schedule_commands,   deadletter_commands,
         topic_commands,      quarantine_commands, datacenter_commands, operation_commands,
         config_commands,     debug_commands,      context_commands,    wait_commands,
-        bench_commands,      api_commands,        schema_commands,     version_commands,
-        completion_commands, help_commands}) {
+        api_commands,        version_commands,    completion_commands, help_commands}) {
     for (Command& command : list()) all.push_back(std::move(command));
   }
   return all;

@@ -77,7 +77,6 @@ struct Command {
 std::vector<Command> activation_commands();
 std::vector<Command> actor_commands();
 std::vector<Command> api_commands();
-std::vector<Command> bench_commands();
 std::vector<Command> cluster_commands();
 std::vector<Command> completion_commands();
 std::vector<Command> config_commands();
@@ -100,7 +99,6 @@ std::vector<Command> placement_commands();
 std::vector<Command> quarantine_commands();
 std::vector<Command> projection_commands();
 std::vector<Command> schedule_commands();
-std::vector<Command> schema_commands();
 std::vector<Command> state_commands();
 std::vector<Command> top_commands();
 std::vector<Command> topic_commands();

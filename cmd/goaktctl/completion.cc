@@ -288,14 +288,9 @@ class Completer {
       while (!rest.empty()) {
         const auto bar = rest.find('|');
         const std::string word(rest.substr(0, bar));
-        if (word.ends_with('=')) out_.no_space = true;
         add(word);
         rest.remove_prefix(bar == std::string_view::npos ? rest.size() : bar + 1);
       }
-      return;
-    }
-    if (what == "@schema") {
-      for (const Schema& schema : all_schemas()) add(schema.kind, schema.about);
       return;
     }
     if (what == "@target") {

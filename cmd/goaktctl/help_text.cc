@@ -44,9 +44,9 @@ constexpr TaskLine kTasks[] = {
     {"", "Diagnosis"},
     {"health, events, logs, metrics", "See how nodes are doing, and what has happened"},
     {"deadletter, quarantine", "Find undelivered messages and actors that crash nodes"},
-    {"debug, bench, version", "Collect diagnostics, measure throughput, compare versions"},
+    {"debug, version", "Collect diagnostics, compare versions"},
     {"", "Scripts and setup"},
-    {"wait, api, schema", "Wait for a condition, call the admin API, describe its JSON"},
+    {"wait, api", "Wait for a condition, call the admin API"},
     {"context, completion, help", "Set up connections and the shell"},
 };
 

@@ -90,15 +90,15 @@ std::optional<int> Session::prepare_contexts() {
 std::optional<int> Session::prepare_printer() {
   const std::string jq = settings_.text("jq");
   const std::string word = settings_.text("output");
-  const auto format = jq.empty() ? parse_format(word) : FormatChoice{Format::jq, jq};
+  const auto format = jq.empty() ? parse_format(word) : Format::jq;
   if (!format) {
     std::string words;
     for (const std::string& known : format_words()) words += (words.empty() ? "" : ", ") + known;
     return usage("unknown output format " + in_quotes(word), "supported formats: " + words);
   }
   Printer::Options options;
-  options.format = format->format;
-  options.argument = format->argument;
+  options.format = *format;
+  options.jq = jq;
   options.headers = !settings_.on("no-headers");
   options.trunc = !settings_.on("no-trunc");
   options.color = wants_color(settings_.text("color"), STDOUT_FILENO);
@@ -322,7 +322,6 @@ void Session::show_plan(const Json& plan) {
   static const Schema move{"Move",
                            "actor",
                            "name",
-                           "An actor that would move, or why it would not.",
                            {{"NAME", "name", FieldType::text, 1000},
                             {"FROM", "from", FieldType::text, 70},
                             {"TO", "to", FieldType::text, 90},
@@ -330,7 +329,6 @@ void Session::show_plan(const Json& plan) {
   static const Schema schedule{"ScheduleMove",
                                "schedule",
                                "ref",
-                               "A schedule that would move, or why it would not.",
                                {{"SCHEDULE", "ref", FieldType::text, 1000},
                                 {"TARGET", "target", FieldType::text, 70},
                                 {"TO", "to", FieldType::text, 90},

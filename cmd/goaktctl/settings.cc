@@ -54,8 +54,8 @@ std::vector<SettingRow> make_rows() {
        ""},
 
       {"-o,--output", "output", "GOAKTCTL_OUTPUT", text, "table",
-       "output format: table, wide, json, ndjson, yaml, name or template=TEXT", "Output",
-       "table|wide|json|ndjson|yaml|name|template=", true},
+       "output format: table, wide, json, ndjson, yaml or name", "Output",
+       "table|wide|json|ndjson|yaml|name", true},
       {"--jq", "jq", "", text, "", "filter the JSON output with a jq expression", "Output", ""},
       {"--require-match", "require-match", "", toggle, "", "exit with 3 if the result is empty",
        "Output", ""},

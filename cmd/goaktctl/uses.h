@@ -9,7 +9,7 @@ namespace goaktctl {
 // The richest form in which a command can print its result. Each includes those before it.
 enum class Prints : std::uint8_t {
   text,      // in one fixed format
-  document,  // as JSON or YAML, or through a template or jq
+  document,  // as JSON or YAML, or through jq
   names,     // also with -o name
   tree,      // also in colors, and fitted to the terminal
   table,     // also in columns that the user chooses

@@ -56,8 +56,7 @@ struct Target {
     goakt::admin::add_routes(router, *node, admin_metrics);
     for (const auto& entry : router.routes()) {
       // These requests wait by design.
-      if (entry.path.find("/bench") == std::string::npos &&
-          entry.path.find("/debug") == std::string::npos &&
+      if (entry.path.find("/debug") == std::string::npos &&
           entry.path.find("/top") == std::string::npos)
         entries.push_back(entry);
     }

@@ -190,7 +190,6 @@ Command where_command() {
         static const Schema schema{"ActorPlace",
                                    "actor",
                                    "name",
-                                   "The node that runs an actor.",
                                    {{"NAME", "name", FieldType::text, 1000},
                                     {"NODE", "node", FieldType::text, 95},
                                     {"KIND", "actorKind", FieldType::text, 80},

@@ -72,7 +72,6 @@ int reload_nodes(Session& session, const std::vector<std::string>& nodes) {
   static const Schema schema{"ReloadReport",
                              "node",
                              "node",
-                             "The settings that a reload has found changed.",
                              {{"NODE", "node", FieldType::text, 1000},
                               {"CHANGED", "changed", FieldType::list, 90},
                               {"NEEDS RESTART", "needsRestart", FieldType::list, 80}}};

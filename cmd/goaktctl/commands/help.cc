@@ -65,8 +65,8 @@ constexpr const char* kJson =
     "With -o json, every command prints JSON: an object for a single thing, {\"items\": [...]}\n"
     "for a list, with \"next\" if there are more items. -o ndjson prints one object per line, as\n"
     "streams always do. Times are RFC 3339 in UTC, durations carry their unit in the name\n"
-    "(timeoutMs), and unknown values are omitted. \"goaktctl schema KIND\" prints the JSON Schema\n"
-    "of an object.\n\n"
+    "(timeoutMs), and unknown values are omitted. \"goaktctl api /v1/schemas/KIND\" prints the\n"
+    "JSON Schema of an object.\n\n"
     "Errors are printed to stderr; with -o json, ndjson or yaml as a problem document (RFC 9457)\n"
     "with the members code, detail, hint and requestId. The code determines the exit code; see\n"
     "\"goaktctl help exit-codes\".\n";

@@ -32,11 +32,12 @@ Command operation_list_command() {
       .summary = "List operations, most recent first",
       .http = "GET /v1/operations",
       .examples = {"goaktctl op list --running"},
-      .flags = with_list_flags(
-          {{"--running", &o->running, "only operations that have not finished"},
-           {"--type", &o->type, "only operations of this type (bench, deadletter.replay, ...)"},
-           nodes_flag(o->paging.nodes)},
-          o->paging),
+      .flags =
+          with_list_flags({{"--running", &o->running, "only operations that have not finished"},
+                           {"--type", &o->type,
+                            "only operations of this type (debug.bundle, deadletter.replay, ...)"},
+                           nodes_flag(o->paging.nodes)},
+                          o->paging),
       .run = [o](Session& session) -> int {
         Query query("/v1/operations");
         query.add_switch("running", o->running).add("type", o->type);
@@ -60,7 +61,6 @@ int list_failures(Session& session, const std::string& id) {
   static const Schema schema{"Failure",
                              "failure",
                              "id",
-                             "An item of an operation that failed.",
                              {{"ID", "id", FieldType::text, 1000},
                               {"CODE", "code", FieldType::text, 90},
                               {"DETAIL", "detail", FieldType::text, 80}}};

@@ -16,7 +16,6 @@ int print_versions_of(Session& session, const std::vector<std::string>& nodes) {
   static const Schema schema{"Version",
                              "version",
                              "node",
-                             "Version of a node.",
                              {{"NODE", "node", FieldType::text, 1000},
                               {"VERSION", "version", FieldType::text, 90},
                               {"BUILD", "buildId", FieldType::text, 60},

@@ -4,7 +4,6 @@
 #include "goakt/base/text.h"
 #include "output/jq.h"
 #include "output/table.h"
-#include "output/template.h"
 #include "output/text.h"
 #include "output/yaml.h"
 
@@ -49,21 +48,15 @@ bool is_right_aligned(FieldType type) {
 }  // namespace
 
 const std::vector<std::string>& format_words() {
-  static const std::vector<std::string> words = {"table", "wide", "json",     "ndjson",
-                                                 "yaml",  "name", "template="};
+  static const std::vector<std::string> words = {"table", "wide", "json", "ndjson", "yaml", "name"};
   return words;
 }
 
-std::optional<FormatChoice> parse_format(std::string_view text) {
-  constexpr Format kFormats[] = {Format::table, Format::wide, Format::json,     Format::ndjson,
-                                 Format::yaml,  Format::name, Format::template_};
-  for (std::size_t i = 0; i < format_words().size(); ++i) {
-    const std::string& known = format_words()[i];
-    const bool has_argument = known.ends_with('=');
-    if (has_argument && text.starts_with(known))
-      return FormatChoice{kFormats[i], std::string(text.substr(known.size()))};
-    if (!has_argument && text == known) return FormatChoice{kFormats[i], {}};
-  }
+std::optional<Format> parse_format(std::string_view text) {
+  constexpr Format kFormats[] = {Format::table,  Format::wide, Format::json,
+                                 Format::ndjson, Format::yaml, Format::name};
+  for (std::size_t i = 0; i < format_words().size(); ++i)
+    if (text == format_words()[i]) return kFormats[i];
   return std::nullopt;
 }
 
@@ -75,12 +68,8 @@ std::unique_ptr<Printer> Printer::make(Options options, std::string& error) {
   std::unique_ptr<Printer> printer(new Printer(std::move(options)));
   Options& o = printer->options_;
   if (o.format == Format::jq) {
-    printer->jq_ = Jq::compile(o.argument, error);
+    printer->jq_ = Jq::compile(o.jq, error);
     if (!printer->jq_) return nullptr;
-  }
-  if (o.format == Format::template_) {
-    printer->template_ = std::make_unique<Template>();
-    if (!Template::parse(o.argument, *printer->template_, error)) return nullptr;
   }
   return printer;
 }
@@ -147,16 +136,10 @@ void Printer::list(const Schema& schema, std::span<const Json> objects, std::str
 }
 
 void Printer::stream_object(const Schema& schema, const Json& object) {
-  switch (options_.format) {
-    case Format::name:
-      raw(name_line(schema, object));
-      return;
-    case Format::template_:
-      raw(template_->fill(object));
-      return;
-    default:
-      document_line(object);
-  }
+  if (options_.format == Format::name)
+    raw(name_line(schema, object));
+  else
+    document_line(object);
 }
 
 void Printer::document(const Json& document) {
@@ -176,9 +159,6 @@ void Printer::document(const Json& document) {
     case Format::jq:
       filter(document);
       return;
-    case Format::template_:
-      raw(template_->fill(document));
-      return;
     default:
       compact(document);
   }
@@ -189,8 +169,6 @@ void Printer::document_line(const Json& document) {
     filter(document);
   else if (options_.format == Format::yaml)
     raw("---\n" + to_yaml(document));
-  else if (options_.format == Format::template_)
-    raw(template_->fill(document));
   else
     compact(document);
 }

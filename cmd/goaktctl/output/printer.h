@@ -13,17 +13,11 @@
 namespace goaktctl {
 
 class Jq;
-class Template;
 
-enum class Format { table, wide, json, ndjson, yaml, name, jq, template_ };
+enum class Format { table, wide, json, ndjson, yaml, name, jq };
 
-// The value of -o: "json", "wide", "template={name}\n".
-struct FormatChoice {
-  Format format = Format::table;
-  std::string argument;
-};
-
-std::optional<FormatChoice> parse_format(std::string_view text);
+// Reads the value of -o, such as "json" or "wide".
+std::optional<Format> parse_format(std::string_view text);
 // The supported formats, for error messages and completion: "table", "wide", ...
 const std::vector<std::string>& format_words();
 
@@ -32,7 +26,7 @@ class Printer {
  public:
   struct Options {
     Format format = Format::table;
-    std::string argument;  // of the formats jq (--jq) and template
+    std::string jq;  // the program of Format::jq
     bool headers = true;
     bool trunc = true;
     bool color = false;
@@ -61,8 +55,7 @@ class Printer {
   // Returns true if items are printed independently of each other, so that a list of any length
   // can be printed page by page.
   bool is_by_item() const {
-    return options_.format == Format::ndjson || options_.format == Format::name ||
-           options_.format == Format::template_;
+    return options_.format == Format::ndjson || options_.format == Format::name;
   }
 
   // Prints a single object; as a table, a list with one row.
@@ -107,7 +100,6 @@ class Printer {
 
   Options options_;
   std::unique_ptr<Jq> jq_;
-  std::unique_ptr<Template> template_;
   std::string error_;
   std::map<std::string, std::string> missing_;  // the code of the problem, by node
   bool is_broken_ = false;

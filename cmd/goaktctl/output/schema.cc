@@ -37,20 +37,6 @@ std::string actor_text(const std::string& address) {
   return parsed ? std::string(parsed->qualified_name()) : address;
 }
 
-const char* json_type(FieldType type) {
-  switch (type) {
-    case FieldType::number:
-    case FieldType::seconds:
-      return "number";
-    case FieldType::switched:
-      return "boolean";
-    case FieldType::list:
-      return "array";
-    default:
-      return "string";
-  }
-}
-
 // "member failed  node=n2 id=10.0.0.4:3320"
 std::string message_text(const Json& line) {
   constexpr std::string_view kOwnColumns[] = {"kind",   "ts",  "level",   "logger",
@@ -71,17 +57,12 @@ std::string message_text(const Json& line) {
 
 }  // namespace
 
-const Schema* find_schema(std::string_view word) {
+const Schema& schema_of(std::string_view word) {
   for (const Schema& schema : all_schemas())
     if (goakt::equal_ignoring_case(schema.kind, word) ||
         goakt::equal_ignoring_case(schema.noun, word))
-      return &schema;
-  return nullptr;
-}
-
-const Schema& schema_of(std::string_view noun) {
-  const Schema* schema = find_schema(noun);
-  return schema ? *schema : all_schemas().front();
+      return schema;
+  return all_schemas().front();
 }
 
 Schema without_column(Schema schema, std::string_view path) {
@@ -126,31 +107,6 @@ std::string cell_of(const Field& field, const Json& thing, Now now) {
     default:
       return cell_text(*value);
   }
-}
-
-Json json_schema(const Schema& schema) {
-  Json out = {{"$schema", "https://json-schema.org/draft/2020-12/schema"},
-              {"title", schema.kind},
-              {"description", schema.about},
-              {"type", "object"}};
-  Json properties = {{"kind", {{"const", schema.kind}}}};
-  for (const Field& field : schema.fields) {
-    Json* at = &properties;
-    std::string_view path = field.path;
-    for (auto dot = path.find('.'); dot != std::string_view::npos; dot = path.find('.')) {
-      Json& outer = (*at)[path.substr(0, dot)];
-      outer["type"] = "object";
-      at = &outer["properties"];
-      path.remove_prefix(dot + 1);
-    }
-    Json& property = (*at)[path];
-    property["type"] = json_type(field.type);
-    if (field.type == FieldType::time) property["format"] = "date-time";
-  }
-  out["properties"] = std::move(properties);
-  out["required"] = std::vector<std::string>{schema.key};
-  out["additionalProperties"] = true;
-  return out;
 }
 
 }  // namespace goaktctl

@@ -40,13 +40,11 @@ struct Field {
   bool appears_when_set = false;
 };
 
-// A type of object of the admin API. Tables, `-o name`, `schema KIND` and completion use this one
-// description.
+// A type of object of the admin API. Tables, `-o name` and completion use this one description.
 struct Schema {
-  std::string kind;   // the member "kind" of its JSON: "Actor"
-  std::string noun;   // what `-o name` prints before the slash: "actor"
-  std::string key;    // path of the member that identifies it: "name"
-  std::string about;  // one sentence
+  std::string kind;  // the member "kind" of its JSON: "Actor"
+  std::string noun;  // what `-o name` prints before the slash: "actor"
+  std::string key;   // path of the member that identifies it: "name"
   std::vector<Field> fields;
   // Path of the member that the key is relative to, if there is one: the parent of an actor.
   std::string scope = {};
@@ -54,10 +52,8 @@ struct Schema {
 
 // All schemas, in the order of the documentation.
 const std::vector<Schema>& all_schemas();
-// Finds a schema by kind or noun, ignoring case. Returns null if there is none.
-const Schema* find_schema(std::string_view word);
-// For nouns that are known to exist.
-const Schema& schema_of(std::string_view noun);
+// Finds a schema by kind or noun, ignoring case. It must exist.
+const Schema& schema_of(std::string_view word);
 // The schema without the columns of that member, which the objects to print do not have.
 Schema without_column(Schema schema, std::string_view path);
 
@@ -71,8 +67,5 @@ std::string cell_of(const Field& field, const Json& thing, Now now);
 std::string cell_text(const Json& value);
 // The member at a path as a printable cell; `missing` if there is none.
 std::string cell_at(const Json& thing, std::string_view path, std::string_view missing = "-");
-
-// The JSON Schema (2020-12) of the fields that the table shows. Objects may have more members.
-Json json_schema(const Schema& schema);
 
 }  // namespace goaktctl

@@ -29,13 +29,6 @@ std::vector<Flag> MessageFlags::flags() {
   return all;
 }
 
-bool MessageFlags::given() const {
-  for (const std::string* flag :
-       {&type, &json, &text, &string_value, &hex, &raw_file, &bytes_file, &int_value, &proto_file})
-    if (!flag->empty()) return true;
-  return !meta.empty();
-}
-
 std::optional<Json> MessageFlags::document(std::string& error) const {
   auto body = message(error);
   if (!body) return body;

@@ -18,8 +18,6 @@ struct MessageFlags {
 
   // The flags refer to this object, which must outlive them.
   std::vector<Flag> flags();
-  // Returns true if the user set any of the flags.
-  bool given() const;
   // Returns the body of the request, or nothing and an error if the flags are incomplete or
   // invalid.
   std::optional<Json> document(std::string& error) const;

@@ -115,7 +115,7 @@ class GOAKT_INTERNAL_API Node {
 
   operations::Attributes& attributes() { return attributes_; }
 
-  // The long-running work that operators have started, such as drains and benchmarks.
+  // The long-running work that operators have started, such as drains and backups.
   operations::Operations& operations() { return operations_; }
 
   // Runs the hooks and checks of plugins. The program calls its start() after start().

@@ -39,7 +39,10 @@ std::string pictures(const Schema& schema, std::span<const Json> things) {
            table(Format::table, width, false, schema, things);
   out += "-- wide\n" + table(Format::wide, 80, false, schema, things);
   out += "-- yaml of the first\n" + to_yaml(things.front());
-  return out + "-- schema\n" + json_schema(schema).dump(2) + "\n";
+  // tests/support/columns.py reads these, to compare them with what real nodes send.
+  out += "-- paths of the columns\n";
+  for (const Field& field : schema.fields) out += field.path + "\n";
+  return out;
 }
 
 }  // namespace

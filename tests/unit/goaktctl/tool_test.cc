@@ -3,7 +3,6 @@
 #include "contexts.h"
 #include "output/jq.h"
 #include "output/schema.h"
-#include "output/template.h"
 #include "requests/query.h"
 #include "settings.h"
 
@@ -104,14 +103,6 @@ TEST_CASE("jq returns each result once and reports errors") {
     risky->run("{}", take, error);
   }
   CHECK(!Jq::compile("import \"x\" as x; .", error));
-}
-
-TEST_CASE("a template supports paths and three escapes") {
-  Template text;
-  std::string error;
-  REQUIRE(Template::parse("{name}\\t{a.b}|{none}\\n\\\\", text, error));
-  CHECK(text.fill({{"name", "x"}, {"a", {{"b", 1204}}}}) == "x\t1204|\n\\");
-  CHECK(!Template::parse("{name", text, error));
 }
 
 TEST_CASE("the Prometheus text format is parsed into samples with type, labels and value") {

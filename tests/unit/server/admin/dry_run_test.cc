@@ -80,7 +80,6 @@ const std::map<std::string, Sample>& samples() {
       {"PATCH /v1/nodes/{node}", {"/v1/nodes/self", R"({"weight":7,"logLevel":"error"})"}},
       {"POST /v1/nodes/{node}/ping", {"/v1/nodes/self/ping", ""}},
       {"POST /v1/nodes/{node}/reload", {"/v1/nodes/self/reload", ""}},
-      {"POST /v1/bench", {"/v1/bench", R"({"type":"tell","messages":10,"force":true})"}},
       {"POST /v1/debug/bundle", {"/v1/debug/bundle", ""}},
       {"POST /v1/trace", {"/v1/trace", R"({"actor":"a"})"}},
   };

@@ -23,9 +23,9 @@ std::string filled(std::string path, std::string_view value) {
   return path;
 }
 
-// Known by their work: they would measure, or look at every thread, a thousand times.
+// Known by their work: they would look at every thread a thousand times.
 bool takes_its_time(const Route& entry) {
-  return entry.path == "/v1/bench" || entry.path.starts_with("/v1/debug");
+  return entry.path.starts_with("/v1/debug");
 }
 
 class Hostile {

@@ -1,4 +1,3 @@
-#include "goakt/node/operations/bench.h"
 #include "goakt/node/operations/lookup.h"
 #include "goakt/node/telemetry/stacks.h"
 #include "tests/unit/server/admin/running_node.h"
@@ -198,43 +197,25 @@ TEST_CASE("dead letters are listed, counted and sent again by their ids") {
   CHECK(status_of(client, post("/v1/deadletters/replay", R"({"ids":[]})")) == 400);
 }
 
-TEST_CASE("a benchmark runs as an operation, and next to actors only if forced") {
+TEST_CASE("an operation can be cancelled until it has finished") {
   Running running;
   auto client = running.by_socket();
-  for (const char* type : {"tell", "ask", "spawn"}) {
-    const auto done =
-        finished(client, call(client, post("/v1/bench", std::string("{\"type\":\"") + type +
-                                                            "\",\"messages\":200,\"senders\":2}")));
-    CHECK_MESSAGE(contains(done, "\"state\":\"succeeded\""), done);
-    CHECK(contains(done, "\"perSecond\":"));
-    CHECK(contains(done, "\"messages\":200"));
-  }
-  // The message is one that the kind handles, or that of the request.
-  for (const char* body :
-       {R"({"type":"ask","kind":"test.quiet","messages":50})",
-        R"({"type":"tell","kind":"test.quiet","messages":50})",
-        R"({"type":"ask","kind":"test.quiet","messages":50,"message":{"text":"value: 'x'"}})"}) {
-    const auto done = finished(client, call(client, post("/v1/bench", body)));
-    CHECK_MESSAGE(contains(done, "\"state\":\"succeeded\""), done);
-  }
-  CHECK(status_of(client, post("/v1/bench", R"({"kind":"test.quiet","messages":5,"message":
-          {"type":"google.protobuf.Empty"}})")) == 424);
-  CHECK(status_of(client, post("/v1/bench", R"({"kind":"test.quiet","message":{"raw":"?"}})")) ==
-        400);
-  CHECK(running.node().system().num_actors() == 0);
-  running.spawn("a");
-  CHECK(status_of(client, post("/v1/bench", R"({"type":"tell"})")) == 409);
-  CHECK(status_of(client, post("/v1/bench", R"({"type":"other","force":true})")) == 400);
-  CHECK(status_of(client, post("/v1/bench", R"({"target":"none","force":true})")) == 404);
-  const auto begun =
-      call(client, post("/v1/bench", R"({"type":"tell","forMs":600000,"force":true})"));
-  REQUIRE(begun.status == 202);
-  const std::string location(begun.header("location"));
+  auto& table = running.node().operations();
+  const auto operation = table.begin({"endless", "self", "test", ""});
+  const std::string location = "/v1/operations/" + operation->id();
   CHECK(status_of(client, post(location + "/cancel", "")) == 202);
-  CHECK(contains(finished(client, begun), "\"state\":\"cancelled\""));
+  CHECK(operation->is_cancelled());
+  std::string states;
+  CHECK(client.stream(get(location + "/stream"), [&](std::string_view piece) {
+    if (!operation->has_finished()) table.finish(*operation, {});
+    states += piece;
+    return true;
+  }));
+  CHECK(contains(states, "\"state\":\"cancelling\""));
+  CHECK(contains(states, "\"state\":\"cancelled\""));
   CHECK(status_of(client, post(location + "/cancel", "")) == 409);
   CHECK(status_of(client, get(location + "/result")) == 404);
-  CHECK(contains(call(client, get("/v1/operations?type=bench&limit=1")).body, "\"cancelled\""));
+  CHECK(contains(call(client, get("/v1/operations?type=endless&limit=1")).body, "\"cancelled\""));
   CHECK(status_of(client, get("/v1/operations/op-none")) == 404);
 }
 

@@ -108,17 +108,6 @@ TEST_CASE("a stream delivers an event that occurs while it waits") {
   CHECK(got);
 }
 
-TEST_CASE("a caller without a role cannot watch a public document") {
-  Running running({{"admin.loopback-role", "none"}});
-  auto port = running.by_port();
-  auto socket = running.by_socket();
-  for (const std::string path : {"/v1", "/v1/schemas"}) {
-    CHECK(status_of(port, get(path)) == 200);
-    CHECK(status_of(port, get(path + "?watch=true&maxAge=1ms")) == 401);
-    CHECK(status_of(socket, get(path + "?watch=true&maxAge=1ms")) == 200);
-  }
-}
-
 TEST_CASE("too many streams are rejected, and open ones do not block other requests") {
   Running running({{"admin.max-streams", "16"}});
   std::atomic<int> ended{0};
@@ -163,34 +152,6 @@ TEST_CASE("the log can be read by level, and followed") {
   CHECK(contains(call(client, get("/v1/logs?follow&limit=1&maxAge=1ms")).body, "quiet"));
   auto port = running.by_port();
   CHECK(status_of(port, get("/v1/logs")) == 403);
-}
-
-TEST_CASE("a watched list reports added, changed and removed items") {
-  Running running;
-  running.spawn("a");
-  auto client = running.by_socket();
-  std::string body;
-  std::thread reader([&] {
-    auto own = running.by_port();
-    const auto until_b = [&](std::string_view piece) {
-      body += piece;
-      return !contains(body, "\"name\":\"b\"");
-    };
-    static_cast<void>(
-        own.stream(get("/v1/actors?watch&intervalMs=100&maxAge=60s&fields=name"), until_b));
-  });
-  // The stream is open when the request has been counted.
-  const auto deadline = std::chrono::steady_clock::now() + 20s;
-  while (!contains(call(client, get("/metrics")).body, "goakt_admin_streams 1\n") &&
-         std::chrono::steady_clock::now() < deadline)
-    std::this_thread::yield();
-  running.spawn("b");
-  reader.join();
-  CHECK(contains(body, R"({"type":"added","object":{"kind":"ActorSummary","name":"a")"));
-  CHECK(contains(body, R"({"type":"added","object":{"kind":"ActorSummary","name":"b")"));
-  CHECK(status_of(client, get("/v1/actors?watch&sort=color")) == 400);
-  CHECK(status_of(client, get("/metrics?watch")) == 400);
-  CHECK(status_of(client, get("/v1/actors?watch&intervalMs=1")) == 400);
 }
 
 TEST_CASE("a trace shows the messages of one actor up to the limit") {

@@ -206,8 +206,7 @@ std::optional<std::string> find_peer(const std::string& name, const operations::
 
 OrProblem<void> Forwarder::locate(Request& request) const {
   if (request.has_query("nodes")) {
-    if (!request.is_safe() || query_flag(request, "watch"))
-      return problem(Problem::invalid_argument, "nodes is for GET requests without watch");
+    if (!request.is_safe()) return problem(Problem::invalid_argument, "nodes is for GET requests");
     return check_node_in_path(request, node_);
   }
   const auto other = find_node_of_target(request, node_);

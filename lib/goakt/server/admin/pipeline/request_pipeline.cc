@@ -4,7 +4,6 @@
 #include "goakt/config/settings.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/server/admin/console/console.h"
-#include "goakt/server/admin/pipeline/watch.h"
 #include "goakt/server/admin/resources/query_check.h"
 #include "goakt/server/admin/resources/query_values.h"
 #include "goakt/server/admin/routes/routes.h"
@@ -147,10 +146,6 @@ Response RequestPipeline::process(Request& request) {
                Problem::invalid_argument,
                "fields must have at most " + std::to_string(kMaxSelectedFields) + " paths")
         .to_response(request);
-  if (request.method == "GET" && query_flag(request, "watch")) {
-    HandlerResult reply = watch(request, forwarder_, admin_metrics_);
-    return reply ? *std::move(reply) : reply.error().to_response(request);
-  }
   const auto run = [&] { return forwarder_.dispatch(request); };
   // Stored responses belong to a caller, so the caller must be authenticated. Dry runs are not
   // stored: the same key must work for the change itself. The key of a call is its receiver's.

@@ -55,7 +55,6 @@ void add_routes(Router& router, node::Node& whole, AdminMetrics& admin_metrics) 
   add_operation_routes(router, node, operations, admin_metrics);
   add_topic_routes(router, node, types, admin_metrics);
   add_trace_routes(router, node, types, admin_metrics);
-  add_bench_routes(router, node, whole.spawner(), types, operations);
   add_debug_routes(router, node, operations);
   add_split_brain_routes(router, node);
   add_cluster_routes(router, node, health);

@@ -112,9 +112,6 @@ void add_topic_routes(Router& router, const operations::LocalNode& node,
                       const schema::CurrentTypes& types, AdminMetrics& admin_metrics);
 void add_trace_routes(Router& router, const operations::LocalNode& node,
                       const schema::CurrentTypes& types, AdminMetrics& admin_metrics);
-void add_bench_routes(Router& router, const operations::LocalNode& node,
-                      const operations::Spawner& spawner, const schema::CurrentTypes& types,
-                      operations::Operations& operations);
 void add_debug_routes(Router& router, const operations::LocalNode& node,
                       operations::Operations& operations);
 void add_split_brain_routes(Router& router, const operations::LocalNode& node);

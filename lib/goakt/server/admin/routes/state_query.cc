@@ -16,9 +16,9 @@ namespace {
 
 // A condition without its prefix must not be ignored, because the query would then find too much.
 OrProblem<void> check_query_parameter_names(const Request& request) {
-  constexpr std::string_view kKnown[] = {"kind",   "order",  "limit",      "page",       "count",
-                                         "states", "node",   "nodes",      "fields",     "watch",
-                                         "follow", "maxAge", "intervalMs", "consistency"};
+  constexpr std::string_view kKnown[] = {"kind",   "order",  "limit",  "page",
+                                         "count",  "states", "node",   "nodes",
+                                         "fields", "follow", "maxAge", "consistency"};
   for (const auto& [name, value] : request.query)
     if (!name.starts_with(kAdminQuerySyntax.condition_prefix) &&
         std::ranges::count(kKnown, name) == 0)
