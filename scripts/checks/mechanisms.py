@@ -25,6 +25,12 @@ RULES = [
     # HTTP clients
 
     # Following and authentication
+    Rule(r"\bserver::Stream\b|\bresponder\.stream\(|\.subscribe =", "send a streamed body with server::LiveBody, which needs no thread",
+         ("server/common/live_body.cc", "server/common/message.h", "server/common/server.cc")),
+    Rule(r'"type", "gap"|\bdeque<(?:Numbered|DeadLetter|LogLine|EventRecord|TappedMessage)\b',
+         "keep what clients follow in a SequenceRing, and stream it with admin::ring_source",
+         ("base/sequence_ring.h", "server/admin/resources/stream_pump.cc", "server/admin/routes/events.cc",
+          "cmd/goaktctl/requests/event_cursors.cc")),
     Rule(r"\bIssuer::open\(|\bbearer_token\(", "let server::Authenticator check credentials, with a PortPolicy",
          ("server/common/auth/", "server/common/jwt/issuer.cc")),
 

@@ -8,6 +8,7 @@
 #include "goakt/node/node.h"
 #include "goakt/plugin/plugin.h"
 #include "goakt/server/admin/admin_metrics.h"
+#include "goakt/server/admin/resources/stream_pump.h"
 #include "goakt/server/admin/routes/routes.h"
 #include "goakt/server/common/router.h"
 #include "tests/fuzz/driver.h"
@@ -53,7 +54,7 @@ struct Target {
     if (!made) std::abort();
     node = *std::move(made);
     if (!node->start()) std::abort();
-    goakt::admin::add_routes(router, *node, admin_metrics);
+    goakt::admin::add_routes(router, *node, admin_metrics, pump);
     for (const auto& entry : router.routes()) {
       // These requests wait by design.
       if (entry.path.find("/debug") == std::string::npos &&
@@ -64,6 +65,7 @@ struct Target {
 
   std::unique_ptr<goakt::node::Node> node;
   goakt::admin::AdminMetrics admin_metrics{16, 16};
+  goakt::admin::StreamPump pump{admin_metrics.streams};
   goakt::server::Router router;
   std::vector<goakt::server::Route> entries;
 };

@@ -27,7 +27,7 @@ TEST_CASE("a message that GoAkt has published reaches the subscribers once") {
       CHECK(received.frames.size() == 3);
       std::string texts;
       while (!texts.ends_with("world"))
-        for (const Message& message : (*tail)->take(std::chrono::seconds(30)))
+        for (const auto& [id, message] : (*tail)->take().entries)
           texts += " " + message.get()->as<StringValue>()->value();
       CHECK(texts == " hello world");
     }

@@ -83,11 +83,12 @@ std::optional<Event> Subscriber::next(Timespan timeout) {
   return *event;
 }
 
-std::vector<Event> Subscriber::drain() {
+std::vector<Event> Subscriber::drain(std::uint64_t* dropped_before) {
   std::deque<Shared> taken;
   {
     MutexLock lock(mutex_);
     if (!options_.callback) taken.swap(queue_);
+    if (dropped_before != nullptr) *dropped_before = dropped();
   }
   std::vector<Event> events;
   events.reserve(taken.size());

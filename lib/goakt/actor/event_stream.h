@@ -229,8 +229,9 @@ class GOAKT_API Subscriber : public std::enable_shared_from_this<Subscriber> {
   // Returns the next event. Waits at most `timeout` for it; returns no value then, or after
   // shutdown().
   std::optional<Event> next(Timespan timeout = {});
-  // Removes and returns all queued events.
-  std::vector<Event> drain();
+  // Removes and returns all queued events. `dropped_before`, if given, gets the value of dropped()
+  // at the same moment, which tells exactly where events are missing.
+  std::vector<Event> drain(std::uint64_t* dropped_before = nullptr);
 
   // Returns the number of events that were dropped because the queue was full.
   std::uint64_t dropped() const { return dropped_.load(std::memory_order_relaxed); }

@@ -56,10 +56,10 @@ std::unique_ptr<ActorSystem> started() {
 // A reply may arrive before its message has been recorded, so this waits for the expected number.
 std::vector<TappedMessage> take_all(Tap& tap, std::size_t due) {
   std::vector<TappedMessage> notes;
-  const auto deadline = std::chrono::steady_clock::now() + 10s;
-  while (notes.size() < due && std::chrono::steady_clock::now() < deadline) {
-    for (auto& note : tap.take(100ms)) notes.push_back(std::move(note));
-  }
+  CHECK(eventually([&] {
+    for (auto& note : tap.take().entries) notes.push_back(std::move(note.value));
+    return notes.size() >= due;
+  }));
   return notes;
 }
 
@@ -79,7 +79,7 @@ TEST_CASE("a tap records what its actor handles, and nothing after it is closed"
     REQUIRE(notes[1].body.as<Word>());
     CHECK(notes[1].body.as<Word>()->text == "two");
     CHECK((notes[1].failed == false));
-    CHECK((*tap)->take(0ms).empty());
+    CHECK((*tap)->take().entries.empty());
   }
   const auto reply = pid.ask(Word{"three"}, 5s);
   REQUIRE(reply);
@@ -96,7 +96,7 @@ TEST_CASE("an actor can have one tap at a time") {
   first.reset();
   auto third = *Tap::open(pid, {});
   REQUIRE(pid.ask(Word{"three"}, 5s));
-  CHECK(third->take(5s).size() == 1);
+  CHECK(take_all(*third, 1).size() == 1);
 }
 
 TEST_CASE("a full tap drops the oldest messages and counts them") {
@@ -104,8 +104,11 @@ TEST_CASE("a full tap drops the oldest messages and counts them") {
   const auto pid = *system->spawn<Listener>("a");
   auto tap = *Tap::open(pid, {.kept = 2});
   for (int i = 0; i < 5; ++i) REQUIRE(pid.ask(Word{"x"}, 5s));
-  REQUIRE(eventually([&] { return tap->dropped() == 3; }));
-  CHECK(tap->take(5s).size() == 2);
+  REQUIRE(pid.stop_blocking());  // The last message is recorded after its reply.
+  const auto page = tap->take();
+  REQUIRE(page.entries.size() == 2);
+  CHECK(page.entries.front().id == 4);
+  CHECK(page.last == 5);
 }
 
 TEST_CASE("a handler that throws is recorded as such, and the actor may stop while it is tapped") {
@@ -113,7 +116,7 @@ TEST_CASE("a handler that throws is recorded as such, and the actor may stop whi
   const auto pid = *system->spawn<Listener>("a");
   auto tap = *Tap::open(pid, {});
   CHECK(!pid.ask(Word{"boom"}, 5s));
-  const auto notes = tap->take(5s);
+  const auto notes = take_all(*tap, 1);
   REQUIRE(notes.size() == 1);
   CHECK((notes[0].failed == true));
   static_cast<void>(pid.stop_blocking());

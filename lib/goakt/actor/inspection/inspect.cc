@@ -111,11 +111,16 @@ Status passivate_blocking(const Pid& pid, std::chrono::nanoseconds timeout) {
   return internal::await_completion(*cell->system, *completion, timeout);
 }
 
+RingPage<DeadLetter> dead_letters_after(ActorSystem& system, std::uint64_t id, std::size_t most) {
+  return internal::System::of(system).dead_letters.after(id, most);
+}
+
 void replay_dead_letters_if(ActorSystem& system,
                             const std::function<bool(const DeadLetter&)>& chosen,
                             const std::function<bool(const DeadLetter&)>& replay) {
-  for (DeadLetter& letter : internal::System::of(system).dead_letters.take_if(chosen))
-    if (!replay(letter)) internal::System::of(system).dead_letters.put_back(std::move(letter));
+  for (auto& letter : internal::System::of(system).dead_letters.take_if(chosen))
+    if (!replay(letter.value))
+      internal::System::of(system).dead_letters.put_back(std::move(letter));
 }
 
 Status tell_again(const ActorSystem& system, const DeadLetter& letter) {
@@ -225,8 +230,8 @@ void set_mailbox_soft_limit(ActorSystem& system, std::uint64_t limit) {
 Result<std::size_t> ActorSystem::replay_dead_letters(const DeadLetterQuery& query) {
   if (!system_->running()) return fail(ErrorCode::actor_system_not_started);
   std::size_t sent = 0;
-  for (DeadLetter& letter : system_->dead_letters.take(query)) {
-    if (tell_again(*this, letter))
+  for (auto& letter : system_->dead_letters.take(query)) {
+    if (tell_again(*this, letter.value))
       ++sent;
     else
       system_->dead_letters.put_back(std::move(letter));

@@ -7,6 +7,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
+#include "goakt/base/sequence_ring.h"
 
 #include <chrono>
 #include <cstddef>
@@ -62,6 +63,9 @@ GOAKT_INTERNAL_API std::vector<Pid> some_children(const Pid& parent, std::size_t
 [[nodiscard]] GOAKT_INTERNAL_API Status
 passivate_blocking(const Pid& pid, std::chrono::nanoseconds timeout = std::chrono::minutes(1));
 
+// Returns up to `most` of the dead letters that followed the first `id`, as far as they are kept.
+GOAKT_INTERNAL_API RingPage<DeadLetter> dead_letters_after(ActorSystem& system, std::uint64_t id,
+                                                           std::size_t most);
 // Takes the dead letters for which `chosen` returns true, and calls `replay` for each. Those for
 // which that returns false are kept.
 GOAKT_INTERNAL_API void replay_dead_letters_if(

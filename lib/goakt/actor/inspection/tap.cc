@@ -15,25 +15,18 @@ namespace internal {
 // The table of handlers that replaces the actor's own. The tap and the control tasks that install
 // and remove it share ownership, so it exists for as long as the actor may use it.
 struct TappedTable {
-  Tap::Options options;
+  explicit TappedTable(Tap::Options given) : options(given), messages(given.kept) {}
+
+  const Tap::Options options;
   Behaviour behaviour;
   const Behaviour* own = nullptr;
 
   Mutex mutex;
-  CondVar recorded;
-  std::deque<TappedMessage> messages GOAKT_GUARDED_BY(mutex);
-  std::uint64_t dropped GOAKT_GUARDED_BY(mutex) = 0;
+  SequenceRing<TappedMessage> messages GOAKT_GUARDED_BY(mutex);
 
   void record(TappedMessage message) {
-    {
-      MutexLock lock(mutex);
-      if (messages.size() >= options.kept) {
-        messages.pop_front();
-        ++dropped;
-      }
-      messages.push_back(std::move(message));
-    }
-    recorded.notify_one();
+    MutexLock lock(mutex);
+    messages.add(std::move(message));
   }
 };
 
@@ -107,8 +100,7 @@ Result<std::unique_ptr<Tap>> Tap::open(const Pid& pid, Options options) {
   if (!pid || !pid.is_running()) return fail(ErrorCode::dead);
   if (pid.is_system()) return fail(ErrorCode::shutdown_forbidden);
   std::unique_ptr<Tap> tap(new Tap(pid));
-  auto table = std::make_shared<internal::TappedTable>();
-  table->options = options;
+  auto table = std::make_shared<internal::TappedTable>(options);
   auto completion = std::make_shared<internal::Completion>();
   auto task = [table, waiter = internal::Waiter(completion, ErrorCode::dead)](
                   internal::Cell& cell) mutable {
@@ -146,19 +138,9 @@ Tap::~Tap() {
       pid_, [table = std::move(table_)](internal::Cell& cell) { internal::remove(cell, *table); }));
 }
 
-std::vector<TappedMessage> Tap::take(std::chrono::milliseconds wait) {
+RingPage<TappedMessage> Tap::take() {
   MutexLock lock(table_->mutex);
-  table_->recorded.wait_for(
-      lock, wait, [this]() GOAKT_REQUIRES(table_->mutex) { return !table_->messages.empty(); });
-  std::vector<TappedMessage> taken(std::make_move_iterator(table_->messages.begin()),
-                                   std::make_move_iterator(table_->messages.end()));
-  table_->messages.clear();
-  return taken;
-}
-
-std::uint64_t Tap::dropped() const {
-  MutexLock lock(table_->mutex);
-  return table_->dropped;
+  return table_->messages.take();
 }
 
 }  // namespace goakt

@@ -5,17 +5,13 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
+#include "goakt/base/sequence_ring.h"
 
 #include <chrono>
-#include <condition_variable>
 #include <cstddef>
-#include <cstdint>
-#include <deque>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
-#include <vector>
 
 namespace goakt {
 
@@ -54,10 +50,8 @@ class GOAKT_INTERNAL_API Tap {
   // The actor gets its own table back in its next turn.
   ~Tap();
 
-  // Returns the messages recorded since the last call. Blocks up to `wait` for the first one.
-  std::vector<TappedMessage> take(std::chrono::milliseconds wait);
-  // Number of recorded messages that were dropped.
-  std::uint64_t dropped() const;
+  // Returns the messages recorded since the last call. Their numbers show which were dropped.
+  RingPage<TappedMessage> take();
 
  private:
   explicit Tap(const Pid& pid) : pid_(pid) {}

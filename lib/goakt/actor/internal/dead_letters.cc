@@ -50,25 +50,24 @@ std::vector<std::pair<std::string_view, std::uint64_t>> DeadLetters::by_cause() 
 }
 
 void DeadLetters::add(DeadLetter letter) {
-  total_.fetch_add(1, std::memory_order_relaxed);
   MutexLock lock(mutex_);
+  total_.store(ring_.last_id() + 1, std::memory_order_relaxed);
   ++by_cause_[cause_of(letter.reason)];
   if (const auto it = by_receiver_.find(letter.receiver); it != by_receiver_.end())
     ++it->second;
   else if (!at_limit(Limit::dead_letter_receivers, by_receiver_.size() >= kMaxReceivers))
     by_receiver_.emplace(letter.receiver, 1);
-  keep(std::move(letter));
+  if (ring_.add(std::move(letter))) count_limit(Limit::dead_letters);
 }
 
-void DeadLetters::put_back(DeadLetter letter) {
+void DeadLetters::put_back(Numbered<DeadLetter> letter) {
   MutexLock lock(mutex_);
-  keep(std::move(letter));
+  if (ring_.put_back(std::move(letter))) count_limit(Limit::dead_letters);
 }
 
-void DeadLetters::keep(DeadLetter letter) {
-  if (capacity_ == 0) return;
-  if (at_limit(Limit::dead_letters, ring_.size() >= capacity_)) ring_.pop_front();
-  ring_.push_back(std::move(letter));
+RingPage<DeadLetter> DeadLetters::after(std::uint64_t id, std::size_t most) const {
+  MutexLock lock(mutex_);
+  return ring_.after(id, most);
 }
 
 std::uint64_t DeadLetters::count_for(std::string_view receiver) const {
@@ -119,42 +118,32 @@ void record(System& system, DeadLetter letter) {
 
 }  // namespace
 
-std::vector<DeadLetter> DeadLetters::take_if(const std::function<bool(const DeadLetter&)>& chosen) {
-  std::vector<DeadLetter> taken;
+std::vector<Numbered<DeadLetter>> DeadLetters::take_if(
+    const std::function<bool(const DeadLetter&)>& chosen) {
   MutexLock lock(mutex_);
-  std::erase_if(ring_, [&](DeadLetter& letter) {
-    if (!chosen(letter)) return false;
-    taken.push_back(std::move(letter));
-    return true;
-  });
-  return taken;
+  return ring_.take_if(chosen);
 }
 
 std::vector<DeadLetter> DeadLetters::kept(const DeadLetterQuery& query) const {
   std::vector<DeadLetter> found;
   {
     MutexLock lock(mutex_);
-    for (auto it = ring_.rbegin(); it != ring_.rend() && found.size() < query.limit; ++it)
-      if (matches(*it, query)) found.push_back(*it);
+    const auto& all = ring_.entries();
+    for (auto it = all.rbegin(); it != all.rend() && found.size() < query.limit; ++it)
+      if (matches(it->value, query)) found.push_back(it->value);
   }
   std::reverse(found.begin(), found.end());
   return found;
 }
 
-std::vector<DeadLetter> DeadLetters::take(const DeadLetterQuery& query) {
-  std::vector<DeadLetter> found;
-  std::deque<DeadLetter> others;
+std::vector<Numbered<DeadLetter>> DeadLetters::take(const DeadLetterQuery& query) {
   MutexLock lock(mutex_);
-  while (!ring_.empty()) {
-    if (found.size() < query.limit && matches(ring_.back(), query))
-      found.push_back(std::move(ring_.back()));
-    else
-      others.push_front(std::move(ring_.back()));
-    ring_.pop_back();
-  }
-  ring_.swap(others);
-  std::reverse(found.begin(), found.end());
-  return found;
+  // The limit selects the newest of the matching letters.
+  std::size_t left = 0;
+  for (const auto& entry : ring_.entries())
+    if (matches(entry.value, query)) ++left;
+  return ring_.take_if(
+      [&](const DeadLetter& letter) { return matches(letter, query) && left-- <= query.limit; });
 }
 
 // A flow repeats its commands itself. The core does not know their type.

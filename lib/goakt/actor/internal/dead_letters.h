@@ -3,11 +3,11 @@
 #include "goakt/actor/event_stream.h"
 #include "goakt/actor/internal/cell/cell.h"
 #include "goakt/base/mutex.h"
+#include "goakt/base/sequence_ring.h"
 
 #include <array>
 #include <atomic>
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <map>
 #include <string>
@@ -31,7 +31,7 @@ class DeadLetters {
   // Number of causes that are counted separately.
   static constexpr std::size_t kCauses = 8;
 
-  explicit DeadLetters(std::size_t capacity) : capacity_(capacity) {}
+  explicit DeadLetters(std::size_t capacity) : ring_(capacity) {}
 
   void add(DeadLetter letter);
 
@@ -41,20 +41,19 @@ class DeadLetters {
   std::vector<std::pair<std::string_view, std::uint64_t>> by_cause() const;
   // Returns the matching letters, the newest last.
   std::vector<DeadLetter> kept(const DeadLetterQuery& query = {}) const;
+  // See SequenceRing::after(). The number of a letter is the value that it gave to total().
+  RingPage<DeadLetter> after(std::uint64_t id, std::size_t most) const;
   // Removes the matching letters and returns them.
-  std::vector<DeadLetter> take(const DeadLetterQuery& query);
-  std::vector<DeadLetter> take_if(const std::function<bool(const DeadLetter&)>& chosen);
+  std::vector<Numbered<DeadLetter>> take(const DeadLetterQuery& query);
+  std::vector<Numbered<DeadLetter>> take_if(const std::function<bool(const DeadLetter&)>& chosen);
   // Keeps a letter that was taken, without counting it again.
-  void put_back(DeadLetter letter);
+  void put_back(Numbered<DeadLetter> letter);
 
  private:
-  void keep(DeadLetter letter) GOAKT_REQUIRES(mutex_);
-
-  const std::size_t capacity_;
   std::atomic<std::uint64_t> total_{0};
   mutable Mutex mutex_;
   std::array<std::uint64_t, kCauses> by_cause_ GOAKT_GUARDED_BY(mutex_){};
-  std::deque<DeadLetter> ring_ GOAKT_GUARDED_BY(mutex_);
+  SequenceRing<DeadLetter> ring_ GOAKT_GUARDED_BY(mutex_);
   std::map<std::string, std::uint64_t, std::less<>> by_receiver_ GOAKT_GUARDED_BY(mutex_);
 };
 

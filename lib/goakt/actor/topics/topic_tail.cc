@@ -8,8 +8,6 @@
 #include "goakt/base/mutex.h"
 #include "goakt/base/uuid.h"
 
-#include <deque>
-#include <iterator>
 #include <string>
 #include <utility>
 
@@ -21,20 +19,11 @@ struct TopicRecord {
   static constexpr std::size_t kKept = 1'024;
 
   Mutex mutex;
-  CondVar added;
-  std::deque<Message> messages GOAKT_GUARDED_BY(mutex);
-  std::uint64_t dropped GOAKT_GUARDED_BY(mutex) = 0;
+  SequenceRing<Message> messages GOAKT_GUARDED_BY(mutex){kKept};
 
   void add(Message message) {
-    {
-      MutexLock lock(mutex);
-      if (at_limit(Limit::topic_tail, messages.size() >= kKept)) {
-        messages.pop_front();
-        ++dropped;
-      }
-      messages.push_back(std::move(message));
-    }
-    added.notify_one();
+    MutexLock lock(mutex);
+    if (messages.add(std::move(message))) count_limit(Limit::topic_tail);
   }
 };
 
@@ -87,19 +76,9 @@ TopicTail::~TopicTail() {
   if (actor_) static_cast<void>(actor_.stop());
 }
 
-std::vector<Message> TopicTail::take(std::chrono::milliseconds wait) {
+RingPage<Message> TopicTail::take() {
   MutexLock lock(record_->mutex);
-  record_->added.wait_for(
-      lock, wait, [this]() GOAKT_REQUIRES(record_->mutex) { return !record_->messages.empty(); });
-  std::vector<Message> taken(std::make_move_iterator(record_->messages.begin()),
-                             std::make_move_iterator(record_->messages.end()));
-  record_->messages.clear();
-  return taken;
-}
-
-std::uint64_t TopicTail::dropped() const {
-  MutexLock lock(record_->mutex);
-  return record_->dropped;
+  return record_->messages.take();
 }
 
 }  // namespace goakt

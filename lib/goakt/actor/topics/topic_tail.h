@@ -4,12 +4,10 @@
 #include "goakt/actor/pid.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
+#include "goakt/base/sequence_ring.h"
 
-#include <chrono>
-#include <cstdint>
 #include <memory>
 #include <string_view>
-#include <vector>
 
 namespace goakt {
 
@@ -31,10 +29,8 @@ class GOAKT_INTERNAL_API TopicTail {
   TopicTail(const TopicTail&) = delete;
   TopicTail& operator=(const TopicTail&) = delete;
 
-  // Returns the messages recorded since the last call. Blocks up to `wait` for the first one.
-  std::vector<Message> take(std::chrono::milliseconds wait);
-  // Number of recorded messages that were dropped.
-  std::uint64_t dropped() const;
+  // Returns the messages recorded since the last call. Their numbers show which were dropped.
+  RingPage<Message> take();
 
   // Returns false when the actor system has stopped.
   bool is_open() const { return actor_.is_running(); }

@@ -3,7 +3,6 @@
 #include "goakt/base/errors.h"
 #include "goakt/base/limits.h"
 
-#include <algorithm>
 #include <charconv>
 #include <utility>
 
@@ -87,16 +86,16 @@ struct ToRecord {
 }  // namespace
 
 void EventLog::append(EventRecord record) {
-  record.id = next_id_++;
-  records_.push_back(std::move(record));
-  if (at_limit(Limit::event_log, records_.size() > kKept)) records_.pop_front();
+  record.id = records_.last_id() + 1;
+  if (records_.add(std::move(record))) count_limit(Limit::event_log);
 }
 
 void EventLog::drain_source() {
   // The queue drops its oldest events: those that were lost precede those that it holds.
-  const std::uint64_t lost = source_->dropped();
-  next_id_ += lost - std::exchange(lost_, lost);
-  for (const Event& event : source_->drain()) append(std::visit(ToRecord{}, event));
+  std::uint64_t lost = 0;
+  const std::vector<Event> events = source_->drain(&lost);
+  records_.skip(lost - std::exchange(lost_, lost));
+  for (const Event& event : events) append(std::visit(ToRecord{}, event));
 }
 
 void EventLog::add(std::string_view type, std::string actor, std::string reason) {
@@ -104,62 +103,27 @@ void EventLog::add(std::string_view type, std::string actor, std::string reason)
 }
 
 void EventLog::add(EventRecord record) {
-  {
-    MutexLock lock(mutex_);
-    drain_source();
-    append(std::move(record));
-  }
-  arrived_.notify_all();
+  MutexLock lock(mutex_);
+  drain_source();
+  append(std::move(record));
 }
 
 std::vector<EventRecord> EventLog::kept() {
-  MutexLock lock(mutex_);
-  drain_source();
-  return {records_.begin(), records_.end()};
+  std::vector<EventRecord> events;
+  for (auto& entry : after(0, kKept).entries) events.push_back(std::move(entry.value));
+  return events;
 }
 
-EventLog::Tail EventLog::after(std::uint64_t id, std::size_t most, std::chrono::milliseconds wait) {
-  // The queue has no wait that leaves its events in place. So one of the waiting readers polls it
-  // for all of them.
-  constexpr std::chrono::milliseconds kPollInterval{20};
-  const auto until = std::chrono::steady_clock::now() + wait;
+RingPage<EventRecord> EventLog::after(std::uint64_t id, std::size_t most) {
   MutexLock lock(mutex_);
   drain_source();
-  while (next_id_ <= id + 1) {
-    const auto now = std::chrono::steady_clock::now();
-    if (now >= until) break;
-    const bool polls = !std::exchange(is_polling_, true);
-    arrived_.wait_until(lock, polls ? std::min(until, now + kPollInterval) : until);
-    if (!polls) continue;
-    is_polling_ = false;
-    const std::uint64_t before = next_id_;
-    drain_source();
-    // Wakes the readers of new events, or the one that polls from now on.
-    if (next_id_ != before || std::chrono::steady_clock::now() >= until || next_id_ > id + 1)
-      arrived_.notify_all();
-  }
-  Tail tail;
-  if (records_.empty()) return tail;
-  std::uint64_t expected = id + 1;
-  const auto first =
-      std::lower_bound(records_.begin(), records_.end(), expected,
-                       [](const EventRecord& r, std::uint64_t i) { return r.id < i; });
-  for (auto it = first; it != records_.end() && tail.events.size() < most; ++it) {
-    // Events that were lost further on are reported by the next call.
-    if (it->id != expected) {
-      if (!tail.events.empty()) break;
-      tail.missed = it->id - expected;
-    }
-    tail.events.push_back(*it);
-    expected = it->id + 1;
-  }
-  return tail;
+  return records_.after(id, most);
 }
 
 std::uint64_t EventLog::last_id() {
   MutexLock lock(mutex_);
   drain_source();
-  return next_id_ - 1;
+  return records_.last_id();
 }
 
 std::string EventLog::id_text(std::uint64_t id) const {

@@ -3,10 +3,9 @@
 #include "goakt/actor/event_stream.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
+#include "goakt/base/sequence_ring.h"
 
-#include <chrono>
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -50,14 +49,8 @@ class GOAKT_INTERNAL_API EventLog {
   // The events that are kept, oldest first. The ids have gaps where events were lost.
   std::vector<EventRecord> kept();
 
-  struct Tail {
-    std::vector<EventRecord> events;
-    std::uint64_t missed = 0;  // number of events that were lost before the first one
-  };
-
-  // Up to `most` events after the event `id`, oldest first. Blocks until there is one, or for
-  // `wait`.
-  Tail after(std::uint64_t id, std::size_t most, std::chrono::milliseconds wait);
+  // See SequenceRing::after().
+  RingPage<EventRecord> after(std::uint64_t id, std::size_t most);
   // The id of the most recent event, 0 if there is none.
   std::uint64_t last_id();
 
@@ -73,11 +66,8 @@ class GOAKT_INTERNAL_API EventLog {
   const std::shared_ptr<Subscriber> source_;
   const std::string origin_;
   Mutex mutex_;
-  CondVar arrived_;
-  std::deque<EventRecord> records_ GOAKT_GUARDED_BY(mutex_);
-  std::uint64_t next_id_ GOAKT_GUARDED_BY(mutex_) = 1;
-  std::uint64_t lost_ GOAKT_GUARDED_BY(mutex_) = 0;   // by the queue, since the start
-  bool is_polling_ GOAKT_GUARDED_BY(mutex_) = false;  // one waiting reader polls the queue for all
+  SequenceRing<EventRecord> records_ GOAKT_GUARDED_BY(mutex_){kKept};
+  std::uint64_t lost_ GOAKT_GUARDED_BY(mutex_) = 0;  // by the queue, since the start
 };
 
 }  // namespace goakt::telemetry

@@ -48,8 +48,8 @@ Service::Service(const config::Settings& settings, node::Node& node)
     : node_(node),
       admin_metrics_(static_cast<std::size_t>(settings.get(config::kAdminMaxStreams)), kMaxWaits),
       reactor_(std::make_shared<net::Reactor>(net::ReactorOptions{.name = "goakt-admin"})) {
-  add_routes(router_, node, admin_metrics_);
-  add_startup_routes(startup_routes_, node, admin_metrics_);
+  add_routes(router_, node, admin_metrics_, pump_);
+  add_startup_routes(startup_routes_, node, pump_);
 }
 
 Service::~Service() {
@@ -83,9 +83,9 @@ Result<config::PreparedReload> Service::prepare_reload(const config::Settings& f
 Status Service::serve(net::ServerSocket listener, const config::Settings& settings) {
   HttpServer::Options options;
   options.reactor = reactor_;
-  // Streams and waiting requests occupy threads. Their numbers are limited, so that kRequestThreads
-  // remain for all other requests.
-  options.threads = kRequestThreads + admin_metrics_.streams.capacity() + kMaxWaits;
+  // Waiting requests occupy threads. Their number is limited, so that kRequestThreads remain for
+  // all other requests.
+  options.threads = kRequestThreads + kMaxWaits;
   if (!listener.is_unix()) {
     options.limits.connections = kTcpConnections + admin_metrics_.streams.capacity();
     options.tls = tls_;

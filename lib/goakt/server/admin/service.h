@@ -2,6 +2,7 @@
 
 #include "goakt/base/result.h"
 #include "goakt/server/admin/admin_metrics.h"
+#include "goakt/server/admin/resources/stream_pump.h"
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/common/server.h"
 
@@ -76,6 +77,7 @@ class Service {
 
   node::Node& node_;
   AdminMetrics admin_metrics_;
+  StreamPump pump_{admin_metrics_.streams};
   Router router_;
   Router startup_routes_;
   std::unique_ptr<Authenticator> authenticator_;

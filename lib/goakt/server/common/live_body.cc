@@ -51,8 +51,9 @@ class LiveBody::State : public std::enable_shared_from_this<State> {
     MutexLock lock(mutex_);
     if (!writer_) return;
     if (encoded.size() != 0 && writer_->is_authenticated()) {
+      if (std::string first = writer_->take_preceding(); !first.empty())
+        send(net::Bytes::own(std::move(first)));
       send(std::move(encoded));
-      writer_->postpone_heartbeat();
     }
     writer_->resume_after(resume_id);
     if (!flush()) report(lock);
@@ -82,7 +83,7 @@ class LiveBody::State : public std::enable_shared_from_this<State> {
  private:
   // Returns false if the body has ended.
   bool flush() GOAKT_REQUIRES(mutex_) {
-    BodyStream::Chunk chunk = writer_->take();
+    ObjectWriter::Chunk chunk = writer_->take();
     if (chunk.end)
       close(std::move(chunk.text));
     else if (!chunk.text.empty())

@@ -54,7 +54,7 @@ class LiveBody {
   // Sends objects that were encoded in format(), if there are any. A client that reconnects can
   // continue after `resume_id` once it has them.
   void put(SharedText encoded, std::string_view resume_id);
-  // See ObjectWriter::take_last.
+  // See ObjectWriter::take_last. Without a reason, there is no last object.
   void end(std::string_view reason, const ProblemDetails* problem = nullptr);
 
  private:

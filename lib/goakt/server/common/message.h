@@ -98,34 +98,16 @@ inline constexpr std::string_view kProblemType = "application/problem+json";
 inline constexpr std::string_view kPlanType = "application/vnd.goakt.plan+json";
 inline constexpr std::string_view kTextType = "text/plain; charset=utf-8";
 
-// A body that is produced while it is sent. The server calls it from one thread at a time.
-class BodyStream {
- public:
-  struct Chunk {
-    std::string text;
-    bool end = false;  // this is the last chunk
-  };
-
-  virtual ~BodyStream() = default;
-  // Blocks for at most a second. May return an empty chunk, after which the server checks whether
-  // the client is still connected.
-  virtual Chunk next() = 0;
-
-  // The text to send before the stream is closed because the node stops.
-  virtual std::string closing_text() { return {}; }
-};
-
 struct Response {
   int status = 200;
   std::string body;
   std::string content_type{kJsonType};
   std::vector<std::pair<std::string, std::string>> headers;
-  std::shared_ptr<BodyStream> stream;  // if set, replaces `body`
-  // Also replaces `body`. It gets the stream after the head. Only LiveBody sets it.
+  // If set, it replaces `body`. It gets the stream after the head. Only LiveBody sets it.
   std::function<void(http::server::Stream)> subscribe = {};
   std::shared_ptr<void> place = {};  // of that stream among those of the port
 
-  bool is_stream() const { return stream != nullptr || subscribe != nullptr; }
+  bool is_stream() const { return subscribe != nullptr; }
 
   void set_header(std::string name, std::string value) {
     headers.emplace_back(std::move(name), std::move(value));

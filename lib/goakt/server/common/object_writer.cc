@@ -76,7 +76,7 @@ void ObjectWriter::put_retry(std::chrono::milliseconds delay) {
   if (format_ == Format::events) text_ += "retry: " + std::to_string(delay.count()) + "\n\n";
 }
 
-BodyStream::Chunk ObjectWriter::take() {
+ObjectWriter::Chunk ObjectWriter::take() {
   if (!is_authenticated()) {
     text_.clear();
     return {take_last("unauthenticated"), true};

@@ -31,6 +31,11 @@ class ObjectWriter {
 
   enum class Format : std::uint8_t { lines, events };
 
+  struct Chunk {
+    std::string text;
+    bool end = false;  // this is the last chunk
+  };
+
   // Appends an object to a text. `json` has no line break. `id` and `type` are used by server-sent
   // events only.
   static void encode(std::string& text, Format format, std::string_view json,
@@ -62,11 +67,15 @@ class ObjectWriter {
   // Further heartbeats have this id, so that a client also gets past events that were not for it.
   void resume_after(std::string_view id) { resume_id_ = id; }
 
-  // Objects that were encoded elsewhere have been sent.
-  void postpone_heartbeat() { last_ = Clock::now(); }
+  // Call it before sending objects that were encoded elsewhere. It postpones the heartbeat, and
+  // returns what has been put here, which must precede them.
+  std::string take_preceding() {
+    last_ = Clock::now();
+    return std::exchange(text_, {});
+  }
 
   // Returns what is to be sent now, which may be nothing.
-  BodyStream::Chunk take();
+  Chunk take();
   // Returns the rest of the body, with the object that says why it ends.
   std::string take_last(std::string_view reason = "node-leaving",
                         const ProblemDetails* problem = nullptr);

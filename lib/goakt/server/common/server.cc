@@ -8,7 +8,6 @@
 
 #include <algorithm>
 #include <exception>
-#include <future>
 
 namespace goakt::server {
 
@@ -91,14 +90,6 @@ ProblemDetails problem_of_invalid(const http::server::InvalidRequest& invalid,
       .with_hint(options.body_hint);
 }
 
-// Blocks until the client can take more, or has gone.
-void write_and_wait(http::server::Stream& stream, std::string text) {
-  std::promise<void> ready;
-  const std::future<void> done = ready.get_future();
-  stream.write(std::move(text), [ready = std::move(ready)]() mutable { ready.set_value(); });
-  done.wait();
-}
-
 }  // namespace
 
 void send_response(Response response, Request& request, http::server::Responder& responder) {
@@ -139,7 +130,6 @@ HttpServer::~HttpServer() {
 }
 
 void HttpServer::stop() {
-  is_stopping_ = true;  // streams notice it within a second, send their closing text and end
   if (server_) server_->stop();
   pool_.finish();
 }
@@ -175,13 +165,7 @@ http::server::Response HttpServer::reject(const http::server::InvalidRequest& in
 }
 
 void HttpServer::serve(Request& request, http::server::Responder& responder) const {
-  Response response = answer(request);
-  if (!response.stream) return send_response(std::move(response), request, responder);
-  http::server::Stream stream = responder.stream(to_httpd(response, request));
-  if (request.method != "HEAD") send_body(*response.stream, request.validity, stream);
-  // Released first, because the client's next request may need its place among the streams.
-  response.stream.reset();
-  stream.end();
+  send_response(answer(request), request, responder);
 }
 
 Request HttpServer::request_of(const http::server::Request& received) const {
@@ -211,18 +195,6 @@ Response HttpServer::answer(Request& request) const {
   } catch (const std::exception& error) {
     return ProblemDetails(Problem::internal, error.what()).to_response(request);
   }
-}
-
-void HttpServer::send_body(BodyStream& body, const Validity& validity,
-                           http::server::Stream& stream) const {
-  while (!is_stopping_ && !stream.is_canceled()) {
-    BodyStream::Chunk chunk = body.next();
-    // A stream that another node produces does not end by itself when the credentials do.
-    if (!chunk.end && !validity.holds()) return;
-    if (!chunk.text.empty()) write_and_wait(stream, std::move(chunk.text));
-    if (chunk.end) return;
-  }
-  if (is_stopping_) stream.write(body.closing_text());
 }
 
 }  // namespace goakt::server

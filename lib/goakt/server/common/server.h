@@ -5,7 +5,6 @@
 #include "goakt/net/http/server/server.h"
 #include "goakt/server/common/message.h"
 
-#include <atomic>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -15,7 +14,7 @@ namespace goakt::server {
 
 // A listener of either port. Asynchronous routes start on the loops of their connections. All other
 // requests go to `handle`, which may block and is called by several workers at the same time. A
-// worker is occupied only while it handles a request or sends a BodyStream.
+// worker is occupied only while it handles a request; a stream needs none.
 class HttpServer {
  public:
   struct Options {
@@ -63,20 +62,17 @@ class HttpServer {
   http::server::Response reject(const http::server::InvalidRequest& invalid) const;
   Request request_of(const http::server::Request& received) const;
   Response answer(Request& request) const;
-  void send_body(BodyStream& body, const Validity& validity, http::server::Stream& stream) const;
 
   const ListenerKind kind_;
   const Options options_;
   const Handle handle_;
-  std::atomic<bool> is_stopping_ = false;
   // A request stays in the pool after its client has gone, so connections do not limit it.
   Quota in_pool_{Limit::admin_requests, options_.max_request_bytes};
   BlockingPool pool_;
   std::unique_ptr<http::server::Server> server_;
 };
 
-// Sends the response of an asynchronous route, which has no BodyStream, and takes the request's
-// `place`. Never blocks.
+// Sends the response, and takes the request's `place`. Never blocks.
 void send_response(Response response, Request& request, http::server::Responder& responder);
 
 }  // namespace goakt::server

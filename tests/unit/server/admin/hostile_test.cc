@@ -1,5 +1,6 @@
 #include "goakt/base/formats/json.h"
 #include "goakt/server/admin/admin_metrics.h"
+#include "goakt/server/admin/resources/stream_pump.h"
 #include "goakt/server/admin/routes/routes.h"
 #include "tests/unit/server/admin/running_node.h"
 
@@ -30,7 +31,7 @@ bool takes_its_time(const Route& entry) {
 
 class Hostile {
  public:
-  Hostile() { add_routes(router_, running_.node(), admin_metrics_); }
+  Hostile() { add_routes(router_, running_.node(), admin_metrics_, pump_); }
 
   std::vector<Route> entries() const {
     std::vector<Route> entries(router_.routes().begin(), router_.routes().end());
@@ -58,6 +59,7 @@ class Hostile {
  private:
   Running running_;
   AdminMetrics admin_metrics_{16, 16};
+  StreamPump pump_{admin_metrics_.streams};
   Router router_;
 };
 

@@ -1,3 +1,4 @@
+#include "goakt/server/admin/resources/ring_source.h"
 #include "tests/unit/server/admin/running_node.h"
 
 #include <atomic>
@@ -82,11 +83,11 @@ TEST_CASE("a reader is told how many events it has missed") {
   auto source = std::make_shared<Subscriber>(options);
   telemetry::EventLog log(source, "aa");
   for (std::size_t i = 0; i < telemetry::EventLog::kKept + 10; ++i) log.add({0, {}, "x", "", ""});
-  const auto tail = log.after(3, 5, 0ms);
-  CHECK(tail.missed == 7);
-  REQUIRE(tail.events.size() == 5);
-  CHECK(tail.events.front().id == 11);
-  CHECK(log.after(log.last_id(), 5, 1ms).events.empty());
+  const auto page = log.after(3, 5);
+  REQUIRE(page.entries.size() == 5);
+  CHECK(page.entries.front().id == 11);
+  CHECK(page.last == 15);
+  CHECK(log.after(log.last_id(), 5).entries.empty());
   CHECK(log.parse_id(log.id_text(42)) == 42);
   CHECK(!log.parse_id("bb-000000042"));
   CHECK(!log.parse_id("aa-"));
@@ -95,17 +96,51 @@ TEST_CASE("a reader is told how many events it has missed") {
 
 TEST_CASE("a stream delivers an event that occurs while it waits") {
   Running running;
-  std::atomic<bool> got{false};
-  auto& events = running.node().events();
-  const auto after = events.last_id();
-  std::thread reader([&] {
-    while (events.after(after, 1, 100ms).events.empty()) {
-    }
-    got = true;
-  });
-  running.spawn("late");
-  reader.join();
-  CHECK(got);
+  auto client = running.by_port();
+  std::string body;
+  static_cast<void>(client.stream(get("/v1/events?follow&maxAge=60s"), [&](std::string_view piece) {
+    if (body.empty()) running.spawn("late");
+    body += piece;
+    return !contains(body, "/late\"");
+  }));
+  CHECK(contains(body, "/late\""));
+}
+
+TEST_CASE("a stream has each element of a ring once, or a gap in its place") {
+  SequenceRing<char> ring(3);
+  bool is_over = false;
+  const auto source = ring_source<char>(
+      {.read = std::bind_front(&SequenceRing<char>::after, &ring),
+       .print =
+           [](const Numbered<char>& entry, StreamBatch& batch) {
+             batch.text += entry.value;
+             while (entry.value == 'L' && batch.has_room()) batch.text.append(1'000, ' ');
+           },
+       .reason_to_end =
+           [&] { return is_over ? std::optional<std::string_view>(".") : std::nullopt; }});
+  const auto turn_after = [&](std::string_view added) {
+    for (const char one : added) ring.add(one);
+    StreamBatch batch{ObjectWriter::Format::lines};
+    source(batch);
+    std::erase(batch.text, ' ');
+    return batch.text.append(batch.end.value_or(""));
+  };
+  const auto gap = [](int missed) {
+    return R"({"type":"gap","missed":)" + std::to_string(missed) + "}\n";
+  };
+  CHECK(turn_after("abcde") == gap(2) + "cde");
+  ring.put_back(ring.take_if([](char one) { return one == 'd'; }).at(0));
+  CHECK(turn_after("") == "");
+  ring.add('f');
+  ring.add('g');
+  ring.take_if([](char one) { return one == 'g'; });
+  CHECK(turn_after("h") == "f" + gap(1) + "h");
+  ring.skip(4);
+  CHECK(turn_after("") == gap(4));
+  // A large element fills the batch, and the end waits for the rest of its page.
+  is_over = true;
+  CHECK(turn_after("Li") == "L");
+  CHECK(turn_after("") == "i.");
 }
 
 TEST_CASE("too many streams are rejected, and open ones do not block other requests") {

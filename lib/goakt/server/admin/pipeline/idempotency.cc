@@ -29,7 +29,7 @@ std::optional<Duration> parse_age(std::string_view text) {
 
 // Temporary failures are not stored, because a retry may succeed.
 bool is_final(const Response& response) {
-  return response.status < 500 && response.status != 429 && !response.stream;
+  return response.status < 500 && response.status != 429 && !response.is_stream();
 }
 
 }  // namespace

@@ -12,8 +12,8 @@
 #include "goakt/plugin/schema/message_json.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/actor_selector.h"
-#include "goakt/server/admin/resources/object_stream.h"
 #include "goakt/server/admin/resources/operation_json.h"
+#include "goakt/server/admin/resources/ring_source.h"
 #include "goakt/server/admin/resources/selection.h"
 #include "goakt/server/admin/resources/visibility.h"
 #include "goakt/server/admin/rest.h"
@@ -25,7 +25,6 @@
 #include <functional>
 #include <map>
 #include <memory>
-#include <thread>
 #include <unordered_set>
 #include <utility>
 
@@ -33,7 +32,7 @@ namespace goakt::admin {
 
 namespace {
 
-// The id of a dead letter, a hash of its contents, because the runtime does not number them.
+// The id of a dead letter, a hash of its contents, because its number is unique only on one node.
 std::string id_of(const DeadLetter& letter) {
   return hex_encode(sha256(std::to_string(letter.send_time.time_since_epoch().count()) + '\n' +
                            letter.sender + '\n' + letter.receiver + '\n' + letter.type)
@@ -97,50 +96,25 @@ tl::expected<LetterFilter, ProblemDetails> filter_of(const Request& request,
                       request.role};
 }
 
-class DeadLetterStream final : public ObjectStream {
- public:
-  DeadLetterStream(const operations::LocalNode& node, const schema::CurrentTypes& types,
-                   LetterFilter filter)
-      : node_(node),
-        types_(types),
-        filter_(std::move(filter)),
-        seen_(node.system().dead_letters_count()) {}
-
- protected:
-  bool poll() override {
-    // Polls the counter of the runtime, which is cheap.
-    for (int i = 0; i < 10 && node_.system().dead_letters_count() == seen_; ++i)
-      std::this_thread::sleep_for(std::chrono::milliseconds(50));
-    const std::uint64_t now = node_.system().dead_letters_count();
-    if (now == seen_) return true;
-    DeadLetterQuery query;
-    query.limit = static_cast<std::size_t>(now - std::exchange(seen_, now));
-    const auto letters = node_.system().dead_letters(query);
-    if (letters.size() < query.limit) {
-      Json gap;
-      gap.set("type", "gap").set("missed", query.limit - letters.size());
-      put(gap, {}, "gap");
-    }
-    for (const DeadLetter& letter : letters)
-      if (filter_.matches(letter))
-        put(letter_json(letter, node_, types_, filter_.role), {}, "deadletter");
-    return true;
-  }
-
- private:
-  const operations::LocalNode& node_;
-  const schema::CurrentTypes& types_;
-  const LetterFilter filter_;
-  std::uint64_t seen_;
-};
+StreamPump::Source new_letters(const operations::LocalNode& node, const schema::CurrentTypes& types,
+                               const LetterFilter& filter) {
+  const auto print = [&node, &types, filter](const Numbered<DeadLetter>& letter,
+                                             StreamBatch& batch) {
+    if (filter.matches(letter.value))
+      batch.put(letter_json(letter.value, node, types, filter.role), {}, "deadletter");
+  };
+  return ring_source<DeadLetter>(
+      {.after = node.system().dead_letters_count(),
+       .read = std::bind_front(&dead_letters_after, std::ref(node.system())),
+       .print = print});
+}
 
 HandlerResult list_dead_letters(const Request& request, const operations::LocalNode& node,
-                                const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
+                                const schema::CurrentTypes& types, StreamPump& pump) {
   const std::vector<DeadLetter> letters = all_letters(node);
   auto filter = filter_of(request, node, letters);
   if (!filter) return problem(filter.error());
-  if (wants_to_follow(request))
-    return open_stream<DeadLetterStream>(request, admin_metrics, node, types, *std::move(filter));
+  if (wants_to_follow(request)) return pump.respond(request, new_letters(node, types, *filter));
   return newest_items(
       request, letters, [&](const DeadLetter& letter) { return filter->matches(letter); },
       [&](const DeadLetter& letter) { return letter_json(letter, node, types, request.role); });
@@ -308,10 +282,10 @@ Prepared replay(const Request& request, const operations::LocalNode& node,
 
 void add_dead_letter_routes(Router& router, const operations::LocalNode& node,
                             const schema::CurrentTypes& types, operations::Operations& operations,
-                            AdminMetrics& admin_metrics) {
+                            StreamPump& pump) {
   router.add("GET", "/v1/deadletters", Role::viewer,
-             [&node, &types, &admin_metrics](const Request& request) {
-               return list_dead_letters(request, node, types, admin_metrics);
+             [&node, &types, &pump](const Request& request) {
+               return list_dead_letters(request, node, types, pump);
              });
   router.add("GET", "/v1/deadletters/stats", Role::viewer,
              [&node](const Request& request) { return stats(request, node); });

@@ -2,7 +2,7 @@
 #include "goakt/node/telemetry/event_log.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/actor_selector.h"
-#include "goakt/server/admin/resources/object_stream.h"
+#include "goakt/server/admin/resources/ring_source.h"
 #include "goakt/server/admin/resources/selection.h"
 #include "goakt/server/admin/resources/visibility.h"
 #include "goakt/server/admin/routes/routes.h"
@@ -36,70 +36,28 @@ Json event_json(const telemetry::EventRecord& event, const operations::LocalNode
   return json;
 }
 
-class EventStreamBody final : public ObjectStream {
- public:
-  enum class Client : std::uint8_t {
-    is_new,
-    continues,
-    // Names an event of another run of the node.
-    had_other_run,
-  };
-
-  EventStreamBody(const operations::LocalNode& node, telemetry::EventLog& events,
-                  EventFilter filter, Role role, std::uint64_t after, Client client)
-      : node_(node),
-        events_(events),
-        filter_(std::move(filter)),
-        role_(role),
-        after_(after),
-        client_(client) {}
-
- protected:
-  bool poll() override {
-    const Client client = std::exchange(client_, Client::continues);
-    // Without the id, a client that loses the connection before the first event would miss others.
-    if (client == Client::is_new) put_heartbeat(events_.id_text(after_));
-    if (client == Client::had_other_run) {
-      Json gap;
-      gap.set("type", "gap").set("reason", "the id belongs to another run of the node");
-      put(gap, {}, "gap");
-    }
-    const std::chrono::seconds wait(client == Client::is_new ? 0 : 1);
-    const auto tail = events_.after(after_, kAtOnce, wait);
-    if (tail.missed > 0) {
-      Json gap;
-      gap.set("type", "gap").set("missed", tail.missed);
-      put(gap, {}, "gap");
-    }
-    for (const telemetry::EventRecord& event : tail.events) {
-      after_ = event.id;
-      if (!filter_.matches(event)) continue;
-      put(event_json(event, node_, events_, role_), events_.id_text(event.id), event.type);
-    }
-    return true;
-  }
-
- private:
-  static constexpr std::size_t kAtOnce = 256;
-
-  const operations::LocalNode& node_;
-  telemetry::EventLog& events_;
-  const EventFilter filter_;
-  const Role role_;
-  std::uint64_t after_;
-  Client client_;
-};
-
 // Streams events: after the one that the client has received last, if it says so, otherwise
 // beginning with as many past events as it asks for.
 HandlerResult follow(const Request& request, const operations::LocalNode& node,
-                     telemetry::EventLog& events, AdminMetrics& admin_metrics, EventFilter filter) {
-  const std::string_view last = request.header("last-event-id");
-  if (!last.empty()) {
-    const auto id = events.parse_id(last);
-    return open_stream<EventStreamBody>(
-        request, admin_metrics, node, events, std::move(filter), request.role, id.value_or(0),
-        id ? EventStreamBody::Client::continues : EventStreamBody::Client::had_other_run);
+                     telemetry::EventLog& events, StreamPump& pump, EventFilter filter) {
+  const auto print = [&node, &events, filter, role = request.role](
+                         const Numbered<telemetry::EventRecord>& event, StreamBatch& batch) {
+    if (filter.matches(event.value))
+      batch.put(event_json(event.value, node, events, role), events.id_text(event.id),
+                event.value.type);
+  };
+  const auto events_after = [&](std::uint64_t id) {
+    return ring_source<telemetry::EventRecord>(
+        {.after = id,
+         .read = std::bind_front(&telemetry::EventLog::after, &events),
+         .print = print});
+  };
+  if (const std::string_view last = request.header("last-event-id"); !last.empty()) {
+    if (const auto id = events.parse_id(last)) return pump.respond(request, events_after(*id));
+    return pump.respond(request, events_after(0), [](ObjectWriter& writer) {
+      const Json gap{{"type", "gap"}, {"reason", "the id belongs to another run of the node"}};
+      writer.put(gap.dump(), {}, "gap");
+    });
   }
   std::uint64_t after = events.last_id();
   if (filter.since || request.has_query("limit")) {
@@ -113,8 +71,9 @@ HandlerResult follow(const Request& request, const operations::LocalNode& node,
       after = it->id - 1;
     }
   }
-  return open_stream<EventStreamBody>(request, admin_metrics, node, events, std::move(filter),
-                                      request.role, after, EventStreamBody::Client::is_new);
+  // Without the id, a client that loses the connection before the first event would miss others.
+  return pump.respond(request, events_after(after),
+                      [&](ObjectWriter& writer) { writer.put_heartbeat(events.id_text(after)); });
 }
 
 HandlerResult stored_events(const Request& request, const operations::LocalNode& node,
@@ -137,7 +96,7 @@ HandlerResult stored_events(const Request& request, const operations::LocalNode&
 }
 
 HandlerResult get_events(const Request& request, const operations::LocalNode& node,
-                         telemetry::EventLog& events, AdminMetrics& admin_metrics) {
+                         telemetry::EventLog& events, StreamPump& pump) {
   const auto since = query_time(request, "since");
   if (!since) return problem(since.error());
   const auto kept = events.kept();
@@ -145,19 +104,17 @@ HandlerResult get_events(const Request& request, const operations::LocalNode& no
       ActorSelector::of(request.query_value("actor"), node, kept, &telemetry::EventRecord::actor);
   if (!actor) return problem(std::move(actor).error());
   EventFilter filter{std::string(request.query_value("type")), *std::move(actor), *since};
-  if (wants_to_follow(request))
-    return follow(request, node, events, admin_metrics, std::move(filter));
+  if (wants_to_follow(request)) return follow(request, node, events, pump, std::move(filter));
   return stored_events(request, node, events, filter, kept);
 }
 
 }  // namespace
 
 void add_event_routes(Router& router, const operations::LocalNode& node,
-                      telemetry::EventLog& events, AdminMetrics& admin_metrics) {
-  router.add("GET", "/v1/events", Role::viewer,
-             [&node, &events, &admin_metrics](const Request& request) {
-               return get_events(request, node, events, admin_metrics);
-             });
+                      telemetry::EventLog& events, StreamPump& pump) {
+  router.add("GET", "/v1/events", Role::viewer, [&node, &events, &pump](const Request& request) {
+    return get_events(request, node, events, pump);
+  });
 }
 
 }  // namespace goakt::admin

@@ -3,13 +3,13 @@
 #include "goakt/node/operations/move_operation.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/cursor.h"
-#include "goakt/server/admin/resources/object_stream.h"
 #include "goakt/server/admin/resources/operation_json.h"
+#include "goakt/server/admin/resources/stream_pump.h"
 #include "goakt/server/admin/resources/visibility.h"
 #include "goakt/server/admin/routes/routes.h"
 #include "goakt/server/common/query.h"
 
-#include <thread>
+#include <chrono>
 
 namespace goakt::admin {
 
@@ -88,28 +88,15 @@ Response accepted_response(const operations::Operation& operation) {
 namespace {
 
 // Sends the operation after each change, at most five times a second, and always the final state.
-class OperationStream final : public ObjectStream {
- public:
-  OperationStream(OperationPtr operation, Role role)
-      : operation_(std::move(operation)), role_(role) {}
-
- protected:
-  bool poll() override {
-    if (sent_) std::this_thread::sleep_for(std::chrono::milliseconds(200));
-    const auto status = operation_->changed_since(version_, std::chrono::milliseconds(800));
-    if (sent_ && status.version == version_) return true;
-    version_ = status.version;
-    sent_ = true;
-    put(operation_json(status, role_), {}, "operation");
-    return !is_finished(status.state);
-  }
-
- private:
-  const OperationPtr operation_;
-  const Role role_;
-  std::uint64_t version_ = UINT64_MAX;
-  bool sent_ = false;
-};
+StreamPump::Source operation_changes(const OperationPtr& operation, Role role) {
+  return [operation, role, sent = UINT64_MAX](StreamBatch& batch) mutable {
+    const OperationStatus status = operation->status();
+    if (std::exchange(sent, status.version) != status.version)
+      batch.put(operation_json(status, role), {}, "operation");
+    if (is_finished(status.state)) batch.end = "";  // The final state is the last object.
+    return std::chrono::milliseconds(200);
+  };
+}
 
 HandlerResult list_operations(const Request& request, operations::Operations& operations) {
   const auto limit = query_number(request, "limit", 100, 1, 1'000);
@@ -191,7 +178,7 @@ tl::expected<OperationPtr, ProblemDetails> find_operation(const Request& request
 }  // namespace
 
 void add_operation_routes(Router& router, const operations::LocalNode& node,
-                          operations::Operations& operations, AdminMetrics& admin_metrics) {
+                          operations::Operations& operations, StreamPump& pump) {
   const auto on = [&node, &operations](auto act) -> Handler {
     return [&node, &operations, act](const Request& request) -> HandlerResult {
       const auto operation = find_operation(request, node, operations);
@@ -218,8 +205,8 @@ void add_operation_routes(Router& router, const operations::LocalNode& node,
       .about(Target::operation());
   router
       .add("GET", "/v1/operations/{id}/stream", Role::viewer,
-           on([&admin_metrics](const Request& request, const OperationPtr& operation) {
-             return open_stream<OperationStream>(request, admin_metrics, operation, request.role);
+           on([&pump](const Request& request, const OperationPtr& operation) {
+             return pump.respond(request, operation_changes(operation, request.role));
            }))
       .about(Target::operation());
   router.add("GET", "/v1/operations/{id}/failures", Role::viewer, on(failures))

@@ -11,12 +11,12 @@
 
 namespace goakt::admin {
 
-void add_startup_routes(Router& router, node::Node& whole, AdminMetrics& admin_metrics) {
+void add_startup_routes(Router& router, node::Node& whole, StreamPump& pump) {
   add_startup_health_routes(router, whole.health());
-  add_log_routes(router, *whole.options().logs, whole.events(), admin_metrics);
+  add_log_routes(router, *whole.options().logs, whole.events(), pump);
 }
 
-void add_routes(Router& router, node::Node& whole, AdminMetrics& admin_metrics) {
+void add_routes(Router& router, node::Node& whole, AdminMetrics& admin_metrics, StreamPump& pump) {
   const config::Settings settings = whole.reloader().settings();
   const operations::LocalNode& node = whole.local();
   const operations::Health& health = whole.health();
@@ -49,12 +49,12 @@ void add_routes(Router& router, node::Node& whole, AdminMetrics& admin_metrics) 
                    admin_metrics);
   add_projection_routes(router, node, types);
   add_data_routes(router, node, types);
-  add_dead_letter_routes(router, node, types, operations, admin_metrics);
-  add_event_routes(router, node, whole.events(), admin_metrics);
-  add_log_routes(router, *whole.options().logs, whole.events(), admin_metrics);
-  add_operation_routes(router, node, operations, admin_metrics);
-  add_topic_routes(router, node, types, admin_metrics);
-  add_trace_routes(router, node, types, admin_metrics);
+  add_dead_letter_routes(router, node, types, operations, pump);
+  add_event_routes(router, node, whole.events(), pump);
+  add_log_routes(router, *whole.options().logs, whole.events(), pump);
+  add_operation_routes(router, node, operations, pump);
+  add_topic_routes(router, node, types, pump);
+  add_trace_routes(router, node, types, pump);
   add_debug_routes(router, node, operations);
   add_split_brain_routes(router, node);
   add_cluster_routes(router, node, health);

@@ -45,6 +45,7 @@ namespace goakt::admin {
 class Rates;
 class AdminMetrics;
 class FindingMonitor;
+class StreamPump;
 
 // What the document of this node is made of.
 struct OwnNode {
@@ -101,17 +102,17 @@ void add_data_routes(Router& router, const operations::LocalNode& node,
                      const schema::CurrentTypes& types);
 void add_dead_letter_routes(Router& router, const operations::LocalNode& node,
                             const schema::CurrentTypes& types, operations::Operations& operations,
-                            AdminMetrics& admin_metrics);
+                            StreamPump& pump);
 void add_event_routes(Router& router, const operations::LocalNode& node,
-                      telemetry::EventLog& events, AdminMetrics& admin_metrics);
+                      telemetry::EventLog& events, StreamPump& pump);
 void add_log_routes(Router& router, telemetry::LogRing& lines, telemetry::EventLog& events,
-                    AdminMetrics& admin_metrics);
+                    StreamPump& pump);
 void add_operation_routes(Router& router, const operations::LocalNode& node,
-                          operations::Operations& operations, AdminMetrics& admin_metrics);
+                          operations::Operations& operations, StreamPump& pump);
 void add_topic_routes(Router& router, const operations::LocalNode& node,
-                      const schema::CurrentTypes& types, AdminMetrics& admin_metrics);
+                      const schema::CurrentTypes& types, StreamPump& pump);
 void add_trace_routes(Router& router, const operations::LocalNode& node,
-                      const schema::CurrentTypes& types, AdminMetrics& admin_metrics);
+                      const schema::CurrentTypes& types, StreamPump& pump);
 void add_debug_routes(Router& router, const operations::LocalNode& node,
                       operations::Operations& operations);
 void add_split_brain_routes(Router& router, const operations::LocalNode& node);
@@ -134,7 +135,7 @@ void add_discovery_routes(Router& router, const operations::LocalNode& node);
 
 // These two hand out the parts. The first adds the routes that work while the node starts: health
 // checks and the log. The second adds those of a node that has started.
-void add_startup_routes(Router& router, node::Node& whole, AdminMetrics& admin_metrics);
-void add_routes(Router& router, node::Node& whole, AdminMetrics& admin_metrics);
+void add_startup_routes(Router& router, node::Node& whole, StreamPump& pump);
+void add_routes(Router& router, node::Node& whole, AdminMetrics& admin_metrics, StreamPump& pump);
 
 }  // namespace goakt::admin

@@ -2,7 +2,7 @@
 #include "goakt/node/operations/local_node.h"
 #include "goakt/plugin/schema/message_json.h"
 #include "goakt/server/admin/resources/actor_json.h"
-#include "goakt/server/admin/resources/object_stream.h"
+#include "goakt/server/admin/resources/ring_source.h"
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/admin/routes/routes.h"
 #include "goakt/server/common/gateway/message_body.h"
@@ -60,45 +60,36 @@ Prepared publish_message(const Request& request, const operations::LocalNode& no
       }};
 }
 
-class TopicStream final : public ObjectStream {
- public:
-  TopicStream(const schema::CurrentTypes& types, std::unique_ptr<TopicTail> tail)
-      : types_(types), tail_(std::move(tail)) {}
-
- protected:
-  bool poll() override {
-    for (const Message& message : tail_->take(std::chrono::milliseconds(500))) {
-      Json json;
-      json.set("type", "message").set("time", time_text(SystemClock::instance().wall()));
-      json.set("messageType", message.type_name());
-      json.set_raw("message", schema::json_from_message(*types_.get(), message));
-      put(json, {}, "message");
-    }
-    if (const std::uint64_t dropped = tail_->dropped(); dropped != dropped_) {
-      Json gap;
-      gap.set("type", "gap").set("missed", dropped - std::exchange(dropped_, dropped));
-      put(gap, {}, "gap");
-    }
-    return tail_->is_open();
-  }
-
- private:
-  const schema::CurrentTypes& types_;
-  const std::unique_ptr<TopicTail> tail_;
-  std::uint64_t dropped_ = 0;
-};
+StreamPump::Source published_messages(const std::shared_ptr<TopicTail>& tail,
+                                      const schema::CurrentTypes& types) {
+  const auto print = [&types](const Numbered<Message>& message, StreamBatch& batch) {
+    Json json;
+    json.set("type", "message").set("time", time_text(SystemClock::instance().wall()));
+    json.set("messageType", message.value.type_name());
+    json.set_raw("message", schema::json_from_message(*types.get(), message.value));
+    batch.put(json, {}, "message");
+  };
+  const auto reason_to_end = [tail]() -> std::optional<std::string_view> {
+    if (tail->is_open()) return std::nullopt;
+    return "node-leaving";
+  };
+  return ring_source<Message>({.read = [tail](std::uint64_t, std::size_t) { return tail->take(); },
+                               .print = print,
+                               .reason_to_end = reason_to_end,
+                               .pause = kSmallRingPause});
+}
 
 HandlerResult tail_topic(const Request& request, const operations::LocalNode& node,
-                         const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
+                         const schema::CurrentTypes& types, StreamPump& pump) {
   auto tail = TopicTail::open(node.system(), request.param("topic"));
   if (!tail) return problem(tail.error());
-  return open_stream<TopicStream>(request, admin_metrics, types, *std::move(tail));
+  return pump.respond(request, published_messages(*std::move(tail), types));
 }
 
 }  // namespace
 
 void add_topic_routes(Router& router, const operations::LocalNode& node,
-                      const schema::CurrentTypes& types, AdminMetrics& admin_metrics) {
+                      const schema::CurrentTypes& types, StreamPump& pump) {
   router.add("GET", "/v1/topics", Role::viewer,
              [&node](const Request&) { return list_topics(node); });
   router.add("GET", "/v1/topics/{topic}", Role::viewer,
@@ -108,8 +99,8 @@ void add_topic_routes(Router& router, const operations::LocalNode& node,
       [&node, &types](const Request& request) { return publish_message(request, node, types); },
       Router::kMessageBody);
   router.add("GET", "/v1/topics/{topic}/stream", Role::operate,
-             [&node, &types, &admin_metrics](const Request& request) {
-               return tail_topic(request, node, types, admin_metrics);
+             [&node, &types, &pump](const Request& request) {
+               return tail_topic(request, node, types, pump);
              });
 }
 

@@ -1,0 +1,65 @@
+#include "goakt/server/admin/resources/stream_pump.h"
+
+#include "goakt/server/common/live_body.h"
+
+#include <chrono>
+#include <memory>
+#include <utility>
+
+namespace goakt::admin {
+
+namespace {
+
+constexpr std::size_t kStreamBatchBytes = 256 << 10;
+constexpr std::chrono::milliseconds kPauseForSlowClient{5};
+
+// An open stream. The task of its next turn owns it, so it ends when the thread stops.
+struct PumpedStream {
+  LiveBody body;
+  StreamPump::Source source;
+  Executor executor;
+};
+
+void pump_stream(const std::shared_ptr<PumpedStream>& stream) {
+  LiveBody& body = stream->body;
+  StreamBatch batch{body.format()};
+  const Duration pause = body.has_room() ? stream->source(batch) : kPauseForSlowClient;
+  // The source goes before the end is sent, because the client may trace the actor again at once.
+  if (batch.end) stream->source = nullptr;
+  // An empty batch is put as well, so that the body notices a revoked credential.
+  body.put(std::make_shared<const std::string>(std::move(batch.text)), {});
+  if (batch.end) body.end(*batch.end);
+  if (body.is_open()) stream->executor(pause, [stream] { pump_stream(stream); });
+}
+
+}  // namespace
+
+void StreamBatch::put(const Json& object, std::string_view id, std::string_view type) {
+  ObjectWriter::encode(text, format, object.dump(), id, type);
+}
+
+void StreamBatch::put_gap(std::uint64_t missed) {
+  if (missed != 0) put(Json{{"type", "gap"}, {"missed", missed}}, {}, "gap");
+}
+
+bool StreamBatch::has_room() const {
+  return !end && text.size() < kStreamBatchBytes;
+}
+
+HandlerResult StreamPump::respond(const Request& request, Source source,
+                                  const std::function<void(ObjectWriter&)>& preface) {
+  auto writer = ObjectWriter::open(request, streams_);
+  if (!writer && writer.error().code() == Problem::too_many_streams)
+    return problem(std::move(writer).error().with_hint("admin.max-streams sets the limit"));
+  if (!writer) return problem(std::move(writer).error());
+  if (preface) preface(*writer);
+  std::call_once(has_thread_, [this] { thread_.emplace("goakt-follow", ThreadRole::shared); });
+  // The first turn runs at once, so that the client gets it even with the shortest `maxAge`.
+  auto begin = [source = std::move(source), executor = thread_->executor()](LiveBody body) mutable {
+    pump_stream(std::make_shared<PumpedStream>(
+        PumpedStream{std::move(body), std::exchange(source, nullptr), executor}));
+  };
+  return LiveBody::respond(*std::move(writer), std::move(begin));
+}
+
+}  // namespace goakt::admin

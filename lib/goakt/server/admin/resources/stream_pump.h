@@ -1,0 +1,55 @@
+#pragma once
+
+#include "goakt/base/async/task_thread.h"
+#include "goakt/base/formats/json.h"
+#include "goakt/server/admin/rest.h"
+#include "goakt/server/common/object_writer.h"
+
+#include <cstdint>
+#include <functional>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace goakt::admin {
+
+// The objects that a stream sends in one turn.
+struct StreamBatch {
+  // See ObjectWriter::encode.
+  void put(const Json& object, std::string_view id = {}, std::string_view type = {});
+  // Tells the client that it has missed that many objects, unless the number is 0.
+  void put_gap(std::uint64_t missed);
+  // Returns false if the stream ends, or if further objects should wait for the next turn.
+  bool has_room() const;
+
+  ObjectWriter::Format format;
+  std::string text = {};
+  // If set, the stream ends after this batch. It is a literal, the reason for LiveBody::end().
+  std::optional<std::string_view> end = {};
+};
+
+// Feeds the clients that follow events, log lines, dead letters, topics, traces and operations.
+// They share one thread, which asks the source of each stream for new objects whenever its client
+// has room for them. Sources are polled so that their writers, which are often actors, do the same
+// work however many clients follow them. Thread-safe.
+class StreamPump {
+ public:
+  // Adds what is new to the batch, and returns the pause before the next call. It must not wait.
+  // What it refers to must outlive the pump.
+  using Source = std::function<Duration(StreamBatch&)>;
+
+  explicit StreamPump(Quota& streams) : streams_(streams) {}
+
+  // Returns a response whose body has what `preface` writes, followed by the objects of the source.
+  // Problems: those of ObjectWriter::open().
+  HandlerResult respond(const Request& request, Source source,
+                        const std::function<void(ObjectWriter&)>& preface = {});
+
+ private:
+  Quota& streams_;
+  std::once_flag has_thread_;
+  std::optional<TaskThread> thread_;
+};
+
+}  // namespace goakt::admin
