@@ -46,6 +46,8 @@ endfunction()
 function(goakt_protobuf_unity target)
   get_target_property(sources ${target} SOURCES)
   list(FILTER sources INCLUDE REGEX "[.]pb[.]cc$")
+  add_custom_target(${target}_protobuf DEPENDS ${sources})  # or protoc would wait for what the target links
+  add_dependencies(${target} ${target}_protobuf)
   set(text "#include <google/protobuf/generated_message_reflection.h>\n")  # uses these names too
   foreach(source IN LISTS sources)
     cmake_path(GET source STEM name)

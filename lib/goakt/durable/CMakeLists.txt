@@ -1,4 +1,5 @@
 find_package(PostgreSQL REQUIRED)
 find_package(SQLite3 REQUIRED)
-goakt_component(NAME durable DEPENDS actor
+# storage/ and activities/ each include the output of protoc, whose static names are the same.
+goakt_component(NAME durable UNITS storage DEPENDS actor
                 EXTERNAL OpenSSL::Crypto PostgreSQL::PostgreSQL protobuf::libprotobuf SQLite::SQLite3)

@@ -24,4 +24,8 @@ add_custom_command(
   COMMAND ${Python3_EXECUTABLE} ${PROJECT_SOURCE_DIR}/scripts/embed_console.py ${embedded_console} ${console_files}
   DEPENDS ${console_files} ${PROJECT_SOURCE_DIR}/scripts/embed_console.py
   COMMENT "ui/dist" VERBATIM)
+
+# Without a target of their own, these commands would wait for all that the server links.
+add_custom_target(goakt_embedded_files DEPENDS ${embedded} ${embedded_console})
+add_dependencies(goakt_server goakt_embedded_files)
 target_sources(goakt_server PRIVATE ${embedded} ${embedded_console})
