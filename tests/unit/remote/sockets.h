@@ -6,7 +6,7 @@
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/server.h"
 #include "goakt/remote/socket_dialer.h"
-#include "goakt/remote/wire/big_endian.h"
+#include "goakt/base/big_endian.h"
 #include "goakt/remote/wire/payload.h"
 #include "tests/unit/net/raw_socket.h"
 #include "tests/unit/remote/support.h"

@@ -7,7 +7,7 @@
 #include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/cluster/datacenter/endpoint_search.h"
 #include "goakt/cluster/datacenter/selection.h"
-#include "goakt/cluster/names/name_cache.h"
+#include "goakt/base/lru_cache.h"
 
 #include <chrono>
 #include <cstddef>

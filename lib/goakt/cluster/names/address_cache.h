@@ -4,7 +4,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
-#include "goakt/cluster/names/name_cache.h"
+#include "goakt/base/lru_cache.h"
 
 #include <atomic>
 #include <cstddef>

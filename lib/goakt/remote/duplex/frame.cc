@@ -1,7 +1,7 @@
 #include "goakt/remote/duplex/frame.h"
 
 #include "goakt/remote/duplex/internal/cursor.h"
-#include "goakt/remote/wire/big_endian.h"
+#include "goakt/base/big_endian.h"
 
 #include <internal/network.pb.h>
 #include <string>

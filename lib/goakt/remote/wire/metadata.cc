@@ -2,7 +2,7 @@
 
 #include "goakt/actor/message/context.h"
 #include "goakt/base/text.h"
-#include "goakt/remote/wire/big_endian.h"
+#include "goakt/base/big_endian.h"
 
 #include <algorithm>
 #include <cstdint>

@@ -1,4 +1,4 @@
-#include "goakt/remote/wire/big_endian.h"
+#include "goakt/base/big_endian.h"
 #include "goakt/remote/wire/value.h"
 
 #include <nlohmann/json.hpp>

@@ -1,6 +1,6 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/base/text.h"
-#include "goakt/remote/wire/big_endian.h"
+#include "goakt/base/big_endian.h"
 #include "goakt/remote/wire/value.h"
 
 #include <bit>

@@ -3,7 +3,7 @@
 #include "goakt/actor/message/deterministic_bytes.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/base/text.h"
-#include "goakt/remote/wire/big_endian.h"
+#include "goakt/base/big_endian.h"
 #include "goakt/remote/wire/payload.h"
 
 #include <google/protobuf/descriptor.h>

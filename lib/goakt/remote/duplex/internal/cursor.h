@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/base/result.h"
-#include "goakt/remote/wire/big_endian.h"
+#include "goakt/base/big_endian.h"
 #include "goakt/remote/wire/buffer.h"
 
 #include <cstddef>

@@ -1,4 +1,4 @@
-#include "goakt/cluster/names/name_cache.h"
+#include "goakt/base/lru_cache.h"
 
 #include <doctest/doctest.h>
 
