@@ -37,6 +37,8 @@ RULES = [
     # Settings
 
     # Formats, backoff and caches
+    Rule(r"\b(\w*(?:backoff|delay|interval|pause|retry|wait)_?) (?:\*= 2\b|=[^;]*(?:\b2 \* \1|\b\1 \* 2)\b)|<< std::min\(",
+         "use Backoff of base/backoff.h", ("base/backoff.h",)),
 
 ]
 

@@ -1,6 +1,7 @@
 #include "command.h"
 #include "commands/condition.h"
 #include "exit_codes.h"
+#include "goakt/base/backoff.h"
 #include "goakt/base/text.h"
 #include "output/terminal.h"
 #include "output/text.h"
@@ -194,7 +195,8 @@ class WaitLoop {
     const auto seconds = [&] {
       return std::chrono::duration<double>(Clock::now() - begin).count();
     };
-    auto pause = milliseconds(20);
+    constexpr goakt::Backoff kPause{milliseconds(20), milliseconds(500)};
+    unsigned polls = 0;
     auto last_message = begin;
     std::optional<Clock::time_point> met_since;
     StatusLine status(session_.shows_progress());
@@ -232,8 +234,7 @@ class WaitLoop {
         if (!session_.shows_progress())
           session_.info("waiting for " + o_.target + ": " + describe(snapshot));
       }
-      std::this_thread::sleep_for(pause);
-      pause = std::min(pause * 2, milliseconds(500));
+      std::this_thread::sleep_for(kPause.after(++polls));
     }
   }
 

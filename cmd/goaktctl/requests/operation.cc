@@ -1,6 +1,7 @@
 #include "requests/operation.h"
 
 #include "exit_codes.h"
+#include "goakt/base/backoff.h"
 #include "interrupt.h"
 #include "output/terminal.h"
 #include "output/text.h"
@@ -151,8 +152,8 @@ int await_operation(Session& session, Json& operation) {
   StatusLine status(session.shows_progress());
   const auto limit = session.settings().duration("wait-timeout");
   const auto begin = Clock::now();
-  auto pause = std::chrono::milliseconds(20);
-  while (!is_finished(operation)) {
+  constexpr goakt::Backoff kPause{std::chrono::milliseconds(20), std::chrono::milliseconds(500)};
+  for (unsigned polls = 1; !is_finished(operation); ++polls) {
     if (limit.count() > 0 && Clock::now() - begin >= limit) {
       status.clear();
       set_exit_message({});
@@ -163,8 +164,7 @@ int await_operation(Session& session, Json& operation) {
                           "watch it with: " + watch_command);
     }
     status.show(progress_line(operation));
-    std::this_thread::sleep_for(pause);
-    pause = std::min(pause * 2, std::chrono::milliseconds(500));
+    std::this_thread::sleep_for(kPause.after(polls));
     int exit = Exit::ok;
     auto next = poll_operation(session, id, begin, exit);
     if (!next) return exit;

@@ -1,6 +1,7 @@
 #include "requests/stream.h"
 
 #include "exit_codes.h"
+#include "goakt/base/backoff.h"
 #include "goakt/base/text.h"
 #include "interrupt.h"
 #include "output/text.h"
@@ -82,7 +83,8 @@ int follow(Session& session, goakt::admin::Call call, AtEnd at_end, const Receiv
   Clock::time_point broken_at;
   call.headers.push_back({"Accept", "application/x-ndjson"});
   call.target = session.with_node(call.target);
-  for (int failures = 0;; ++failures) {
+  constexpr goakt::Backoff kPause{std::chrono::milliseconds(100), std::chrono::seconds(2)};
+  for (unsigned failures = 0;; ++failures) {
     goakt::admin::Call attempt = call;
     if (!last_id.empty()) attempt.headers.push_back({"Last-Event-ID", last_id});
     const auto receive_object = [&](const Json& object) {
@@ -112,8 +114,7 @@ int follow(Session& session, goakt::admin::Call call, AtEnd at_end, const Receiv
     if (failures == 0 || result) broken_at = Clock::now();
     if (!result && (!is_temporary || !resumes || Clock::now() - broken_at > timeout))
       return session.report(result.error());
-    std::this_thread::sleep_for(
-        std::chrono::milliseconds(std::min(2'000, 100 << std::min(failures, 5))));
+    std::this_thread::sleep_for(kPause.after(failures + 1));
   }
 }
 

@@ -51,7 +51,7 @@ std::chrono::nanoseconds Supervisor::fault_window() const {
 }
 
 std::chrono::nanoseconds Supervisor::delay_before_restart(std::uint32_t faults) const {
-  return ExponentialBackoff{initial_delay_, max_delay_}.after(faults);
+  return Backoff{initial_delay_, max_delay_}.after(faults);
 }
 
 }  // namespace goakt

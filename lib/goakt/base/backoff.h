@@ -7,16 +7,24 @@
 
 namespace goakt {
 
-// Exponential backoff with jitter: the delays between retries, for example of an activity.
-//
-// After n failed attempts the delay is initial + r, where r is random in
-// [2^n * initial, 2^(n+1) * initial) or, if that exceeds `max`, in [max/2, max).
-struct RetryBackoff {
-  Timespan initial = std::chrono::milliseconds(1);  // is part of each delay
-  Timespan max = std::chrono::seconds(1);           // bounds the random part
+// The delays between retries or polls, which double from `initial` up to about `max`.
+struct Backoff {
+  Timespan initial = std::chrono::milliseconds(1);  // the shortest delay
+  Timespan max = std::chrono::seconds(1);           // where the doubling ends
 
-  // Returns the delay before the next attempt.
-  Duration after(unsigned failed_attempts, Rng& rng) const noexcept {
+  // Returns initial * 2^(failed_attempts - 1), but at most `max`.
+  Duration after(unsigned failed_attempts) const noexcept {
+    const Duration longest = max;
+    Duration delay = std::min<Duration>(initial, longest);
+    for (unsigned i = 1; i < failed_attempts && delay > Duration::zero() && delay < longest; ++i)
+      delay = delay > longest / 2 ? longest : delay * 2;
+    return delay;
+  }
+
+  // Returns a random delay, so that callers which failed together do not retry together. After n
+  // failed attempts it is initial + r, where r is in [2^n * initial, 2^(n+1) * initial) or, if that
+  // exceeds `max`, in [max/2, max). Activities are retried with these delays.
+  Duration jittered(unsigned failed_attempts, Rng& rng) const noexcept {
     const auto jitter = [&rng](double base) { return base * (1.0 + rng.uniform()); };
     // Floating point, because integers could overflow before they exceed `max`.
     double r = jitter(static_cast<double>(initial.count()));
@@ -24,21 +32,6 @@ struct RetryBackoff {
     const auto limit = static_cast<double>(max.count());
     if (r > limit) r = jitter(limit / 2);
     return initial + Duration(static_cast<Duration::rep>(r));
-  }
-};
-
-// The delay before a supervisor restarts an actor: initial * 2^(faults - 1), but at most `max`.
-// There is no delay if both are zero.
-struct ExponentialBackoff {
-  Duration initial = Duration::zero();  // the first delay
-  Duration max = Duration::zero();      // the longest delay
-
-  // Returns the delay after that many faults in a row.
-  Duration after(unsigned faults) const noexcept {
-    Duration delay = std::min(initial, max);
-    for (unsigned i = 1; i < faults && delay > Duration::zero() && delay < max; ++i)
-      delay = delay > max / 2 ? max : delay * 2;
-    return delay;
   }
 };
 

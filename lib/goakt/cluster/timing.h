@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/backoff.h"
 #include "goakt/base/clock.h"
 
 #include <chrono>
@@ -273,5 +274,8 @@ inline constexpr Duration kGoLeaderTime = std::chrono::seconds(60);
 // map may lose them while the partitions of that node move.
 inline constexpr Duration kGoRecordRewriteTime = std::chrono::seconds(10);
 static_assert(kGraceReadInterval < kUnknownGoNodeGrace && kGraceReadInterval < kLostSessionGrace);
+
+// A start that has to wait for the cluster is reported at these intervals.
+inline constexpr Backoff kSlowStartReports{std::chrono::seconds(2), std::chrono::seconds(30)};
 
 }  // namespace goakt::cluster

@@ -1,5 +1,6 @@
 #include "goakt/net/listener.h"
 
+#include "goakt/base/backoff.h"
 #include "goakt/net/internal/connection_core.h"
 #include "goakt/net/internal/inbound_slot.h"
 #include "goakt/net/internal/loop_core.h"
@@ -21,8 +22,7 @@ namespace internal {
 namespace {
 
 constexpr int kMaxAcceptedAtOnce = 64;
-constexpr Duration kMinBackoff = std::chrono::milliseconds(5);
-constexpr Duration kMaxBackoff = std::chrono::seconds(1);
+constexpr Backoff kAcceptBackoff{std::chrono::milliseconds(5), std::chrono::seconds(1)};
 constexpr std::size_t kUnbounded = std::numeric_limits<std::size_t>::max();
 
 std::size_t open_file_limit() {
@@ -92,7 +92,7 @@ class ListenerCore final : public LoopResource, public std::enable_shared_from_t
       if (!InboundSlot::has_room(*port, [weak = weak_from_this()] { resume(weak); })) return;
       Descriptor accepted = accept_from(socket_.number());
       if (accepted.get() >= 0) {
-        backoff_ = Duration::zero();
+        failed_accepts_ = 0;
         distribute(std::move(accepted));
       } else if (errno == EAGAIN || errno == EWOULDBLOCK) {
         return wait();
@@ -121,12 +121,11 @@ class ListenerCore final : public LoopResource, public std::enable_shared_from_t
 
   // The process has too many open files or no memory. Retries, because that may change.
   void back_off(int error) {
-    if (backoff_ == Duration::zero())
+    if (failed_accepts_ == 0)
       report(Error(ErrorCode::internal, system_error(error, "accept on", local).message())
                  .with_hint("raise the limit of open files (ulimit -n) or reduce the number of "
                             "connections"));
-    backoff_ = std::clamp(backoff_ * 2, kMinBackoff, kMaxBackoff);
-    timer_.set(SystemClock::instance().now() + backoff_,
+    timer_.set(SystemClock::instance().now() + kAcceptBackoff.after(++failed_accepts_),
                [self = shared_from_this()] { self->accept_all(); });
   }
 
@@ -175,7 +174,7 @@ class ListenerCore final : public LoopResource, public std::enable_shared_from_t
   Descriptor descriptor_;  // until begin() moves it to socket_
   PollableDescriptor socket_;
   DeadlineTimer timer_;
-  Duration backoff_ = Duration::zero();
+  unsigned failed_accepts_ = 0;
   bool is_closed_ = false;
 };
 

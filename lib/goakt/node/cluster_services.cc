@@ -55,9 +55,6 @@ using cluster::NodeMeta;
 constexpr std::chrono::seconds kReleaseTimeout{5};
 constexpr std::chrono::milliseconds kMinPollInterval{1};
 constexpr std::chrono::milliseconds kMaxPollInterval{100};
-// A start that takes longer is reported.
-constexpr std::chrono::seconds kQuietStart{2};
-constexpr std::chrono::seconds kMaxReportInterval{30};
 // Members notice within this time that their store has lost its data.
 constexpr std::chrono::seconds kStoreChangeTimeout{15};
 
@@ -329,8 +326,9 @@ void ClusterServices::announce_store() {
 Status ClusterServices::await(const std::string& what,
                               const std::function<Result<bool>(std::string& reason)>& check) {
   const TimePoint begun = clock_.now();
-  Duration interval = kQuietStart;
-  for (TimePoint report_at = begun + interval;; sleep_between_polls(clock_, begun)) {
+  unsigned report = 1;
+  TimePoint report_at = begun + cluster::kSlowStartReports.after(report);
+  for (;; sleep_between_polls(clock_, begun)) {
     std::string reason;
     GOAKT_TRY(const bool has_ended, check(reason));
     if (has_ended) return {};
@@ -338,8 +336,7 @@ Status ClusterServices::await(const std::string& what,
       return fail(ErrorCode::system_shutting_down);
     if (clock_.now() < report_at) continue;
     log_.warn("waiting for " + what, {{"reason", reason}});
-    interval = std::min<Duration>(2 * interval, kMaxReportInterval);
-    report_at = clock_.now() + interval;
+    report_at = clock_.now() + cluster::kSlowStartReports.after(++report);
   }
 }
 

@@ -1,6 +1,7 @@
 #include "goakt/stream/feed.h"
 
 #include "goakt/actor/task.h"
+#include "goakt/base/backoff.h"
 #include "goakt/durable/storage/feed.h"
 #include "goakt/durable/storage/stable_id.h"
 #include "goakt/durable/storage/storage_client.h"
@@ -37,10 +38,10 @@ Task<EventPageResult> read_event_page(ReceiveContext& ctx, storage::Client& data
 Task<EventPageResult> await_event_page(ReceiveContext& ctx, storage::Client& database,
                                        storage::EventQuery& query) {
   const Duration longest = query.id.empty() ? storage::Client::kPollInterval : kIdleHistoryInterval;
-  for (Duration interval = storage::Client::kPollInterval;;
-       interval = std::min(2 * interval, longest)) {
+  const Backoff interval{storage::Client::kPollInterval, longest};
+  for (unsigned reads = 1;; ++reads) {
     // The watch precedes the read, so that no commit falls between them.
-    Wakeup may_have_more(ctx, ctx.clock().now() + interval);
+    Wakeup may_have_more(ctx, ctx.clock().now() + interval.after(reads));
     storage::EventWatchers::Watch watch;
     if (!query.id.empty())
       watch =

@@ -28,7 +28,7 @@ Task<Result<OnError::Verdict>> OnError::after(unsigned failures, ReceiveContext&
   if (internal::is_canceled(ctx) || (!retries && !skips_)) co_return Verdict::fail;
   internal::count_stream_error(ctx);
   if (!retries) co_return Verdict::skip;
-  const ExponentialBackoff backoff{initial_, max_};
+  const Backoff backoff{initial_, max_};
   GOAKT_CO_CHECK(co_await ctx.sleep(backoff.after(failures)));
   co_return Verdict::retry;
 }

@@ -81,7 +81,7 @@ bool link_child(System& system, Cell& parent, Cell& child) {
 Status start_blocking(Cell& cell) {
   System& system = *cell.system;
   const Duration timeout = init_timeout_of(cell);
-  const RetryBackoff backoff{.max = timeout};
+  const Backoff backoff{.max = timeout};
   ensure_signal_stack();
   const Starting scope(cell);
   const GateScope ungated(nullptr);
@@ -97,7 +97,7 @@ Status start_blocking(Cell& cell) {
       return unexpected(errors::init_failure(std::move(status).error())
                             .with_hint("see pre_start of " + std::string(cell.name()) +
                                        ", an actor of kind " + cell.kind->name));
-    system.clock.sleep_for(backoff.after(tries, Rng::local()));
+    system.clock.sleep_for(backoff.jittered(tries, Rng::local()));
   }
 }
 

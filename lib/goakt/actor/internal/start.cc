@@ -83,8 +83,7 @@ namespace {
 constexpr Duration kSingletonStartInterval = std::chrono::seconds(5);
 
 // An actor whose move has failed was healthy before, so it keeps trying, too.
-constexpr ExponentialBackoff kStartAfterMoveBackoff{std::chrono::milliseconds(250),
-                                                    kSingletonStartInterval};
+constexpr Backoff kStartAfterMoveBackoff{std::chrono::milliseconds(250), kSingletonStartInterval};
 
 // Creates the actor's object, unless an earlier try has done so.
 Status make_object(Cell& cell) {
@@ -215,7 +214,7 @@ void end_try(Cell& cell, Status status) {
   const Duration timeout = init_timeout_of(cell);
   const TimePoint now = system.clock.now();
   if (tries.failed++ == 0) tries.deadline = time_after(now, timeout);
-  Duration delay = RetryBackoff{.max = timeout}.after(tries.failed, Rng::local());
+  Duration delay = Backoff{.max = timeout}.jittered(tries.failed, Rng::local());
   if (tries.failed >= static_cast<unsigned>(system.options.actor_init_max_retries) ||
       now >= tries.deadline) {
     if (tries.is_activation)
@@ -231,7 +230,7 @@ void end_try(Cell& cell, Status status) {
     }
     tries.failed = 0;
     delay = tries.after_move ? kStartAfterMoveBackoff.after(tries.rounds_failed)
-                             : RetryBackoff{tries.round_delay, tries.round_delay}.after(
+                             : Backoff{tries.round_delay, tries.round_delay}.jittered(
                                    tries.rounds_failed, Rng::local());
   }
   try_start_after(cell, delay);

@@ -13,7 +13,7 @@ namespace goakt {
 namespace {
 
 // The shortest delay of actors whose last processes have all ended just after taking them over.
-constexpr ExponentialBackoff kTakeoverBackoff{std::chrono::seconds(5), std::chrono::minutes(5)};
+constexpr Backoff kTakeoverBackoff{std::chrono::seconds(5), std::chrono::minutes(5)};
 
 // These bound what a peer or a damaged file can cause.
 constexpr std::size_t kMaxNoteText = 400;

@@ -21,7 +21,7 @@ namespace {
 // Providers have shorter timeouts of their own.
 constexpr Duration kCallTimeout = 30s;
 constexpr Duration kRemoveTimeout = 5s;
-constexpr ExponentialBackoff kRetryDelay{.initial = 500ms, .max = 10s};
+constexpr Backoff kRetryDelay{.initial = 500ms, .max = 10s};
 // Several changes in a row lead to one search, so that the start of many nodes does not overload
 // the server. Newcomers find the others, so nobody waits for this.
 constexpr Duration kMinInterval = 1s;

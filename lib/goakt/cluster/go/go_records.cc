@@ -1,5 +1,6 @@
 #include "goakt/cluster/go/go_records.h"
 
+#include "goakt/base/backoff.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/hash.h"
 #include "goakt/cluster/store/actor_record.h"
@@ -28,10 +29,11 @@ std::string copy_key(const std::string& record) {
 coro::Task<> await_record(Store& store, std::string key) {
   coro::Strand& strand = coro::Strand::current();
   const TimePoint deadline = strand.now() + kGoRecordTimeout;
-  for (Duration delay = kGoRecordInterval; strand.now() < deadline; delay *= 2) {
+  const Backoff backoff{kGoRecordInterval, kMaxLookupInterval};
+  for (unsigned reads = 1; strand.now() < deadline; ++reads) {
     const auto entry = co_await store.get(key);
     if (entry && *entry) break;
-    co_await strand.sleep(std::min(delay, kMaxLookupInterval));
+    co_await strand.sleep(backoff.after(reads));
   }
 }
 

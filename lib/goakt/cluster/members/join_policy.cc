@@ -14,7 +14,7 @@ using namespace std::chrono_literals;
 namespace {
 
 // If both sides of a split have continued, their duplicates must end within 30 seconds of the heal.
-constexpr ExponentialBackoff kBackoff{.initial = 1s, .max = 12s};
+constexpr Backoff kBackoff{.initial = 1s, .max = 12s};
 
 // Same as Serf, which also reconnects to members that have failed.
 constexpr auto kForgetAfter = 24h;

@@ -66,7 +66,7 @@ class Spawn {
         result = co_await find_singleton();
       if (result || !is_worth_retrying(result.error()) || attempt > actor_.max_retries)
         co_return std::move(result);
-      const auto delay = actor_.retry.after(static_cast<unsigned>(attempt), environment_.random);
+      const auto delay = actor_.retry.jittered(static_cast<unsigned>(attempt), environment_.random);
       if (strand_.now() + delay > deadline) co_return std::move(result);
       auto waiting = strand_.call<void>(std::bind_front(environment_.wait, delay));
       const Status has_waited = co_await waiting;

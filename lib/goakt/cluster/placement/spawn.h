@@ -25,7 +25,7 @@ struct NewActor : PlacedActor {
   // The remoting address or the id of a member. `placement` has no effect then.
   std::string target = {};
   // For a singleton: the delays between attempts. None begins later than `retry.max` from now.
-  RetryBackoff retry = {};
+  Backoff retry = {};
   int max_retries = 0;
 };
 

@@ -40,7 +40,7 @@ struct ActivityOptions {
   // counts neither as an attempt nor towards the timeout.
   std::size_t concurrency = 100;
   // The exponential backoff between retries.
-  RetryBackoff backoff = {std::chrono::milliseconds(250), std::chrono::minutes(1)};
+  Backoff backoff = {std::chrono::milliseconds(250), std::chrono::minutes(1)};
   // An optional circuit breaker on each node. While it is open, activities of this kind wait.
   std::optional<CircuitBreaker::Options> breaker = {};
 };

@@ -27,7 +27,7 @@ constexpr std::string_view kTypeUrlPrefix = "type.googleapis.com/";
 // The time for the commits before and after an attempt.
 constexpr auto kCommitAllowance = std::chrono::seconds(2);
 // The row of a waiting activity is written ever more rarely, so that a long backlog costs little.
-constexpr RetryBackoff kWaitBackoff{std::chrono::seconds(5), std::chrono::minutes(10)};
+constexpr Backoff kWaitBackoff{std::chrono::seconds(5), std::chrono::minutes(10)};
 // An activity that ends its process without a signal must not do so for ever.
 constexpr int kMaxInterruptions = 10;
 
@@ -69,7 +69,7 @@ struct GrainActivities::Entry {
     if (stored.running()) return row(kind->options().timeout + kCommitAllowance);
     const auto waits = static_cast<unsigned>(stored.waits());
     stored.set_waits(stored.waits() + 1);
-    return row(kWaitBackoff.after(waits, Rng::local()));
+    return row(kWaitBackoff.jittered(waits, Rng::local()));
   }
 
   storage::Value failure_notice(const Error& error) const {
@@ -271,7 +271,7 @@ std::optional<Effect> GrainActivities::end_attempt(Entry& entry, Outcome outcome
   if (is_final_error(error) || (options.attempts != 0 && stored.failures() >= options.attempts))
     return conclude(entry, entry.failure_notice(error));
   const auto earlier = static_cast<unsigned>(stored.attempts() - 1);
-  return entry.row(options.backoff.after(earlier, Rng::local()));
+  return entry.row(options.backoff.jittered(earlier, Rng::local()));
 }
 
 Effect GrainActivities::conclude(const Entry& entry, storage::Value message) {

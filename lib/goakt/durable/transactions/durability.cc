@@ -33,7 +33,7 @@ namespace {
 using storage::Effect;
 
 // Two owners of a name fence each other until the registry stops one. The delay lets each work.
-constexpr RetryBackoff kLoadBackoff{std::chrono::milliseconds(5), std::chrono::seconds(2)};
+constexpr Backoff kLoadBackoff{std::chrono::milliseconds(5), std::chrono::seconds(2)};
 constexpr auto kAbortWindow = std::chrono::seconds(10);
 // Roughly what a database needs for a row and its indexes, besides the content.
 constexpr std::size_t kRowOverhead = 128;
@@ -83,7 +83,7 @@ Durability::~Durability() {
 
 Duration Durability::delay_of_load() {
   if (recent_aborts_ <= 1 || cell_.system->clock.now() - last_abort_ > kAbortWindow) return {};
-  return kLoadBackoff.after(recent_aborts_, Rng::local());
+  return kLoadBackoff.jittered(recent_aborts_, Rng::local());
 }
 
 Task<Status> Durability::load(ReceiveContext& ctx) {

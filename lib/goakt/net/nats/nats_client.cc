@@ -43,7 +43,7 @@ Status check_server(const std::string& server) {
 
 // Called before all servers are tried again.
 std::int64_t reconnect_delay(natsConnection*, int attempts, void*) {
-  const ExponentialBackoff backoff{.initial = 200ms, .max = 10s};
+  const Backoff backoff{.initial = 200ms, .max = 10s};
   const auto delay = static_cast<double>(backoff.after(static_cast<unsigned>(attempts)) / 1ms);
   return static_cast<std::int64_t>(delay * (0.5 + Rng::local().uniform() / 2));
 }

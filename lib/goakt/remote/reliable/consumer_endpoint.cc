@@ -19,7 +19,7 @@ namespace {
 
 // A producer that starts or moves is found soon. After these searches, there is one for each tick.
 constexpr unsigned kQuickSearches = 7;
-constexpr ExponentialBackoff kSearchBackoff{std::chrono::milliseconds(20), std::chrono::seconds(2)};
+constexpr Backoff kSearchBackoff{std::chrono::milliseconds(20), std::chrono::seconds(2)};
 
 std::string key_of(const std::string& producer, const std::string& id) {
   std::string key;

@@ -15,8 +15,7 @@ namespace goakt::reliable {
 namespace {
 
 constexpr std::size_t kMaxSearches = 1024;
-constexpr ExponentialBackoff kPublishBackoff{std::chrono::milliseconds(100),
-                                             std::chrono::seconds(5)};
+constexpr Backoff kPublishBackoff{std::chrono::milliseconds(100), std::chrono::seconds(5)};
 // Even an idle flow has traffic at each tick of its consumer.
 constexpr Duration kSilence = std::chrono::seconds(10);
 

@@ -12,7 +12,7 @@ namespace goakt::crdt::internal {
 namespace {
 
 // GoAkt starts its replicator after it has joined, so the first answer may come too early.
-constexpr ExponentialBackoff kFindAgain{std::chrono::milliseconds(250), std::chrono::minutes(1)};
+constexpr Backoff kFindAgain{std::chrono::milliseconds(250), std::chrono::minutes(1)};
 
 }  // namespace
 

@@ -57,8 +57,7 @@ void Controller::on_listed(Response response) {
   failed_reads_ = response ? 0 : failed_reads_ + 1;
   read_error_ = response ? std::string() : response.error().message();
   if (response) view_.finish_refresh(*std::move(response));
-  const ExponentialBackoff backoff{options_.refresh,
-                                   std::max(options_.refresh, options_.max_backoff)};
+  const Backoff backoff{options_.refresh, std::max(options_.refresh, options_.max_backoff)};
   refresh_at_ = std::min(refresh_at_, clock_.now() + with_jitter(backoff.after(failed_reads_)));
 }
 
@@ -67,7 +66,7 @@ void Controller::on_written(Request::Kind kind, Response response) {
   write_error_.clear();
   if (!response) {
     // Unlike reads, writes are repeated sooner than usual, because the lease is running out.
-    const ExponentialBackoff backoff{kFirstWriteRetry, options_.heartbeat};
+    const Backoff backoff{kFirstWriteRetry, options_.heartbeat};
     retry_at_ = now + with_jitter(backoff.after(++failed_writes_));
     const bool is_conflict = response.error().is(ErrorCode::datacenter_record_conflict) ||
                              response.error().is(ErrorCode::datacenter_record_not_found);

@@ -1,5 +1,6 @@
 #include "goakt/cluster/dmap/internal/balancer.h"
 
+#include "goakt/base/backoff.h"
 #include "goakt/cluster/dmap/hash.h"
 #include "goakt/cluster/dmap/ring.h"
 
@@ -43,9 +44,9 @@ Task<> Balancer::run() {
     if (co_await balance() && core_.signature == signature) on_balanced_(signature);
   }
   const Duration interval = core_.config.balance_interval;
-  poll_delay_ = waits_for_owner_ ? std::min(std::max(2 * poll_delay_, kOwnerPollInterval), interval)
-                                 : Duration::zero();
-  next_ = core_.clock.now() + (waits_for_owner_ ? poll_delay_ : interval);
+  const Backoff backoff{kOwnerPollInterval, interval};
+  owner_polls_ = waits_for_owner_ ? owner_polls_ + 1 : 0;
+  next_ = core_.clock.now() + (waits_for_owner_ ? backoff.after(owner_polls_) : interval);
   is_running_ = false;
 }
 

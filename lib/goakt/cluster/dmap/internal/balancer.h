@@ -72,7 +72,7 @@ class Balancer {
   // In the current run, a new owner was still collecting a partition of this member.
   bool waits_for_owner_ = false;
   // The delay after the last run if that has waited, too; otherwise zero.
-  Duration poll_delay_{};
+  unsigned owner_polls_ = 0;
   TimePoint next_{};
 };
 

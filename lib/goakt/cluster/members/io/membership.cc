@@ -29,9 +29,6 @@ constexpr auto kUpdateTimeout = 5s;
 // For the entries of the distributed map, before and after the leave broadcast.
 constexpr auto kMapHandOverTimeout = 10s;
 constexpr auto kCancelPollInterval = 100ms;
-// A start that takes longer is reported, then again and again at longer intervals.
-constexpr Duration kQuietStart = 2s;
-constexpr Duration kMaxReportInterval = 30s;
 
 // The label of the cluster's packets, through which members of other systems, or with another kind
 // of store, are rejected. The one without a store is GoAkt's.
@@ -379,14 +376,13 @@ Status Membership::Impl::join(Duration timeout) {
   const auto is_ready = [this]() GOAKT_REQUIRES(mutex_) {
     return has_searched_ && present_.size() >= options_.quorum;
   };
-  Duration interval = kQuietStart;
-  TimePoint report_at = SystemClock::instance().now() + interval;
+  unsigned report = 1;
+  TimePoint report_at = SystemClock::instance().now() + kSlowStartReports.after(report);
   while (!is_ready() && SystemClock::instance().now() < deadline) {
     if (SystemClock::instance().now() >= report_at) {
       options_.log.warn("waiting for other members",
                         {{"present", present_.size()}, {"quorum", options_.quorum}});
-      interval = std::min(2 * interval, kMaxReportInterval);
-      report_at = SystemClock::instance().now() + interval;
+      report_at = SystemClock::instance().now() + kSlowStartReports.after(++report);
     }
     changed_.wait_for(lock, kCancelPollInterval, is_ready);
     if (!options_.keep_waiting) continue;

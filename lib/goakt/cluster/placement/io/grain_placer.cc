@@ -3,6 +3,7 @@
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/async/strand.h"
+#include "goakt/base/backoff.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/cluster/go/go_records.h"
@@ -139,7 +140,8 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     std::optional<TimePoint> first_contest;
     std::string go_record;
     bool claims_first = destination.empty() && may_claim_first(id, cause);
-    for (Duration delay = kMinLookupInterval;; delay = std::min(2 * delay, kMaxLookupInterval)) {
+    static constexpr Backoff kRetry{kMinLookupInterval, kMaxLookupInterval};
+    for (unsigned attempt = 1;; ++attempt) {
       Result<Owner> owner =
           co_await find_or_activate(id, cause, destination, go_record, claims_first);
       if (owner || !is_transient(owner.error())) co_return std::move(owner);
@@ -150,7 +152,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
         co_return unexpected(explain(std::move(owner).error()));
       // The next attempt reads first, which may work while writes do not.
       claims_first = false;
-      co_await strand.sleep(delay);
+      co_await strand.sleep(kRetry.after(attempt));
     }
   }
 

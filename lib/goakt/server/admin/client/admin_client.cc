@@ -1,5 +1,6 @@
 #include "goakt/server/admin/client/admin_client.h"
 
+#include "goakt/base/backoff.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/base/uuid.h"
@@ -107,8 +108,9 @@ bool is_unreachable(const Result<http::Response>& response) {
 
 // Exponential back-off: 100 ms * 2^n with full jitter, at most 2 s.
 milliseconds pause(int round) {
-  const auto limit = std::min(2'000U, 100U << std::min(round, 5));
-  return milliseconds(Rng::local().below(limit + 1));
+  constexpr Backoff kLongest{milliseconds(100), milliseconds(2'000)};
+  const Duration limit = kLongest.after(static_cast<unsigned>(round) + 1);
+  return std::chrono::duration_cast<milliseconds>(limit * Rng::local().uniform());
 }
 
 // The value of Retry-After, at most 5 s.

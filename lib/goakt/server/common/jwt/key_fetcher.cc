@@ -15,7 +15,7 @@ constexpr http::Client::Timeouts kKeyServerTimeouts{.connect = std::chrono::seco
                                                     .request = std::chrono::seconds(5)};
 // For a server that sends its response very slowly.
 constexpr Duration kMaxKeyFetch = std::chrono::seconds(30);
-constexpr ExponentialBackoff kKeyFetchBackoff{std::chrono::seconds(1), std::chrono::seconds(30)};
+constexpr Backoff kKeyFetchBackoff{std::chrono::seconds(1), std::chrono::seconds(30)};
 
 }  // namespace
 

@@ -1,5 +1,7 @@
 #include "goakt/cluster/gossip/io/internal/connection_watch.h"
 
+#include "goakt/base/backoff.h"
+
 #include <algorithm>
 #include <chrono>
 #include <string_view>
@@ -9,8 +11,7 @@ namespace goakt::gossip {
 
 namespace {
 
-constexpr Duration kFirstRetry = std::chrono::milliseconds(250);
-constexpr Duration kMaxRetry = std::chrono::seconds(30);
+constexpr Backoff kReconnectBackoff{std::chrono::milliseconds(250), std::chrono::seconds(30)};
 
 }  // namespace
 
@@ -31,7 +32,7 @@ class ConnectionWatch::Peer final : public net::ConnectionHandler,
     connecting_ = net::connect(
         watch_.loop_, target_.address, watch_.options_, [this](Result<net::Connection> connection) {
           if (!connection) return lost();
-          retry_ = kFirstRetry;
+          failures_ = 0;
           is_connected_ = true;
           connection_ = *std::move(connection);
           connection_.start(shared_from_this());
@@ -55,8 +56,7 @@ class ConnectionWatch::Peer final : public net::ConnectionHandler,
  private:
   void lost() {
     is_connected_ = false;
-    timer_.start(retry_, [this] { connect(); });
-    retry_ = std::min(2 * retry_, kMaxRetry);
+    timer_.start(kReconnectBackoff.after(++failures_), [this] { connect(); });
     const auto alive = shared_from_this();  // stop() may be called now
     watch_.on_lost_(member_);
   }
@@ -65,7 +65,7 @@ class ConnectionWatch::Peer final : public net::ConnectionHandler,
   const std::string member_;
   const Target target_;
   bool is_connected_ = false;
-  Duration retry_ = kFirstRetry;
+  unsigned failures_ = 0;
   net::Timer timer_;
   net::Connecting connecting_;
   net::Connection connection_;

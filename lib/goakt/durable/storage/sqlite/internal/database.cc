@@ -1,5 +1,7 @@
 #include "goakt/durable/storage/sqlite/internal/database.h"
 
+#include "goakt/base/backoff.h"
+
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
@@ -79,7 +81,8 @@ Database::~Database() {
 // SQLite's own handler sleeps up to 100 ms, and so rarely finds the lock of a busy process free.
 int Database::wait_for_lock(void* database, int attempts) {
   if (SystemClock::instance().now() >= static_cast<Database*>(database)->deadline_) return 0;
-  std::this_thread::sleep_for(std::chrono::microseconds(100 << std::min(attempts, 4)));
+  constexpr Backoff kPause{std::chrono::microseconds(100), std::chrono::microseconds(1'600)};
+  std::this_thread::sleep_for(kPause.after(static_cast<unsigned>(attempts) + 1));
   return 1;
 }
 
