@@ -37,6 +37,8 @@ RULES = [
     # Settings
 
     # Formats, backoff and caches
+    Rule(r"\b(\w+)\.splice\(\1\.\w+\(\), \1,|map<std::string(?:_view)?, [\w:<> ]+::iterator\b",
+         "use LruCache of base/lru_cache.h", ("base/lru_cache.h",)),
     Rule(r"\b(\w*(?:backoff|delay|interval|pause|retry|wait)_?) (?:\*= 2\b|=[^;]*(?:\b2 \* \1|\b\1 \* 2)\b)|<< std::min\(",
          "use Backoff of base/backoff.h", ("base/backoff.h",)),
 

@@ -3,42 +3,61 @@
 #include "goakt/base/limits.h"
 
 #include <cstddef>
+#include <cstdint>
 #include <list>
 #include <string>
 #include <string_view>
 #include <unordered_map>
 #include <utility>
 
-namespace goakt::cluster {
+namespace goakt {
 
-// Values by name. If it is full, it evicts the least recently used one. Not thread-safe.
-template <class Value>
-class NameCache {
+// Keeps values by key and in the order of their last use, so that the least recently used one can
+// be evicted. A value keeps its address until it is removed. Not thread-safe.
+//
+// Pass std::map as `Index` where a client could choose many keys that collide in a hash table.
+template <class Value, template <class...> class Index = std::unordered_map>
+class LruCache {
  public:
-  // Requires: the capacity is not 0.
-  explicit NameCache(std::size_t capacity) : capacity_(capacity) {}
+  struct Item {
+    std::string key;
+    Value value;
+  };
 
-  NameCache(const NameCache&) = delete;
-  NameCache& operator=(const NameCache&) = delete;
+  // Never evicts a value. The owner does that, for example by age or by size in bytes.
+  LruCache() = default;
 
-  // Returns null if the name is unknown. The pointer is valid until the next call.
-  Value* find(std::string_view name) {
-    const auto found = index_.find(name);
+  // Evicts values beyond `capacity`, which must not be 0, and counts them for `limit`.
+  LruCache(std::size_t capacity, Limit limit) : capacity_(capacity), limit_(limit) {}
+
+  LruCache(const LruCache&) = delete;
+  LruCache& operator=(const LruCache&) = delete;
+
+  // Returns the value and makes it the most recently used one, or returns null.
+  Value* find(std::string_view key) {
+    const auto found = index_.find(key);
     if (found == index_.end()) return nullptr;
     items_.splice(items_.begin(), items_, found->second);
     return &found->second->value;
   }
 
-  // Adds or replaces a value.
-  void insert(std::string_view name, Value value) {
-    erase(name);
-    if (at_limit(Limit::name_cache, items_.size() == capacity_)) erase(items_.back().name);
-    items_.push_front({std::string(name), std::move(value)});
-    index_.emplace(items_.front().name, items_.begin());
+  // Returns the value or null, and leaves the order as it is.
+  const Value* peek(std::string_view key) const {
+    const auto found = index_.find(key);
+    return found == index_.end() ? nullptr : &found->second->value;
   }
 
-  void erase(std::string_view name) {
-    const auto found = index_.find(name);
+  // Adds or replaces a value.
+  Value& insert(std::string_view key, Value value) {
+    erase(key);
+    if (at_limit(limit_, items_.size() == capacity_)) erase(items_.back().key);
+    Item& item = items_.emplace_front(Item{std::string(key), std::move(value)});
+    index_.emplace(item.key, items_.begin());
+    return item.value;
+  }
+
+  void erase(std::string_view key) {
+    const auto found = index_.find(key);
     if (found == index_.end()) return;
     const auto item = found->second;
     index_.erase(found);
@@ -52,17 +71,24 @@ class NameCache {
 
   std::size_t size() const { return items_.size(); }
 
- private:
-  struct Item {
-    std::string name;
-    Value value;
-  };
+  // Returns the least recently used item, or null if the cache is empty.
+  Item* oldest() { return items_.empty() ? nullptr : &items_.back(); }
 
-  const std::size_t capacity_;
+  // Returns the least recently used item whose value satisfies the predicate, or null.
+  template <class Predicate>
+  Item* oldest(Predicate matches) {
+    for (auto item = items_.rbegin(); item != items_.rend(); ++item)
+      if (matches(item->value)) return &*item;
+    return nullptr;
+  }
+
+ private:
+  const std::size_t capacity_ = SIZE_MAX;
+  const Limit limit_ = {};
   // The most recently used one is first.
   std::list<Item> items_;
   // The keys point into the items.
-  std::unordered_map<std::string_view, typename std::list<Item>::iterator> index_;
+  Index<std::string_view, typename std::list<Item>::iterator> index_;
 };
 
-}  // namespace goakt::cluster
+}  // namespace goakt

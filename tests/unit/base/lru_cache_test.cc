@@ -4,12 +4,12 @@
 
 #include <string>
 
-namespace name_cache_test {
+namespace lru_cache_test {
 
-using namespace goakt::cluster;
+using namespace goakt;
 
 TEST_CASE("a full cache keeps the names that are used") {
-  NameCache<std::string> cache(1'000);
+  LruCache<std::string> cache(1'000, Limit::name_cache);
   cache.insert("used", "node");
   for (int i = 0; i < 10'000; ++i) {
     cache.insert(std::to_string(i), {});
@@ -24,7 +24,7 @@ TEST_CASE("a full cache keeps the names that are used") {
 }
 
 TEST_CASE("a cache keeps as many names as its capacity says") {
-  NameCache<int> cache(1'000);
+  LruCache<int> cache(1'000, Limit::name_cache);
   for (int i = 0; i < 1'000; ++i) cache.insert(std::to_string(i), i);
   cache.insert("7", 7);
   int found = 0;
@@ -33,4 +33,15 @@ TEST_CASE("a cache keeps as many names as its capacity says") {
   CHECK(found == 2'000);
 }
 
-}  // namespace name_cache_test
+TEST_CASE("find renews an item of a cache, and peek does not") {
+  LruCache<int> cache;
+  CHECK(cache.oldest() == nullptr);
+  for (const int i : {1, 2, 3}) cache.insert(std::to_string(i), i);
+  CHECK(*cache.peek("1") == 1);
+  CHECK(cache.oldest()->key == "1");
+  CHECK(*cache.find("1") == 1);
+  CHECK(cache.oldest()->key == "2");
+  CHECK(cache.oldest([](int value) { return value != 2; })->key == "3");
+}
+
+}  // namespace lru_cache_test

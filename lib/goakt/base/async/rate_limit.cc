@@ -1,7 +1,5 @@
 #include "goakt/base/async/rate_limit.h"
 
-#include "goakt/base/limits.h"
-
 #include <algorithm>
 #include <chrono>
 
@@ -16,33 +14,21 @@ Duration RateLimit::refill(Bucket& bucket, double rate, TimePoint now) const {
   return std::chrono::duration_cast<Duration>(std::chrono::duration<double>((1 - left) / rate));
 }
 
-void RateLimit::forget_oldest() {
-  by_caller_.erase(entries_.front().caller);
-  entries_.pop_front();
-}
-
 RateLimit::Entry& RateLimit::entry_of(std::string_view caller, TimePoint now) {
-  if (const auto found = by_caller_.find(caller); found != by_caller_.end()) {
-    entries_.splice(entries_.end(), entries_, found->second);
-    return entries_.back();
-  }
+  if (Entry* const known = callers_.find(caller)) return *known;
   // After the time of a burst, the buckets of a caller are as full as new ones, unless it had a
   // debt.
-  while (!entries_.empty() && now - entries_.front().all.at >= burst_) {
-    Bucket& oldest = entries_.front().all;
-    if (oldest.left >= 0) {
-      forget_oldest();
+  while (auto* const oldest = callers_.oldest()) {
+    Bucket& bucket = oldest->value.all;
+    if (now - bucket.at < burst_) break;
+    if (bucket.left >= 0) {
+      callers_.erase(oldest->key);
       break;
     }
-    refill(oldest, rate_, now);
-    entries_.splice(entries_.end(), entries_, entries_.begin());
+    refill(bucket, rate_, now);
+    callers_.find(oldest->key);  // The order must remain that of the last updates.
   }
-  if (at_limit(Limit::limited_callers, entries_.size() >= kCallers)) forget_oldest();
-  const auto added = entries_.insert(
-      entries_.end(),
-      Entry{std::string(caller), {burst_.count() * rate_, now}, {burst_.count() * writes_, now}});
-  by_caller_.emplace(added->caller, added);
-  return *added;
+  return callers_.insert(caller, {{burst_.count() * rate_, now}, {burst_.count() * writes_, now}});
 }
 
 void RateLimit::set_rates(double rate, double writes) {

@@ -2,14 +2,13 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
+#include "goakt/base/lru_cache.h"
 #include "goakt/base/mutex.h"
 
 #include <atomic>
 #include <chrono>
 #include <cstddef>
-#include <list>
 #include <map>
-#include <string>
 #include <string_view>
 
 namespace goakt {
@@ -40,12 +39,9 @@ class GOAKT_INTERNAL_API RateLimit {
   };
 
   struct Entry {
-    std::string caller;
     Bucket all;
     Bucket writes;
   };
-
-  using Entries = std::list<Entry>;
 
   // Beyond this number the caller with the oldest request is forgotten. Memory must stay bounded,
   // because a client can use many addresses.
@@ -53,7 +49,6 @@ class GOAKT_INTERNAL_API RateLimit {
 
   // Returns the time until the bucket has a token.
   Duration refill(Bucket& bucket, double rate, TimePoint now) const;
-  void forget_oldest() GOAKT_REQUIRES(mutex_);
   Entry& entry_of(std::string_view caller, TimePoint now) GOAKT_REQUIRES(mutex_);
 
   std::atomic<double> rate_;  // changes only under the mutex
@@ -61,8 +56,7 @@ class GOAKT_INTERNAL_API RateLimit {
   const std::chrono::duration<double> burst_;
   const Clock& clock_;
   Mutex mutex_;
-  Entries entries_ GOAKT_GUARDED_BY(mutex_);  // in the order of their last updates
-  std::map<std::string_view, Entries::iterator> by_caller_ GOAKT_GUARDED_BY(mutex_);
+  LruCache<Entry, std::map> callers_ GOAKT_GUARDED_BY(mutex_){kCallers, Limit::limited_callers};
 };
 
 }  // namespace goakt

@@ -1,13 +1,13 @@
 #include "goakt/cluster/datacenter/actor_finder.h"
 
 #include "goakt/base/errors.h"
+#include "goakt/base/lru_cache.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/names.h"
 #include "goakt/cluster/datacenter/core/silent_datacenters.h"
 #include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/cluster/datacenter/endpoint_search.h"
 #include "goakt/cluster/datacenter/selection.h"
-#include "goakt/base/lru_cache.h"
 
 #include <chrono>
 #include <cstddef>
@@ -154,7 +154,7 @@ class ActorFinder final : public cluster::OtherClusters,
   const std::weak_ptr<remote::Client> client_;
   const Duration timeout_;
   Mutex mutex_;
-  cluster::NameCache<FoundElsewhere> cache_ GOAKT_GUARDED_BY(mutex_){kCachedNames};
+  LruCache<FoundElsewhere> cache_ GOAKT_GUARDED_BY(mutex_){kCachedNames, Limit::name_cache};
   SilentDatacenters silent_ GOAKT_GUARDED_BY(mutex_);
 };
 

@@ -3,8 +3,8 @@
 #include "goakt/actor/message/remote_actor.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
-#include "goakt/base/mutex.h"
 #include "goakt/base/lru_cache.h"
+#include "goakt/base/mutex.h"
 
 #include <atomic>
 #include <cstddef>
@@ -46,10 +46,10 @@ class GOAKT_INTERNAL_API AddressCache {
 
  private:
   struct alignas(64) Shard {
-    explicit Shard(std::size_t capacity) : entries(capacity) {}
+    explicit Shard(std::size_t capacity) : entries(capacity, Limit::name_cache) {}
 
     Mutex mutex;
-    NameCache<Entry> entries GOAKT_GUARDED_BY(mutex);
+    LruCache<Entry> entries GOAKT_GUARDED_BY(mutex);
   };
 
   Shard& shard_of(std::string_view name);

@@ -34,19 +34,14 @@ bool is_final(const Response& response) {
 
 }  // namespace
 
-void IdempotencyStore::erase(List::iterator entry) {
-  bytes_ -= entry->response.body.size();
-  by_key_.erase(entry->key);
-  entries_.erase(entry);
-}
-
 void IdempotencyStore::shrink(TimePoint now) {
-  for (auto it = entries_.begin(); it != entries_.end();) {
-    const auto entry = it++;
+  const auto has_ended = [](const Entry& entry) { return !entry.running; };
+  while (const auto* const oldest = entries_.oldest(has_ended)) {
     const bool full =
         at_limit(Limit::idempotent_responses, entries_.size() > kEntries || bytes_ > kBytes);
-    if (entry->at + kKept > now && !full) return;
-    if (!entry->running) erase(entry);
+    if (oldest->value.at + kKept > now && !full) return;
+    bytes_ -= oldest->value.response.body.size();
+    entries_.erase(oldest->key);
   }
 }
 
@@ -66,13 +61,13 @@ Response IdempotencyStore::respond(const Request& request, const std::function<R
   std::string full_key = request.caller + '\n' + request.path + '\n';
   full_key += key;
   std::string hash = sha256(request.body);
-  List::iterator mine;
+  Entry* mine = nullptr;  // shrink() leaves it alone while it is running
   {
     MutexLock lock(mutex_);
     const TimePoint now = clock_.now();
     shrink(now);
-    if (const auto it = by_key_.find(full_key); it != by_key_.end()) {
-      const Entry& entry = *it->second;
+    if (const Entry* const known = entries_.peek(full_key)) {
+      const Entry& entry = *known;
       if (entry.body_hash != hash) {
         return ProblemDetails(Problem::idempotency_mismatch,
                               "this Idempotency-Key was used with another body")
@@ -94,8 +89,7 @@ Response IdempotencyStore::respond(const Request& request, const std::function<R
                  "not have been executed before")
           .to_response(request);
     }
-    mine = entries_.insert(entries_.end(), {full_key, std::move(hash), now, true, {}});
-    by_key_.emplace(std::move(full_key), mine);
+    mine = &entries_.insert(full_key, {std::move(hash), now, true, {}});
   }
   Response response = run();
   MutexLock lock(mutex_);
@@ -105,7 +99,7 @@ Response IdempotencyStore::respond(const Request& request, const std::function<R
     bytes_ += response.body.size();
     shrink(clock_.now());
   } else {
-    erase(mine);
+    entries_.erase(full_key);
   }
   return response;
 }

@@ -1,11 +1,11 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/lru_cache.h"
 #include "goakt/base/mutex.h"
 #include "goakt/server/admin/rest.h"
 
 #include <functional>
-#include <list>
 #include <map>
 #include <string>
 
@@ -32,24 +32,20 @@ class IdempotencyStore {
 
  private:
   struct Entry {
-    std::string key;
     std::string body_hash;
     TimePoint at{};
     bool running = true;
     Response response;
   };
 
-  using List = std::list<Entry>;
-
-  void erase(List::iterator entry) GOAKT_REQUIRES(mutex_);
   // Removes expired entries and those beyond the limits.
   void shrink(TimePoint now) GOAKT_REQUIRES(mutex_);
 
   const Clock& clock_;
   const TimePoint begin_;
   Mutex mutex_;
-  List entries_ GOAKT_GUARDED_BY(mutex_);  // oldest first
-  std::map<std::string, List::iterator, std::less<>> by_key_ GOAKT_GUARDED_BY(mutex_);
+  // A replay does not count as a use, so that the entries stay in the order of their expiry.
+  LruCache<Entry, std::map> entries_ GOAKT_GUARDED_BY(mutex_);
   std::size_t bytes_ GOAKT_GUARDED_BY(mutex_) = 0;
 };
 

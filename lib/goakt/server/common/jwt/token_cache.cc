@@ -3,45 +3,42 @@
 #include "goakt/base/limits.h"
 #include "goakt/server/common/auth/tokens.h"
 
-#include <utility>
-
 namespace goakt::server {
 
-std::size_t TokenCache::Entry::bytes() const {
+namespace {
+
+std::size_t cached_bytes(const Credential& credential) {
   constexpr std::size_t kOverhead = 384;
   return kOverhead + credential.identity.encode().size();
 }
 
+}  // namespace
+
 std::optional<Credential> TokenCache::find(std::string_view token) {
   const std::string hash = sha256(token);
   MutexLock lock(mutex_);
-  const auto found = by_hash_.find(hash);
-  if (found == by_hash_.end()) return std::nullopt;
-  const auto entry = found->second;
-  if (!entry->credential.validity.holds()) {
-    erase(entry);
-    return std::nullopt;
-  }
-  entries_.splice(entries_.end(), entries_, entry);
-  return entry->credential;
+  const Credential* const credential = by_hash_.find(hash);
+  if (credential == nullptr) return std::nullopt;
+  if (credential->validity.holds()) return *credential;
+  erase(hash, *credential);
+  return std::nullopt;
 }
 
 void TokenCache::add(std::string_view token, const Credential& credential) {
-  std::string hash = sha256(token);
+  const std::string hash = sha256(token);
   MutexLock lock(mutex_);
-  if (by_hash_.contains(hash)) return;
-  const auto added = entries_.insert(entries_.end(), Entry{std::move(hash), credential});
-  by_hash_.emplace(added->hash, added);
-  bytes_ += added->bytes();
-  while (!entries_.empty() && (!entries_.front().credential.validity.holds() ||
-                               at_limit(Limit::verified_tokens, bytes_ > kMaxBytes)))
-    erase(entries_.begin());
+  if (by_hash_.peek(hash) != nullptr) return;
+  bytes_ += cached_bytes(by_hash_.insert(hash, credential));
+  while (const auto* const oldest = by_hash_.oldest()) {
+    if (oldest->value.validity.holds() && !at_limit(Limit::verified_tokens, bytes_ > kMaxBytes))
+      break;
+    erase(oldest->key, oldest->value);
+  }
 }
 
-void TokenCache::erase(Entries::iterator entry) {
-  bytes_ -= entry->bytes();
-  by_hash_.erase(entry->hash);
-  entries_.erase(entry);
+void TokenCache::erase(std::string_view hash, const Credential& credential) {
+  bytes_ -= cached_bytes(credential);
+  by_hash_.erase(hash);
 }
 
 }  // namespace goakt::server

@@ -1,11 +1,10 @@
 #pragma once
 
+#include "goakt/base/lru_cache.h"
 #include "goakt/base/mutex.h"
 #include "goakt/server/common/auth/credential.h"
 
 #include <cstddef>
-#include <list>
-#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -24,20 +23,10 @@ class TokenCache {
   void add(std::string_view token, const Credential& credential);
 
  private:
-  struct Entry {
-    std::string hash;
-    Credential credential;
-
-    std::size_t bytes() const;
-  };
-
-  using Entries = std::list<Entry>;
-
-  void erase(Entries::iterator entry) GOAKT_REQUIRES(mutex_);
+  void erase(std::string_view hash, const Credential& credential) GOAKT_REQUIRES(mutex_);
 
   Mutex mutex_;
-  Entries entries_ GOAKT_GUARDED_BY(mutex_);  // in the order of their last uses
-  std::map<std::string_view, Entries::iterator> by_hash_ GOAKT_GUARDED_BY(mutex_);
+  LruCache<Credential> by_hash_ GOAKT_GUARDED_BY(mutex_);
   std::size_t bytes_ GOAKT_GUARDED_BY(mutex_) = 0;
 };
 
