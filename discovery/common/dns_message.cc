@@ -1,5 +1,7 @@
 #include "discovery/common/dns_message.h"
 
+#include "goakt/base/big_endian.h"
+
 #include <algorithm>
 #include <arpa/inet.h>
 #include <arpa/nameser.h>
@@ -21,8 +23,7 @@ const unsigned char* bytes_of(std::string_view text) {
 }
 
 void append_16(std::string& out, std::size_t value) {
-  out.push_back(static_cast<char>(value >> 8 & 0xff));
-  out.push_back(static_cast<char>(value & 0xff));
+  append_big_endian(out, static_cast<std::uint16_t>(value));
 }
 
 // Appends nothing if the name is invalid.
@@ -113,7 +114,7 @@ bool decode_data(const ns_msg& message, const ns_rr& raw, DnsRecord& record) {
       return true;
     case DnsType::srv:
       if (size < 7) return false;
-      record.port = static_cast<std::uint16_t>(data[4] << 8 | data[5]);
+      record.port = load_big_endian<std::uint16_t>(reinterpret_cast<const char*>(data) + 4);
       return decode_name(message, data + 6, record.target);
     case DnsType::ptr:
       return size > 0 && decode_name(message, data, record.target);

@@ -3,9 +3,11 @@
 #include <bit>
 #include <cstdint>
 #include <cstring>
+#include <string>
+#include <string_view>
 
 // Reads and writes numbers in network byte order, at any alignment.
-namespace goakt::wire {
+namespace goakt {
 
 template <class T>
 T load_big_endian(const char* from) noexcept {
@@ -30,9 +32,24 @@ char* store_big_endian(char* to, T value) noexcept {
   return to + sizeof value;
 }
 
+// The width is that of T.
+template <class T>
+void append_big_endian(std::string& out, T value) {
+  char bytes[sizeof value];
+  store_big_endian(bytes, value);
+  out.append(bytes, sizeof bytes);
+}
+
+// Reads an unsigned number whose width, of up to eight bytes, is known only at run time.
+inline std::uint64_t read_big_endian(std::string_view bytes) noexcept {
+  std::uint64_t value = 0;
+  for (const char byte : bytes) value = value << 8 | static_cast<unsigned char>(byte);
+  return value;
+}
+
 inline char* store_bytes(char* to, const char* from, std::size_t count) noexcept {
   if (count != 0) std::memcpy(to, from, count);
   return to + count;
 }
 
-}  // namespace goakt::wire
+}  // namespace goakt

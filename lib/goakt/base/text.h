@@ -25,6 +25,10 @@ GOAKT_API std::string nearest(const std::string& word, const std::vector<std::st
 GOAKT_API std::string base64_encode(std::string_view bytes);
 GOAKT_API std::optional<std::string> base64_decode(std::string_view text);
 
+// Base64 with the alphabet for URLs and without padding, as in JSON Web Tokens.
+GOAKT_API std::string base64url_encode(std::string_view bytes);
+GOAKT_API std::optional<std::string> base64url_decode(std::string_view text);
+
 // Encodes bytes as lower-case hexadecimal. The decoder accepts both cases, and returns nothing if
 // the text is invalid.
 GOAKT_API std::string hex_encode(std::string_view bytes);

@@ -148,7 +148,7 @@ class RawPeer final : duplex::Receiver {
   std::string read() const {
     const std::string header = socket_.read(duplex::kHeaderSize);
     if (header.size() < duplex::kHeaderSize) return {};
-    return header + socket_.read(wire::load_big_endian<std::uint32_t>(header.data() + 4));
+    return header + socket_.read(load_big_endian<std::uint32_t>(header.data() + 4));
   }
 
   void on_message(const duplex::Message& message, std::size_t) override {

@@ -52,7 +52,7 @@ TEST_CASE("tells to a slow node fail by back-pressure, and all accepted ones arr
         for (std::string rest = std::exchange(begun, {});;) {
           // The bytes read so far may contain more than one frame.
           if (rest.size() > sizeof(std::uint32_t)) {
-            const std::size_t length = wire::load_big_endian<std::uint32_t>(rest.data());
+            const std::size_t length = load_big_endian<std::uint32_t>(rest.data());
             if (rest.size() > length) begun = rest.substr(length), rest.resize(length);
           }
           const std::string frame = read_frame(peer, std::move(rest));

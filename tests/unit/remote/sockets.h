@@ -1,12 +1,12 @@
 #pragma once
 
 #include "goakt/actor/ports/remote.h"
+#include "goakt/base/big_endian.h"
 #include "goakt/net/loop.h"
 #include "goakt/net/reactor.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/server.h"
 #include "goakt/remote/socket_dialer.h"
-#include "goakt/base/big_endian.h"
 #include "goakt/remote/wire/payload.h"
 #include "tests/unit/net/raw_socket.h"
 #include "tests/unit/remote/support.h"
@@ -171,7 +171,7 @@ inline std::string read_frame(const RawSocket& peer, std::string begun = {}) {
   constexpr std::size_t kLength = sizeof(std::uint32_t);
   if (begun.size() < kLength) begun += peer.read(kLength - begun.size());
   if (begun.size() < kLength) return {};
-  const auto length = wire::load_big_endian<std::uint32_t>(begun.data());
+  const auto length = load_big_endian<std::uint32_t>(begun.data());
   if (begun.size() < length) begun += peer.read(length - begun.size());
   return begun.size() == length ? begun : std::string();
 }

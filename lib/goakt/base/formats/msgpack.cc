@@ -1,5 +1,7 @@
 #include "goakt/base/formats/msgpack.h"
 
+#include "goakt/base/big_endian.h"
+
 #include <array>
 #include <limits>
 
@@ -28,8 +30,8 @@ bool Reader::has(std::uint64_t bytes) noexcept {
 
 std::optional<std::uint64_t> Reader::big_endian(std::size_t bytes) noexcept {
   if (!has(bytes)) return std::nullopt;
-  std::uint64_t value = 0;
-  for (; bytes > 0; --bytes) value = value << 8 | static_cast<std::uint8_t>(input_[at_++]);
+  const std::uint64_t value = read_big_endian({input_.data() + at_, bytes});
+  at_ += bytes;
   return value;
 }
 
@@ -137,7 +139,8 @@ bool Reader::skip() noexcept {
 
 void Writer::head(std::uint8_t byte, std::uint64_t value, std::size_t bytes) {
   out_.push_back(static_cast<char>(byte));
-  for (; bytes > 0; --bytes) out_.push_back(static_cast<char>(value >> (8 * (bytes - 1))));
+  char wide[sizeof value];
+  out_.append(store_big_endian(wide, value) - bytes, bytes);
 }
 
 void Writer::nil() {

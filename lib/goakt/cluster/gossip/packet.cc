@@ -1,12 +1,13 @@
 #include "goakt/cluster/gossip/packet.h"
 
-#include "goakt/cluster/gossip/crc.h"
+#include "goakt/base/big_endian.h"
 #include "goakt/cluster/gossip/lzw.h"
 
 #include <algorithm>
 #include <array>
 #include <memory>
 #include <utility>
+#include <zlib.h>
 
 namespace goakt::gossip {
 
@@ -18,9 +19,9 @@ std::uint8_t byte_at(std::string_view bytes, std::size_t at) {
   return static_cast<std::uint8_t>(bytes[at]);
 }
 
-void append_big_endian(std::string& out, std::uint32_t value, int bytes) {
-  for (int shift = 8 * (bytes - 1); shift >= 0; shift -= 8)
-    out.push_back(static_cast<char>(value >> shift));
+std::uint32_t packet_checksum(std::string_view bytes) {
+  return static_cast<std::uint32_t>(
+      ::crc32_z(0, reinterpret_cast<const Bytef*>(bytes.data()), bytes.size()));
 }
 
 std::string compound(const std::string* first, std::size_t count) {
@@ -28,7 +29,7 @@ std::string compound(const std::string* first, std::size_t count) {
   out.push_back(static_cast<char>(Kind::compound));
   out.push_back(static_cast<char>(count));
   for (std::size_t i = 0; i < count; ++i)
-    append_big_endian(out, static_cast<std::uint32_t>(first[i].size()), 2);
+    append_big_endian(out, static_cast<std::uint16_t>(first[i].size()));
   for (std::size_t i = 0; i < count; ++i) out.append(first[i]);
   return out;
 }
@@ -82,7 +83,7 @@ std::string encode_packet(const WireOptions& wire, std::string message, bool wit
       message = std::move(shorter);
   if (with_crc) {
     std::string head(1, static_cast<char>(Kind::crc));
-    append_big_endian(head, crc32(message), 4);
+    append_big_endian(head, packet_checksum(message));
     message.insert(0, head);
   }
   return wire.label.empty() ? message : label_header(wire.label).append(message);
@@ -97,10 +98,9 @@ void PacketReader::open(const WireOptions& wire, std::string_view datagram) {
   if (!inner) return drop(inner.error());
   auto plain = *inner;
   if (plain.size() >= kCrcHead && byte_at(plain, 0) == static_cast<std::uint8_t>(Kind::crc)) {
-    std::uint32_t expected = 0;
-    for (std::size_t i = 1; i < kCrcHead; ++i) expected = expected << 8 | byte_at(plain, i);
+    const auto expected = load_big_endian<std::uint32_t>(plain.data() + 1);
     plain.remove_prefix(kCrcHead);
-    if (crc32(plain) != expected) return drop(DropReason::checksum);
+    if (packet_checksum(plain) != expected) return drop(DropReason::checksum);
   }
   parts_.push_back({plain});
 }
@@ -133,8 +133,7 @@ void PacketReader::split(std::string_view body, std::size_t depth) {
 
   const auto start = parts_.size();
   for (std::size_t i = 0; i < count; ++i) {
-    const std::size_t length =
-        std::size_t{byte_at(lengths, 2 * i)} << 8 | byte_at(lengths, 2 * i + 1);
+    const std::size_t length = load_big_endian<std::uint16_t>(lengths.data() + 2 * i);
     // The parts before a truncated one are valid.
     if (length > body.size()) {
       drop(DropReason::truncated);

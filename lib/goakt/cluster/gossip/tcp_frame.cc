@@ -1,5 +1,7 @@
 #include "goakt/cluster/gossip/tcp_frame.h"
 
+#include "goakt/base/big_endian.h"
+
 #include <openssl/evp.h>
 
 #include <cstddef>
@@ -45,14 +47,13 @@ std::optional<TcpPacket> decode_tcp_packet(std::string_view bytes) {
 
 std::string delimit_tcp_frame(std::string_view frame) {
   std::string out(1, kTcpDelimited);
-  for (const int shift : {24, 16, 8, 0}) out.push_back(static_cast<char>(frame.size() >> shift));
+  append_big_endian(out, static_cast<std::uint32_t>(frame.size()));
   return out.append(frame);
 }
 
 std::optional<std::string_view> take_delimited_frame(std::string_view& bytes) {
   if (bytes.size() < kDelimitedHead || bytes[0] != kTcpDelimited) return std::nullopt;
-  std::size_t size = 0;
-  for (const char byte : bytes.substr(1, 4)) size = size << 8 | static_cast<std::uint8_t>(byte);
+  const std::size_t size = load_big_endian<std::uint32_t>(bytes.data() + 1);
   if (bytes.size() - kDelimitedHead < size) return std::nullopt;
   const auto frame = bytes.substr(kDelimitedHead, size);
   bytes.remove_prefix(kDelimitedHead + size);

@@ -1,5 +1,6 @@
 #include "goakt/durable/query/index_value.h"
 
+#include "goakt/base/big_endian.h"
 #include "goakt/base/formats/timestamp.h"
 #include "goakt/base/text.h"
 #include "goakt/durable/storage/index.h"
@@ -32,7 +33,7 @@ constexpr std::uint64_t kSignBit = std::uint64_t{1} << 63;
 
 std::string unsigned_key(std::uint64_t number) {
   std::string key(kPresentValue);
-  for (int shift = 56; shift >= 0; shift -= 8) key += static_cast<char>(number >> shift);
+  append_big_endian(key, number);
   return key;
 }
 

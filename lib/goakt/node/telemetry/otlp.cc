@@ -1,5 +1,6 @@
 #include "goakt/node/telemetry/otlp.h"
 
+#include "goakt/base/big_endian.h"
 #include "goakt/base/metrics/valid_text.h"
 
 #include <cstdint>
@@ -56,7 +57,7 @@ class Fields {
 
 std::string id_bytes(std::uint64_t id) {
   std::string bytes;
-  for (int shift = 56; shift >= 0; shift -= 8) bytes += static_cast<char>(id >> shift);
+  append_big_endian(bytes, id);
   return bytes;
 }
 

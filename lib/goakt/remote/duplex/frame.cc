@@ -1,7 +1,7 @@
 #include "goakt/remote/duplex/frame.h"
 
-#include "goakt/remote/duplex/internal/cursor.h"
 #include "goakt/base/big_endian.h"
+#include "goakt/remote/duplex/internal/cursor.h"
 
 #include <internal/network.pb.h>
 #include <string>
@@ -22,8 +22,8 @@ Result<std::optional<Frame>> next_frame(std::string_view bytes, std::size_t max_
   const FrameHeader header{.type = static_cast<FrameType>(bytes[1]),
                            .flags = static_cast<std::uint8_t>(bytes[2]),
                            .lane = static_cast<std::uint8_t>(bytes[3]),
-                           .correlation = wire::load_big_endian<std::uint64_t>(&bytes[8])};
-  const std::size_t length = wire::load_big_endian<std::uint32_t>(&bytes[4]);
+                           .correlation = load_big_endian<std::uint64_t>(&bytes[8])};
+  const std::size_t length = load_big_endian<std::uint32_t>(&bytes[4]);
   if (bytes[0] != kVersion) return malformed("unsupported protocol version");
   if (header.type < FrameType::hello || header.type > FrameType::pong)
     return malformed("unknown frame type");
@@ -43,8 +43,8 @@ void write_header(char* to, const FrameHeader& header, std::size_t body_size) no
   *to++ = static_cast<char>(header.type);
   *to++ = static_cast<char>(header.flags);
   *to++ = static_cast<char>(header.lane);
-  to = wire::store_big_endian(to, static_cast<std::uint32_t>(body_size));
-  wire::store_big_endian(to, header.correlation);
+  to = store_big_endian(to, static_cast<std::uint32_t>(body_size));
+  store_big_endian(to, header.correlation);
 }
 
 void append_frame(wire::Buffer& out, const FrameHeader& header, std::string_view body) {

@@ -79,7 +79,7 @@ void append_head(wire::Buffer& head, const Message& message, std::uint8_t lane,
   *head.extend(1) = static_cast<char>(message.serializer);
   if (!message.metadata.empty()) {
     header.flags |= kHasMetadata;
-    wire::store_big_endian(head.extend(4), static_cast<std::uint32_t>(message.metadata.size()));
+    store_big_endian(head.extend(4), static_cast<std::uint32_t>(message.metadata.size()));
     head.append(message.metadata);
   }
   write_header(head.data() + start, header,

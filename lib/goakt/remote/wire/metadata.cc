@@ -1,8 +1,8 @@
 #include "goakt/remote/wire/metadata.h"
 
 #include "goakt/actor/message/context.h"
-#include "goakt/base/text.h"
 #include "goakt/base/big_endian.h"
+#include "goakt/base/text.h"
 
 #include <algorithm>
 #include <cstdint>

@@ -1,6 +1,6 @@
+#include "goakt/base/big_endian.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/text.h"
-#include "goakt/base/big_endian.h"
 #include "goakt/remote/wire/value.h"
 
 #include <bit>
@@ -12,13 +12,6 @@
 namespace goakt::wire {
 
 namespace {
-
-template <class T>
-void append_number(std::string& out, T number) {
-  char bytes[sizeof(T)];
-  store_big_endian(bytes, number);
-  out.append(bytes, sizeof bytes);
-}
 
 // CBOR's major types.
 constexpr unsigned kNatural = 0, kNegative = 1, kBytes = 2, kText = 3, kList = 4, kMap = 5;
@@ -60,13 +53,13 @@ void ValueWriter::head(unsigned major, std::uint64_t number) {
     out_ += static_cast<char>(number);
   } else if (number <= std::numeric_limits<std::uint16_t>::max()) {
     first(25);
-    append_number(out_, static_cast<std::uint16_t>(number));
+    append_big_endian(out_, static_cast<std::uint16_t>(number));
   } else if (number <= std::numeric_limits<std::uint32_t>::max()) {
     first(26);
-    append_number(out_, static_cast<std::uint32_t>(number));
+    append_big_endian(out_, static_cast<std::uint32_t>(number));
   } else {
     first(27);
-    append_number(out_, number);
+    append_big_endian(out_, number);
   }
 }
 
@@ -119,14 +112,14 @@ void ValueWriter::real(float value) {
   begin_value();
   if (!is_cbor()) return append_real(out_, value);
   out_ += '\xfa';
-  append_number(out_, std::bit_cast<std::uint32_t>(value));
+  append_big_endian(out_, std::bit_cast<std::uint32_t>(value));
 }
 
 void ValueWriter::real(double value) {
   begin_value();
   if (!is_cbor()) return append_real(out_, value);
   out_ += '\xfb';
-  append_number(out_, std::bit_cast<std::uint64_t>(value));
+  append_big_endian(out_, std::bit_cast<std::uint64_t>(value));
 }
 
 // Escapes only what JSON requires, without HTML escapes, like GoAkt's serializer.

@@ -37,11 +37,7 @@ Result<std::string> make_secret() {
   std::string bytes(kSecretBytes, '\0');
   if (::getrandom(bytes.data(), bytes.size(), 0) != static_cast<ssize_t>(bytes.size()))
     return fail(ErrorCode::internal, "the kernel returned no random bytes");
-  std::string secret = "goakt_" + base64_encode(bytes);
-  std::replace(secret.begin(), secret.end(), '+', '-');
-  std::replace(secret.begin(), secret.end(), '/', '_');
-  while (secret.ends_with('=')) secret.pop_back();
-  return secret;
+  return "goakt_" + base64url_encode(bytes);
 }
 
 }  // namespace

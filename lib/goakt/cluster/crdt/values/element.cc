@@ -1,9 +1,9 @@
 #include "goakt/cluster/crdt/values/element.h"
 
 #include "goakt/actor/message/deterministic_bytes.h"
+#include "goakt/base/big_endian.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/base/text.h"
-#include "goakt/base/big_endian.h"
 #include "goakt/remote/wire/payload.h"
 
 #include <google/protobuf/descriptor.h>
@@ -46,10 +46,10 @@ bool write_primitive(wire::ValueWriter& out, const wire::Value& value, std::stri
 
 Element::Element(std::string_view type_name, std::string_view body)
     : frame_(2 * sizeof(std::uint32_t) + type_name.size() + body.size(), '\0') {
-  char* to = wire::store_big_endian(frame_.data(), static_cast<std::uint32_t>(frame_.size()));
-  to = wire::store_big_endian(to, static_cast<std::uint32_t>(type_name.size()));
-  to = wire::store_bytes(to, type_name.data(), type_name.size());
-  wire::store_bytes(to, body.data(), body.size());
+  char* to = store_big_endian(frame_.data(), static_cast<std::uint32_t>(frame_.size()));
+  to = store_big_endian(to, static_cast<std::uint32_t>(type_name.size()));
+  to = store_bytes(to, type_name.data(), type_name.size());
+  store_bytes(to, body.data(), body.size());
 }
 
 Result<Element> Element::parse(std::string_view frame) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/big_endian.h"
 #include "goakt/base/formats/msgpack.h"
 #include "goakt/base/result.h"
 
@@ -10,23 +11,6 @@
 
 // What the data formats of Olric have in common.
 namespace goakt::dmap {
-
-// Numbers in network byte order. sizeof(T) is 1, 2, 4 or 8.
-template <class T>
-void append_big_endian(std::string& out, T value) {
-  char bytes[sizeof(T)];
-  for (std::size_t i = 0; i < sizeof(T); ++i)
-    bytes[i] = static_cast<char>(value >> (8 * (sizeof(T) - 1 - i)) & 0xff);
-  out.append(bytes, sizeof(T));
-}
-
-template <class T>
-T load_big_endian(const char* from) noexcept {
-  T value = 0;
-  for (std::size_t i = 0; i < sizeof(T); ++i)
-    value |= static_cast<T>(static_cast<std::uint8_t>(from[i])) << (8 * (sizeof(T) - 1 - i));
-  return value;
-}
 
 // These append values like Olric's MessagePack library: strings and bytes in the formats of the
 // current specification, and integers in full width. msgpack::Writer uses the old specification and

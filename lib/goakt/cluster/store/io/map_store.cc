@@ -1,6 +1,7 @@
 #include "goakt/cluster/store/io/map_store.h"
 
 #include "goakt/base/async/strand.h"
+#include "goakt/base/big_endian.h"
 #include "goakt/cluster/dmap/entry.h"
 #include "goakt/cluster/dmap/hash.h"
 #include "goakt/cluster/dmap/io/map_service.h"
@@ -260,9 +261,7 @@ void MapStore::list(std::string prefix, Callback<std::vector<StoreEntry>> done) 
 
 void MapStore::scan(StoreScan request, Callback<StorePage> done) {
   std::string omitted;
-  for (const OwnerLabel label : request.omitted)
-    for (int shift = 56; shift >= 0; shift -= 8)
-      omitted += static_cast<char>(label >> shift & 0xff);
+  for (const OwnerLabel label : request.omitted) append_big_endian<std::uint64_t>(omitted, label);
   call({"goaktd.list", kMapName, std::to_string(request.partition), request.prefix, request.after,
         omitted},
        options_.read_timeout,

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/base/result.h"
 #include "goakt/base/big_endian.h"
+#include "goakt/base/result.h"
 #include "goakt/remote/wire/buffer.h"
 
 #include <cstddef>
@@ -51,7 +51,7 @@ class Cursor {
   template <class T>
   T big_endian() noexcept {
     const std::string_view taken = bytes(sizeof(T));
-    return taken.empty() ? T{} : wire::load_big_endian<T>(taken.data());
+    return taken.empty() ? T{} : load_big_endian<T>(taken.data());
   }
 
   std::uint64_t varint() noexcept {

@@ -1,5 +1,6 @@
 #include "goakt/server/admin/resources/cursor.h"
 
+#include "goakt/base/big_endian.h"
 #include "goakt/base/hash.h"
 #include "goakt/base/text.h"
 #include "goakt/node/operations/local_node.h"
@@ -12,14 +13,8 @@ namespace {
 constexpr char kVersion = 1;
 constexpr std::size_t kSize = 1 + 8 + 8 + 8;
 
-void put(std::string& out, std::uint64_t value) {
-  for (int shift = 56; shift >= 0; shift -= 8) out.push_back(static_cast<char>(value >> shift));
-}
-
 std::uint64_t take(std::string_view& in) {
-  std::uint64_t value = 0;
-  for (int i = 0; i < 8; ++i)
-    value = value << 8 | static_cast<unsigned char>(in[static_cast<std::size_t>(i)]);
+  const auto value = load_big_endian<std::uint64_t>(in.data());
   in.remove_prefix(8);
   return value;
 }
@@ -32,21 +27,16 @@ std::int64_t seconds_of(WallTime time) {
 
 std::string Cursor::to_text(std::string_view scope, WallTime now) const {
   std::string bytes(1, kVersion);
-  put(bytes, stable_hash(scope));
-  put(bytes, static_cast<std::uint64_t>(seconds_of(now)));
-  put(bytes, position);
-  std::string text = base64_encode(bytes);
-  for (char& c : text) c = c == '+' ? '-' : c == '/' ? '_' : c;
-  text.erase(text.find_last_not_of('=') + 1);
-  return text;
+  append_big_endian(bytes, stable_hash(scope));
+  append_big_endian(bytes, static_cast<std::uint64_t>(seconds_of(now)));
+  append_big_endian<std::uint64_t>(bytes, position);
+  return base64url_encode(bytes);
 }
 
 tl::expected<Cursor, ProblemDetails> Cursor::parse(std::string_view text, std::string_view scope,
                                                    WallTime now) {
   if (text.empty()) return Cursor();
-  std::string usual(text);
-  for (char& c : usual) c = c == '-' ? '+' : c == '_' ? '/' : c;
-  const auto bytes = base64_decode(usual);
+  const auto bytes = base64url_decode(text);
   if (text.size() > 64 || !bytes || bytes->size() != kSize || bytes->front() != kVersion)
     return problem(Problem::invalid_argument,
                    "page must be the value of next in an earlier response");

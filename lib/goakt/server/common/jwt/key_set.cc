@@ -40,22 +40,6 @@ constexpr JwsAlgorithm kJwsAlgorithms[] = {
 
 constexpr std::size_t kMinModulusBytes = 2048 / 8;
 
-std::optional<std::string> base64url_decode(std::string_view text) {
-  if (text.find_first_of("+/=") != std::string_view::npos) return std::nullopt;
-  std::string standard(text);
-  std::ranges::replace(standard, '-', '+');
-  std::ranges::replace(standard, '_', '/');
-  return base64_decode(standard);
-}
-
-std::string base64url_encode(std::string_view bytes) {
-  std::string text = base64_encode(bytes);
-  std::ranges::replace(text, '+', '-');
-  std::ranges::replace(text, '/', '_');
-  std::erase(text, '=');
-  return text;
-}
-
 // Returns the bytes of a member of a key, or none if it is invalid. Some issuers pad them.
 std::string bytes_in_jwk(const Json& jwk, std::string_view member) {
   const std::string text = jwk.text(member);

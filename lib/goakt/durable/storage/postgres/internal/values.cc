@@ -1,5 +1,6 @@
 #include "goakt/durable/storage/postgres/internal/values.h"
 
+#include "goakt/base/big_endian.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/text.h"
 
@@ -16,17 +17,6 @@ constexpr char kLowEscape = 1;
 constexpr char kHighEscape = 127;
 constexpr std::size_t kArrayHeaderSize = 20;
 
-void append_big_endian(std::string& out, std::uint64_t value, int bytes) {
-  for (int shift = 8 * (bytes - 1); shift >= 0; shift -= 8)
-    out += static_cast<char>(value >> shift);
-}
-
-std::uint64_t read_big_endian(std::string_view bytes) {
-  std::uint64_t value = 0;
-  for (const char byte : bytes) value = value << 8 | static_cast<unsigned char>(byte);
-  return value;
-}
-
 Type array_of(Type element) {
   return element == Type::bytea    ? Type::bytea_array
          : element == Type::text   ? Type::text_array
@@ -42,7 +32,7 @@ Parameter boolean(bool value) {
 
 Parameter bigint(std::int64_t value) {
   Parameter parameter{Type::bigint, {}};
-  append_big_endian(parameter.bytes, static_cast<std::uint64_t>(value), 8);
+  append_big_endian(parameter.bytes, value);
   return parameter;
 }
 
@@ -63,8 +53,8 @@ Parameter text(std::string_view value) {
 
 Parameter uuid(Uuid value) {
   Parameter parameter{Type::uuid, {}};
-  append_big_endian(parameter.bytes, value.high(), 8);
-  append_big_endian(parameter.bytes, value.low(), 8);
+  append_big_endian(parameter.bytes, value.high());
+  append_big_endian(parameter.bytes, value.low());
   return parameter;
 }
 
@@ -72,20 +62,20 @@ Array::Array(Type element) : element_(element), bytes_(kArrayHeaderSize, '\0') {
 
 void Array::add_bytes(std::string_view bytes) {
   ++size_;
-  append_big_endian(bytes_, bytes.size(), 4);
+  append_big_endian(bytes_, static_cast<std::uint32_t>(bytes.size()));
   bytes_ += bytes;
 }
 
 void Array::add_null() {
   ++size_;
-  append_big_endian(bytes_, 0xffffffff, 4);
+  append_big_endian(bytes_, std::int32_t{-1});
 }
 
 Parameter Array::finish() && {
   std::string header;
   // Dimensions, flags, the type of the elements, their number, and the index of the first.
   for (const std::uint32_t field : {1U, 0U, static_cast<unsigned>(element_), size_, 1U})
-    append_big_endian(header, field, 4);
+    append_big_endian(header, field);
   header.copy(bytes_.data(), kArrayHeaderSize);
   return {array_of(element_), std::move(bytes_)};
 }
