@@ -173,6 +173,12 @@ Json Json::object() {
   return std::initializer_list<Entry>{};
 }
 
+Json Json::object(std::vector<Member> members) {
+  Json json;
+  json.value_ = std::move(members);
+  return json;
+}
+
 Json Json::array() {
   return std::vector<Json>();
 }

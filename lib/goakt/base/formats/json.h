@@ -56,6 +56,8 @@ class GOAKT_INTERNAL_API Json {
 
   static Json object();
   static Json array();
+  // Builds a large object in linear time, unlike set(). The keys must be unique.
+  static Json object(std::vector<Member> members);
 
   // Error: invalid_argument with the position of the mistake, or if the text is nested more than
   // 500 levels deep.

@@ -1,6 +1,7 @@
 #include "goakt/base/logging/log_format.h"
 
 #include "goakt/base/checked_time.h"
+#include "goakt/base/formats/json_string.h"
 #include "goakt/base/text.h"
 
 #include <algorithm>
@@ -34,35 +35,6 @@ Moment moment_of(WallTime time) {
 std::string_view file_name(const std::source_location& where) {
   const std::string_view path = where.file_name();
   return path.substr(path.rfind('/') + 1);  // Without a slash, npos + 1 is 0.
-}
-
-// Appends a text with the escape sequences of JSON, without quotes.
-void append_escaped(std::string_view text, std::string& out) {
-  while (!text.empty()) {
-    const auto length = utf8_length(text);
-    const char c = text.front();
-    if (length == 0)
-      out += "\\ufffd";
-    else if (c == '"' || c == '\\')
-      (out += '\\') += c;
-    else if (c == '\n')
-      out += "\\n";
-    else if (c == '\r')
-      out += "\\r";
-    else if (c == '\t')
-      out += "\\t";
-    else if (static_cast<unsigned char>(c) < 0x20 || c == 0x7f)
-      fmt::format_to(std::back_inserter(out), "\\u{:04x}", static_cast<unsigned>(c));
-    else
-      out += text.substr(0, length);
-    text.remove_prefix(std::max<std::size_t>(1, length));
-  }
-}
-
-void append_quoted(std::string_view text, std::string& out) {
-  out += '"';
-  append_escaped(text, out);
-  out += '"';
 }
 
 bool needs_quotes(std::string_view text) {
@@ -102,7 +74,7 @@ void append_text_value(const LogValue& value, std::string& out) {
   switch (value.kind()) {
     case Kind::text:
       if (needs_quotes(value.text()))
-        append_quoted(value.text(), out);
+        append_json_string(out, value.text(), JsonEscapes::printable);
       else
         out += value.text();
       break;
@@ -126,11 +98,11 @@ void append_text_value(const LogValue& value, std::string& out) {
 
 void append_json_field(const LogField& field, std::string& out) {
   out += ",\"";
-  append_escaped(field.key, out);
+  append_json_escaped(out, field.key, JsonEscapes::printable);
   switch (field.value.kind()) {
     case Kind::text:
       out += "\":";
-      append_quoted(field.value.text(), out);
+      append_json_string(out, field.value.text(), JsonEscapes::printable);
       return;
     case Kind::duration:  // The key gets the suffix "Ms", the value is a number.
       fmt::format_to(std::back_inserter(out), "Ms\":{}",
@@ -204,13 +176,13 @@ void format_text(const LogRecord& record, std::string& out) {
                  date.tm_sec, microseconds / 1000, padded(record.level));
   if (!record.logger.empty()) (out += ' ') += record.logger;
   out += "  ";
-  append_escaped(record.message, out);
+  append_json_escaped(out, record.message, JsonEscapes::printable);
   char separator = ' ';
   const auto append = [&](std::string_view key, const LogValue& value) {
     // Two spaces before the first field.
     if (std::exchange(separator, '\0') != '\0') out += ' ';
     out += ' ';
-    append_escaped(key, out);
+    append_json_escaped(out, key, JsonEscapes::printable);
     out += '=';
     append_text_value(value, out);
   };
@@ -230,7 +202,7 @@ void format_json(const LogRecord& record, std::string& out) {
     fmt::format_to(std::back_inserter(out), R"(,"caller":"{}:{}")", file_name(record.where),
                    record.where.line());
   out += ",\"msg\":";
-  append_quoted(record.message, out);
+  append_json_string(out, record.message, JsonEscapes::printable);
   append_json_fields(record, out);
   if (record.suppressed != 0) append_json_field({"suppressed", record.suppressed}, out);
   out += '}';

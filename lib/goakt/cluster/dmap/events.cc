@@ -1,26 +1,12 @@
 #include "goakt/cluster/dmap/events.h"
 
-#include "goakt/base/text.h"
+#include "goakt/base/formats/json_string.h"
 
 #include <algorithm>
 
 namespace goakt::dmap {
 
 namespace {
-
-// Appends a JSON string. Like Go's encoder, it also escapes characters that are special in HTML.
-void append_json_string(std::string& out, std::string_view text) {
-  out += '"';
-  for (const char c : text) {
-    if (c == '"' || c == '\\')
-      out.append({'\\', c});
-    else if (static_cast<unsigned char>(c) < 0x20 || c == '<' || c == '>' || c == '&')
-      out += "\\u00" + hex_encode({&c, 1});
-    else
-      out += c;
-  }
-  out += '"';
-}
 
 class EventWriter {
  public:
@@ -32,7 +18,7 @@ class EventWriter {
 
   EventWriter& text(std::string_view key, std::string_view value) {
     name(key);
-    append_json_string(json_, value);
+    append_json_string(json_, value, JsonEscapes::html);
     return *this;
   }
 
@@ -54,7 +40,7 @@ class EventWriter {
     json_ += '[';
     for (const MemberRecord& member : all) {
       if (json_.back() != '[') json_ += ',';
-      append_json_string(json_, member.name);
+      append_json_string(json_, member.name, JsonEscapes::html);
     }
     json_ += ']';
     return *this;
@@ -65,7 +51,7 @@ class EventWriter {
  private:
   void name(std::string_view key) {
     json_ += json_.empty() ? '{' : ',';
-    append_json_string(json_, key);
+    append_json_string(json_, key, JsonEscapes::html);
     json_ += ':';
   }
 

@@ -1,9 +1,7 @@
 #include "goakt/cluster/members/links.h"
 
+#include "goakt/base/formats/json_struct.h"
 #include "goakt/base/host_port.h"
-#include "goakt/cluster/members/integer_json.h"
-
-#include <nlohmann/json.hpp>
 
 #include <algorithm>
 #include <cstddef>
@@ -13,12 +11,40 @@
 
 namespace goakt::cluster {
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(LinkNode, id, birthdate, host, gossip_port, map_port,
-                                   remoting_port)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(BrokenLink, from, to, service, port)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(LinkReport, node, round, broken, age_ms)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(LinkMessage, kind, sender, round, isolation, reports, broken,
-                                   has_started, has_go_members, members)
+static void json_fields(json_struct::Is<LinkNode> auto& node, auto field) {
+  field("id", node.id);
+  field("birthdate", node.birthdate);
+  field("host", node.host);
+  field("gossip_port", node.gossip_port);
+  field("map_port", node.map_port);
+  field("remoting_port", node.remoting_port);
+}
+
+static void json_fields(json_struct::Is<BrokenLink> auto& link, auto field) {
+  field("from", link.from);
+  field("to", link.to);
+  field("service", link.service);
+  field("port", link.port);
+}
+
+static void json_fields(json_struct::Is<LinkReport> auto& report, auto field) {
+  field("node", report.node);
+  field("round", report.round);
+  field("broken", report.broken);
+  field("age_ms", report.age_ms);
+}
+
+static void json_fields(json_struct::Is<LinkMessage> auto& message, auto field) {
+  field("kind", message.kind);
+  field("sender", message.sender);
+  field("round", message.round);
+  field("isolation", message.isolation);
+  field("reports", message.reports);
+  field("broken", message.broken);
+  field("has_started", message.has_started);
+  field("has_go_members", message.has_go_members);
+  field("members", message.members);
+}
 
 namespace {
 
@@ -68,16 +94,12 @@ std::vector<std::string> choose_isolated(const std::vector<LinkNode>& nodes,
 }
 
 std::string LinkMessage::encode() const {
-  return nlohmann::json(*this).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return json_struct::write(*this).dump();
 }
 
 std::optional<LinkMessage> LinkMessage::decode(std::string_view bytes) {
   if (bytes.size() > kMaxLinkMessage) return std::nullopt;
-  try {
-    return parse_integer_json(bytes).get<LinkMessage>();
-  } catch (const nlohmann::json::exception&) {
-    return std::nullopt;
-  }
+  return json_struct::parse<LinkMessage>(bytes, json_struct::MissingKeys::are_errors);
 }
 
 }  // namespace goakt::cluster

@@ -1,6 +1,7 @@
 #include "goakt/cluster/members/node_meta.h"
 
 #include "goakt/base/formats/json.h"
+#include "goakt/base/formats/json_string.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 
@@ -11,18 +12,10 @@ namespace goakt::cluster {
 
 namespace {
 
-// Quotes a string like Go's JSON encoder, which also escapes characters that are special in HTML
-// and JavaScript.
 std::string quoted(const std::string& text) {
-  std::string raw = Json(text).dump();
-  for (const auto& [what, escaped] :
-       {std::pair{"<", "\\u003c"}, std::pair{">", "\\u003e"}, std::pair{"&", "\\u0026"},
-        std::pair{"\xe2\x80\xa8", "\\u2028"}, std::pair{"\xe2\x80\xa9", "\\u2029"}}) {
-    const std::string_view wanted(what);
-    for (std::size_t at = 0; (at = raw.find(wanted, at)) != std::string::npos; at += 6)
-      raw.replace(at, wanted.size(), escaped);
-  }
-  return raw;
+  std::string json;
+  append_json_string(json, text, JsonEscapes::html);
+  return json;
 }
 
 std::string text_of(const Json& json, const char* key) {

@@ -1,97 +1,161 @@
-#include "goakt/cluster/members/integer_json.h"
+#include "goakt/base/formats/json_struct.h"
 #include "goakt/cluster/members/member_status.h"
 #include "goakt/cluster/placement/journal_entry.h"
 #include "goakt/cluster/placement/move_progress.h"
 #include "goakt/cluster/placement/placement_rules.h"
 
-#include <nlohmann/json.hpp>
-
 #include <algorithm>
+#include <array>
 
-// The JSON forms of the values of placement, in one file because the library compiles slowly. The
-// names of the members are the keys, which nodes of other versions read: do not rename them.
-// Unknown keys are ignored, and missing ones have their defaults.
+// The JSON forms of the values of placement. Nodes of other versions read the keys, so do not
+// rename them. Unknown keys are ignored, and missing ones have their defaults.
 
 namespace goakt::cluster {
 
-// A state of a later version is read as the first one, so that the node gets no actors.
-NLOHMANN_JSON_SERIALIZE_ENUM(NodeState, {{NodeState::cordoned, "cordoned"},
-                                         {NodeState::active, "active"},
-                                         {NodeState::draining, "draining"},
-                                         {NodeState::drained, "drained"},
-                                         {NodeState::leaving, "leaving"}})
-
-// A state of a later version is read as the first one, so that nothing is listed by mistake.
-NLOHMANN_JSON_SERIALIZE_ENUM(FailureRecord::State, {{FailureRecord::State::dismissed, "dismissed"},
-                                                    {FailureRecord::State::failed, "failed"},
-                                                    {FailureRecord::State::returned, "returned"},
-                                                    {FailureRecord::State::left, "left"}})
-
-static void to_json(nlohmann::json& json, const NodeMeta& node) {
-  json = node.to_json();
+static std::string_view to_json_text(NodeState state) {
+  return to_string(state);
 }
 
-static void from_json(const nlohmann::json& json, NodeMeta& node) {
-  node = NodeMeta::parse(json.get<std::string>()).value_or(NodeMeta());
+// A state of a later version is read as `cordoned`, so that the node gets no actors.
+static void from_json_text(const std::string& text, NodeState& state) {
+  state = NodeState::cordoned;
+  for (const NodeState known :
+       {NodeState::active, NodeState::draining, NodeState::drained, NodeState::leaving})
+    if (text == to_json_text(known)) state = known;
 }
 
-static void to_json(nlohmann::json& json, Strategy strategy) {
-  json = to_string(strategy);
+static std::string_view to_json_text(FailureRecord::State state) {
+  constexpr std::array kWords = {"failed", "dismissed", "returned", "left"};
+  return kWords[static_cast<std::size_t>(state)];
 }
 
-static void from_json(const nlohmann::json& json, Strategy& strategy) {
-  strategy = parse_strategy(json.get<std::string>()).value_or(Strategy::round_robin);
+// A state of a later version is read as `dismissed`, so that nothing is listed by mistake.
+static void from_json_text(const std::string& text, FailureRecord::State& state) {
+  using State = FailureRecord::State;
+  state = State::dismissed;
+  for (const State known : {State::failed, State::returned, State::left})
+    if (text == to_json_text(known)) state = known;
 }
 
-static void to_json(nlohmann::json& json, const NodeAddress& node) {
-  json = node.text();
+static std::string to_json_text(const NodeMeta& node) {
+  return node.to_json();
 }
 
-static void from_json(const nlohmann::json& json, NodeAddress& node) {
-  node = NodeAddress(json.get<std::string>());
+static void from_json_text(const std::string& text, NodeMeta& node) {
+  node = NodeMeta::parse(text).value_or(NodeMeta());
 }
 
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(FailureRecord, node, birthdate, since, state, round,
-                                                cluster_size)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(MemberStatus, id, remoting, birthdate, sequence,
-                                                state, weight, app_version, reason, by, since,
-                                                database, grain_kinds, grain_handlers,
-                                                lacks_database, is_overloaded, absences)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(PlacementPolicy, strategy, role, exclude, version)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(RebalanceOptions, kind, max_moves, tolerance,
-                                                concurrency, min_age_ms)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(RebalanceClaim, owner, birthdate, by, options)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(RuleStamp, time, writer, discarded)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(RuleWriter, changed, removed)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(PlacementRules, policies, pins, rebalance, revision,
-                                                stamps, writers)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(PlannedMove, name, from, to)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(JournalHeader, owner, type, target, by, request_id)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(JournalEntry, header, actors)
-
-namespace {
-
-std::string write_json(const nlohmann::json& json) {
-  return json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+static auto to_json_text(Strategy strategy) {
+  return to_string(strategy);
 }
 
-template <class T>
-std::optional<T> read_json(std::string_view text) {
-  try {
-    return parse_integer_json(text).template get<T>();
-  } catch (const nlohmann::json::exception&) {
-    return std::nullopt;
-  }
+static void from_json_text(const std::string& text, Strategy& strategy) {
+  strategy = parse_strategy(text).value_or(Strategy::round_robin);
 }
 
-}  // namespace
+static std::string to_json_text(const NodeAddress& node) {
+  return node.text();
+}
+
+static void from_json_text(const std::string& text, NodeAddress& node) {
+  node = NodeAddress(text);
+}
+
+static void json_fields(json_struct::Is<FailureRecord> auto& record, auto field) {
+  field("node", record.node);
+  field("birthdate", record.birthdate);
+  field("since", record.since);
+  field("state", record.state);
+  field("round", record.round);
+  field("cluster_size", record.cluster_size);
+}
+
+static void json_fields(json_struct::Is<MemberStatus> auto& status, auto field) {
+  field("id", status.id);
+  field("remoting", status.remoting);
+  field("birthdate", status.birthdate);
+  field("sequence", status.sequence);
+  field("state", status.state);
+  field("weight", status.weight);
+  field("app_version", status.app_version);
+  field("reason", status.reason);
+  field("by", status.by);
+  field("since", status.since);
+  field("database", status.database);
+  field("grain_kinds", status.grain_kinds);
+  field("grain_handlers", status.grain_handlers);
+  field("lacks_database", status.lacks_database);
+  field("is_overloaded", status.is_overloaded);
+  field("absences", status.absences);
+}
+
+static void json_fields(json_struct::Is<PlacementPolicy> auto& policy, auto field) {
+  field("strategy", policy.strategy);
+  field("role", policy.role);
+  field("exclude", policy.exclude);
+  field("version", policy.version);
+}
+
+static void json_fields(json_struct::Is<RebalanceOptions> auto& options, auto field) {
+  field("kind", options.kind);
+  field("max_moves", options.max_moves);
+  field("tolerance", options.tolerance);
+  field("concurrency", options.concurrency);
+  field("min_age_ms", options.min_age_ms);
+}
+
+static void json_fields(json_struct::Is<RebalanceClaim> auto& claim, auto field) {
+  field("owner", claim.owner);
+  field("birthdate", claim.birthdate);
+  field("by", claim.by);
+  field("options", claim.options);
+}
+
+static void json_fields(json_struct::Is<RuleStamp> auto& stamp, auto field) {
+  field("time", stamp.time);
+  field("writer", stamp.writer);
+  field("discarded", stamp.discarded);
+}
+
+static void json_fields(json_struct::Is<RuleWriter> auto& writer, auto field) {
+  field("changed", writer.changed);
+  field("removed", writer.removed);
+}
+
+static void json_fields(json_struct::Is<PlacementRules> auto& rules, auto field) {
+  field("policies", rules.policies);
+  field("pins", rules.pins);
+  field("rebalance", rules.rebalance);
+  field("revision", rules.revision);
+  field("stamps", rules.stamps);
+  field("writers", rules.writers);
+}
+
+static void json_fields(json_struct::Is<PlannedMove> auto& move, auto field) {
+  field("name", move.name);
+  field("from", move.from);
+  field("to", move.to);
+}
+
+static void json_fields(json_struct::Is<JournalHeader> auto& header, auto field) {
+  field("owner", header.owner);
+  field("type", header.type);
+  field("target", header.target);
+  field("by", header.by);
+  field("request_id", header.request_id);
+}
+
+static void json_fields(json_struct::Is<JournalEntry> auto& entry, auto field) {
+  field("header", entry.header);
+  field("actors", entry.actors);
+}
 
 std::string MemberStatus::encode() const {
-  return write_json(*this);
+  return json_struct::write(*this).dump();
 }
 
 std::optional<MemberStatus> MemberStatus::decode(std::string_view text) {
-  auto status = read_json<MemberStatus>(text);
+  auto status = json_struct::parse<MemberStatus>(text);
   if (!status || status->id.empty() || status->weight < 0 || status->weight > kMaxWeight ||
       status->since < 0 || status->absences.size() > FailedMembers::kMaxEntries)
     return std::nullopt;
@@ -99,42 +163,43 @@ std::optional<MemberStatus> MemberStatus::decode(std::string_view text) {
 }
 
 std::string PlacementRules::encode() const {
-  return write_json(*this);
+  return json_struct::write(*this).dump();
 }
 
 std::optional<PlacementRules> PlacementRules::decode(std::string_view text) {
-  return read_json<PlacementRules>(text);
+  return json_struct::parse<PlacementRules>(text);
 }
 
 std::string JournalEntry::encode() const {
-  return write_json(*this);
+  return json_struct::write(*this).dump();
 }
 
 std::optional<JournalEntry> JournalEntry::decode(std::string_view text) {
-  return read_json<JournalEntry>(text);
+  return json_struct::parse<JournalEntry>(text);
 }
 
 std::string outcomes_json(const std::vector<MoveOutcome>& outcomes, std::size_t limit) {
-  auto actors = nlohmann::json::array();
+  std::vector<Json> actors;
   for (const MoveOutcome& outcome : outcomes) {
     if (actors.size() == limit) break;
-    nlohmann::json& actor = actors.emplace_back();
-    actor["name"] = outcome.move.name;
-    actor["outcome"] = to_string(outcome.kind);
-    actor["from"] = outcome.move.from;
+    Json actor = {{"from", outcome.move.from},
+                  {"name", outcome.move.name},
+                  {"outcome", to_string(outcome.kind)},
+                  {"reason", outcome.move.reason}};
     if (outcome.kind == MoveOutcome::Kind::moved || outcome.kind == MoveOutcome::Kind::restarted)
       actor["to"] = outcome.move.to;
-    actor["reason"] = outcome.move.reason;
+    actors.push_back(std::move(actor));
   }
-  nlohmann::json json;
-  json["actorsTruncated"] = outcomes.size() - actors.size();
+  const std::size_t truncated = outcomes.size() - actors.size();
+  Json json;
   json["actors"] = std::move(actors);
+  json["actorsTruncated"] = truncated;
   json["remaining"] = std::ranges::count_if(outcomes, [](const MoveOutcome& outcome) {
     using Kind = MoveOutcome::Kind;
     return outcome.kind == Kind::failed || outcome.kind == Kind::unattempted ||
            outcome.kind == Kind::stayed;
   });
-  return write_json(json);
+  return json.dump();
 }
 
 }  // namespace goakt::cluster

@@ -57,7 +57,6 @@ class GOAKT_API ValueWriter {
   void begin_value();
   void begin(char bracket);
   void end(char bracket);
-  void quote(std::string_view value);
 
   Format format_;
   std::string& out_;

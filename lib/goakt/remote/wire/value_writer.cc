@@ -1,5 +1,6 @@
 #include "goakt/base/big_endian.h"
 #include "goakt/base/checked_time.h"
+#include "goakt/base/formats/json_string.h"
 #include "goakt/base/text.h"
 #include "goakt/remote/wire/value.h"
 
@@ -122,40 +123,9 @@ void ValueWriter::real(double value) {
   append_big_endian(out_, std::bit_cast<std::uint64_t>(value));
 }
 
-// Escapes only what JSON requires, without HTML escapes, like GoAkt's serializer.
-void ValueWriter::quote(std::string_view value) {
-  out_ += '"';
-  for (const char c : value) {
-    switch (c) {
-      case '"':
-      case '\\':
-        out_ += '\\';
-        out_ += c;
-        break;
-      case '\n':
-        out_ += "\\n";
-        break;
-      case '\r':
-        out_ += "\\r";
-        break;
-      case '\t':
-        out_ += "\\t";
-        break;
-      default:
-        if (static_cast<unsigned char>(c) < 0x20) {
-          out_ += "\\u00";
-          out_ += hex_encode({&c, 1});
-        } else {
-          out_ += c;
-        }
-    }
-  }
-  out_ += '"';
-}
-
 void ValueWriter::text(std::string_view value) {
   begin_value();
-  if (!is_cbor()) return quote(value);
+  if (!is_cbor()) return append_json_string(out_, value, JsonEscapes::minimal);
   head(kText, value.size());
   out_ += value;
 }

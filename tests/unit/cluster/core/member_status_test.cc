@@ -41,6 +41,17 @@ TEST_CASE("an invalid status is rejected, and an unknown state gets no actors") 
   CHECK(later->state == NodeState::cordoned);
 }
 
+TEST_CASE("stored placement rules keep their JSON form, and numbers that do not fit are refused") {
+  const std::string stored =
+      R"({"pins":{"a.b":"n"},"policies":{},"rebalance":{"birthdate":-1,"by":"","options":)"
+      R"({"concurrency":1,"kind":"","max_moves":18446744073709551615,"min_age_ms":2,)"
+      R"("tolerance":3},"owner":"o"},"revision":4,"stamps":{},"writers":{}})";
+  CHECK(PlacementRules::decode(stored).value().encode() == stored);
+  for (const char* text : {R"({"revision":-1})", R"({"revision":1.5})", R"({"pins":[]})",
+                           R"({"rebalance":{"options":{"tolerance":4294967296}}})"})
+    CHECK_FALSE(PlacementRules::decode(text));
+}
+
 TEST_CASE("an array of many objects from another node is parsed in linear time") {
   std::string text = R"({"id":"a","unknown":[{})";
   for (int i = 0; i < 200'000; ++i) text += ",{}";

@@ -78,7 +78,7 @@ TEST_CASE("events are valid JSON whatever the metadata contains") {
   const auto member = MemberRecord::make("n", 1, "a\"\\\n<b>");
   CHECK(node_left_event({"s", -1}, member) ==
         R"({"timestamp":-1,"source":"s","kind":"node-left-event","node_left":"n",)"
-        R"("node_meta":"a\"\\\u000a\u003cb\u003e"})");
+        R"("node_meta":"a\"\\\n\u003cb\u003e"})");
 }
 
 }  // namespace subscriptions_test
