@@ -46,7 +46,6 @@ constexpr Goal kTable[] = {
     {.row = "L6", .figure = "tell-mailbox.bounded", .absolute = 20e6},
     {.row = "L6", .figure = "tell-mailbox.stable-priority", .absolute = 7.5e6},
     {.row = "L6", .figure = "tell-mailbox.bounded-priority", .absolute = 10e6},
-    {.row = "L6", .figure = "tell-mailbox.bounded-stable-priority", .absolute = 7.5e6},
     {.row = "L7", .figure = "ask", .goakt = 14, .anchor = {"atomic_inc", 18}, .absolute = 110},
     {.row = "L7", .figure = "ask.p99", .goakt = 20, .anchor = {"ask.p50", 5}, .absolute = 350},
     {.row = "L7", .figure = "ask-name", .goakt = 10, .anchor = {"atomic_inc", 26}, .absolute = 160},

@@ -19,10 +19,6 @@ Mailbox Mailbox::unbounded() {
   return {"UnboundedMailbox", {}, 0, Overflow::fail};
 }
 
-Mailbox Mailbox::unbounded_segmented() {
-  return {"UnboundedSegmentedMailbox", {}, 0, Overflow::fail};
-}
-
 Mailbox Mailbox::unbounded_fair() {
   return {"UnboundedFairMailbox", [] { return std::make_unique<internal::FairQueue>(); }, 0,
           Overflow::fail};
@@ -30,10 +26,6 @@ Mailbox Mailbox::unbounded_fair() {
 
 Mailbox Mailbox::unbounded_priority(Before before) {
   return {"UnboundedPriorityMailBox", heap_of(std::move(before)), 0, Overflow::fail};
-}
-
-Mailbox Mailbox::unbounded_stable_priority(Before before) {
-  return {"UnboundedStablePriorityMailbox", heap_of(std::move(before)), 0, Overflow::fail};
 }
 
 Mailbox Mailbox::bounded(std::size_t capacity, Overflow overflow) {
@@ -50,11 +42,6 @@ Mailbox Mailbox::non_blocking_bounded(std::size_t capacity) {
 Mailbox Mailbox::bounded_priority(std::size_t capacity, Before before, Overflow overflow) {
   return {"BoundedPriorityMailbox", heap_of(std::move(before)), std::max<std::size_t>(capacity, 1),
           overflow};
-}
-
-Mailbox Mailbox::bounded_stable_priority(std::size_t capacity, Before before, Overflow overflow) {
-  return {"BoundedStablePriorityMailbox", heap_of(std::move(before)),
-          std::max<std::size_t>(capacity, 1), overflow};
 }
 
 Mailbox Mailbox::custom(Factory factory, std::size_t capacity, Overflow overflow) {

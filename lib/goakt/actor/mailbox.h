@@ -46,22 +46,16 @@ class GOAKT_API Mailbox {
   // Creates the queue of one actor.
   using Factory = std::function<std::unique_ptr<MailboxQueue>()>;
 
-  static Mailbox unbounded();            // FIFO; the default
-  static Mailbox unbounded_segmented();  // FIFO
-  static Mailbox unbounded_fair();       // takes one message per sender in turn
+  static Mailbox unbounded();       // FIFO; the default
+  static Mailbox unbounded_fair();  // takes one message per sender in turn
   // Orders messages by `before`. Messages of equal priority keep the order of their arrival.
   static Mailbox unbounded_priority(Before before);
-  // The same queue as unbounded_priority(); GoAkt has both types.
-  static Mailbox unbounded_stable_priority(Before before);
   // A FIFO mailbox. The capacity is rounded up to a power of two.
   static Mailbox bounded(std::size_t capacity, Overflow overflow = Overflow::block);
   static Mailbox non_blocking_bounded(std::size_t capacity);  // bounded(…, drop_new)
   // As unbounded_priority(), for at most `capacity` messages.
   static Mailbox bounded_priority(std::size_t capacity, Before before,
                                   Overflow overflow = Overflow::drop_new);
-  // The same queue as bounded_priority(); GoAkt has both types.
-  static Mailbox bounded_stable_priority(std::size_t capacity, Before before,
-                                         Overflow overflow = Overflow::drop_new);
   // Uses a MailboxQueue of your own. The runtime enforces the capacity; 0 means unbounded.
   static Mailbox custom(Factory factory, std::size_t capacity = 0,
                         Overflow overflow = Overflow::drop_new);

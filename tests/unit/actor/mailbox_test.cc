@@ -71,13 +71,6 @@ TEST_CASE("an unbounded mailbox is handled in order of arrival") {
   CHECK(box.journal.read() == kOneToTen);
 }
 
-TEST_CASE("a segmented mailbox is handled in order of arrival") {
-  Box box(Mailbox::unbounded_segmented());
-  fill(box.pid, 10);
-  box.system.run();
-  CHECK(box.journal.read() == kOneToTen);
-}
-
 TEST_CASE("a fair mailbox serves its senders in turn, each in order") {
   Box box(Mailbox::unbounded_fair());
   auto a = box.system->spawn_function("a", [](ReceiveContext&) { return Status(); });
@@ -97,8 +90,8 @@ TEST_CASE("a priority mailbox gives the message that goes before all others firs
   CHECK(box.journal.read() == kOneToTen);
 }
 
-TEST_CASE("a stable priority mailbox keeps the order of arrival among equals") {
-  Box box(Mailbox::unbounded_stable_priority(lower_rank));
+TEST_CASE("a priority mailbox keeps the order of arrival among equals") {
+  Box box(Mailbox::unbounded_priority(lower_rank));
   for (int i = 1; i <= 30; ++i) CHECK(box.pid.tell(Item{i, i % 3}));
   box.system.run();
   std::string expected;
@@ -225,8 +218,8 @@ TEST_CASE("a bounded priority mailbox holds exactly as many as it says") {
   CHECK(box.system.dead_letters().size() == 1);
 }
 
-TEST_CASE("a bounded stable priority mailbox holds exactly as many, in stable order") {
-  Box box(Mailbox::bounded_stable_priority(5, lower_rank));
+TEST_CASE("a bounded priority mailbox holds exactly as many, in stable order") {
+  Box box(Mailbox::bounded_priority(5, lower_rank));
   for (int i : {1, 2, 3, 4, 5, 6}) CHECK(box.pid.tell(Item{i, i % 2}));
   box.system.run();
   CHECK(box.journal.read() == "2 4 1 3 5");

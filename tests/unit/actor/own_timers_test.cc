@@ -205,7 +205,7 @@ TEST_CASE("timers work with every kind of mailbox") {
   };
   for (const auto& mailbox :
        {Mailbox::bounded(1, Overflow::fail), Mailbox::bounded(2, Overflow::drop_old),
-        Mailbox::unbounded_fair(), Mailbox::unbounded_stable_priority(last)}) {
+        Mailbox::unbounded_fair(), Mailbox::unbounded_priority(last)}) {
     Stage stage;
     const Pid pid = stage.spawn("a", {.mailbox = mailbox});
     stage.journal.read();
