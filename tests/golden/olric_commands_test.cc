@@ -108,6 +108,23 @@ void check_reply(const Json& vector, const std::string& ours, const std::string&
   CHECK(ours == recorded);
 }
 
+// Returns true for the commands of Olric that GoAkt never sends, and that members therefore lack.
+bool is_omitted(const Json& args) {
+  return !args.empty() &&
+         (args[0] == "dm.getput" || args[0] == "dm.incrbyfloat" || args[0] == "dm.plocklease");
+}
+
+// Stores what an omitted command stored in the recording, because later replies depend on it.
+void store_result(Client& client, const Json& args, const std::string& recorded) {
+  Reply reply;
+  REQUIRE(parse_reply(recorded, reply).value_or(0) == recorded.size());
+  if (reply.is_error()) return;
+  const std::string map = args[1];
+  const std::string key = args[2];
+  const std::string value = args[0] == "dm.getput" ? args[3].get<std::string>() : reply.text;
+  CHECK(client.request(encode_request({"dm.put", map, key, value})) == "+OK\r\n");
+}
+
 TEST_CASE("three members reply to each command as those of Olric") {
   const std::vector<Json> vectors = golden::load("olric", "resp_commands.jsonl");
   const auto members = std::find_if(vectors.begin(), vectors.end(), [](const Json& vector) {
@@ -143,8 +160,11 @@ TEST_CASE("three members reply to each command as those of Olric") {
               ? encode_request({"dm.put", "goakt.dmap", "actors::pub-14",
                                 std::string(std::size_t{4} * 1024 * 1024, 'z')})
               : golden::from_hex(vector["request"].get<std::string>());
-      check_reply(vector, client->request(request),
-                  golden::from_hex(vector["reply"].get<std::string>()));
+      const std::string ours = client->request(request);
+      const std::string recorded = golden::from_hex(vector["reply"].get<std::string>());
+      if (!is_omitted(vector["args"])) return check_reply(vector, ours, recorded);
+      CHECK(ours.starts_with("-ERR unknown command"));
+      store_result(*client, vector["args"], recorded);
     });
   }
   CHECK(summary.of("command") > 0);

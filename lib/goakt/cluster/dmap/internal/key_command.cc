@@ -6,7 +6,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cmath>
 #include <limits>
 #include <utility>
@@ -31,14 +30,10 @@ constexpr std::array kForms{
     CommandForm{"dm.del", Kind::remove, 3},
     CommandForm{"dm.incr", Kind::add, 4},
     CommandForm{"dm.decr", Kind::add, 4},
-    CommandForm{"dm.incrbyfloat", Kind::add_real, 4},
-    CommandForm{"dm.getput", Kind::get_put, 4},
     CommandForm{"dm.expire", Kind::expire, 4},
     CommandForm{"dm.pexpire", Kind::expire, 4},
     CommandForm{"dm.lock", Kind::lock, 4},
     CommandForm{"dm.unlock", Kind::unlock, 4},
-    CommandForm{"dm.locklease", Kind::extend_lock, 5},
-    CommandForm{"dm.plocklease", Kind::extend_lock, 5},
     CommandForm{"goaktd.write", Kind::write_version, 5},
     CommandForm{"goaktd.remove", Kind::remove_version, 4},
     CommandForm{"goaktd.renew", Kind::renew, 5},
@@ -120,15 +115,6 @@ Status parse_arguments(const Arguments& arguments, std::string_view name, KeyCom
           is_negative ? static_cast<std::int64_t>(-static_cast<std::uint64_t>(delta)) : delta;
       break;
     }
-    case Kind::add_real: {
-      GOAKT_TRY(command.real_delta, parse_float(arguments[3]));
-      break;
-    }
-    case Kind::get_put: {
-      command.value = arguments[3];
-      GOAKT_TRY(command.is_raw, parse_flag(arguments, 4, "RW"));
-      break;
-    }
     case Kind::expire: {
       GOAKT_TRY(const std::int64_t value, name == "dm.expire" ? parse_seconds(arguments[3])
                                                               : parse_milliseconds(arguments[3]));
@@ -140,15 +126,9 @@ Status parse_arguments(const Arguments& arguments, std::string_view name, KeyCom
       command.wait = std::chrono::milliseconds(std::clamp<std::int64_t>(wait, 0, 3'600'000));
       return parse_options(arguments, 4, command);
     }
-    case Kind::unlock:
-    case Kind::extend_lock: {
+    case Kind::unlock: {
       command.value = arguments[3];
       GOAKT_CHECK(parse_token(command.value));
-      if (command.kind == Kind::unlock) break;
-      GOAKT_TRY(const std::int64_t value, name == "dm.locklease"
-                                              ? parse_seconds(arguments[4])
-                                              : parse_milliseconds(arguments[4]));
-      command.expiry = {Expiry::Kind::after, value};
       break;
     }
     case Kind::write_version:
@@ -260,25 +240,6 @@ Change decide(const KeyCommand& command, const Entry* current, std::int64_t now,
       return store(buffer, expiry_at({}, current, now));
     }
 
-    case Kind::add_real: {
-      double value = 0;
-      if (current != nullptr) {
-        const auto parsed = parse_float(current->value);
-        if (!parsed) return refuse(parsed.error().message());
-        value = *parsed;
-      }
-      std::array<char, 400> digits{};
-      const auto end = std::to_chars(digits.data(), digits.data() + digits.size(),
-                                     value + command.real_delta, std::chars_format::fixed);
-      buffer.assign(digits.data(), end.ptr);
-      append_bulk(reply, buffer);
-      return store(buffer, expiry_at({}, current, now));
-    }
-
-    case Kind::get_put:
-      append_entry(reply, current, command.is_raw);
-      return store(command.value, expiry_at({}, current, now));
-
     case Kind::expire:
       append_simple(reply, "OK");
       if (current == nullptr) return {};
@@ -294,13 +255,11 @@ Change decide(const KeyCommand& command, const Entry* current, std::int64_t now,
       return store(buffer, expiry_at(command.expiry, nullptr, now));
     }
 
-    case Kind::unlock:
-    case Kind::extend_lock: {
+    case Kind::unlock: {
       const bool is_holder = current != nullptr && hex_decode(command.value) == current->value;
       if (!is_holder) return refuse("NOSUCHLOCK no such lock");
       append_simple(reply, "OK");
-      if (command.kind == Kind::unlock) return {Change::Kind::erase};
-      return store(current->value, expiry_at(command.expiry, current, now));
+      return {Change::Kind::erase};
     }
 
     case Kind::write_version: {

@@ -33,12 +33,9 @@ struct KeyCommand {
     put,
     remove,
     add,
-    add_real,
-    get_put,
     expire,
     lock,
     unlock,
-    extend_lock,
     write_version,
     remove_version,
     renew,
@@ -57,7 +54,6 @@ struct KeyCommand {
   // Replies with the whole entry instead of its value.
   bool is_raw = false;
   std::int64_t delta = 0;
-  double real_delta = 0;
   // Of write_version and remove_version: the timestamp that the entry must have.
   std::int64_t version = 0;
   // How long `lock` waits.
