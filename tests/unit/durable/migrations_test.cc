@@ -76,7 +76,7 @@ void check_migrated(Connection& db) {
   CHECK(actor.refusal() == Refusal::fenced);
 }
 
-TEST_CASE("layout: a store of release 1.2.0 is migrated once if several nodes start at once") {
+TEST_CASE("migrations: a store of release 1.2.0 is migrated once if several nodes start at once") {
   on_sql_engines([](auto& store) {
     fill_as_1_2(store);
     const std::string id = store.sql("SELECT store FROM meta");
@@ -96,7 +96,8 @@ TEST_CASE("layout: a store of release 1.2.0 is migrated once if several nodes st
   });
 }
 
-TEST_CASE("layout: the states in a store of layout 4 are stale until they are indexed") {
+TEST_CASE(
+    "migrations: the states in a store of schema version 4 are stale until they are indexed") {
   on_sql_engines([](auto& store) {
     fill_as_1_2(store);
     value_of(store.open(kPatient)->connect()->store_id());
@@ -118,7 +119,7 @@ TEST_CASE("layout: the states in a store of layout 4 are stale until they are in
   });
 }
 
-TEST_CASE("layout: a migration gives each receiver a wake-up, and keeps quarantined messages") {
+TEST_CASE("migrations: a migration gives each receiver a wake-up, and keeps quarantined messages") {
   on_sql_engines([](auto& store) {
     fill_as_1_2(store);
     const bool is_sqlite = std::is_same_v<decltype(store), SqliteStore&>;
@@ -141,7 +142,7 @@ TEST_CASE("layout: a migration gives each receiver a wake-up, and keeps quaranti
   });
 }
 
-TEST_CASE("layout: a migration numbers the events, and keeps the positions of readers valid") {
+TEST_CASE("migrations: a migration numbers the events, and keeps the positions of readers valid") {
   on_sql_engines([](auto& store) {
     fill_as_1_2(store);
     const bool is_sqlite = std::is_same_v<decltype(store), SqliteStore&>;
@@ -170,7 +171,7 @@ TEST_CASE("layout: a migration numbers the events, and keeps the positions of re
   });
 }
 
-TEST_CASE("layout: a migration that fails changes nothing") {
+TEST_CASE("migrations: a migration that fails changes nothing") {
   on_sql_engines([](auto& store) {
     fill_as_1_2(store);
     store.sql("CREATE TABLE losses (x int)");
@@ -182,7 +183,7 @@ TEST_CASE("layout: a migration that fails changes nothing") {
   });
 }
 
-TEST_CASE("layout: a check neither migrates nor claims a store") {
+TEST_CASE("migrations: a check neither migrates nor claims a store") {
   on_sql_engines([](auto& store) {
     fill_as_1_2(store);
     const auto engine = store.open(kPatient);
@@ -195,7 +196,7 @@ TEST_CASE("layout: a check neither migrates nor claims a store") {
   });
 }
 
-TEST_CASE("layout: a store refuses all systems but its first, until it is reassigned") {
+TEST_CASE("migrations: a store refuses all systems but its first, until it is reassigned") {
   on_sql_engines([](auto& store) {
     const auto shop = store.open(kPatient)->connect("shop");
     const auto engine = store.open(kPatient);
@@ -211,7 +212,7 @@ TEST_CASE("layout: a store refuses all systems but its first, until it is reassi
   });
 }
 
-TEST_CASE("layout: expired tombstones are removed") {
+TEST_CASE("migrations: expired tombstones are removed") {
   on_sql_engines([](auto& store) {
     fill_as_1_2(store);
     const auto db = store.connect();
@@ -250,11 +251,11 @@ TEST_CASE("PostgreSQL: a check refuses an unsafe server also before the migratio
               "synchronous_commit = off");
 }
 
-TEST_CASE("PostgreSQL: a check accepts a store of layout 2") {
+TEST_CASE("PostgreSQL: a check accepts a store of schema version 2") {
   if (!PostgresStore::is_installed()) return;
   PostgresStore store;
   value_of(store.open(kPatient)->connect("shop")->store_id());
-  // The function `guard`, which is all that a check calls, is the same in that layout.
+  // The function `guard`, which is all that a check calls, is the same in that schema version.
   store.sql("UPDATE goakt.meta SET layout = 2");
   CHECK(store.open(kPatient)->check("shop").has_value());
   check_error(store.open(kPatient)->check("bank"), ErrorCode::state_unavailable, "belongs to");
@@ -271,7 +272,7 @@ TEST_CASE("PostgreSQL: a connection does not wait for a long migration") {
   store.sql("ROLLBACK");
 }
 
-TEST_CASE("PostgreSQL: nodes of another layout are refused") {
+TEST_CASE("PostgreSQL: nodes of another schema version are refused") {
   if (!PostgresStore::is_installed()) return;
   PostgresStore store;
   const auto db = store.connect();

@@ -104,7 +104,7 @@ TEST_CASE("SQLite: a path without a store is refused") {
   check_error(open_sqlite(folder.path()), ErrorCode::state_unavailable, folder.path().string());
 }
 
-TEST_CASE("SQLite: a newer layout is refused") {
+TEST_CASE("SQLite: a newer schema version is refused") {
   SqliteStore store;
   const auto db = store.connect();
   Writer actor(*db, "a/1");

@@ -409,9 +409,9 @@ class Engine {
   // Returns a connection for the actor system of that name. Does no I/O. The connection may outlive
   // the engine.
   //
-  // A request first migrates a store with an older layout. A store belongs to the first system that
-  // uses it, and refuses the requests of others with state_unavailable. A connection without a name
-  // is for tools: it neither claims a store nor is refused by one.
+  // A request first migrates a store with an older schema version. A store belongs to the first
+  // system that uses it, and refuses the requests of others with state_unavailable. A connection
+  // without a name is for tools: it neither claims a store nor is refused by one.
   virtual std::unique_ptr<Connection> connect(std::string_view system = {}) = 0;
 
   // Returns an error if that system could not use the store. Neither migrates nor claims it, so the

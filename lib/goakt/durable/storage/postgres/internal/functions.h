@@ -2,12 +2,12 @@
 
 namespace goakt::storage::postgres {
 
-// Statements of PL/pgSQL that create the functions of the current layout; see migrations.h. They
-// are replaced only by a migration, so each change here needs a new layout.
+// Statements of PL/pgSQL that create the functions of the current schema version; see migrations.h.
+// They are replaced only by a migration, so each change here needs a new schema version.
 //
-// `caller` has the id of the store, the name of the actor system and the layout that the node
-// expects. Texts are escaped as values.h describes. The functions fix their plans, because one that
-// was made for empty tables would stay in the cache while they grow. COLLATE "POSIX" selects a
+// `caller` has the id of the store, the name of the actor system and the schema version that the
+// node expects. Texts are escaped as values.h describes. The functions fix their plans, because one
+// that was made for empty tables would stay in the cache while they grow. COLLATE "POSIX" selects a
 // partial index; see migrations.cc.
 inline constexpr const char* kCreateFunctions = R"sql(
 CREATE FUNCTION after(milliseconds float8) RETURNS timestamptz STABLE
@@ -418,7 +418,8 @@ FOREACH f IN ARRAY '{fence, read, save, save_each, retry_message, verify, look_u
 END LOOP;
 )sql";
 
-// The names of the functions of this layout and of all earlier ones, as an array of PostgreSQL.
+// The names of the functions of this schema version and of all earlier ones, as an array of
+// PostgreSQL.
 inline constexpr const char* kFunctionNames =
     "{after, retry, guard, refuse, is_free, lock_row, fence, read, rewake, save, save_each, "
     "retry_message, verify, look_up, take, poll, list_events, backlog, write_entries, reindex, "

@@ -11,9 +11,9 @@ namespace goakt::storage::postgres {
 
 namespace {
 
-// Entry N turns the tables of layout N into those of layout N + 1. To change the layout, append an
-// entry, which may be empty if only functions.h changes. Never edit one that has been released, and
-// keep the columns `store` and `layout` of `meta`.
+// Entry N turns the tables of schema version N into those of schema version N + 1. To change the
+// tables, append an entry, which may be empty if only functions.h changes. Never edit one that has
+// been released, and keep the columns `store` and `layout` of `meta`.
 //
 // Each table needs a primary key. Without one, PostgreSQL refuses to update or delete its rows as
 // soon as a publication includes it.

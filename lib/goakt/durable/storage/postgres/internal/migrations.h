@@ -9,11 +9,12 @@
 // The tables and functions of a store, and their migrations.
 namespace goakt::storage::postgres {
 
-// The layout that this version uses. A schema without a store has layout 0.
+// The schema version that this release uses. A schema without a store has schema version 0.
 std::int64_t current_schema_version();
 
-// Returns one statement, and thus one transaction, that brings a store from any older layout to the
-// current one. Several nodes may run it at once. It has the placeholder of in_schema().
+// Returns one statement, and thus one transaction, that brings a store from any older schema
+// version to the current one. Several nodes may run it at once. It has the placeholder of
+// in_schema().
 std::string migration_statement();
 
 // Error: state_unavailable, unless the name can be quoted in every place of a statement, and is

@@ -6,18 +6,18 @@
 
 namespace goakt::storage::postgres {
 
-Parameter caller(Uuid store, std::string_view system, std::int64_t layout) {
+Parameter caller(Uuid store, std::string_view system, std::int64_t schema_version) {
   Array parts(Type::text);
   parts.add(text(store.to_string()));
   parts.add(text(system));
-  parts.add(text(std::to_string(layout)));
+  parts.add(text(std::to_string(schema_version)));
   return std::move(parts).finish();
 }
 
-// The row of the table `meta`, in any layout.
+// The row of the table `meta`, in any schema version.
 struct Store::Meta {
   Uuid store;
-  std::int64_t layout = 0;
+  std::int64_t schema_version = 0;
   bool is_claimed = false;
 };
 
@@ -91,16 +91,16 @@ Status Store::prepare(Session& session, std::string_view system, Purpose purpose
         "the store has the id " + meta.store.to_string() + " instead of " + expected.to_string());
   };
   GOAKT_CHECK(is_expected(id()));
-  if (meta.layout == 1 && purpose == Purpose::check) {
-    // Only this layout has another signature.
+  if (meta.schema_version == 1 && purpose == Purpose::check) {
+    // Only this schema version has another signature.
     const Parameter expected[] = {text(meta.store.to_string())};
     GOAKT_CHECK(execute(session, "SELECT {schema}.guard($1::uuid)", expected, deadline));
     return {};
   }
-  std::int64_t layout = current_schema_version();
+  std::int64_t schema_version = current_schema_version();
   if (purpose == Purpose::check)
-    layout = std::min(layout, meta.layout);
-  else if (meta.layout < layout)
+    schema_version = std::min(schema_version, meta.schema_version);
+  else if (meta.schema_version < schema_version)
     GOAKT_CHECK(execute(session, migration_statement(), {}, deadline));
   if (!meta.is_claimed && purpose == Purpose::check) system = {};
   if (!meta.is_claimed && !system.empty()) {
@@ -109,7 +109,7 @@ Status Store::prepare(Session& session, std::string_view system, Purpose purpose
         session, "UPDATE {schema}.meta SET system = $2 WHERE {schema}.guard($1) AND system = ''",
         claim, deadline));
   }
-  const Parameter own[] = {caller(meta.store, system, layout)};
+  const Parameter own[] = {caller(meta.store, system, schema_version)};
   GOAKT_CHECK(execute(session, "SELECT {schema}.guard($1)", own, deadline));
   MutexLock lock(mutex_);
   if (id_.is_none()) id_ = meta.store;

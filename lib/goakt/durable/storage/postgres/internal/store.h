@@ -21,7 +21,7 @@ namespace goakt::storage::postgres {
 
 // Returns the first argument of the functions of the store; see functions.h.
 Parameter caller(Uuid store, std::string_view system,
-                 std::int64_t layout = current_schema_version());
+                 std::int64_t schema_version = current_schema_version());
 
 // Finds the server that has the store and accepts writes. The first store that it finds or creates
 // is the only one that it uses. Thread-safe.

@@ -8,9 +8,9 @@ namespace goakt::storage::sqlite {
 
 namespace {
 
-// Entry N turns layout N into layout N + 1; an empty file has layout 0. To change the layout,
-// append an entry. Never edit one that has been released, and keep the columns `store` and `layout`
-// of `meta`, with which older nodes refuse the store.
+// Entry N turns schema version N into schema version N + 1; an empty file has schema version 0. To
+// change the tables, append an entry. Never edit one that has been released, and keep the columns
+// `store` and `layout` of `meta`, with which older nodes refuse the store.
 constexpr const char* kMigrations[] = {
     // Times are nanoseconds since 1970. The name of a message is empty unless it is a reminder.
     // AUTOINCREMENT never uses a number again.
@@ -96,14 +96,14 @@ CREATE INDEX entries_by_value ON index_entries (kind, field, value, id);
 constexpr std::int64_t kSchemaVersion = std::ssize(kMigrations);
 
 void migrate(Database& db, std::int64_t from) {
-  for (std::int64_t layout = from; layout < kSchemaVersion; ++layout)
-    db.run_script(kMigrations[static_cast<std::size_t>(layout)]);
+  for (std::int64_t schema_version = from; schema_version < kSchemaVersion; ++schema_version)
+    db.run_script(kMigrations[static_cast<std::size_t>(schema_version)]);
 }
 
 }  // namespace
 
 bool Meta::is_up_to_date(std::string_view caller) const {
-  return layout == kSchemaVersion && (caller.empty() || !system.empty());
+  return schema_version == kSchemaVersion && (caller.empty() || !system.empty());
 }
 
 Result<Uuid> set_up(Database& db) {
@@ -130,13 +130,13 @@ Meta read_meta(Database& db, Uuid store, std::string_view system) {
     meta = {Uuid::parse(row.bytes(0)).value_or(Uuid()), row.number(1)};
   if (meta.store.is_none())
     db.refuse("the table meta has no store id");
-  else if (meta.layout < 1 || meta.layout > kSchemaVersion)
-    db.refuse("the store has layout " + std::to_string(meta.layout) +
+  else if (meta.schema_version < 1 || meta.schema_version > kSchemaVersion)
+    db.refuse("the store has layout " + std::to_string(meta.schema_version) +
               ", but this version supports only layout " + std::to_string(kSchemaVersion));
   else if (!store.is_none() && meta.store != store)
     db.refuse("the store has the id " + meta.store.to_string() + " instead of " +
               store.to_string());
-  if (meta.layout == 1) return meta;
+  if (meta.schema_version == 1) return meta;
   if (auto row = db.query("SELECT system FROM meta"); row.next()) meta.system = row.bytes(0);
   if (!system.empty() && !meta.system.empty() && meta.system != system)
     db.refuse("the store belongs to the actor system \"" + meta.system + "\", not to \"" +
@@ -148,7 +148,7 @@ Meta read_meta(Database& db, Uuid store, std::string_view system) {
 
 void bring_up_to_date(Database& db, const Meta& meta, std::string_view system) {
   if (db.has_failed()) return;
-  migrate(db, meta.layout);
+  migrate(db, meta.schema_version);
   db.run("UPDATE meta SET layout = ?, system = iif(system = '', ?, system)", kSchemaVersion,
          system);
 }
