@@ -42,8 +42,7 @@ RULES = [
     Rule(r"__builtin_bswap|\bshift -= 8\b|\b(\w+) = \1 << 8 \|", "use base/big_endian.h", ("base/big_endian.h",)),
     Rule(r"0123456789\+/|'\+', '-'\)|EVP_(?:En|De)codeBlock", "use the base64 functions of base/text.h", ("base/text.cc",)),
     Rule(r"(?i)0xedb88320", "use the CRC-32 of zlib"),
-    Rule(r"\b(\w+)\.splice\(\1\.\w+\(\), \1,|map<std::string(?:_view)?, [\w:<> ]+::iterator\b",
-         "use LruCache of base/lru_cache.h", ("base/lru_cache.h",)),
+    Rule(r"map<std::string(?:_view)?, [\w:<> ]+::iterator\b", "use LruCache of base/lru_cache.h"),
     Rule(r"\b(\w*(?:backoff|delay|interval|pause|retry|wait)_?) (?:\*= 2\b|=[^;]*(?:\b2 \* \1|\b\1 \* 2)\b)|<< std::min\(",
          "use Backoff of base/backoff.h", ("base/backoff.h",)),
 

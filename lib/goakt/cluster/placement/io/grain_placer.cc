@@ -140,7 +140,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
     std::optional<TimePoint> first_contest;
     std::string go_record;
     bool claims_first = destination.empty() && may_claim_first(id, cause);
-    static constexpr Backoff kRetry{kMinLookupInterval, kMaxLookupInterval};
+    const Backoff backoff{kMinLookupInterval, kMaxLookupInterval};
     for (unsigned attempt = 1;; ++attempt) {
       Result<Owner> owner =
           co_await find_or_activate(id, cause, destination, go_record, claims_first);
@@ -152,7 +152,7 @@ class GrainPlacer::Protocol : public std::enable_shared_from_this<Protocol> {
         co_return unexpected(explain(std::move(owner).error()));
       // The next attempt reads first, which may work while writes do not.
       claims_first = false;
-      co_await strand.sleep(kRetry.after(attempt));
+      co_await strand.sleep(backoff.after(attempt));
     }
   }
 
