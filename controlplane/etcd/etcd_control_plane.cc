@@ -1,6 +1,6 @@
 #include "controlplane/etcd/etcd_control_plane.h"
 
-#include "goakt/base/async/pending_call.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/config/etcd.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/net/etcd/etcd_client.h"
@@ -95,9 +95,9 @@ class EtcdControlPlane final : public ControlPlane {
   }
 
   Result<std::vector<Record>> list() override {
-    auto listed = begin_call<std::vector<etcd::KeyValue>>(
+    auto listed = Completion<std::vector<etcd::KeyValue>>::of(
         [&](auto done) { client_.list(keys_.prefix(), std::move(done)); });
-    GOAKT_TRY(const auto entries, listed.get());
+    GOAKT_TRY(const auto entries, listed->wait());
     std::vector<Record> records;
     for (const etcd::KeyValue& entry : entries)
       if (auto record = keys_.record_of(entry)) records.push_back(*std::move(record));
@@ -126,18 +126,18 @@ class EtcdControlPlane final : public ControlPlane {
 
   Result<std::optional<etcd::KeyValue>> entry_of(const std::string& id) {
     const auto start = [&](auto done) { client_.get(keys_.key_of(id), std::move(done)); };
-    return begin_call<std::optional<etcd::KeyValue>>(start).get();
+    return block_on_call<std::optional<etcd::KeyValue>>(start);
   }
 
   Result<etcd::TransactionResult> commit(const etcd::Transaction& transaction) {
     const auto start = [&](auto done) { client_.commit(transaction, std::move(done)); };
-    return begin_call<etcd::TransactionResult>(start).get();
+    return block_on_call<etcd::TransactionResult>(start);
   }
 
   Result<etcd::LeaseId> grant() {
     const auto time = std::chrono::floor<seconds>(ttl());
     const auto start = [&](auto done) { client_.grant(time, std::move(done)); };
-    return begin_call<etcd::LeaseId>(start).get();
+    return block_on_call<etcd::LeaseId>(start);
   }
 
   // Restarts the lease of a record and returns it, or a new lease if the record has none.
@@ -145,7 +145,7 @@ class EtcdControlPlane final : public ControlPlane {
     GOAKT_TRY(const auto entry, entry_of(id));
     if (!entry || entry->lease == 0) return grant();
     const auto start = [&](auto done) { client_.keep_alive(entry->lease, std::move(done)); };
-    GOAKT_TRY(const bool is_alive, begin_call<bool>(start).get());
+    GOAKT_TRY(const bool is_alive, block_on_call<bool>(start));
     if (!is_alive) return grant();
     return entry->lease;
   }

@@ -257,7 +257,7 @@ Status request_and_wait(const Pid& pid, internal::StopMode mode, std::chrono::na
   Cell* cell = internal::PidAccess::cell(pid);
   if (cell != nullptr && cell == internal::this_thread.running)
     return fail(ErrorCode::invalid_argument, "an actor cannot wait for itself to stop");
-  auto completion = std::make_shared<internal::Completion>();
+  auto completion = std::make_shared<Completion<>>();
   GOAKT_CHECK(request(pid, mode, timeout, completion));
   return internal::await_completion(*cell->system, *completion, timeout);
 }

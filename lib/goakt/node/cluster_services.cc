@@ -6,7 +6,7 @@
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/quarantine/construction.h"
 #include "goakt/base/async/block_on.h"
-#include "goakt/base/async/pending_call.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/hash.h"
 #include "goakt/cluster/crdt/io/replication.h"
 #include "goakt/cluster/events/event_relay.h"
@@ -42,7 +42,6 @@
 #include <algorithm>
 #include <chrono>
 #include <functional>
-#include <future>
 #include <utility>
 
 namespace goakt::node {
@@ -62,10 +61,6 @@ constexpr std::chrono::seconds kStoreChangeTimeout{15};
 void sleep_between_polls(Clock& clock, TimePoint begun) {
   clock.sleep_for(
       std::clamp<Duration>((clock.now() - begun) / 10, kMinPollInterval, kMaxPollInterval));
-}
-
-bool has_outcome(const std::future<Status>& call) {
-  return call.wait_for(Duration::zero()) == std::future_status::ready;
 }
 
 // Names the setting that is wrong.
@@ -369,14 +364,14 @@ Status ClusterServices::await_lease() {
                     if (!has_announced_store_) announce_store();
                   });
   // The registry has a timeout of its own.
-  auto started = begin_call<void>([this](auto done) { registry_->start(std::move(done)); });
+  auto started = Completion<>::of([this](auto done) { registry_->start(std::move(done)); });
   GOAKT_CHECK(await("the actor registry", [&](std::string& reason) -> Result<bool> {
-    if (has_outcome(started)) return true;
+    if (started->is_done()) return true;
     GOAKT_CHECK(environment_.check_store());
     reason = registry_->run(&cluster::Session::startup_blocker);
     return false;
   }));
-  if (const Status status = started.get(); !status)
+  if (const Status status = started->wait(); !status)
     return unexpected(start_error(status.error(), environment_.resolver != nullptr));
   announce_store();
   return {};
@@ -524,9 +519,9 @@ void ClusterServices::close() {
   if (relocator_) relocator_->stop();
   if (balancer_) balancer_->close();
   grains_->close();
-  const auto released = begin_call<void>([this](auto done) { registry_->stop(std::move(done)); });
+  const auto released = Completion<>::of([this](auto done) { registry_->stop(std::move(done)); });
   const TimePoint begun = clock_.now();
-  while (!is_halted_ && !has_outcome(released) && clock_.now() - begun < kReleaseTimeout)
+  while (!is_halted_ && !released->is_done() && clock_.now() - begun < kReleaseTimeout)
     sleep_between_polls(clock_, begun);
   directory_->close();
   registry_->close();

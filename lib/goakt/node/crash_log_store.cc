@@ -1,6 +1,6 @@
 #include "goakt/node/crash_log_store.h"
 
-#include "goakt/base/async/pending_call.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/io/crash_check.h"
 #include "goakt/cluster/store/keys.h"
@@ -12,7 +12,6 @@
 #include <chrono>
 #include <filesystem>
 #include <fstream>
-#include <future>
 #include <sstream>
 #include <system_error>
 #include <vector>
@@ -86,10 +85,10 @@ void CrashLogStore::close() {
 }
 
 void CrashLogStore::await(Duration limit, std::function<void(Step)> begin) {
-  const auto outcome = begin_call<void>([&](auto done) {
+  const auto outcome = Completion<>::of([&](auto done) {
     strand_->after(Duration::zero(), [begin, done] { begin([done] { done(Status()); }); });
   });
-  static_cast<void>(outcome.wait_for(limit));
+  outcome->wait_for(limit);
 }
 
 // -- The life of the process

@@ -1,7 +1,7 @@
 #include "goakt/remote/peer_client.h"
 
 #include "goakt/actor/system.h"
-#include "goakt/base/async/first_result.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
 #include "goakt/remote/internal/client_connection.h"
@@ -24,11 +24,11 @@ ClientOptions complete(ClientOptions options) {
   return options;
 }
 
-using CallOutcome = CertainResult<duplex::Message>;
+using CallOutcome = Completion<duplex::Message>;
 
 ClientConnection::ResponseHandler report_to(std::shared_ptr<CallOutcome> outcome) {
   return [outcome = std::move(outcome)](Result<duplex::Message> response) {
-    outcome->report(std::move(response));
+    outcome->finish(std::move(response));
   };
 }
 
@@ -89,7 +89,7 @@ void Client::begin(const HostPort& node, std::shared_ptr<wire::AnyCall> call, Du
     return endpoint->call(*std::move(frame), deadline, report_to(pending));
   // A shorter deadline on that connection would close it.
   runtime_.tasks().at(deadline, [weak = std::weak_ptr(pending)] {
-    if (const auto late = weak.lock()) late->report(fail(ErrorCode::request_timeout));
+    if (const auto late = weak.lock()) late->finish(fail(ErrorCode::request_timeout));
   });
   endpoint->call_with_tells(*std::move(frame), report_to(pending));
 }

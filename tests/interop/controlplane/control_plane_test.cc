@@ -1,7 +1,7 @@
 
 #include "controlplane/etcd/etcd_control_plane.h"
 #include "controlplane/nats/nats_control_plane.h"
-#include "goakt/base/async/pending_call.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/mutex.h"
 #include "goakt/net/etcd/etcd_client.h"
 #include "tests/interop/etcd/etcd_server.h"
@@ -109,7 +109,7 @@ TEST_CASE("etcd keeps records in GoAkt's keys, with leases of whole seconds") {
     const auto get = [&](auto done) {
       client.get("/goakt/datacenters/zra/datacenterrecord", done);
     };
-    return value_of(begin_call<std::optional<etcd::KeyValue>>(get).get()).value();
+    return value_of(block_on_call<std::optional<etcd::KeyValue>>(get)).value();
   };
   const etcd::KeyValue entry = stored();
   const Record renewed = value_of(plane->heartbeat("zra", static_cast<Version>(entry.revision)));

@@ -3,7 +3,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
-#include "goakt/base/async/pending_call.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/cluster/names/io/named_route.h"
 #include "goakt/cluster/names/io/routes.h"
 #include "goakt/remote/peer_client.h"
@@ -77,7 +77,7 @@ struct Member {
     const auto outcome = std::make_shared<std::promise<Result<Pid>>>();
     auto found = outcome->get_future();
     directory.resolve(name, [outcome](Result<Pid> pid) { outcome->set_value(std::move(pid)); });
-    return found.get();
+    return found->wait();
   }
 
   FakeClock clock;
@@ -184,7 +184,7 @@ TEST_CASE("other datacenters are searched only for names that are not found") {
   member.directory.set_other_clusters(std::make_shared<HasEveryActor>());
   member.directory.open(*member.system, member.client, member.registry, {});
   const auto discover = [&] {
-    return begin_call<Pid>([&](auto done) { member.directory.discover("a", done); }).get();
+    return block_on_call<Pid>([&](auto done) { member.directory.discover("a", done); });
   };
   CHECK(discover().value_or(Pid()).path() == "goakt://far@10.0.0.1:1/a");
   // Lookups of other nodes use resolve(), so they cannot circle between datacenters.
@@ -198,12 +198,12 @@ TEST_CASE("an actor that is spawned in this cluster while others are searched is
   const auto others = std::make_shared<SlowSearch>();
   member.directory.set_other_clusters(others);
   member.directory.open(*member.system, member.client, member.registry, {});
-  auto found = begin_call<Pid>([&](auto done) { member.directory.discover("a", done); });
+  auto found = Completion<Pid>::of([&](auto done) { member.directory.discover("a", done); });
   REQUIRE(others->finish);
   const ActorRecord spawned{.address = *Address::parse("goakt://sys@10.0.0.9:1/a"), .kind = "kind"};
   member.store.create("actors::a", spawned.encode(), {}, [](const auto&) {});
   std::exchange(others->finish, nullptr)(fail(ErrorCode::actor_not_found));
-  CHECK(found.get().value_or(Pid()).path() == "goakt://sys@10.0.0.9:1/a");
+  CHECK(found->wait().value_or(Pid()).path() == "goakt://sys@10.0.0.9:1/a");
 }
 
 TEST_CASE("the messages that a route has held neither wait for a full mailbox nor are lost") {
@@ -257,10 +257,10 @@ TEST_CASE("of the nodes that have a schedule, one sends the message of each run"
   member.directory.open(*member.system, member.client, member.registry, {.store = store});
   const auto now = std::chrono::floor<std::chrono::seconds>(SystemClock::instance().wall());
   const auto claims = [&](std::string reference, std::chrono::sys_seconds time) {
-    auto claimed = begin_call<bool>([&](auto done) {
+    auto claimed = Completion<bool>::of([&](auto done) {
       member.directory.claim_run({std::move(reference), time, 1min}, done);
     });
-    return *claimed.get();
+    return *claimed->wait();
   };
   CHECK(claims("a", now));
   CHECK_FALSE(claims("a", now));

@@ -1,11 +1,10 @@
 #include "goakt/cluster/placement/io/actor_mover.h"
 
-#include "goakt/actor/ask_future.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/ports/move.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
-#include "goakt/base/async/pending_call.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/async/task_thread.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/cluster/members/io/membership.h"
@@ -17,6 +16,7 @@
 #include "tests/unit/manual_executor.h"
 #include "tests/unit/remote/cable.h"
 #include "tests/unit/remote/support.h"
+#include "tests/unit/start_ask.h"
 
 #include <doctest/doctest.h>
 #include <google/protobuf/empty.pb.h>
@@ -249,9 +249,8 @@ struct Member {
   // Asks as forwarders and the source of an uncertain move do.
   Result<bool> finds_actor_on(const Member& other) const {
     const auto x = *Address::parse("goakt://sys@" + other.meta.remoting_address().text() + "/x");
-    return begin_call<bool>(
-               [&](auto done) { directory->locator_environment()->has_actor(x, std::move(done)); })
-        .get();
+    return block_on_call<bool>(
+        [&](auto done) { directory->locator_environment()->has_actor(x, std::move(done)); });
   }
 
   Status move(const Member& target, const MoveOptions& options = {kLong, kLong}) {
@@ -324,9 +323,8 @@ struct Trio {
   // As a distributed map that has lost it.
   void remove_record() {
     const std::string key = std::string(kActorPrefix) + "x";
-    const auto entry = begin_call<std::optional<StoreEntry>>([&](auto done) {
-                         store->get(key, std::move(done));
-                       }).get();
+    const auto entry = block_on_call<std::optional<StoreEntry>>(
+        [&](auto done) { store->get(key, std::move(done)); });
     REQUIRE((entry && *entry));
     store->remove(key, (*entry)->version,
                   [](const auto& removed) { REQUIRE((removed && removed->applied)); });
@@ -420,7 +418,7 @@ TEST_CASE_FIXTURE(Trio, "messages that reach the new node before the actor has s
   auto moved = a.move_later(b);
   b.script.before_start.await();
   c.send(5);
-  auto asked = AskFuture::ask(*c.system->actor_of("x"), Message::make<Empty>(), kLong);
+  auto asked = start_ask(*c.system->actor_of("x"), Message::make<Empty>(), kLong);
   // This request follows them on the cable.
   REQUIRE(
       c.client->call({"127.0.0.1", 4102}, wire::FindActor{"agent-4102"}, std::chrono::seconds(30))
@@ -431,7 +429,7 @@ TEST_CASE_FIXTURE(Trio, "messages that reach the new node before the actor has s
   await_handled(1);
   b.script.before_start.open();
   REQUIRE(moved.get());
-  CHECK(asked->get());
+  CHECK(asked->wait());
   await_handled(6);
   CHECK(count() == 5);
 }
@@ -580,14 +578,14 @@ TEST_CASE_FIXTURE(Trio, "messages that reach a target on which the actor does no
   b.script.before_start.await();
   const Pid on_target = *c.system->actor_of("x");
   c.send(5);
-  auto asked = AskFuture::ask(on_target, Message::make<Empty>(), kLong);
+  auto asked = start_ask(on_target, Message::make<Empty>(), kLong);
   // This request follows them on the cable.
   REQUIRE(
       c.client->call({"127.0.0.1", 4102}, wire::FindActor{"agent-4102"}, std::chrono::seconds(30))
           .get());
   b.script.before_start.open();
   REQUIRE_FALSE(moved.get());
-  CHECK(asked->get());
+  CHECK(asked->wait());
   c.send(5);
   REQUIRE(on_target.tell(entry(0, 0)));
   await_handled(11);
@@ -688,13 +686,13 @@ TEST_CASE_FIXTURE(Trio,
 TEST_CASE_FIXTURE(Trio, "asks that a forwarder cannot send yet remain in its mailbox") {
   REQUIRE(a.move(b));
   disconnect(b);
-  std::vector<decltype(AskFuture::ask(x, {}, kLong))> asks;
-  for (int i = 0; i < 300; ++i) asks.push_back(AskFuture::ask(x, Message::make<Empty>(), kLong));
+  std::vector<std::shared_ptr<Completion<Message>>> asks;
+  for (int i = 0; i < 300; ++i) asks.push_back(start_ask(x, Message::make<Empty>(), kLong));
   const int dialled = cable->dialled();
   REQUIRE(eventually([&] { return cable->dialled() > dialled + 5; }));
   CHECK(x.mailbox_depth() >= 300 - 257);
   cable->attach(b.meta.remoting_port, *b.service);
-  CHECK(std::ranges::all_of(asks, [](auto& ask) { return ask->get().has_value(); }));
+  CHECK(std::ranges::all_of(asks, [](auto& ask) { return ask->wait().has_value(); }));
 }
 
 TEST_CASE_FIXTURE(
@@ -737,14 +735,14 @@ TEST_CASE_FIXTURE(Trio, "a forwarder holds messages while only other requests re
 TEST_CASE_FIXTURE(Trio, "messages that a forwarder holds when its node stops become dead letters") {
   REQUIRE(a.move(b));
   disconnect(b);
-  auto ask = AskFuture::ask(x, Message::make<Empty>(), kLong);
+  auto ask = start_ask(x, Message::make<Empty>(), kLong);
   send(999);
   REQUIRE(eventually([&] { return x.mailbox_depth() == 1000 - 257; }));
   CHECK(eventually(
       [&] { return messages_to_forward(*a.system) + a.directory->held_messages() == 1000; }));
   REQUIRE(a.system->stop());
   REQUIRE(a.system->dead_letters_count() == 1000);
-  CHECK(ask->get().error().is(ErrorCode::system_shutting_down));
+  CHECK(ask->wait().error().is(ErrorCode::system_shutting_down));
 }
 
 TEST_CASE_FIXTURE(Trio,
@@ -762,14 +760,14 @@ TEST_CASE_FIXTURE(Trio, "many questions to one node share a connection, and all 
     responds = false;
   }
   cable->discard_sent(!responds);
-  std::vector<std::future<Result<bool>>> answers;
+  std::vector<std::shared_ptr<Completion<bool>>> answers;
   const Address address = *Address::parse(x.path());
   for (int i = 0; i < 1000; ++i)
-    answers.push_back(begin_call<bool>([&](auto done) {
+    answers.push_back(Completion<bool>::of([&](auto done) {
       b.directory->locator_environment()->has_actor(address, std::move(done));
     }));
   CHECK(std::ranges::all_of(
-      answers, [&](auto& answer) { return answer.get().value_or(false) == responds; }));
+      answers, [&](auto& answer) { return answer->wait().value_or(false) == responds; }));
   // A second one after the timeout of tells.
   CHECK(cable->dialled() <= (responds ? 1 : 2));
   CHECK(cable->discarded() <= 2 * kMaxOpenActorQueries);

@@ -1,3 +1,4 @@
+#include "goakt/base/async/completion.h"
 #include "tests/unit/remote/sockets.h"
 
 #include <doctest/doctest.h>
@@ -117,7 +118,7 @@ TEST_CASE("one blocked handler does not stop asks to other actors on the same co
   REQUIRE(far.system->spawn<Sequence>("sequence"));
   const Pid sequence = near.pid(far.endpoint().port(), "sequence");
   // These two wait for the connection together, so one worker reads both.
-  auto blocked = begin_call<StringValue>([&](auto done) {
+  auto blocked = Completion<StringValue>::of([&](auto done) {
     near.system->ask_async<StringValue>(near.pid(far.endpoint().port(), "blocker"), words("late"),
                                         kNever, done);
   });
@@ -125,9 +126,9 @@ TEST_CASE("one blocked handler does not stop asks to other actors on the same co
   REQUIRE(gate.wait_until_entered());
   for (int i = 0; i < 20; ++i) CHECK(count_of(sequence) == "0");
   CHECK(far.server->connections() == 1);
-  CHECK(blocked.wait_for(Duration::zero()) == std::future_status::timeout);
+  CHECK(!blocked->is_done());
   gate.open();
-  CHECK(blocked.get());
+  CHECK(blocked->wait());
 }
 
 TEST_CASE(

@@ -2,7 +2,7 @@
 #include "goakt/actor/internal/extension.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
-#include "goakt/base/async/pending_call.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/errors.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/server.h"

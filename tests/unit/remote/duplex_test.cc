@@ -1,6 +1,6 @@
 // The duplex protocol between nodes, over sockets.
 
-#include "goakt/base/async/pending_call.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/remote/duplex/channel.h"
 #include "goakt/remote/idle_connection.h"
 #include "goakt/remote/internal/tell_order.h"
@@ -313,14 +313,14 @@ TEST_CASE("a blocked mailbox causes back-pressure and no loss, while other calls
 
   CHECK(near.pid(port, "echo").ask<StringValue>(words("x"), kTimeout));
   CHECK(near.client->call({"127.0.0.1", port}, wire::FindActor{"gated"}, kTimeout).get());
-  auto flushed = begin_call<void>([&](auto done) {
+  auto flushed = Completion<>::of([&](auto done) {
     near.client->runtime().handles().command(gated, RemoteCommand::flush, kTimeout,
                                              std::move(done));
   });
-  CHECK(flushed.wait_for(0s) == std::future_status::timeout);
+  CHECK(!flushed->is_done());
 
   gate.set_value();
-  CHECK(flushed.get());
+  CHECK(flushed->wait());
   CHECK(eventually([&] { return entered == accepted && near.client->stats().pending_tells == 0; }));
   CHECK(near.client->stats().failed_tells == 0);
 }

@@ -1,7 +1,6 @@
 #pragma once
 
 #include "goakt/actor/system.h"
-#include "goakt/base/async/pending_call.h"
 #include "goakt/remote/legacy_session.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/service.h"
@@ -57,12 +56,13 @@ inline std::future<Result<std::string>> send_message(Client& client, std::uint16
     static_cast<void>(frame.close());
     return std::string(bytes.view());
   };
-  return begin_call<std::string>([&](auto done) {
-    client.send("127.0.0.1", port, request, timeout,
-                [to_frame, done = std::move(done)](Result<duplex::Message> response) mutable {
-                  done(std::move(response).map(to_frame));
-                });
-  });
+  const auto result = std::make_shared<std::promise<Result<std::string>>>();
+  auto future = result->get_future();
+  client.send("127.0.0.1", port, request, timeout,
+              [to_frame, result](Result<duplex::Message> response) {
+                result->set_value(std::move(response).map(to_frame));
+              });
+  return future;
 }
 
 // The connection of a session without a socket. The test runs the session on its own thread,

@@ -106,7 +106,7 @@ Status passivate_blocking(const Pid& pid, std::chrono::nanoseconds timeout) {
   if (cell == nullptr) return fail(ErrorCode::dead);
   if (cell->has(internal::kSystemActor)) return fail(ErrorCode::shutdown_forbidden);
   if (internal::this_thread.worker == nullptr) cell->system->dispatcher.normal().flush_lane();
-  auto completion = std::make_shared<internal::Completion>();
+  auto completion = std::make_shared<Completion<>>();
   internal::request_stop(pid, internal::StopMode::passivate, completion);
   return internal::await_completion(*cell->system, *completion, timeout);
 }
@@ -147,7 +147,7 @@ Status tell_again(const ActorSystem& system, const DeadLetter& letter) {
 }
 
 Result<std::chrono::nanoseconds> ping(ActorSystem& system, std::chrono::nanoseconds timeout) {
-  auto completion = std::make_shared<internal::Completion>();
+  auto completion = std::make_shared<Completion<>>();
   const auto begin = std::chrono::steady_clock::now();
   auto answer = [waiter = internal::Waiter(completion, ErrorCode::dead)](Cell&) mutable {
     if (const auto waiting = waiter.release()) waiting->finish({});

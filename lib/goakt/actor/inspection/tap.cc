@@ -101,7 +101,7 @@ Result<std::unique_ptr<Tap>> Tap::open(const Pid& pid, Options options) {
   if (pid.is_system()) return fail(ErrorCode::shutdown_forbidden);
   std::unique_ptr<Tap> tap(new Tap(pid));
   auto table = std::make_shared<internal::TappedTable>(options);
-  auto completion = std::make_shared<internal::Completion>();
+  auto completion = std::make_shared<Completion<>>();
   auto task = [table, waiter = internal::Waiter(completion, ErrorCode::dead)](
                   internal::Cell& cell) mutable {
     const auto waiting = waiter.release();

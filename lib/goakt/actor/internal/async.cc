@@ -228,7 +228,7 @@ void run_async_here(Cell& cell) {
   CellExtension& x = extension_of(cell);
   while (AsyncReceive* const receive = x.async) {
     if (receive->waits == nullptr || !cell.system->running()) return cancel_async(cell);
-    const auto progress = std::make_shared<Completion>();
+    const auto progress = std::make_shared<Completion<>>();
     {
       MutexLock lock(x.shared_mutex);
       x.start_progress = progress;

@@ -1,12 +1,12 @@
 #pragma once
 
+#include "goakt/base/async/completion.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/error.h"
 #include "goakt/base/error_codes.h"
-#include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
 
-#include <chrono>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -15,23 +15,8 @@ namespace goakt::internal {
 
 class System;
 
-// The outcome of a stop, a restart or another change of an actor that somebody may wait for.
-// Thread-safe. The first finish() counts.
-class Completion {
- public:
-  void finish(Status status);
-  // Blocks until finish() has been called and returns its status. Error: request_timeout.
-  Status wait(std::chrono::nanoseconds timeout);
-  bool done() const;
-
- private:
-  mutable Mutex mutex_;
-  CondVar changed_;
-  std::optional<Error> error_ GOAKT_GUARDED_BY(mutex_);
-  bool done_ GOAKT_GUARDED_BY(mutex_) = false;
-};
-
-using CompletionPtr = std::shared_ptr<Completion>;
+// The outcome of a stop, a restart or another change of an actor. Null if nothing waits for it.
+using CompletionPtr = std::shared_ptr<Completion<>>;
 
 // Owns a completion while it travels in a control task. If the task is dropped because its actor is
 // gone, the destructor finishes the completion: with `when_gone`, or successfully without one.
@@ -55,8 +40,17 @@ class Waiter {
   std::optional<ErrorCode> when_gone_;
 };
 
-// Waits for a completion on any thread. A worker runs other actors meanwhile; a seeded system runs
-// turns and advances its clock. Error: request_timeout.
-Status await_completion(System& system, Completion& completion, Duration timeout);
+// Calls `wait_for`, which blocks for at most the given time, until it returns true or the timeout
+// passes. A worker runs other actors meanwhile; a seeded system runs turns and advances its clock.
+void wait_in_system(System& system, const std::function<bool(Duration)>& wait_for,
+                    Duration timeout);
+
+// Waits for a completion in that way, on any thread. Error: request_timeout.
+template <class T>
+Result<T> await_completion(System& system, Completion<T>& completion, Duration timeout) {
+  wait_in_system(
+      system, [&](Duration limit) { return completion.wait_for(limit); }, timeout);
+  return completion.wait(Duration::zero());
+}
 
 }  // namespace goakt::internal

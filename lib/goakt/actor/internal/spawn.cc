@@ -195,7 +195,7 @@ Status wait_for_change(System& system, const NameTable::Found& found, std::strin
   if (Starting::contains(*found.cell))
     return fail(ErrorCode::invalid_argument,
                 "actor=(" + std::string(name) + ") is being started by this very call");
-  auto completion = std::make_shared<Completion>();
+  auto completion = std::make_shared<Completion<>>();
   // The task runs after a start. If it is dropped because the actor has stopped, that ends the
   // wait, too.
   post(PidAccess::make(found.cell, found.generation),
@@ -205,7 +205,7 @@ Status wait_for_change(System& system, const NameTable::Found& found, std::strin
   const bool in_turn = this_thread.running != nullptr;
   static_cast<void>(await_completion(
       system, *completion, in_turn ? system.options.ask_timeout : system.options.shutdown_timeout));
-  if (!completion->done())
+  if (!completion->is_done())
     return fail(ErrorCode::request_timeout,
                 "actor=(" + std::string(name) + ") has not ended its start or stop yet");
   return {};
@@ -258,8 +258,8 @@ Status claim_name(System& system, SpawnRequest& request, Cell*& cell, Pid& exist
 // An actor whose name is reserved on this node.
 struct Reserved {
   Cell* cell = nullptr;
-  Pid existing = {};                       // the running actor of that name; then `cell` is null
-  std::shared_ptr<Completion> claim = {};  // of the name in the cluster; null: it needs none
+  Pid existing = {};                         // the running actor of that name; then `cell` is null
+  std::shared_ptr<Completion<>> claim = {};  // of the name in the cluster; null: it needs none
 };
 
 enum class Spawns : std::uint8_t { one, many };
@@ -295,7 +295,7 @@ Result<Reserved> reserve(System& system, SpawnRequest& request, Spawns spawns) {
     return reserved;
   }
   if (has_cluster_name(*reserved.cell)) {
-    reserved.claim = std::make_shared<Completion>();
+    reserved.claim = std::make_shared<Completion<>>();
     // The claims of many spawns are left to another thread, which sends them together.
     std::optional<StoreSendingScope> sending;
     if (spawns == Spawns::one) sending.emplace();
@@ -381,7 +381,7 @@ void start_independently(std::size_t count, const std::function<void(std::size_t
   constexpr std::size_t kMaxThreads = 500;
   const std::size_t limit = std::min(count, kMaxThreads);
   std::atomic<std::size_t> next{0};
-  Completion all_begun;
+  Completion<> all_begun;
   const auto work = [&] {
     for (std::size_t i = next++; i < count; i = next++) {
       if (i + 1 == count) all_begun.finish({});

@@ -278,10 +278,10 @@ Status System::stop() {
   // First all user actors, children before parents; then the system actors.
   bool all_stopped = true;
   for (Cell* guardian : {user, root}) {
-    auto completion = std::make_shared<Completion>();
+    auto completion = std::make_shared<Completion<>>();
     request_stop(pid_of(*guardian), StopMode::stop, completion);
     Status stopped = await_completion(*this, *completion, deadline - clock.now());
-    all_stopped = completion->done();
+    all_stopped = completion->is_done();
     if (!all_stopped)
       stopped = unexpected(Error(ErrorCode::request_timeout)
                                .while_doing("stopping the actor system: " + stuck_actors()));

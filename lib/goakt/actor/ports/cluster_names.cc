@@ -30,22 +30,11 @@ Result<Pid> ClusterNames::find_here(std::string_view name) const {
 }
 
 Result<Pid> ClusterNames::discover(std::string_view name) {
-  // Shared with the callback, which may come after this function has returned.
-  struct Resolved {
-    Completion completion;
-    Pid pid;
-  };
-
-  const auto resolved = std::make_shared<Resolved>();
-  {
+  const auto resolved = Completion<Pid>::of([&](Callback<Pid> done) {
     const StoreSendingScope sending;
-    directory_.discover(name, [resolved](Result<Pid> pid) {
-      if (pid) resolved->pid = *pid;
-      resolved->completion.finish(pid ? Status() : unexpected(std::move(pid).error()));
-    });
-  }
-  GOAKT_CHECK(await_completion(system_, resolved->completion, system_.options.ask_timeout));
-  return resolved->pid;
+    directory_.discover(name, std::move(done));
+  });
+  return await_completion(system_, *resolved, system_.options.ask_timeout);
 }
 
 Result<Pid> ClusterNames::find(std::string_view name, NameUse use) {

@@ -5,7 +5,7 @@
 #include "goakt/actor/internal/hooks.h"
 #include "goakt/actor/ports/forwarders.h"
 #include "goakt/actor/ports/move.h"
-#include "goakt/base/async/first_result.h"
+#include "goakt/base/async/completion.h"
 
 #include <atomic>
 #include <cstdint>
@@ -22,10 +22,10 @@
 //     cancel_move → as the second half of a restart
 namespace goakt::internal {
 
-struct Departure final : FirstResult<ActorSnapshot>, Attachment {
-  using FirstResult::FirstResult;
+struct Departure final : Completion<ActorSnapshot>, Attachment {
+  using Completion::Completion;
 
-  void on_detach(Cell&) override { report(fail(ErrorCode::dead)); }
+  void on_detach(Cell&) override { finish(fail(ErrorCode::dead)); }
 
   // For the thread that runs the actor's turn.
   ActorSnapshot snapshot;

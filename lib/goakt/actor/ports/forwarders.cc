@@ -95,7 +95,7 @@ class Forwarder final : public Actor {
 };
 
 CompletionPtr stop_forwarder(const Pid& forwarder) {
-  auto stopped = std::make_shared<Completion>();
+  auto stopped = std::make_shared<Completion<>>();
   post(forwarder, [waiter = Waiter(stopped)](Cell& cell) {
     // In a running system, the route continues to search for the actor.
     if (!cell.system->running())
@@ -228,15 +228,15 @@ void flush_local(const Pid& actor, Duration timeout, std::function<void(Status)>
   const Cell& target = *PidAccess::cell(actor);
   target.system->dispatcher.normal().drain_lanes();
   if (!target.has(kDeparting)) return done({});
-  const auto outcome = std::make_shared<FirstResult<void>>(std::move(done));
-  const auto report = [outcome](Status status) { outcome->report(std::move(status)); };
+  const auto outcome = std::make_shared<Completion<>>(std::move(done));
+  const auto report = Completion<>::callback_of(outcome);
   target.system->timers.after(timeout, [report] { report(fail(ErrorCode::request_timeout)); });
   const auto step = [outcome, report, mark = std::optional<MailboxMark>()](Cell& cell) mutable {
     if (!cell.has(kDeparting)) report({});
-    if (!cell.has(kMoved)) return outcome->is_reported();
+    if (!cell.has(kMoved)) return outcome->is_done();
     // Only now, because the stash has returned to the mailbox.
     if (!mark) mark.emplace(cell);
-    if (!mark->is_reached(cell)) return outcome->is_reported();
+    if (!mark->is_reached(cell)) return outcome->is_done();
     Forwarder::of(cell).flush(report);
     return true;
   };

@@ -41,14 +41,14 @@ void stay(Cell& cell, Error why) {
   cell.masked &= static_cast<std::uint8_t>(~kMaskDeparting);
   cell.flags.fetch_and(~std::uint32_t{kDeparting}, std::memory_order_release);
   enter_flow_phase(cell, FlowEndpoint::Phase::running);
-  take_departure(cell)->report(unexpected(std::move(why)));
+  take_departure(cell)->finish(unexpected(std::move(why)));
 }
 
 // Returns true if the actor has no work left that cannot move. From `force_at` on, the rest of a
 // long mailbox is left to the new node.
 Result<bool> finish_work(Cell& cell, const MailboxMark& mark, TimePoint force_at) {
   const CellExtension& x = extension_of(cell);
-  if (departure_of(cell)->is_reported()) return fail(ErrorCode::request_timeout);
+  if (departure_of(cell)->is_done()) return fail(ErrorCode::request_timeout);
   if (cell.has(kStopping)) return fail(ErrorCode::dead);
   if (cell.has(kSuspended)) return fail(ErrorCode::suspended);
   const bool is_forced = cell.system->clock.now() >= force_at;
@@ -107,7 +107,7 @@ void move_unstarted(Cell& cell) {
 
 void depart(Cell& cell, const std::shared_ptr<Departure>& departure, TimePoint force_at) {
   if (cell.has(kDeparting)) {
-    departure->report(fail(ErrorCode::relocation_in_progress, "the actor is moving already"));
+    departure->finish(fail(ErrorCode::relocation_in_progress, "the actor is moving already"));
     return;
   }
   cell.flags.fetch_or(kDeparting, std::memory_order_release);
@@ -179,7 +179,7 @@ void Moves::on_stopped_for_move(Cell& cell) {
   Departure& departure = *departure_of(cell);
   departure.has_stopped = true;
   if (departure.must_stop) return end_stopped(cell);
-  if (!departure.report(departure.snapshot)) continue_here(cell);
+  if (!departure.finish(departure.snapshot)) continue_here(cell);
 }
 
 }  // namespace goakt::internal
@@ -199,20 +199,20 @@ std::function<void()> begin_move(const Pid& actor, Duration grace,
   const auto departure = std::make_shared<internal::Departure>(std::move(done));
   const TimePoint now = system.clock.now();
   system.timers.at(time_after(now, grace), [departure] {
-    departure->report(fail(ErrorCode::request_timeout,
+    departure->finish(fail(ErrorCode::request_timeout,
                            "the actor has not finished its work within the grace period"));
   });
   system.dispatcher.normal().drain_lanes();
   // An actor that has ended, or ends first, destroys the task without running it.
   std::shared_ptr<void> finally(nullptr, [departure](void*) {
-    if (!departure->has_begun) departure->report(fail(ErrorCode::dead));
+    if (!departure->has_begun) departure->finish(fail(ErrorCode::dead));
   });
   internal::post(actor, [departure, finally = std::move(finally),
                          force_at = time_after(now, grace / 2)](Cell& cell) {
     departure->has_begun = true;
     internal::depart(cell, departure, force_at);
   });
-  return [departure] { departure->report(fail(ErrorCode::request_canceled)); };
+  return [departure] { departure->finish(fail(ErrorCode::request_canceled)); };
 }
 
 void finish_move(const Pid& actor, std::string address, std::shared_ptr<RemoteRoute> route,

@@ -1,6 +1,6 @@
 #include "goakt/cluster/datacenter/datacenter_placer.h"
 
-#include "goakt/base/async/pending_call.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/errors.h"
 #include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/cluster/datacenter/endpoint_search.h"
@@ -33,7 +33,7 @@ Result<Address> spawn_in(Record place, const remote::RemoteSpawn& actor,
   };
   for (;;) {
     // Unlike a spawn, a lookup can always be repeated, so it finds the member that gets the spawn.
-    GOAKT_TRY(const SearchResult found, begin_call<SearchResult>(search).get());
+    GOAKT_TRY(const SearchResult found, block_on_call<SearchResult>(search));
     if (found.actor) return unexpected(errors::actor_already_exists(actor.name));
     const HostPort& member = found.endpoint;
     auto address = client->call(member, actor, kSpawnTimeout).get();

@@ -1,7 +1,7 @@
 #include "goakt/cluster/datacenter/endpoint_search.h"
 
 #include "goakt/actor/ports/remote.h"
-#include "goakt/base/async/first_result.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/async/strand.h"
 #include "goakt/base/random.h"
 #include "goakt/remote/peer_client.h"
@@ -103,8 +103,8 @@ void search_endpoints(std::weak_ptr<remote::Client> client, controlplane::Record
   const auto search = std::make_shared<EndpointSearch>(EndpointSearch{
       std::move(client), {std::move(actor), datacenter.id}, coro::Notification(*strand)});
   // A system that stops drops its timers, and with them the strand.
-  const auto outcome = std::make_shared<CertainResult<SearchResult>>(std::move(done));
-  strand->serve<SearchResult>(std::bind_front(&FirstResult<SearchResult>::report, outcome), [&] {
+  const auto outcome = std::make_shared<Completion<SearchResult>>(std::move(done));
+  strand->serve<SearchResult>(Completion<SearchResult>::callback_of(outcome), [&] {
     return ask_endpoints(search, std::move(datacenter.endpoints), timeout);
   });
 }

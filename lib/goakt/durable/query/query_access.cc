@@ -94,20 +94,8 @@ Result<Page<Message>> parse_page(const ActorSystem& system, std::string_view nam
 // Blocks until the callback that `begin` gets is called.
 template <class T, class Begin>
 Result<T> await_query(const ActorSystem& facade, const Begin& begin) {
-  struct Outcome {
-    Completion completion;
-    T value{};
-  };
-
-  const auto outcome = std::make_shared<Outcome>();
-  begin([outcome](Result<T> result) {
-    if (!result) return outcome->completion.finish(unexpected(std::move(result).error()));
-    outcome->value = std::move(*result);
-    outcome->completion.finish({});
-  });
   System& system = System::of(facade);
-  GOAKT_CHECK(await_completion(system, outcome->completion, system.options.ask_timeout));
-  return std::move(outcome->value);
+  return await_completion(system, *Completion<T>::of(begin), system.options.ask_timeout);
 }
 
 // Returns a callback that ends the wait of a coroutine.

@@ -1,5 +1,6 @@
 #include "goakt/node/internal/shared_store.h"
 
+#include "goakt/base/async/completion.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/dmap/io/map_service.h"
@@ -15,7 +16,6 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <future>
 #include <set>
 #include <string>
 #include <string_view>
@@ -121,11 +121,9 @@ Status SharedStore::check_partitions() const {
 Status SharedStore::check(const config::Settings& settings) {
   if (!config::does_store_use_etcd(settings)) return {};
   const auto store = open_etcd(settings, [&] { return etcd_credentials(settings); });
-  const auto result = std::make_shared<std::promise<Status>>();
-  store->get("check", [result](const auto& found) {
-    result->set_value(found ? Status() : unexpected(found.error().clone()));
-  });
-  return result->get_future().get();
+  GOAKT_CHECK(block_on_call<std::optional<cluster::StoreEntry>>(
+      [&](auto done) { store->get("check", std::move(done)); }));
+  return {};
 }
 
 Result<SharedStore> SharedStore::open(const config::Settings& settings, const Remoting& remoting,

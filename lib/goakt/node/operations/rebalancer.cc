@@ -1,6 +1,6 @@
 #include "goakt/node/operations/rebalancer.h"
 
-#include "goakt/base/async/pending_call.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/cluster/dmap/io/map_service.h"
 #include "goakt/cluster/members/io/membership.h"
@@ -15,7 +15,6 @@
 #include "goakt/remote/peer_client.h"
 
 #include <algorithm>
-#include <future>
 #include <string>
 #include <utility>
 #include <vector>
@@ -50,10 +49,12 @@ Status check_map_settled(const dmap::MapService* map) {
 Result<std::uint64_t> await_hand_over(const Operation& operation, remote::Client& client,
                                       const cluster::MemberStatus& from,
                                       const wire::HandOverGrains& batch) {
-  auto moved = client.call(from.remoting, batch, cluster::kHandOverTimeout).start();
-  while (moved.wait_for(cluster::kMoveCancelInterval) != std::future_status::ready)
+  const auto moved = Completion<std::decay_t<decltype(batch)>::Response>::of([&](auto done) {
+    client.call(from.remoting, batch, cluster::kHandOverTimeout).then(std::move(done));
+  });
+  while (!moved->wait_for(cluster::kMoveCancelInterval))
     if (operation.is_cancelled()) return fail(ErrorCode::request_canceled);
-  return moved.get().map([&](std::uint64_t count) { return std::min(count, batch.count); });
+  return moved->wait().map([&](std::uint64_t count) { return std::min(count, batch.count); });
 }
 
 // Grains are planned only once, so a member that stands still for a moment must not miss its share.
@@ -149,7 +150,7 @@ OrRefusal<OperationPtr> Rebalancer::start(const RebalanceOptions& options, const
                                           const std::string& request_id) {
   using Started = OrRefusal<OperationPtr>;
   const RebalanceClaim wanted{.by = by, .options = options};
-  GOAKT_TRY(Started started, await_call<Started>([&](auto done) {
+  GOAKT_TRY(Started started, block_on_call<Started>([&](auto done) {
               strand_.serve<Started>(done, [&] { return start_if_idle(wanted, request_id); });
             }));
   return started;
@@ -318,7 +319,7 @@ coro::Task<Result<OperationPtr>> Rebalancer::refuse_further() {
 }
 
 void Rebalancer::stop() {
-  const auto last = await_call<OperationPtr>([this](auto done) {
+  const auto last = block_on_call<OperationPtr>([this](auto done) {
     strand_.serve<OperationPtr>(done, [this] { return refuse_further(); });
   });
   if (last && *last) parts_.operations.abort(**last);

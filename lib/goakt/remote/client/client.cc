@@ -2,7 +2,7 @@
 
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
-#include "goakt/base/async/pending_call.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/names.h"
 #include "goakt/base/problem/ask_outcome.h"
@@ -96,7 +96,7 @@ class Client::Core {
   Result<T> await(const Start& start) {
     if (calls_.is_current())
       return fail(ErrorCode::method_call_not_allowed, "a callback of a client must not block");
-    return await_call<T>(start);
+    return block_on_call<T>(start);
   }
 
   // Makes a call without a message, and blocks.

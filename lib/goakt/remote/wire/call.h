@@ -1,8 +1,8 @@
 #pragma once
 
 #include "goakt/base/address.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/async/executor.h"
-#include "goakt/base/async/pending_call.h"
 #include "goakt/base/async/sending_scope.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
@@ -14,7 +14,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <future>
 #include <memory>
 #include <string>
 #include <utility>
@@ -132,20 +131,15 @@ class [[nodiscard]] Call {
         });
   }
 
-  [[nodiscard]] std::future<Result<Response>> start() && {
-    return begin_call<Response>([this](auto done) { std::move(*this).then(std::move(done)); });
-  }
-
   // Blocks, so do not call it in an actor.
   [[nodiscard]] Result<Response> get() && {
-    std::future<Result<Response>> result;
-    {
+    const auto response = Completion<Response>::of([this](Callback<Response> done) {
       const SendingScope sending;
-      result = std::move(*this).start();
-    }
-    const auto is_ready = [&] { return result.wait_for(Duration()) == std::future_status::ready; };
-    if (!caller_.prepare_wait(is_ready, timeout_)) return fail(ErrorCode::request_timeout);
-    return result.get();
+      std::move(*this).then(std::move(done));
+    });
+    if (!caller_.prepare_wait([&] { return response->is_done(); }, timeout_))
+      return fail(ErrorCode::request_timeout);
+    return response->wait();
   }
 
  private:

@@ -85,7 +85,7 @@ Result<StreamActor> StreamActor::create(ActorSystem& system, const Pid& parent,
   SpawnOptions options{.reentrancy = Reentrancy{.mode = ReentrancyMode::allow_all},
                        .keep_on_restart = true,
                        .unique = true};
-  const auto ended = std::make_shared<Completion>();
+  const auto ended = std::make_shared<Completion<>>();
   ActorSpec spec = spec_of_class<StreamRunner>();
   spec.object = std::make_unique<StreamRunner>(std::move(job), ended, from);
   StreamActor actor;
@@ -122,11 +122,11 @@ StreamActor::~StreamActor() {
 }
 
 void StreamActor::stop() const {
-  if (ended_ && !ended_->done()) static_cast<void>(pid_.stop());
+  if (ended_ && !ended_->is_done()) static_cast<void>(pid_.stop());
 }
 
 Status StreamActor::wait(Duration timeout) const {
-  if (!ended_ || ended_->done()) return {};
+  if (!ended_ || ended_->is_done()) return {};
   return await_completion(*PidAccess::cell(pid_)->system, *ended_, timeout);
 }
 

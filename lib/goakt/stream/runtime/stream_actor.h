@@ -14,12 +14,12 @@
 
 namespace goakt {
 class ActorSystem;
+template <class T>
+class Completion;
 class ReceiveContext;
 }  // namespace goakt
 
 namespace goakt::internal {
-
-class Completion;
 
 // The work of a StreamActor. It is destroyed when the actor has stopped, which may be before run().
 class GOAKT_API StreamJob {
@@ -74,7 +74,7 @@ class GOAKT_API StreamActor {
                                     std::unique_ptr<StreamJob> job, ReceiveContext* from);
 
   Pid pid_;
-  std::shared_ptr<Completion> ended_;
+  std::shared_ptr<Completion<void>> ended_;
   bool is_released_ = false;
 };
 

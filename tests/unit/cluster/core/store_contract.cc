@@ -5,6 +5,7 @@
 #include <doctest/doctest.h>
 
 #include <algorithm>
+#include <future>
 #include <optional>
 #include <set>
 #include <thread>

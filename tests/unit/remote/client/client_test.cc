@@ -4,7 +4,7 @@
 
 #include "goakt/actor/messages.h"
 #include "goakt/actor/system.h"
-#include "goakt/base/async/pending_call.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/net/loop.h"
 #include "goakt/remote/server.h"
 
@@ -133,23 +133,23 @@ TEST_CASE("a client tells and asks actors and grains, blocking and asynchronousl
   const GrainOf<Sum> grain("user@example.com");
 
   REQUIRE(client->tell(grain, wrap<Int32Value>(1)));
-  REQUIRE(
-      await_call<void>([&](auto done) { client->tell_async(grain, wrap<Int32Value>(2), done); }));
+  REQUIRE(block_on_call<void>(
+      [&](auto done) { client->tell_async(grain, wrap<Int32Value>(2), done); }));
   const Result<Int32Value> typed = client->ask(grain, wrap<Int32Value>(4), kTimeout);
   REQUIRE(typed);
   CHECK(typed->value() == 7);
-  const auto later = await_call<Int32Value>(
+  const auto later = block_on_call<Int32Value>(
       [&](auto done) { client->ask_async(grain, wrap<Int32Value>(8), kTimeout, done); });
   REQUIRE(later);
   CHECK(later->value() == 15);
 
-  std::vector<std::future<Result<Int32Value>>> replies;
+  std::vector<std::shared_ptr<Completion<Int32Value>>> replies;
   for (int i = 0; i < 100; ++i)
-    replies.push_back(begin_call<Int32Value>([&](auto done) {
+    replies.push_back(Completion<Int32Value>::of([&](auto done) {
       client->ask_async<Int32Value>("named", wrap<Int32Value>(1), kTimeout, done);
     }));
   std::set<int> sums;
-  for (auto& reply : replies) sums.insert(must(reply.get()).value());
+  for (auto& reply : replies) sums.insert(must(reply->wait()).value());
   CHECK(sums.size() == 100);
 }
 
@@ -253,7 +253,7 @@ TEST_CASE("no error of an actor makes a client send the message again") {
 TEST_CASE("a blocking call in a callback of a client fails instead of hanging") {
   TestNode node("one");
   const auto client = client_of({node.address});
-  const Status nested = await_call<void>([&](auto done) {
+  const Status nested = block_on_call<void>([&](auto done) {
     client->tell_async("named", Empty(),
                        [&client, done](const Status&) { done(client->tell("named", Empty())); });
   });
@@ -264,15 +264,15 @@ TEST_CASE("open calls fail when their client is destroyed") {
   TestNode node("one");
   auto client = client_of({node.address});
   const auto ask_sleeper = [&] {
-    return begin_call<Message>(
+    return Completion<Message>::of(
         [&](auto done) { client->ask_async("named", BoolValue(), 1h, done); });
   };
   auto sent = ask_sleeper();
   REQUIRE(client->ask(GrainOf<Sum>("other"), Empty(), kTimeout));
   auto just_begun = ask_sleeper();
   client.reset();
-  CHECK(code_of(sent.get()) == "system_shutting_down");
-  CHECK(code_of(just_begun.get()) == "system_shutting_down");
+  CHECK(code_of(sent->wait()) == "system_shutting_down");
+  CHECK(code_of(just_begun->wait()) == "system_shutting_down");
 }
 
 TEST_CASE("a client refuses invalid options") {

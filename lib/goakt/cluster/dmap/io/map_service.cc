@@ -1,5 +1,6 @@
 #include "goakt/cluster/dmap/io/map_service.h"
 
+#include "goakt/base/async/completion.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/cluster/dmap/io/internal/server.h"
 #include "goakt/cluster/dmap/io/internal/socket_peers.h"
@@ -9,7 +10,6 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
-#include <future>
 #include <optional>
 #include <unordered_map>
 #include <utility>
@@ -143,26 +143,25 @@ void MapService::Impl::expire_calls() {
 
 MapStatus MapService::Impl::status() {
   MapStatus status;
-  std::promise<void> done;
-  auto finished = done.get_future();
+  Completion<> done;
   // The loop runs all tasks that it has accepted, even if it is stopped in the meantime.
   if (loop().post([&] {
         if (member_) status = member_->status();
-        done.set_value();
+        done.finish({});
       }))
-    finished.wait();
+    static_cast<void>(done.wait());
   return status;
 }
 
 void MapService::Impl::wait_for(void (Member::*give_away)(Duration, std::function<void()>),
                                 Duration timeout) {
-  auto done = std::make_shared<std::promise<void>>();
-  const auto finished = done->get_future();
-  // If the service stops, the promise is destroyed, which also ends the wait.
-  post([done = std::move(done), give_away, timeout](Member& member) {
-    (member.*give_away)(timeout, [done] { done->set_value(); });
+  // A service that stops drops the callback, which also ends the wait.
+  const auto finished = Completion<>::of([&](Callback<void> done) {
+    post([done = std::move(done), give_away, timeout](Member& member) {
+      (member.*give_away)(timeout, [done] { done({}); });
+    });
   });
-  finished.wait_until(deadline_after(timeout));
+  finished->wait_for(timeout);
 }
 
 void MapService::Impl::stop() {

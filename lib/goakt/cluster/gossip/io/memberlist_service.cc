@@ -1,5 +1,6 @@
 #include "goakt/cluster/gossip/io/memberlist_service.h"
 
+#include "goakt/base/async/completion.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
@@ -13,7 +14,6 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
-#include <future>
 #include <map>
 #include <optional>
 #include <set>
@@ -131,10 +131,9 @@ class MemberlistService::Impl {
 };
 
 Status MemberlistService::Impl::start(Config config) {
-  std::promise<Status> result;
-  auto started = result.get_future();
-  loop().post([&] { result.set_value(open(std::move(config))); });
-  return started.get();
+  Completion<> started;
+  loop().post([&] { started.finish(open(std::move(config))); });
+  return started.wait();
 }
 
 Status MemberlistService::Impl::open(Config config) {
@@ -177,15 +176,14 @@ void MemberlistService::Impl::stop() {
 }
 
 bool MemberlistService::Impl::run_and_wait(const std::function<void(Memberlist&)>& task) {
-  std::promise<bool> done;
-  auto finished = done.get_future();
+  Completion<bool> done;
   // The loop runs all tasks that it has accepted, even if it is stopped in the meantime.
   if (!loop().post([&] {
         if (memberlist_) task(*memberlist_);
-        done.set_value(memberlist_.has_value());
+        done.finish(memberlist_.has_value());
       }))
     return false;
-  return finished.get();
+  return done.wait().value_or(false);
 }
 
 GossipStats MemberlistService::Impl::stats() {

@@ -1,5 +1,6 @@
 #include "goakt/cluster/members/io/member_states.h"
 
+#include "goakt/base/async/completion.h"
 #include "goakt/base/limits.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/timing.h"
@@ -8,7 +9,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <future>
 #include <iterator>
 #include <set>
 #include <utility>
@@ -173,13 +173,14 @@ std::vector<std::string> MemberStates::announce(const std::vector<MemberInfo>& m
   // The timeouts of the client are timers of the actor system, which never fire after it has
   // stopped.
   const auto deadline = std::chrono::steady_clock::now() + kStatusExchangeTimeout;
-  std::vector<std::future<Result<std::string>>> responses;
+  std::vector<std::shared_ptr<Completion<std::string>>> responses;
   for (const MemberInfo* member : uninformed)
-    responses.push_back(exchange_with(*member, ours, client).start());
+    responses.push_back(Completion<std::string>::of(
+        [&](auto done) { exchange_with(*member, ours, client).then(std::move(done)); }));
   std::vector<std::string> silent;
   for (std::size_t i = 0; i < uninformed.size(); ++i) {
-    const bool is_ready = responses[i].wait_until(deadline) == std::future_status::ready;
-    if (const auto theirs = read_status(is_ready ? responses[i].get().value_or("") : ""))
+    const auto response = responses[i]->wait(deadline - std::chrono::steady_clock::now());
+    if (const auto theirs = read_status(response.value_or("")))
       remember(*theirs, ours.sequence);
     else
       silent.push_back(uninformed[i]->id);

@@ -4,7 +4,7 @@
 #include "goakt/actor/ports/move.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
-#include "goakt/base/async/pending_call.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/io/actor_directory.h"
@@ -95,8 +95,8 @@ void ActorMover::begin_move(std::vector<std::string> names, const NodeMeta& targ
 
 std::vector<Status> ActorMover::move(const std::vector<std::string>& names, const NodeMeta& target,
                                      const MoveOptions& options) {
-  auto outcomes =
-      await_call<std::vector<Status>>([&](auto done) { begin_move(names, target, options, done); });
+  auto outcomes = block_on_call<std::vector<Status>>(
+      [&](auto done) { begin_move(names, target, options, done); });
   if (outcomes) return *std::move(outcomes);
   std::vector<Status> failed(names.size());
   for (Status& outcome : failed) outcome = unexpected(outcomes.error().clone());

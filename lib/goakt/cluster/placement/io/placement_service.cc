@@ -20,7 +20,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <future>
 #include <map>
 #include <thread>
 #include <utility>
@@ -104,21 +103,21 @@ Status stop_and_start(const std::string& name, const NodeMeta& from, const NodeM
 }  // namespace
 
 void PlacementService::open(const Cluster& cluster) {
-  const auto released = std::make_shared<std::promise<void>>();
+  const auto released = std::make_shared<Completion<>>();
   MutexLock lock(mutex_);
-  released_ = released->get_future();
+  released_ = released;
   cluster_.reset(new Cluster(cluster), [released](const Cluster* unused) {
     delete unused;
-    released->set_value();
+    released->finish({});
   });
 }
 
 void PlacementService::close() {
   MutexLock lock(mutex_);
   cluster_.reset();
-  const std::shared_future<void> released = released_;
+  const auto released = released_;
   lock.unlock();
-  if (released.valid()) released.wait();
+  if (released) static_cast<void>(released->wait());
 }
 
 std::shared_ptr<const PlacementService::Cluster> PlacementService::cluster() const {
@@ -253,15 +252,16 @@ Result<std::vector<Status>> PlacementService::try_move(const MoveBatch& batch, D
     results = cluster->mover.move(batch.names, to, {.grace = grace, .is_cancelled = has_ended});
     if (std::ranges::any_of(results, &Status::has_value)) is_forwarding_ = true;
   } else if (from.goaktd) {
-    constexpr std::chrono::milliseconds kStopCheckInterval{250};
     const remote::MoveRequest request{batch.names, batch.to, grace};
-    auto moved =
-        cluster->client.call(from.remoting_address(), request, grace + kDelegationTimeout).start();
-    while (moved.wait_for(kStopCheckInterval) != std::future_status::ready)
-      if (abandons_delegated_)
-        return fail(ErrorCode::system_shutting_down,
-                    "this node stops, and does not wait for the result");
-    return moved.get();
+    const auto moved = Completion<std::vector<Status>>::of([&](auto done) {
+      cluster->client.call(from.remoting_address(), request, grace + kDelegationTimeout)
+          .then(std::move(done));
+    });
+    const std::stop_callback abandon(abandons_delegated_.get_token(), [&] {
+      moved->finish(fail(ErrorCode::system_shutting_down,
+                         "this node stops, and does not wait for the result"));
+    });
+    return moved->wait();
   } else {
     for (const std::string& name : batch.names)
       results.push_back(stop_and_start(name, from, to, *cluster));

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/async/completion.h"
 #include "goakt/base/export.h"
 #include "goakt/base/mutex.h"
 #include "goakt/cluster/members/io/member_states.h"
@@ -10,11 +11,11 @@
 
 #include <atomic>
 #include <functional>
-#include <future>
 #include <map>
 #include <memory>
 #include <optional>
 #include <set>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -99,7 +100,7 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
 
   // From now on, move() does not wait for other members, whose moves continue. For a node that
   // stops.
-  void abandon_delegated_moves() { abandons_delegated_ = true; }
+  void abandon_delegated_moves() { abandons_delegated_.request_stop(); }
 
   // Returns true while requests of other nodes start actors here.
   bool is_starting_actors() const { return start_token_.use_count() > 1; }
@@ -128,12 +129,12 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
   const std::shared_ptr<KnownSingletons> singletons_ = std::make_shared<KnownSingletons>();
   const std::shared_ptr<void> start_token_ = std::make_shared<char>();
   std::atomic<bool> is_forwarding_{false};
-  std::atomic<bool> abandons_delegated_{false};
+  std::stop_source abandons_delegated_;
 
   mutable Mutex mutex_;
   std::shared_ptr<const Cluster> cluster_ GOAKT_GUARDED_BY(mutex_);
-  // Ready when the last copy of `cluster_` is gone.
-  std::shared_future<void> released_ GOAKT_GUARDED_BY(mutex_);
+  // Finished when the last copy of `cluster_` is gone.
+  std::shared_ptr<Completion<>> released_ GOAKT_GUARDED_BY(mutex_);
 };
 
 }  // namespace goakt::cluster

@@ -5,7 +5,7 @@
 #include "goakt/actor/system.h"
 #include "goakt/base/address.h"
 #include "goakt/base/async/blocking_pool.h"
-#include "goakt/base/async/pending_call.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/cluster/members/io/member_states.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/members/split_brain_resolver.h"
@@ -135,11 +135,10 @@ void RelocationService::hand_over_singletons() {
 void RelocationService::hand_over(const Pid& actor, const Host& target) {
   const std::string name(actor.name());
   const NodeAddress self = NodeAddress::of(*Address::parse(actor.path()));
-  auto offered = begin_call<std::optional<std::string>>(
+  auto offered = Completion<std::optional<std::string>>::of(
       [&](auto done) { cluster_.directory->offer_when_stopped(name, std::move(done)); });
   static_cast<void>(actor.stop_blocking());
-  if (offered.wait_for(kOfferTimeout) != std::future_status::ready) return;
-  const auto record = offered.get();
+  const auto record = offered->wait(kOfferTimeout);
   if (!record || !*record) return;
   const wire::Relocate request{self.text(), {**record}};
   const auto failures =

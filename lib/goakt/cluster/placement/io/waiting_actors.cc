@@ -1,6 +1,6 @@
 #include "goakt/cluster/placement/io/waiting_actors.h"
 
-#include "goakt/base/async/pending_call.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/async/strand.h"
 #include "goakt/cluster/names/io/name_resolver.h"
 #include "goakt/cluster/store/keys.h"
@@ -12,7 +12,7 @@ namespace {
 
 template <class T, class Start>
 Result<T> await_store(const Start& start) {
-  Result<T> result = await_call<T>(start);
+  Result<T> result = block_on_call<T>(start);
   if (!result) return unexpected(explain_store_error(std::move(result).error()));
   return result;
 }

@@ -1,11 +1,11 @@
 #include "goakt/net/http/server/server.h"
 
+#include "goakt/base/async/completion.h"
 #include "goakt/net/http/server/internal/http_session.h"
 #include "goakt/net/listener.h"
 #include "goakt/net/loop.h"
 #include "goakt/net/reactor.h"
 
-#include <future>
 #include <limits>
 #include <mutex>
 #include <optional>
@@ -54,9 +54,8 @@ struct Server::Impl {
 
   void stop() {
     if (listener) {
-      const std::future<void> finished = drained.get_future();
       listener->loop().post([this] { begin_drain(); });
-      finished.wait();
+      static_cast<void>(drained.wait());
     }
     loops.stop();
     // Afterwards, because it then skips the heads that still wait.
@@ -84,7 +83,7 @@ struct Server::Impl {
     const bool is_late = waited >= kLastRequestTimeout;
     // The listener also counts the connections that have not reached the table yet.
     if (listener->connections() == 0 || (is_late && waited >= shared.options.limits.stop))
-      return drained.set_value();
+      return static_cast<void>(drained.finish({}));
     if (is_late)
       for (const auto& waiting : shared.table.waiting())
         waiting->post([](Session& session) {
@@ -100,7 +99,7 @@ struct Server::Impl {
   std::optional<net::Listener> listener;
   std::once_flag once;
   std::optional<net::Timer> drain_timer;
-  std::promise<void> drained;
+  Completion<> drained;
 };
 
 Server::Server(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}

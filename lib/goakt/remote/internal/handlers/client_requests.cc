@@ -1,7 +1,7 @@
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/message/key_refusal.h"
 #include "goakt/actor/ports/directory.h"
-#include "goakt/base/async/pending_call.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/names.h"
@@ -126,7 +126,8 @@ void call_actor(HandlerContext& node, const std::string& name, Message message,
       actor = node.runtime.ports().directory->handle_of(name);
     if (!actor) return acknowledge_call(node, *to, unexpected(std::move(actor).error()));
     if (is_ask) return ask_for_client(node, *actor, std::move(*held), ask_timeout, std::move(*to));
-    const bool has_room = node.runtime.tell_if_room(*actor, *held, {});
+    Reservation place;
+    const bool has_room = node.runtime.tell_if_room(*actor, *held, {}, place);
     acknowledge_call(node, *to, has_room ? Status() : fail(ErrorCode::mailbox_full));
   };
   const auto& directory = node.runtime.ports().directory;
@@ -191,11 +192,11 @@ Status check_operator(const TokenHolder& holder, std::string_view action) {
 Status command_for_client(const HandlerContext& node, const std::string& name,
                           RemoteCommand command, Duration timeout) {
   GOAKT_TRY(const Pid actor,
-            await_call<Pid>([&](auto done) { find_for_client(node, name, done); }));
+            block_on_call<Pid>([&](auto done) { find_for_client(node, name, done); }));
   if (command == RemoteCommand::stop) return actor.stop_blocking(timeout);
   if (command == RemoteCommand::restart) return actor.restart_blocking(timeout);
   if (!actor.is_local())
-    return await_call<void>(
+    return block_on_call<void>(
         [&](auto done) { node.runtime.handles().command(actor, command, timeout, done); });
   reinstate_blocking(actor);
   return {};

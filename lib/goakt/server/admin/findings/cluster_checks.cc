@@ -1,3 +1,4 @@
+#include "goakt/base/async/completion.h"
 #include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/cluster/datacenter/endpoint_search.h"
 #include "goakt/cluster/datacenter/selection.h"
@@ -25,7 +26,6 @@
 #include <algorithm>
 #include <chrono>
 #include <cmath>
-#include <future>
 #include <optional>
 #include <set>
 #include <string>
@@ -246,16 +246,13 @@ double least_clock_offset(const cluster::MemberInfo& member, remote::Client& cli
                                      .role = std::string(role_name(Role::viewer)),
                                      .max_response = remote::AdminRequest::kMaxBody};
   const double sent = unix_time();
-  auto pending =
-      client.call(member.node->remoting_address(), request, cluster::kClockProbeTimeout).start();
-  if (pending.wait_for(cluster::kClockProbeTimeout) != std::future_status::ready) return 0;
-  std::optional<double> theirs;
-  try {
-    if (const auto response = pending.get())
-      theirs = Json::parse(response->body).value_or(Json()).number("unixTime");
-  } catch (const std::future_error&) {
-    // The node is stopping, and has dropped the callback.
-  }
+  const auto ask = [&](auto done) {
+    client.call(member.node->remoting_address(), request, cluster::kClockProbeTimeout)
+        .then(std::move(done));
+  };
+  const auto response = block_on_call<remote::AdminResponse>(ask, cluster::kClockProbeTimeout);
+  if (!response) return 0;
+  const auto theirs = Json::parse(response->body).value_or(Json()).number("unixTime");
   if (!theirs) return 0;
   return *theirs < sent ? sent - *theirs : std::min(unix_time() - *theirs, 0.0);
 }

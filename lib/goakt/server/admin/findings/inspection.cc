@@ -30,15 +30,10 @@ Findings Inspection::finish() && {
   // The additional time lets a probe report its own timeout, which says more.
   const auto deadline = std::chrono::steady_clock::now() + cluster::kProbeTimeout * 7 / 6;
   for (auto& [finding, outcome] : probes_) {
-    const bool is_ready = outcome.wait_until(deadline) == std::future_status::ready;
-    try {
-      const Status status = is_ready ? outcome.get() : fail(ErrorCode::request_timeout);
-      if (status) continue;
-      finding.detail += ": " + status.error().message();
-      add(std::move(finding));
-    } catch (const std::future_error&) {
-      // The node is stopping, and has dropped the callback.
-    }
+    const Status status = outcome->wait(deadline - std::chrono::steady_clock::now());
+    if (status || status.error().is(ErrorCode::system_shutting_down)) continue;
+    finding.detail += ": " + status.error().message();
+    add(std::move(finding));
   }
   return std::move(findings_);
 }

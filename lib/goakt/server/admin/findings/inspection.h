@@ -1,11 +1,11 @@
 #pragma once
 
-#include "goakt/base/async/pending_call.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/server/admin/findings/finding.h"
 
-#include <future>
+#include <memory>
 #include <string>
 #include <utility>
 #include <vector>
@@ -38,7 +38,7 @@ class Inspection {
   // Result in time. All probes run at the same time.
   template <class Start>
   void probe(Finding finding, const Start& start) {
-    auto outcome = begin_call<void>([&](auto done) {
+    auto outcome = Completion<>::of([&](auto done) {
       start([done](const auto& result) {
         done(result ? Status() : Status(unexpected(result.error().clone())));
       });
@@ -51,7 +51,7 @@ class Inspection {
 
  private:
   Findings findings_;
-  std::vector<std::pair<Finding, std::future<Status>>> probes_;
+  std::vector<std::pair<Finding, std::shared_ptr<Completion<>>>> probes_;
 };
 
 // The same for a node that has joined a cluster.

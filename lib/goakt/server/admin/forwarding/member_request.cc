@@ -49,24 +49,26 @@ remote::AdminRequest forwarded(const Request& request, std::size_t max_response)
   return copy;
 }
 
-using Pending = std::future<Result<remote::AdminResponse>>;
+using Pending = std::shared_ptr<Completion<remote::AdminResponse>>;
 
-// The result is not valid if the member does not support forwarded requests.
+// Returns null if the member does not support forwarded requests.
 Pending send_to(const cluster::MemberInfo& member, const remote::AdminRequest& request,
                 Duration timeout, const operations::LocalNode& node) {
   if (!is_goaktd(member)) return {};
-  return node.client()->call(member.node->remoting_address(), request, timeout).start();
+  return Completion<remote::AdminResponse>::of([&](auto done) {
+    node.client()->call(member.node->remoting_address(), request, timeout).then(std::move(done));
+  });
 }
 
 MemberResponse wait_for(Pending pending, const cluster::MemberInfo& member,
                         const Request& request) {
   if (member.has_failed()) return {member_is_absent(member).to_response(request)};
-  if (!pending.valid()) {
+  if (!pending) {
     return {ProblemDetails(Problem::peer_unsupported,
                            member.name() + " runs GoAkt (Go), which does not support this request")
                 .to_response(request)};
   }
-  auto received = pending.get();
+  auto received = pending->wait();
   if (!received) return {no_response(member.name(), received.error()).to_response(request)};
   if (received->status == 0) {
     return {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/async/completion.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/io/membership.h"
@@ -8,7 +9,7 @@
 
 #include <chrono>
 #include <cstddef>
-#include <future>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -68,8 +69,8 @@ class MemberResponses {
   Request request_;
   const std::vector<cluster::MemberInfo> members_;
   Response own_;
-  // One for each member. Not valid for this node and those that run GoAkt.
-  std::vector<std::future<Result<remote::AdminResponse>>> pending_;
+  // One for each member. Null for this node and those that run GoAkt.
+  std::vector<std::shared_ptr<Completion<remote::AdminResponse>>> pending_;
   std::size_t next_ = 0;
 };
 

@@ -2,7 +2,7 @@
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/ports/remote.h"
-#include "goakt/base/async/pending_call.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/text.h"
@@ -164,7 +164,7 @@ std::size_t count_sendable(const operations::LocalNode& node, const std::vector<
 tl::expected<void, ProblemDetails> await_commit(const GrainId& to, Message message, const Pid& from,
                                                 const operations::LocalNode& node) {
   const RemoteAccess runtime(node.system());
-  return result_of_ask(await_call<Message>([&](auto done) {
+  return result_of_ask(block_on_call<Message>([&](auto done) {
            runtime.ask_async(to, std::move(message), from, node.ask_timeout(), std::move(done));
          }))
       .map([](const Message&) {});

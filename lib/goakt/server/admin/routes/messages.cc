@@ -1,6 +1,7 @@
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/address.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/text.h"
 #include "goakt/node/operations/local_node.h"
@@ -23,7 +24,6 @@
 #include <chrono>
 #include <deque>
 #include <functional>
-#include <future>
 #include <memory>
 #include <optional>
 #include <string>
@@ -140,10 +140,12 @@ class OperatorCall {
   }
 
  private:
-  struct Promised final : MessageCall {
-    void finish(OrProblem<Message> result) override { promise.set_value(std::move(result)); }
+  using Outcome = Completion<OrProblem<Message>>;
 
-    std::promise<OrProblem<Message>> promise;
+  struct AwaitedCall final : MessageCall {
+    void finish(OrProblem<Message> result) override { outcome->finish(std::move(result)); }
+
+    const std::shared_ptr<Outcome> outcome = std::make_shared<Outcome>();
   };
 
   OperatorCall(Ref to, const operations::LocalNode& node) : node_(&node), to_(std::move(to)) {}
@@ -151,8 +153,8 @@ class OperatorCall {
   OrProblem<Message> await() {
     // The timers of a system that stops no longer end the call.
     constexpr std::chrono::seconds kGrace{1};
-    if (result_.wait_for(timeout_ + kGrace) == std::future_status::ready) {
-      auto result = result_.get();
+    if (auto finished = outcome_->wait(timeout_ + kGrace)) {
+      OrProblem<Message> result = *std::move(finished);
       if (result || result.error().code() != Problem::ask_timeout) return result;
     }
     return problem(RemoteAccess(node_->system()).report_timeout(to_, type_, timeout_));
@@ -163,8 +165,8 @@ class OperatorCall {
   std::string type_;
   MessageBody::Types types_;
   Duration timeout_ = {};
-  std::unique_ptr<Promised> call_ = std::make_unique<Promised>();  // until it is sent
-  std::future<OrProblem<Message>> result_ = call_->promise.get_future();
+  std::unique_ptr<AwaitedCall> call_ = std::make_unique<AwaitedCall>();  // until it is sent
+  std::shared_ptr<Outcome> outcome_ = call_->outcome;
 };
 
 // The actor may have moved away since the request was routed to this node.

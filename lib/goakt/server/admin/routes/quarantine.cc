@@ -1,6 +1,6 @@
 #include "goakt/actor/quarantine/quarantine.h"
 
-#include "goakt/base/async/pending_call.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/grain_id.h"
 #include "goakt/cluster/timing.h"
 #include "goakt/node/operations/local_node.h"
@@ -8,7 +8,6 @@
 #include "goakt/server/admin/routes/routes.h"
 
 #include <algorithm>
-#include <future>
 #include <string>
 #include <utility>
 #include <vector>
@@ -60,10 +59,10 @@ Prepared release_quarantined(const Request& request, const operations::LocalNode
 }  // namespace
 
 void release_from_quarantine(const operations::LocalNode& node, const std::string& name) {
-  const auto shared = begin_call<void>(
+  const auto shared = Completion<>::of(
       [&](auto done) { quarantine_of(node.system()).release(name, [done] { done(Status()); }); });
   // Members that do not respond learn of it later.
-  static_cast<void>(shared.wait_for(cluster::kCrashCountTimeout));
+  shared->wait_for(cluster::kCrashCountTimeout);
 }
 
 void add_quarantine_routes(Router& router, const operations::LocalNode& node) {

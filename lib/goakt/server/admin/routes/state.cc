@@ -1,3 +1,4 @@
+#include "goakt/base/async/completion.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/recurrence.h"
 #include "goakt/durable/storage/repair.h"
@@ -22,7 +23,6 @@
 
 #include <filesystem>
 #include <functional>
-#include <future>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -359,12 +359,10 @@ void add_state_routes(Router& router, const operations::LocalNode& node,
               &admin_metrics](const Request& request) -> HandlerResult {
                const auto slot = admin_metrics.begin_wait();
                if (!slot) return problem(too_many_waits());
-               std::promise<HandlerResult> promise;
-               auto result = promise.get_future();
-               feed->serve(request, [promise = std::move(promise)](HandlerResult read) mutable {
-                 promise.set_value(std::move(read));
-               });
-               return result.get();
+               auto read = block_on_call<HandlerResult>(
+                   [&](auto done) { feed->serve(request, std::move(done)); });
+               if (!read) return problem(read.error());
+               return *std::move(read);
              });
   const auto with = [&node, &types](auto function) { return with_store(node, types, function); };
   router.add("GET", "/v1/state", Role::viewer, with(get_store));

@@ -1,6 +1,7 @@
 #include "goakt/server/common/gateway/converter.h"
 
 #include "goakt/actor/message/exposure.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/random.h"
 #include "goakt/cluster/members/io/member_states.h"
@@ -13,7 +14,6 @@
 #include <algorithm>
 #include <charconv>
 #include <cstddef>
-#include <future>
 #include <memory>
 
 namespace goakt::server {
@@ -87,19 +87,17 @@ void forward_conversion(const operations::LocalNode& node, AdminRequest request,
 template <class T>
 class AwaitedConversion {
  public:
-  Converter::Done<T> done() const {
-    return [promise = promise_](OrProblem<T> result) { promise->set_value(std::move(result)); };
-  }
+  Converter::Done<T> done() const { return Outcome::callback_of(outcome_); }
 
   OrProblem<T> get() {
-    if (result_.wait_until(limit_) == std::future_status::ready) return result_.get();
+    if (auto result = outcome_->wait(limit_ - SteadyClock::now())) return *std::move(result);
     return problem(no_converter("none has responded in time"));
   }
 
  private:
-  std::shared_ptr<std::promise<OrProblem<T>>> promise_ =
-      std::make_shared<std::promise<OrProblem<T>>>();
-  std::future<OrProblem<T>> result_ = promise_->get_future();
+  using Outcome = Completion<OrProblem<T>>;
+
+  std::shared_ptr<Outcome> outcome_ = std::make_shared<Outcome>();
   // The timers of a system that stops no longer end the request.
   SteadyClock::time_point limit_ =
       SteadyClock::now() + Converter::kTimeout + std::chrono::seconds(1);

@@ -3,7 +3,7 @@
 #include "goakt/actor/ports/directory.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/address.h"
-#include "goakt/base/async/pending_call.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/limits.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/lookup.h"
@@ -46,7 +46,7 @@ std::optional<const Kind*> local_kind_of(const Ref& to, const operations::LocalN
 
 const Kind* await_kind_of(const Ref& to, const operations::LocalNode& node, Duration timeout) {
   if (const auto kind = local_kind_of(to, node)) return *kind;
-  return await_call<const Kind*>(
+  return block_on_call<const Kind*>(
              [&](auto done) { ask_for_kind(*to.handle(), node, timeout, std::move(done)); })
       .value_or(nullptr);
 }

@@ -2,6 +2,7 @@
 
 #include "tests/unit/cluster/dmap/io/support.h"
 
+#include <future>
 #include <optional>
 
 namespace socket_peers_test {
