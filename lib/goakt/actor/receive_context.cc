@@ -14,6 +14,7 @@
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/internal/watch.h"
 #include "goakt/actor/lookup.h"
+#include "goakt/actor/reservation.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/handler_error.h"
 
@@ -189,17 +190,35 @@ void ReceiveContext::send_or_dead_letter(const Pid& to, Envelope* message) {
   internal::deliver_or_dead_letter(*cell_of(*this).system, to, message);
 }
 
+namespace internal {
+
+// Waits until the reservation has a place, or its mailbox refuses messages.
+class PendingPlace : public PendingReply {
+ public:
+  PendingPlace(ReceiveContext& ctx, Reservation& place) {
+    if (const std::uint64_t origin = open(ctx, "tell_when_room"))
+      place.request([origin] { complete(origin, Message::make<Ack>().release()); });
+  }
+
+  bool await_ready() const noexcept { return ready(); }
+
+  void await_suspend(std::coroutine_handle<> waiting) { suspend(waiting); }
+
+  Result<Message> await_resume() { return take(); }
+};
+
+}  // namespace internal
+
 Task<Status> ReceiveContext::send_when_room(Ref to, Message message) {
-  using std::chrono::milliseconds;
-  constexpr milliseconds kLongestPause(16);
   if (!message) co_return goakt::fail(ErrorCode::invalid_message);
   address(*message.get());
-  for (milliseconds pause(1);; pause = std::min(2 * pause, kLongestPause)) {
-    auto delivered = internal::deliver_if_room(*cell_of(*this).system, to, message);
+  Reservation place;
+  for (;;) {
+    auto delivered = internal::deliver_if_room(*cell_of(*this).system, to, message, place);
     if (!delivered) co_return unexpected(std::move(delivered).error());
     if (*delivered) co_return Status();
-    Status woken = co_await sleep(pause);
-    if (!woken) co_return woken;
+    auto woken = co_await internal::PendingPlace(*this, place);
+    if (!woken) co_return unexpected(std::move(woken).error());
   }
 }
 

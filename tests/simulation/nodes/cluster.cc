@@ -197,7 +197,8 @@ void Cluster::after(Duration delay, const Actor& actor, std::function<void(Recei
     if (!actor.process->is_up()) return;
     goakt::Message message = goakt::Message::of(Job{job});
     const goakt::RemoteAccess runtime(actor.process->kit().system());
-    static_cast<void>(runtime.tell_if_room(actor.pid, message, {}));
+    goakt::Reservation place;
+    static_cast<void>(runtime.tell_if_room(actor.pid, message, {}, place));
   });
 }
 

@@ -2,8 +2,11 @@
 
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/internal/control.h"
+#include "goakt/actor/internal/lifecycle.h"
+#include "goakt/actor/ports/remote.h"
 #include "tests/unit/actor/seeded_system.h"
 
+#include <array>
 #include <atomic>
 #include <condition_variable>
 #include <thread>
@@ -318,7 +321,7 @@ struct Queue {
     internal::post(box.pid, [](internal::Cell& cell) {
       cell.masked &= static_cast<std::uint8_t>(~internal::kMaskRestarting);
     });
-    for (int i = 0; i < 10; ++i) box.system.advance(20ms);
+    box.system.run();
   }
 
   Journal results;
@@ -347,13 +350,74 @@ TEST_CASE("waiting for room ends with the target, and with the one that waits") 
   q.fill(1, 4);
   SUBCASE("the target stops") {
     REQUIRE(q.box.pid.stop_blocking());
-    q.box.system.advance(1s);
+    q.box.system.run();
     CHECK(q.results.read() == "actor is not alive");
+  }
+  SUBCASE("the target is suspended") {
+    internal::post(q.box.pid, [](internal::Cell& cell) { internal::suspend(cell, "test"); });
+    q.box.system.run();
+    CHECK(q.results.read() == error_text(ErrorCode::suspended));
   }
   SUBCASE("the waiting actor stops") {
     REQUIRE(q.filler.stop_blocking());
     CHECK(q.results.read() == "request canceled");
   }
+}
+
+TEST_CASE("a sender that waits for room continues without any passing of time") {
+  Journal results;
+  Box box(Mailbox::bounded(16));
+  const auto filler = box.system->spawn<Filler>("filler", {}, std::ref(results), box.pid);
+  const TimePoint begin = box.system.clock->now();
+  REQUIRE(filler->tell(Fill{1, 1'000}));
+  box.system.run();
+  CHECK(results.read() == "all");
+  CHECK(box.journal.read().ends_with(" 998 999 1000"));
+  CHECK(box.system.clock->now() == begin);
+}
+
+TEST_CASE("each free place wakes the oldest waiting sender, and an unused one is passed on") {
+  Queue q;
+  q.fill(1, 2);
+  const RemoteAccess runtime(*q.box.system);
+  Message message = Message::of(Item{3});
+  std::string woken;
+  std::array<Reservation, 5> places;
+  for (std::size_t i = 0; i < places.size(); ++i) {
+    REQUIRE(!runtime.tell_if_room(q.box.pid, message, {}, places[i]));
+    places[i].request([&woken, i] { woken += std::to_string(i); });
+  }
+  places[1].cancel();
+  CHECK(woken.empty());
+  q.open();
+  CHECK(woken == "02");
+  CHECK(!runtime.tell_if_room(q.box.pid, message, {}, places[1]));
+  places[0].cancel();
+  CHECK(woken == "023");
+  CHECK(runtime.tell_if_room(q.box.pid, message, {}, places[2]));
+  q.box.system.run();
+  CHECK(woken == "0234");
+  CHECK(q.box.journal.read() == "1 2 3");
+}
+
+TEST_CASE("coroutines and a thread that compete for one place all get their messages through") {
+  constexpr int kEach = 500;
+  std::atomic<int> handled{0};
+  std::array<Journal, 3> results;
+  auto system = threaded_system();
+  const auto count = [&](ReceiveContext& ctx) {
+    if (ctx.message<Item>() != nullptr) ++handled;
+    return Status();
+  };
+  const auto narrow = system->spawn_function("narrow", count, {.mailbox = Mailbox::bounded(1)});
+  REQUIRE(narrow);
+  for (std::size_t i = 0; i < results.size(); ++i) {
+    const auto filler =
+        system->spawn<Filler>("filler-" + std::to_string(i), {}, std::ref(results[i]), *narrow);
+    REQUIRE(filler->tell(Fill{1, kEach}));
+  }
+  for (int i = 0; i < kEach; ++i) REQUIRE(narrow->tell(Item{i}));
+  CHECK(eventually([&] { return handled == 4 * kEach; }));
 }
 
 TEST_CASE("with any other policy no sender waits for room") {

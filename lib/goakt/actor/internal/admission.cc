@@ -6,21 +6,16 @@
 #include "goakt/base/limits.h"
 #include "goakt/base/thread_role.h"
 
+#include <functional>
+#include <memory>
+#include <utility>
+#include <vector>
+
 // Bounded mailboxes and their overflow policies.
 
 namespace goakt::internal {
 
 namespace {
-
-// Returns false if the mailbox has no room. It may exceed its capacity by `excess` messages.
-bool take_place(Admission& admission, std::int64_t excess = 0) {
-  std::int64_t room = admission.room.load(std::memory_order_relaxed);
-  while (room > -excess)
-    if (admission.room.compare_exchange_weak(room, room - 1, std::memory_order_acq_rel,
-                                             std::memory_order_relaxed))
-      return true;
-  return false;
-}
 
 // Overflow::drop_old: adds a message to the shared queue; if that is full, drops its oldest one.
 Status replace_oldest(Cell& cell, CellExtension& x, std::uint32_t generation, Envelope* message) {
@@ -51,17 +46,20 @@ Status replace_oldest(Cell& cell, CellExtension& x, std::uint32_t generation, En
 // place (seeded systems). For threads outside the runtime only.
 bool wait_for_place(Cell& cell, const std::shared_ptr<Admission>& admission) {
   Dispatcher& dispatcher = cell.system->dispatcher;
-  for (;;) {
-    // Before `closed`, whose change is followed by one of the room.
-    const std::int64_t room = admission->room.load(std::memory_order_acquire);
-    if (admission->closed.load(std::memory_order_acquire)) return false;
-    if (take_place(*admission)) return true;
-    if (dispatcher.seeded()) {
+  Reservation place;
+  while (!admission->closed.load(std::memory_order_acquire)) {
+    if (place.take(admission, Pid())) return true;
+    // An atomic spins briefly before it blocks, which is often enough for a busy receiver.
+    const auto woken = std::make_shared<std::atomic<int>>(0);
+    place.request([woken] {
+      woken->store(1);
+      woken->notify_one();
+    });
+    while (dispatcher.seeded() && *woken == 0)
       if (!dispatcher.run_one()) return false;
-    } else if (room <= 0) {
-      admission->room.wait(room, std::memory_order_acquire);
-    }
+    woken->wait(0);
   }
+  return false;
 }
 
 // With Overflow::drop_old, a notice waits in the actor's private list, where no sender can drop it.
@@ -75,6 +73,34 @@ void keep_notice(Cell& cell, Envelope* notice) {
 }
 
 }  // namespace
+
+void Admission::grant_places() {
+  for (;;) {
+    std::function<void()> wake;
+    {
+      SpinLockGuard lock(queue_lock);
+      if (waiting.empty()) return has_waiting.store(false);
+      if (room.load() <= 0 || !take_place(*this)) return;
+      waiting.front()->state_ = Reservation::State::reserved;
+      wake.swap(waiting.front()->wake_);
+      waiting.pop_front();
+    }
+    wake();
+  }
+}
+
+void Admission::wake_all() {
+  std::vector<std::function<void()>> wakes;
+  {
+    SpinLockGuard lock(queue_lock);
+    for (Reservation* sender : waiting) {
+      sender->state_ = Reservation::State::idle;
+      wakes.emplace_back().swap(sender->wake_);
+    }
+    waiting.clear();
+  }
+  for (const auto& wake : wakes) wake();
+}
 
 Status reserve_room(Cell& cell, std::uint32_t generation, Envelope* message, bool& accepted) {
   CellExtension& x = *cell.extension.load(std::memory_order_acquire);
@@ -113,8 +139,8 @@ bool take_place_for_held(Admission& admission) {
 }
 
 void free_places(Admission& admission, std::int64_t places) {
-  admission.room.fetch_add(places, std::memory_order_acq_rel);
-  if (admission.overflow == Overflow::block) admission.room.notify_all();
+  admission.room.fetch_add(places);
+  if (GOAKT_UNLIKELY(admission.has_waiting.load())) admission.grant_places();
 }
 
 void close_admission(Cell& cell) {
@@ -125,7 +151,8 @@ void close_admission(Cell& cell) {
     SpinLockGuard lock(admission.queue_lock);
     admission.closed.store(true, std::memory_order_release);
   }
-  // Wakes blocked senders, which check `closed` first.
+  admission.wake_all();
+  // A sender that has just missed the stop then fails with dead instead of mailbox_full.
   if (admission.overflow == Overflow::block) free_places(admission, admission.capacity);
 }
 

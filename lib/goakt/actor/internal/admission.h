@@ -4,11 +4,13 @@
 #include "goakt/actor/internal/cell/spin.h"
 #include "goakt/actor/mailbox.h"
 #include "goakt/actor/message/envelope.h"
+#include "goakt/actor/reservation.h"
 #include "goakt/base/result.h"
 
 #include <algorithm>
 #include <atomic>
 #include <cstdint>
+#include <list>
 
 // Bounded mailboxes.
 //
@@ -27,17 +29,27 @@ struct Admission {
 
   const std::int64_t capacity;
   const Overflow overflow;
-  // Free places; negative while the capacity is exceeded. Blocked senders wait on this atomic.
+  // Free places; negative while the capacity is exceeded.
   std::atomic<std::int64_t> room;
   std::atomic<bool> closed{false};
+  // Set whenever `waiting` is not empty. seq_cst pairs with `room`: either the thread that frees a
+  // place sees this flag, or the sender that sets it sees the place.
+  std::atomic<bool> has_waiting{false};
   // Places of messages taken out that the runner has not freed yet. It frees several at once,
   // because senders on other CPUs use the same word; before the actor becomes idle it frees all.
   // Runner only.
   std::int64_t owed = 0;
   const std::int64_t max_owed = shares_queue() ? 1 : std::clamp<std::int64_t>(capacity / 8, 1, 64);
   // Guards the actor's queue if its policy is Overflow::drop_old: then senders add to the queue
-  // themselves, because they have to drop its head.
+  // themselves, because they have to drop its head. Also guards `waiting`.
   SpinLock queue_lock;
+  // The senders that wait for a place, oldest first. Only Overflow::block has any.
+  std::list<Reservation*> waiting;
+
+  // Reserves the free places for waiting senders, and wakes those. Thread-safe.
+  void grant_places();
+  // Wakes all waiting senders without a place, so that they see the actor's state. Thread-safe.
+  void wake_all();
 
   // Number of occupied places. During a turn it may include some that are owed. Thread-safe.
   std::uint64_t taken() const {
@@ -51,6 +63,16 @@ struct Admission {
   // it, or the runner that makes it idle sees the message here.
   bool has_queued() const { return room.load(std::memory_order_seq_cst) < capacity; }
 };
+
+// Returns false if the mailbox has no room. It may exceed its capacity by `excess` messages.
+inline bool take_place(Admission& admission, std::int64_t excess = 0) {
+  std::int64_t room = admission.room.load(std::memory_order_relaxed);
+  while (room > -excess)
+    if (admission.room.compare_exchange_weak(room, room - 1, std::memory_order_acq_rel,
+                                             std::memory_order_relaxed))
+      return true;
+  return false;
+}
 
 // Takes a place for a message in a bounded mailbox, or applies its overflow policy. If `accepted`
 // is set, the caller must push the message; otherwise it has been consumed. After an error the

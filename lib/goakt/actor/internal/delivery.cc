@@ -94,13 +94,10 @@ bool may_block(const Pid& to, const Message& message) {
 }
 
 // Requires may_block(). Takes the message only if it returns true.
-Result<bool> enqueue_if_room(const Pid& to, Message& message) {
+Result<bool> enqueue_if_room(const Pid& to, Message& message, Reservation& place) {
   Cell& cell = *PidAccess::cell(to);
-  const std::uint32_t generation = PidAccess::generation(to);
-  bool accepted;
-  Status sent = reserve_room(cell, generation, message.get(), accepted);
-  if (!sent && sent.error().code() == ErrorCode::mailbox_full) return false;
-  if (sent) sent = push_to_inbox(cell, generation, message.get());
+  if (!place.take(extension_or_null(cell)->admission, to)) return false;
+  Status sent = push_to_inbox(cell, PidAccess::generation(to), message.get());
   if (!sent && !follow_grain(to, message.get(), sent.error()))
     return unexpected(std::move(sent).error());
   static_cast<void>(message.release());
@@ -197,18 +194,19 @@ void deliver_held(System& system, const Pid& to, Message message) {
   deliver_or_dead_letter(system, to, message.release());
 }
 
-Result<bool> deliver_if_room(const Pid& to, Message& message) {
-  if (may_block(to, message)) return enqueue_if_room(to, message);
+Result<bool> deliver_if_room(const Pid& to, Message& message, Reservation& place) {
+  if (may_block(to, message)) return enqueue_if_room(to, message, place);
   GOAKT_CHECK(deliver(to, message.release()));
   return true;
 }
 
-bool deliver_if_room_or_dead_letter(System& system, const Pid& to, Message& message) {
+bool deliver_if_room_or_dead_letter(System& system, const Pid& to, Message& message,
+                                    Reservation& place) {
   Result<bool> sent = true;
   if (GOAKT_UNLIKELY(is_starting(to)))
     sent = deliver_early(to, message).map([] { return true; });
   else if (may_block(to, message))
-    sent = enqueue_if_room(to, message);
+    sent = enqueue_if_room(to, message, place);
   else
     deliver_or_dead_letter(system, to, message.release());
   if (sent) return *sent;
@@ -234,9 +232,9 @@ Status deliver(System& system, RefView to, Envelope* message) {
   return deliver(actor, owned.release());
 }
 
-Result<bool> deliver_if_room(System& system, RefView to, Message& message) {
+Result<bool> deliver_if_room(System& system, RefView to, Message& message, Reservation& place) {
   GOAKT_TRY(const Pid actor, current_receiver(system, to));
-  if (actor || to.grain() == nullptr) return deliver_if_room(actor, message);
+  if (actor || to.grain() == nullptr) return deliver_if_room(actor, message, place);
   GOAKT_CHECK(deliver(system, to, message.release()));
   return true;
 }

@@ -5,6 +5,7 @@
 #include "goakt/actor/message/envelope.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/ref.h"
+#include "goakt/actor/reservation.h"
 #include "goakt/base/result.h"
 #include "goakt/base/thread_role.h"
 
@@ -23,7 +24,7 @@ class ActorSystem;
 // Invariants:
 // - The messages of one sender enter the mailbox of one receiver in the order in which they were
 //   sent.
-// - Only a thread outside the runtime ever waits for room in a mailbox.
+// - Only a thread outside the runtime ever blocks for room in a mailbox.
 namespace goakt::internal {
 
 class System;
@@ -33,8 +34,8 @@ class System;
 Status deliver(const Pid& to, Envelope* message);
 
 // As deliver(), for senders that must not block: returns false if the target has a full mailbox
-// that blocks its senders. The message is then unchanged.
-Result<bool> deliver_if_room(const Pid& to, Message& message);
+// that blocks its senders. The message is then unchanged, and `place` can wait for room.
+Result<bool> deliver_if_room(const Pid& to, Message& message, Reservation& place);
 
 // As deliver(), but a message that the target does not accept becomes a dead letter, and an ask
 // gets the error. `system` is that of the sender, whose handle `to` may be empty.
@@ -50,7 +51,8 @@ Result<Pid> find_by_name(const System& system, std::string_view name, NameUse us
 
 // As deliver_if_room(), with the dead letters of deliver_or_dead_letter(). The target may be
 // starting.
-bool deliver_if_room_or_dead_letter(System& system, const Pid& to, Message& message);
+bool deliver_if_room_or_dead_letter(System& system, const Pid& to, Message& message,
+                                    Reservation& place);
 
 // Keeps the handle of a remote actor valid while the result exists. Returns null for other handles.
 std::shared_ptr<const void> pin(const Pid& actor);
@@ -83,7 +85,7 @@ std::string path_of(const System& system, RefView to);
 // As the functions for handles. A message that a grain refuses becomes a dead letter in any case,
 // and its ask fails.
 Status deliver(System& system, RefView to, Envelope* message);
-Result<bool> deliver_if_room(System& system, RefView to, Message& message);
+Result<bool> deliver_if_room(System& system, RefView to, Message& message, Reservation& place);
 void deliver_or_dead_letter(System& system, RefView to, Envelope* message);
 
 // Why a local actor does not accept messages: dead, suspended or system_shutting_down.

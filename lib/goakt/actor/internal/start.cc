@@ -351,6 +351,7 @@ void suspend(Cell& cell, std::string_view reason) {
   cell.masked |= kMaskSuspended;
   cell.flags.fetch_or(kSuspended, std::memory_order_release);
   note_failure(cell, reason);
+  if (cell.has(kAdmission)) extension_of(cell).admission->wake_all();
   // Nobody would reinstate it. Its next message gets a new activation instead.
   if (cell.has(kGrain)) request_stop(pid_of(cell), StopMode::stop, nullptr);
 }

@@ -43,10 +43,11 @@ std::string RemoteAccess::prefix() const {
   return system_.address_prefix();
 }
 
-bool RemoteAccess::tell_if_room(const Pid& to, Message& message, const Pid& from) const {
+bool RemoteAccess::tell_if_room(const Pid& to, Message& message, const Pid& from,
+                                Reservation& place) const {
   const internal::NonBlockingScope non_blocking;
   message.get()->origin = internal::origin_of_actor(from);
-  return internal::deliver_if_room_or_dead_letter(system_, to, message);
+  return internal::deliver_if_room_or_dead_letter(system_, to, message, place);
 }
 
 void RemoteAccess::flush_tells() const {

@@ -8,6 +8,7 @@
 #include "goakt/actor/ports/remote_handles.h"
 #include "goakt/actor/ports/task_scheduler.h"
 #include "goakt/actor/ref.h"
+#include "goakt/actor/reservation.h"
 #include "goakt/actor/spawn_options.h"
 #include "goakt/base/address.h"
 #include "goakt/base/clock.h"
@@ -162,8 +163,10 @@ class GOAKT_INTERNAL_API RemoteAccess {
       const std::function<std::shared_ptr<crdt::internal::Replica>()>& make) const;
 
   // As ReceiveContext::tell of the actor `from`, for threads that must not block. Returns false if
-  // the target has a full mailbox that blocks its senders; the message is then unchanged.
-  [[nodiscard]] bool tell_if_room(const Pid& to, Message& message, const Pid& from) const;
+  // the target has a full mailbox that blocks its senders; the message is then unchanged, and
+  // `place` can wait for room.
+  [[nodiscard]] bool tell_if_room(const Pid& to, Message& message, const Pid& from,
+                                  Reservation& place) const;
   // Puts the tells that threads outside the runtime have sent into their mailboxes, so that later
   // tells of another thread follow them.
   void flush_tells() const;

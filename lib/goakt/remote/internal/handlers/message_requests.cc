@@ -16,6 +16,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <internal/remoting.pb.h>
 #include <memory>
 #include <span>
@@ -49,8 +50,12 @@ class TellBatchDelivery {
  public:
   // Adds the names of the cluster that this node does not have to `missing`.
   TellBatchDelivery(HandlerContext& node, bool is_from_goaktd, const ContextRef& context,
-                    std::vector<std::string>& missing)
-      : node_(node), is_from_goaktd_(is_from_goaktd), context_(context), missing_(missing) {}
+                    std::vector<std::string>& missing, Reservation& place)
+      : node_(node),
+        is_from_goaktd_(is_from_goaktd),
+        context_(context),
+        missing_(missing),
+        place_(place) {}
 
   // Delivers the messages from index `next` on. Returns the index of the first message that must
   // wait for space in a blocking mailbox, or the number of messages. `waiting` keeps that message
@@ -138,7 +143,7 @@ class TellBatchDelivery {
     // In GoAkt, an actor that is suspended or restarting gets no messages from other nodes.
     if (!is_from_goaktd_ && !receiver_.accepts_messages())
       return dead_letter(remote, *std::move(message), Error(ErrorCode::dead));
-    if (node_.runtime.tell_if_room(receiver_.pid, *message, sender_)) return true;
+    if (node_.runtime.tell_if_room(receiver_.pid, *message, sender_, place_)) return true;
     waiting = *std::move(message);
     return false;
   }
@@ -181,6 +186,7 @@ class TellBatchDelivery {
   const bool is_from_goaktd_;
   const ContextRef& context_;
   std::vector<std::string>& missing_;
+  Reservation& place_;
   std::string_view receiver_name_;
   std::string_view sender_name_;
   HandlerContext::Receiver receiver_;
@@ -207,8 +213,7 @@ class ParkedTells final : public std::enable_shared_from_this<ParkedTells> {
         context_(std::move(context)),
         next_(next),
         missing_(std::move(missing)),
-        responder_(std::move(responder)),
-        last_progress_(node.runtime.clock().now()) {
+        responder_(std::move(responder)) {
     static_cast<void>(wire::parse_tell(body_, batch_));
     ++node_->parked_frames;
     node_->parked_tells += batch_.messages.size();
@@ -222,36 +227,63 @@ class ParkedTells final : public std::enable_shared_from_this<ParkedTells> {
   ParkedTells(const ParkedTells&) = delete;
   ParkedTells& operator=(const ParkedTells&) = delete;
 
-  // Delivers the messages for which there is room, and then responds or tries again later.
-  void attempt() {
-    // The sender has recorded these tells as dead letters.
-    if (responder_.is_abandoned()) return;
-    if (auto enabled = node_->check_enabled(); !enabled) return responder_.fail(enabled.error());
-    const std::size_t before = next_;
-    if (!source_.stream)
-      deliver();
-    else if (!deliver_resent(*source_.stream))
-      return responder_.fail(replaced_connection());
-    if (next_ == batch_.messages.size()) return acknowledge_tells(responder_, missing_);
-    const TimePoint now = node_->runtime.clock().now();
-    if (next_ != before) last_progress_ = now;
-    // Stalled mailboxes share a fixed rate of attempts, so that they cannot keep the timer thread
-    // busy. One that makes progress is tried again soon, however many others there are.
-    const auto frames = static_cast<Duration::rep>(node_->parked_frames.load());
-    const Duration longest = std::max<Duration>(kStalledPause, frames * kPausePerFrame);
-    const Duration pause = std::clamp<Duration>((now - last_progress_) / 2, kMinPause, longest);
-    node_->runtime.tasks().at(now + pause, [self = shared_from_this()] { self->attempt(); });
+  // Makes the first attempt. Everything else runs on the one thread of ThreadPool::delivery.
+  void start() {
+    if (!attempt()) check_later();
   }
 
  private:
-  static constexpr std::chrono::milliseconds kMinPause{1};
-  static constexpr std::chrono::milliseconds kStalledPause{16};
-  static constexpr std::chrono::microseconds kPausePerFrame{50};
+  static constexpr std::chrono::milliseconds kCheckInterval{100};
+  static constexpr std::chrono::microseconds kCheckIntervalPerFrame{50};
+
+  // Delivers the messages for which there is room. Returns false if others have to wait.
+  bool attempt() {
+    if (!check_wanted()) return true;
+    if (!source_.stream) {
+      deliver();
+    } else if (!deliver_resent(*source_.stream)) {
+      responder_.fail(replaced_connection());
+      return true;
+    }
+    if (next_ == batch_.messages.size()) {
+      acknowledge_tells(responder_, missing_);
+      return true;
+    }
+    place_.request([self = shared_from_this()] { self->post([self] { self->attempt(); }); });
+    return false;
+  }
+
+  // Returns false if the node stops, or the sender has recorded these tells as dead letters.
+  bool check_wanted() {
+    if (responder_.is_abandoned()) return false;
+    const auto enabled = node_->check_enabled();
+    if (!enabled) responder_.fail(enabled.error());
+    return enabled.has_value();
+  }
+
+  // A stalled mailbox must not keep the frames of connections that have ended. Many frames share a
+  // fixed rate of these checks, so that they cannot keep a thread busy.
+  void check_later() {
+    const auto frames = static_cast<Duration::rep>(node_->parked_frames.load());
+    const Duration pause = std::max<Duration>(kCheckInterval, frames * kCheckIntervalPerFrame);
+    node_->runtime.tasks().after(pause, [weak = weak_from_this()] {
+      const auto self = weak.lock();
+      if (!self) return;
+      self->post([self] {
+        if (self->check_wanted()) return self->check_later();
+        self->place_.cancel();
+      });
+    });
+  }
+
+  void post(std::function<void()> task) const {
+    node_->runtime.tasks().run_in(ThreadPool::delivery, std::move(task));
+  }
 
   void deliver() {
-    next_ = TellBatchDelivery(*node_, is_from_goaktd_, context_, missing_)
+    next_ = TellBatchDelivery(*node_, is_from_goaktd_, context_, missing_, place_)
                 .deliver(batch_, next_, waiting_);
-    // The connection's loop delivers the next tells, which must not overtake the timer's lane.
+    // The connection's loop delivers the next tells, which must not overtake this thread's lane.
     if (next_ == batch_.messages.size()) node_->runtime.flush_tells();
   }
 
@@ -279,7 +311,7 @@ class ParkedTells final : public std::enable_shared_from_this<ParkedTells> {
   Message waiting_;  // the message with that index, if it has been decoded
   std::vector<std::string> missing_;
   Responder responder_;
-  TimePoint last_progress_;
+  Reservation place_;  // Its request owns this object.
 };
 
 enum class Tells : std::uint8_t { first_sent, resent };
@@ -292,7 +324,8 @@ void tell(HandlerContext& node, Tells tells, const Request& request, Responder r
   auto context = node.context_of(request.metadata.headers, request.is_from_goaktd);
   if (!context) return responder.fail(context.error());
   std::vector<std::string> missing;
-  TellBatchDelivery delivery(node, request.is_from_goaktd, *context, missing);
+  Reservation place;
+  TellBatchDelivery delivery(node, request.is_from_goaktd, *context, missing, place);
   std::size_t next = 0;
   if (request.source == nullptr) {
     if (tells == Tells::resent) return responder.abort();
@@ -308,7 +341,7 @@ void tell(HandlerContext& node, Tells tells, const Request& request, Responder r
   }
   std::make_shared<ParkedTells>(node, request, *std::move(context), next, std::move(missing),
                                 std::move(responder))
-      ->attempt();
+      ->start();
 }
 
 void ask(HandlerContext& node, const Request& request, Responder responder) {
