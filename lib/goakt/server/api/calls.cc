@@ -17,7 +17,6 @@
 #include "goakt/server/common/query.h"
 
 #include <algorithm>
-#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -67,6 +66,11 @@ class InFlight {
 ProblemDetails too_many_calls() {
   return ProblemDetails(Problem::rate_limited, "too many calls are in flight on this node")
       .with_hint("api.max-calls sets the limit");
+}
+
+ProblemDetails too_many_large_bodies() {
+  return {Problem::rate_limited,
+          "the call timed out while it waited for other requests with large bodies"};
 }
 
 void begin_span(Exchange& exchange, const ActorSystem& system) {
@@ -178,6 +182,44 @@ struct Calls::Call final : server::MessageCall {
     return kind == nullptr ? to.grain() != nullptr : !schema::check_handled(body.type, kind);
   }
 
+  void refuse(const ProblemDetails& why) { finish(problem(why)); }
+
+  bool has_large_body() const { return exchange.request.body.size() > kMaxSmallBody; }
+
+  // Returns the kind of the receiver that a lookup has found, or null if it is unknown.
+  server::OrProblem<const Kind*> accept(const Result<server::FoundActor>& found) {
+    if (!found)
+      return problem(Problem::cluster_unavailable,
+                     "looking up the actor: " + found.error().message());
+    // The call of an end user goes only to the actor whose kind admits it.
+    if (found->handle && exchange.request.identity.is_user()) {
+      if (!found->kind)
+        return problem(Problem::cluster_unavailable,
+                       "the node of the actor has not reported the actor's kind");
+      to = Ref(found->handle);
+    }
+    return found->kind.value_or(nullptr);
+  }
+
+  // Checks the call and parses its message. Returns false if a newer member has to convert it
+  // first.
+  server::OrProblem<bool> prepare_here(const Kind* kind) {
+    // A member that has converted the body has also checked the call.
+    const bool is_converted = body.converted.has_value();
+    if (const Status allowed = is_converted ? Status() : check(kind); !allowed) {
+      if (may_be_new(kind) && server::Converter(node, body.types).can_parse_elsewhere(body))
+        return false;
+      return problem(server::problem_of_ask(allowed.error()).disclosed());
+    }
+    // Only the id of a grain determines its kind, and only if this node has that kind.
+    is_access_unchecked = kind == nullptr || to.grain() == nullptr || is_converted;
+    auto prepared = prepare(kind, node.system());
+    if (prepared) return true;
+    if (server::Converter(node, body.types).may_parse_elsewhere(body, prepared.error()))
+      return false;
+    return problem(std::move(prepared).error());
+  }
+
   const operations::LocalNode& node;
   Exchange exchange;
   std::optional<InFlight> in_flight;
@@ -199,18 +241,6 @@ std::size_t Calls::max_body_of(const server::Request& request) const {
   return request.identity.is_user() ? max_user_body_ : max_body_;
 }
 
-template <class Step>
-void Calls::continue_parsing(std::unique_ptr<Call> call, Step step) {
-  if (call->exchange.request.body.size() <= kMaxSmallBody) return step(std::move(call));
-  large_bodies_.post([this, call = std::move(call), step]() mutable {
-    if (!at_limit(Limit::api_large_bodies, runtime_.clock().now() >= call->deadline))
-      return step(std::move(call));
-    call->finish(
-        problem(Problem::rate_limited,
-                "the call timed out while it waited for other requests with large bodies"));
-  });
-}
-
 void Calls::start(Exchange&& exchange) {
   begin_span(exchange, node_.system());
   auto call = std::make_unique<Call>(std::move(exchange), node_);
@@ -230,110 +260,100 @@ void Calls::start(Exchange&& exchange) {
   call->deadline = runtime_.clock().now() +
                    (*timeout != 0 ? Duration(std::chrono::milliseconds(*timeout))
                                   : std::min<Duration>(node_.ask_timeout(), kMaxTimeout));
-  continue_parsing(std::move(call), std::bind_front(&Calls::read_body, this));
+  serve(std::move(call));
 }
 
-void Calls::read_body(std::unique_ptr<Call> call) {
+// Most calls have a small body and a known receiver, and run through without being suspended.
+LoopCoroutine Calls::serve(std::unique_ptr<Call> call) {
+  co_await parser_of(*call);
+  if (has_queued_too_long(*call)) co_return call->refuse(too_many_large_bodies());
+  if (const auto read = read_body(*call); !read) co_return call->refuse(read.error());
+
+  std::optional<const Kind*> kind = known_kind_of(*call);
+  if (!kind) {
+    const auto found = co_await look_up(*call);
+    const auto accepted = call->accept(found);
+    if (!accepted) co_return call->refuse(accepted.error());
+    kind = *accepted;
+    co_await parser_of(*call);
+    if (has_queued_too_long(*call)) co_return call->refuse(too_many_large_bodies());
+  }
+
+  for (;;) {
+    const auto is_prepared = call->prepare_here(*kind);
+    if (!is_prepared) co_return call->refuse(is_prepared.error());
+    if (*is_prepared) co_return send(std::move(call));
+    auto converted = co_await convert(*call, *kind);
+    if (!converted)
+      co_return call->refuse(
+          ProblemDetails(Problem::cluster_unavailable, converted.error().message()));
+    if (!*converted) co_return call->refuse(converted->error());
+    call->body.converted = std::move(**converted);
+    co_await parser_of(*call);
+    if (has_queued_too_long(*call)) co_return call->refuse(too_many_large_bodies());
+  }
+}
+
+ContinueOn Calls::parser_of(const Call& call) const {
+  return ContinueOn(call.has_large_body() ? &large_bodies_ : nullptr);
+}
+
+bool Calls::has_queued_too_long(const Call& call) const {
+  return call.has_large_body() &&
+         at_limit(Limit::api_large_bodies, runtime_.clock().now() >= call.deadline);
+}
+
+server::OrProblem<void> Calls::read_body(Call& call) const {
   const std::size_t max_parsed =
-      std::min(kMaxExpansion * max_body_of(call->exchange.request), kMaxBytes);
-  auto body = MessageBody::of_caller(call->exchange.request, types_.get(), max_parsed);
-  if (!body) return call->finish(problem(std::move(body).error()));
-  call->body = *std::move(body);
-  call->body.context = call->exchange.span.context();
-  auto kind = server::local_kind_of(call->to, node_);
+      std::min(kMaxExpansion * max_body_of(call.exchange.request), kMaxBytes);
+  auto body = MessageBody::of_caller(call.exchange.request, types_.get(), max_parsed);
+  if (!body) return problem(std::move(body).error());
+  call.body = *std::move(body);
+  call.body.context = call.exchange.span.context();
+  return {};
+}
+
+std::optional<const Kind*> Calls::known_kind_of(const Call& call) const {
+  auto kind = server::local_kind_of(call.to, node_);
   // A cached kind must not admit an end user: the name may have passed to an actor of GoAkt (Go),
   // which does not check the call again.
-  if (!kind && !call->exchange.request.identity.is_user()) {
-    kind = remote_kinds_->find(*call->to.name(), call->body.type);
-    if (kind && !call->check(*kind)) kind.reset();  // The name may belong to another actor by now.
-  }
-  if (!kind) return send_after_lookup(std::move(call));
-  send(std::move(call), *kind);
+  if (kind || call.exchange.request.identity.is_user()) return kind;
+  kind = remote_kinds_->find(*call.to.name(), call.body.type);
+  if (kind && !call.check(*kind)) kind.reset();  // The name may belong to another actor by now.
+  return kind;
 }
 
-// The first of the result and the deadline takes the call. Both do so on the connection's loop,
-// because the threads of the cluster must not parse messages.
-void Calls::send_after_lookup(std::unique_ptr<Call> call) {
-  const std::string name = *call->to.name();
-  const TimePoint deadline = call->deadline;
-  const net::Loop loop = call->exchange.responder().loop();
-  const auto waiting = std::make_shared<std::unique_ptr<Call>>(std::move(call));
-  const auto resume = std::make_shared<std::function<void(Result<server::FoundActor>)>>(
-      [this, waiting, loop](Result<server::FoundActor> found) {
-        loop.post([this, waiting, found = std::move(found)] {
-          if (*waiting) send_to_found(std::move(*waiting), found);
-        });
-      });
-  // The timer cannot be cancelled, so it must not keep the connection.
-  runtime_.tasks().at(deadline, [weak = std::weak_ptr(resume)] {
-    if (const auto pending = weak.lock()) (*pending)(fail(ErrorCode::request_timeout));
-  });
-  remote_kinds_->read(name,
-                      [resume](Result<server::FoundActor> found) { (*resume)(std::move(found)); });
+ResultOn<server::FoundActor> Calls::look_up(const Call& call) const {
+  using Lookup = Completion<server::FoundActor>;
+  const auto begin = [this, &call](const std::shared_ptr<Lookup>& lookup) {
+    runtime_.tasks().at(call.deadline, [weak = std::weak_ptr(lookup)] {
+      if (const auto late = weak.lock()) late->finish(fail(ErrorCode::request_timeout));
+    });
+    remote_kinds_->read(*call.to.name(), Lookup::callback_of(lookup));
+  };
+  return {call.exchange.responder().loop(), begin};
 }
 
-void Calls::send_to_found(std::unique_ptr<Call> call, const Result<server::FoundActor>& found) {
-  if (!found)
-    return call->finish(
-        problem(Problem::cluster_unavailable, "looking up the actor: " + found.error().message()));
-  // The call of an end user goes only to the actor whose kind admits it.
-  if (found->handle && call->exchange.request.identity.is_user()) {
-    if (!found->kind)
-      return call->finish(problem(Problem::cluster_unavailable,
-                                  "the node of the actor has not reported the actor's kind"));
-    call->to = Ref(found->handle);
-  }
-  send_with_kind(std::move(call), found->kind.value_or(nullptr));
+ResultOn<server::OrProblem<MessageBody::Converted>> Calls::convert(const Call& call,
+                                                                   const Kind* kind) const {
+  using Conversion = Completion<server::OrProblem<MessageBody::Converted>>;
+  const auto begin = [this, &call, kind](const std::shared_ptr<Conversion>& conversion) {
+    const server::Applicant applicant{call.key.owner,
+                                      std::string(call.exchange.request.param("name"))};
+    server::Converter(node_, call.body.types)
+        .parse_elsewhere(call.body, call.kind_name(kind), call.deadline - runtime_.clock().now(),
+                         Conversion::callback_of(conversion), applicant);
+  };
+  return {call.exchange.responder().loop(), begin};
 }
 
-void Calls::send_with_kind(std::unique_ptr<Call> call, const Kind* kind) {
-  continue_parsing(std::move(call),
-                   [this, kind](std::unique_ptr<Call> ready) { send(std::move(ready), kind); });
-}
-
-void Calls::send(std::unique_ptr<Call> call, const Kind* kind) {
-  // A member that has converted the body has also checked the call.
-  const bool is_converted = call->body.converted.has_value();
-  if (const Status allowed = is_converted ? Status() : call->check(kind); !allowed) {
-    if (call->may_be_new(kind) &&
-        server::Converter(node_, call->body.types).can_parse_elsewhere(call->body))
-      return send_after_conversion(std::move(call), kind);
-    return call->finish(problem(server::problem_of_ask(allowed.error()).disclosed()));
-  }
-  // Only the id of a grain determines its kind, and only if this node has that kind.
-  call->is_access_unchecked = kind == nullptr || call->to.grain() == nullptr || is_converted;
-  auto prepared = call->prepare(kind, node_.system());
-  if (!prepared &&
-      server::Converter(node_, call->body.types).may_parse_elsewhere(call->body, prepared.error()))
-    return send_after_conversion(std::move(call), kind);
-  if (!prepared) return call->finish(problem(std::move(prepared).error()));
+void Calls::send(std::unique_ptr<Call> call) const {
   std::string().swap(call->exchange.request.body);
   call->in_flight->resize(call->body.parsed_size);
   if (at_limit(Limit::api_calls, !call->in_flight->fits(max_calls_)))
     return call->finish(problem(too_many_calls()));
   // A call without a reply also lasts until its message is handled, so callers cannot outrun it.
   Call::send(std::move(call), node_.system());
-}
-
-// It continues on the connection's loop, because the loops of remoting must not parse messages.
-void Calls::send_after_conversion(std::unique_ptr<Call> call, const Kind* kind) {
-  const Call& unparsed = *call;
-  const auto waiting = std::make_shared<std::unique_ptr<Call>>(std::move(call));
-  const auto resume = [this, waiting, kind](server::OrProblem<MessageBody::Converted> converted) {
-    if (!converted) return (*waiting)->finish(problem(std::move(converted).error()));
-    (*waiting)->body.converted = *std::move(converted);
-    send_with_kind(std::move(*waiting), kind);
-  };
-  server::Converter(node_, unparsed.body.types)
-      .parse_elsewhere(
-          unparsed.body, unparsed.kind_name(kind), unparsed.deadline - runtime_.clock().now(),
-          [resume, loop = unparsed.exchange.responder().loop()](
-              server::OrProblem<MessageBody::Converted> converted) {
-            loop.post(
-                [resume, result = std::move(converted)]() mutable { resume(std::move(result)); });
-          },
-          server::Applicant{unparsed.key.owner,
-                            std::string(unparsed.exchange.request.param("name"))});
 }
 
 }  // namespace goakt::api

@@ -4,11 +4,14 @@
 #include "goakt/net/loop.h"
 #include "goakt/plugin/schema/message_types.h"
 #include "goakt/server/api/exchange.h"
+#include "goakt/server/api/loop_coroutine.h"
+#include "goakt/server/common/gateway/message_body.h"
 #include "goakt/server/common/gateway/receiver_kinds.h"
 
 #include <chrono>
 #include <cstddef>
 #include <memory>
+#include <optional>
 
 namespace goakt::operations {
 class LocalNode;
@@ -39,15 +42,21 @@ class Calls {
  private:
   struct Call;
 
-  // Calls `step` with the call, on the thread that may parse its body.
-  template <class Step>
-  void continue_parsing(std::unique_ptr<Call> call, Step step);
-  void read_body(std::unique_ptr<Call> call);
-  void send_after_lookup(std::unique_ptr<Call> call);
-  void send_to_found(std::unique_ptr<Call> call, const Result<server::FoundActor>& found);
-  void send_with_kind(std::unique_ptr<Call> call, const Kind* kind);
-  void send(std::unique_ptr<Call> call, const Kind* kind);
-  void send_after_conversion(std::unique_ptr<Call> call, const Kind* kind);
+  // Takes an admitted call to its receiver. The functions below are its steps.
+  LoopCoroutine serve(std::unique_ptr<Call> call);
+  // Continues on the thread that may parse the body.
+  ContinueOn parser_of(const Call& call) const;
+  // Returns true if the deadline has passed while the call waited for that thread.
+  bool has_queued_too_long(const Call& call) const;
+  server::OrProblem<void> read_body(Call& call) const;
+  // Returns the receiver's kind if that needs no lookup.
+  std::optional<const Kind*> known_kind_of(const Call& call) const;
+  // These two continue on the connection's loop, because the threads of the cluster and of remoting
+  // must not parse messages.
+  ResultOn<server::FoundActor> look_up(const Call& call) const;
+  ResultOn<server::OrProblem<server::MessageBody::Converted>> convert(const Call& call,
+                                                                      const Kind* kind) const;
+  void send(std::unique_ptr<Call> call) const;
 
   const operations::LocalNode& node_;
   const schema::CurrentTypes& types_;
