@@ -1,10 +1,10 @@
 #include "goakt/testkit/testkit.h"
 
-#include "goakt/actor/ask_future.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/inspection/virtual_time.h"
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/ports/remote.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/random.h"
 #include "goakt/durable/storage/memory.h"
@@ -55,7 +55,7 @@ std::optional<std::uint64_t> seed_to_repeat() {
 }  // namespace
 
 bool internal::OpenAsk::is_done() const {
-  return !future || (*future)->ready();
+  return reply->is_done();
 }
 
 TestRun::TestRun(std::uint64_t chosen_seed) : seed(chosen_seed) {
@@ -229,24 +229,34 @@ void TestKit::send(RefView to, Message message, const Pid& from, TestLine at) {
 }
 
 internal::OpenAsk TestKit::open_ask(RefView to, Message message, Duration timeout) {
-  std::string description = std::string(message.type_name()) + " from " + quoted_ref(Ref(to));
-  // As the API does, so that a refusal activates nothing.
-  if (to.grain() != nullptr && message.attributes().is_access_unchecked)
-    if (Status allowed = GrainAccess(*system_).check_call(*to.grain(), message); !allowed)
-      return {Ref(to), std::move(description), deadline_of(timeout),
-              unexpected(std::move(allowed).error())};
-  return {Ref(to), std::move(description), deadline_of(timeout),
-          AskFuture::ask(*system_, to, std::move(message), timeout).map([](AskFuture future) {
-            return std::make_shared<AskFuture>(std::move(future));
-          })};
+  const std::string type(message.type_name());
+  const auto begin = [&](Callback<Message> done) {
+    // As the API does, so that a refusal activates nothing.
+    if (to.grain() != nullptr && message.attributes().is_access_unchecked)
+      if (Status allowed = GrainAccess(*system_).check_call(*to.grain(), message); !allowed)
+        return done(unexpected(std::move(allowed).error()));
+    RemoteAccess(*system_).ask_async(to, std::move(message), {}, timeout, std::move(done));
+  };
+  return {Ref(to),
+          type + " from " + quoted_ref(Ref(to)),
+          type,
+          timeout,
+          deadline_of(timeout),
+          Completion<Message>::of(begin)};
 }
 
 Result<Message> TestKit::fetch(internal::OpenAsk& ask, TestLine at, const Ref& may_fail) {
-  if (!ask.future) return unexpected(ask.future.error().clone());
+  if (std::exchange(ask.is_fetched, true))
+    return goakt::fail(ErrorCode::invalid_argument, "the reply has already been fetched");
+  // The timer of the ask fires at the next whole millisecond.
   const Duration left = std::max(ask.deadline - clock_->now(), Duration::zero());
-  run_system([&] { return ask.is_done(); }, left, at, may_fail);
+  run_system([&] { return ask.is_done(); }, saturated_sum(left, std::chrono::milliseconds(1)), at,
+             may_fail);
   std::erase_if(run_->failures, [&](const auto& f) { return f.is_of(may_fail); });
-  return (*ask.future)->get();  // the reply, or the error of the timeout, which has passed
+  Result<Message> reply = ask.reply->wait(Duration::zero());
+  if (reply || !reply.error().is(ErrorCode::request_timeout) || clock_->now() < ask.deadline)
+    return reply;
+  return unexpected(RemoteAccess(*system_).report_timeout(ask.to, ask.type, ask.timeout));
 }
 
 Error TestKit::expect_failure(const Ref& actor, Duration within, TestLine at) {

@@ -25,7 +25,8 @@
 
 namespace goakt {
 
-class AskFuture;
+template <class T>
+class Completion;
 
 namespace testkit {
 class Process;
@@ -39,8 +40,11 @@ struct TestRun;
 struct OpenAsk {
   Ref to;
   std::string description;  // the type of the message and the receiver, for failures
+  std::string type;
+  Duration timeout;
   TimePoint deadline;
-  Result<std::shared_ptr<AskFuture>> future;
+  std::shared_ptr<Completion<Message>> reply;
+  bool is_fetched = false;
 
   GOAKT_API bool is_done() const;
 };

@@ -2,6 +2,8 @@
 
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/grains/grain_directory.h"
+#include "goakt/actor/internal/ask.h"
+#include "goakt/actor/internal/delivery.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
 #include "goakt/actor/ports/remote.h"
@@ -292,11 +294,17 @@ void Node::send_ask(Id letter) {
   has_replied_[actor] = false;
   const std::size_t position =
       pid(actor) ? activations_[actor].position : scene_.ledger.position(actor);
-  auto reply = goakt::AskFuture::ask(*system_, grain_id(actor), message_of(scene_, letter), 24h);
-  if (!reply) return;
+  auto& runtime = goakt::internal::System::of(*system_);
+  goakt::Message message = message_of(scene_, letter);
+  if (!runtime.running()) return;
+  const auto slot = goakt::internal::open_blocking_ask(runtime, *message.get(), 24h);
+  if (!slot) return;
+  // An error is the reply.
+  static_cast<void>(goakt::internal::deliver(runtime, grain_id(actor), message.release()));
   scene_.ledger.on_sent(letter, process_);
   const TimePoint expiry = scene_.trouble(0.1) ? scene_.world.now() + 100ms : TimePoint::max();
-  asks_.push_back({letter, std::move(*reply), expiry, position});
+  const auto drop = [](goakt::internal::ReplySlot* open) { goakt::internal::drop_slot(*open); };
+  asks_.push_back({letter, {*slot, drop}, expiry, position});
 }
 
 void Node::tell(ActorIndex actor) {
@@ -350,8 +358,9 @@ void Node::run(TimePoint now, const std::function<void()>& task) {
 
 void Node::collect_replies() {
   asks_.remove_if([&](Ask& ask) {
-    if (ask.reply.ready()) {
-      Result<goakt::Message> reply = ask.reply.get();
+    using goakt::internal::ReplySlot;
+    if (ReplySlot::state_of(ask.slot->word) == ReplySlot::done) {
+      Result<goakt::Message> reply = goakt::internal::take_reply(*ask.slot.release());
       const Id author = author_of(reply);
       const Status result = std::move(reply).map([](const goakt::Message&) {});
       const ActorIndex actor = scene_.ledger.letter(ask.letter).to;

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/actor/ask_future.h"
 #include "goakt/actor/event_stream.h"
+#include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/pid.h"
 #include "tests/simulation/state/database.h"
 #include "tests/simulation/state/scene.h"
@@ -101,7 +101,8 @@ class Node final : public Machine {
 
   struct Ask {
     Id letter;
-    goakt::AskFuture reply;
+    // Dropping the slot ends the ask, as the timeout of a blocked thread does.
+    std::unique_ptr<goakt::internal::ReplySlot, void (*)(goakt::internal::ReplySlot*)> slot;
     TimePoint expiry;
     std::size_t position;  // Ledger::position, from which on its activation may have loaded
   };

@@ -1,6 +1,6 @@
-#include "goakt/actor/ask_future.h"
 #include "goakt/actor/inspection/inspect.h"
 #include "tests/unit/actor/seeded_system.h"
+#include "tests/unit/start_ask.h"
 
 #include <optional>
 #include <vector>
@@ -91,8 +91,8 @@ TEST_CASE("a handler sees the deadline of an ask from outside the system") {
   Scene s;
   CHECK(!s.target.ask(Look{}, 3s));
   CHECK(!s.target.ask(Look{}, Duration::max()));  // no overflow
-  auto pending = AskFuture::ask(s.target, Message::of(Look{}), 1h);
-  REQUIRE(pending);
+  auto pending = start_ask(s.target, Message::of(Look{}), 1h);
+  REQUIRE(!pending->is_done());
   s.system.run();
   REQUIRE(s.left.size() == 3);
   CHECK(s.left[0] == 3s);
@@ -146,7 +146,7 @@ TEST_CASE("an ask that has timed out in the mailbox is dropped and counted, with
   Scene s;
   REQUIRE(s.target.tell(Watch{}));
   CHECK(!s.target.ask(Look{}, 100ms));
-  auto patient = AskFuture::ask(s.target, Message::of(Look{}), 1h);
+  auto patient = start_ask(s.target, Message::of(Look{}), 1h);
   s.system.advance(500ms);
   s.system.advance(2s);
   CHECK(s.left.size() == 4);  // three of Watch, and the patient ask

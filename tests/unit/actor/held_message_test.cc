@@ -1,7 +1,7 @@
 #include "goakt/actor/held_message.h"
 
-#include "goakt/actor/ask_future.h"
 #include "tests/unit/actor/seeded_system.h"
+#include "tests/unit/start_ask.h"
 
 #include <doctest/doctest.h>
 
@@ -36,31 +36,29 @@ TEST_CASE("a held ask is answered after its handler, from any thread") {
   const auto keeper = system->spawn<Keeper>("keeper", {.keep_on_restart = true}, std::ref(kept));
   REQUIRE(keeper);
   const auto ask = [&](int number) {
-    auto pending = AskFuture::ask(*keeper, Message::of(Question{number}), 30s);
-    REQUIRE(pending);
-    return std::move(*pending);
+    return start_ask(*keeper, Message::of(Question{number}), 30s);
   };
-  AskFuture answered = ask(1);
-  AskFuture rejected = ask(2);
-  AskFuture dropped = ask(3);
+  const auto answered = ask(1);
+  const auto rejected = ask(2);
+  const auto dropped = ask(3);
   REQUIRE(keeper->tell(Question{4}));
   REQUIRE(eventually([&] { return keeper->processed_count() == 4; }));
   REQUIRE(keeper->stop_blocking());  // from here on, only this thread uses `kept`
   REQUIRE(kept.size() == 4);
-  CHECK(!answered.ready());
+  CHECK(!answered->is_done());
 
   CHECK(kept[0].is_open());
   CHECK(kept[0].message().as<Question>()->number == 1);
   std::thread([&] { CHECK(kept[0].reply(Question{10})); }).join();
-  CHECK(answered.ready());
-  const auto reply = answered.get();
+  CHECK(answered->is_done());
+  const auto reply = answered->wait();
   REQUIRE(reply);
   CHECK(reply->as<Question>()->number == 10);
   CHECK(!kept[0].is_open());
   CHECK(!kept[0].reply(Question{11}));
 
   CHECK(kept[1].reject(Error::user("test.No", "no")));
-  const auto refusal = rejected.get();
+  const auto refusal = rejected->wait();
   REQUIRE(!refusal);
   CHECK(refusal.error().type_name() == "test.No");
 
@@ -68,7 +66,7 @@ TEST_CASE("a held ask is answered after its handler, from any thread") {
   CHECK(!kept[3].reply(Question{12}));
 
   kept.clear();
-  const auto nothing = dropped.get();
+  const auto nothing = dropped->wait();
   REQUIRE(!nothing);
   CHECK(nothing.error().is(ErrorCode::no_reply));
 }

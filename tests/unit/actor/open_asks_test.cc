@@ -1,8 +1,8 @@
-#include "goakt/actor/ask_future.h"
 #include "goakt/actor/internal/reply_slot.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/limits.h"
 #include "tests/unit/actor/seeded_system.h"
+#include "tests/unit/start_ask.h"
 
 #include <chrono>
 #include <cstdint>
@@ -89,7 +89,10 @@ TEST_CASE("asks fail while too many are open, and succeed again afterwards") {
     const auto reply = callee.ask<Number>(Number{1}, 1s);
     REQUIRE(!reply);
     CHECK(reply.error().code() == ErrorCode::mailbox_full);
-    CHECK(!AskFuture::ask(callee, Message::of(Number{1}), 1s));
+    CHECK(start_ask(callee, Message::of(Number{1}), 1s)
+              ->wait(0s)
+              .error()
+              .is(ErrorCode::mailbox_full));
     RemoteAccess(*system).ask(callee, Message::of(Number{1}), Pid(), system.clock->now() + 1s,
                               outcome);
     REQUIRE(caller->tell(Number{1}));

@@ -1,6 +1,6 @@
-#include "goakt/actor/ask_future.h"
 #include "goakt/actor/metric.h"
 #include "tests/unit/actor/seeded_system.h"
+#include "tests/unit/start_ask.h"
 
 namespace stash_test {
 
@@ -113,12 +113,12 @@ TEST_CASE("unstash_all keeps the order and goes behind what already waits") {
 
 TEST_CASE("a stashed ask is answered after it was unstashed") {
   House house;
-  auto pending = AskFuture::ask(house.door, Message::of(Question{21}), 1min);
-  REQUIRE(pending);
+  auto pending = start_ask(house.door, Message::of(Question{21}), 1min);
+  REQUIRE(!pending->is_done());
   house.system.run();
   CHECK(house.door.metric()->stash_size == 1);
   house.tell(Open{});
-  auto reply = pending->get();
+  auto reply = pending->wait(0s);
   REQUIRE(reply);
   CHECK(reply->as<Answer>()->value == 42);
 }

@@ -1,7 +1,8 @@
 #include "goakt/actor/inspection/virtual_time.h"
 
-#include "goakt/actor/ask_future.h"
+#include "goakt/actor/internal/completion.h"
 #include "tests/unit/actor/scripted.h"
+#include "tests/unit/start_ask.h"
 
 #include <doctest/doctest.h>
 
@@ -52,10 +53,10 @@ TEST_CASE("asks of a seeded system run it, and time out on its clock") {
   REQUIRE(actor.ask<Answer>(Question{}, 1min));
   CHECK(stage.system.clock->now() == start);
 
-  auto pending = AskFuture::ask(actor, Message::of(Question{}), 1min);
-  REQUIRE(pending);
-  CHECK(!pending->ready());
-  CHECK(pending->get());
+  auto pending = start_ask(actor, Message::of(Question{}), 1min);
+  CHECK(!pending->is_done());
+  internal::System& runtime = internal::System::of(*stage.system);
+  CHECK(internal::await_completion(runtime, *pending, 1h));
   CHECK(stage.system.clock->now() == start);
 
   // A stashed message has no answer.
@@ -65,10 +66,10 @@ TEST_CASE("asks of a seeded system run it, and time out on its clock") {
   REQUIRE(!none);
   CHECK(none.error().is(ErrorCode::request_timeout));
   CHECK(stage.system.clock->now() - start == 1min);
-  auto later = AskFuture::ask(stashing, Message::of(Do(stash)), 1min);
-  REQUIRE(later);
+  auto later = start_ask(stashing, Message::of(Do(stash)), 1min);
+  REQUIRE(!later->is_done());
   stage.system.clock->advance(20s);
-  CHECK(!later->get());
+  CHECK(!internal::await_completion(runtime, *later, 1h));
   CHECK(stage.system.clock->now() - start == 2min);
 }
 

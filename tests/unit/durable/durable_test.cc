@@ -1,6 +1,5 @@
 #include "goakt/durable/durable.h"
 
-#include "goakt/actor/ask_future.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/held_message.h"
 #include "goakt/durable/storage/memory.h"
@@ -526,7 +525,10 @@ TEST_CASE_FIXTURE(Fixture, "what would bypass the gate is refused") {
   kit.ask(actor, script([&](Journal&, ReceiveContext& ctx) {
             CHECK_FALSE(ctx.enable_reentrancy({ReentrancyMode::allow_all}));
             CHECK(probe.pid().ask(Read{}, 1s).error().is(ErrorCode::invalid_argument));
-            CHECK_FALSE(AskFuture::ask(probe.pid(), Message::of(Read{}), 1s));
+            CHECK(ctx.system()
+                      .ask(GrainId("journal", "inactive"), Read{}, 1s)
+                      .error()
+                      .is(ErrorCode::invalid_argument));
             CHECK_THROWS_AS(HeldMessage{ctx}, const Error&);
           }));
   probe.expect_none();

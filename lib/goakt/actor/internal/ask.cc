@@ -194,7 +194,8 @@ Result<Message> ask_inactive_grain(System& system, const GrainId& id, Message me
     static_cast<void>(
         system.hooks.grains->route(id, std::move(message)));  // An error is the reply.
   }
-  return await_reply(system, *slot, id, type, timeout, timeout);
+  if (has_reply_within(system, *slot, timeout)) return take_reply(*slot);
+  return give_up(system, *slot, id, type, timeout);
 }
 
 Error report_ask_timeout(System& system, RefView to, std::string_view type,
@@ -213,12 +214,6 @@ Result<ReplySlot*> open_blocking_ask(System& system, Envelope& message,
   message.origin = origin_of(*slot);
   set_ask_deadline(*slot, time_after(system.clock.now(), timeout));
   return slot;
-}
-
-Result<Message> await_reply(System& system, ReplySlot& slot, RefView to, std::string_view type,
-                            std::chrono::nanoseconds timeout, std::chrono::nanoseconds left) {
-  if (has_reply_within(system, slot, left)) return take_reply(slot);
-  return give_up(system, slot, to, type, timeout);
 }
 
 namespace {

@@ -28,14 +28,10 @@ Result<Message> ask_inactive_grain(System& system, const GrainId& id, Message me
                                    std::chrono::nanoseconds timeout,
                                    const std::stop_token* canceled = nullptr);
 
-// Makes an ask of the message, without sending it, for a thread that will call await_reply().
+// Makes an ask of the message, without sending it, for a thread that will wait on the slot.
 // Errors: invalid_timeout, too_many_asks(), and invalid_argument in a durable actor.
 Result<ReplySlot*> open_blocking_ask(System& system, Envelope& message,
                                      std::chrono::nanoseconds timeout);
-// Blocks for at most `left` of the ask's `timeout`, and releases the slot. A seeded system runs
-// meanwhile, on its own clock. A timeout is recorded as a dead letter of that type.
-Result<Message> await_reply(System& system, ReplySlot& slot, RefView to, std::string_view type,
-                            std::chrono::nanoseconds timeout, std::chrono::nanoseconds left);
 
 // Records the dead letter of an ask that had no reply in time, and returns its error.
 Error report_ask_timeout(System& system, RefView to, std::string_view type,

@@ -1,5 +1,6 @@
 #include "goakt/actor/ports/task_scheduler.h"
 
+#include "goakt/actor/internal/dispatch/worker_pool.h"
 #include "goakt/actor/internal/system.h"
 
 #include <utility>
@@ -9,7 +10,9 @@ namespace goakt {
 TaskScheduler::TaskScheduler(ActorSystem& system) : system_(internal::System::of(system)) {}
 
 bool TaskScheduler::prepare_wait(const std::function<bool()>& is_ready, Duration timeout) const {
-  return !system_.dispatcher.seeded() || system_.run_until(is_ready, timeout);
+  if (system_.dispatcher.seeded()) return system_.run_until(is_ready, timeout);
+  internal::WorkerPool::hand_over();
+  return true;
 }
 
 void TaskScheduler::at(TimePoint time, std::function<void()> task) const {

@@ -28,7 +28,8 @@ class GOAKT_INTERNAL_API TaskScheduler {
 
   // Call it before a thread blocks for at most `timeout`. A seeded system has no other thread that
   // could end the wait, so it runs here until `is_ready` returns true. Returns false if the timeout
-  // has passed on its clock instead. Does nothing in other systems.
+  // has passed on its clock instead. In other systems, a worker passes its queued work to the
+  // others.
   [[nodiscard]] bool prepare_wait(const std::function<bool()>& is_ready, Duration timeout) const;
 
   // Runs a short task at that time on the timer thread.

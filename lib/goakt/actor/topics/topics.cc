@@ -209,6 +209,9 @@ Result<TopicStats> ActorSystem::topic_stats(std::string_view topic, Timespan tim
   if (!system_->running()) return fail(ErrorCode::actor_system_not_started);
   TopicStats stats;
   if (TopicRelay* const relay = system_->ports.topic_relay.get()) {
+    // Its requests would be held until the commit.
+    if (internal::is_gated())
+      return fail(ErrorCode::invalid_argument, "a durable grain must not block for other nodes");
     GOAKT_TRY(stats.nodes, relay->count_nodes(topic, timeout));
   }
   stats.subscribers = topics_of(*system_).subscribers(topic);

@@ -1,11 +1,12 @@
 #include "goakt/cluster/topics/remote_topics.h"
 
-#include "goakt/actor/ask_future.h"
 #include "goakt/actor/message/context.h"
 #include "goakt/actor/ports/remote.h"
+#include "goakt/actor/ports/task_scheduler.h"
 #include "goakt/actor/receive_context.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/address.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/names.h"
 #include "goakt/base/uuid.h"
 #include "goakt/remote/peer_client.h"
@@ -130,14 +131,18 @@ Result<std::size_t> RemoteTopics::count_nodes(std::string_view topic,
   TopicStatsRequest request;
   request.set_topic(std::string(topic));
   const auto peers = this->peers();
-  std::vector<AskFuture> asks;
-  for (const Peer& peer : *peers) {
-    GOAKT_TRY(AskFuture ask, AskFuture::ask(peer.topic_actor, Message::of(request), timeout));
-    asks.push_back(std::move(ask));
-  }
+  if (peers->empty()) return 0;
+  ActorSystem& system = *peers->front().topic_actor.system();
+  std::vector<std::shared_ptr<Completion<TopicStatsResponse>>> asks;
+  for (const Peer& peer : *peers)
+    asks.push_back(Completion<TopicStatsResponse>::of([&](auto done) {
+      system.ask_async<TopicStatsResponse>(peer.topic_actor, request, timeout, std::move(done));
+    }));
   std::size_t nodes = 0;
   for (std::size_t i = 0; i < asks.size(); ++i) {
-    auto reply = internal::reply_as<TopicStatsResponse>(asks[i].get());
+    if (!TaskScheduler(system).prepare_wait([&] { return asks[i]->is_done(); }, timeout))
+      asks[i]->finish(fail(ErrorCode::request_timeout));
+    auto reply = asks[i]->wait(timeout);
     if (!reply)
       return unexpected(std::move(reply).error().while_doing((*peers)[i].topic_actor.path()));
     if (reply->local_subscriber_count() > 0) ++nodes;

@@ -1,8 +1,8 @@
 #include "goakt/server/admin/routes/grains.h"
 
-#include "goakt/actor/ask_future.h"
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/base/async/block_on.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/node/operations/local_node.h"
@@ -95,10 +95,11 @@ tl::expected<void, ProblemDetails> await_activation(const GrainId& id, const Req
                                                     ProblemDetails (*describe)(const Error&)) {
   const auto slot = admin_metrics.begin_wait();
   if (!slot) return problem(too_many_waits());
-  auto pending = AskFuture::ask(node.system(), id, Message::make<ActivateGrain>(),
-                                time_for_peer(request, kGrainChangeTimeout));
-  if (!pending) return problem(describe(pending.error()));
-  if (const auto reply = pending->get(); !reply) return problem(describe(reply.error()));
+  const auto reply = block_on_call<Message>([&](auto done) {
+    node.system().ask_async<Message>(id, Message::make<ActivateGrain>(),
+                                     time_for_peer(request, kGrainChangeTimeout), std::move(done));
+  });
+  if (!reply) return problem(describe(reply.error()));
   return {};
 }
 

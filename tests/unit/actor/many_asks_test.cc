@@ -1,12 +1,12 @@
-#include "goakt/actor/ask_future.h"
 
 #include "goakt/actor/system.h"
+#include "tests/unit/start_ask.h"
 
 #include <doctest/doctest.h>
 
 #include <vector>
 
-namespace ask_future_test {
+namespace many_asks_test {
 
 using namespace goakt;
 using namespace std::chrono_literals;
@@ -46,16 +46,14 @@ TEST_CASE("one thread has many open asks and fetches the replies in any order") 
   REQUIRE((*system)->start());
   const auto echo = (*system)->spawn<Echo>("echo");
   REQUIRE(echo);
-  std::vector<AskFuture> pending;
+  std::vector<std::shared_ptr<Completion<Message>>> pending;
   std::vector<int> expected;
   for (int i = 0; i < 1000; ++i) {
-    auto asked = AskFuture::ask(*echo, Message::of(Number{i}), 10s);
-    REQUIRE(asked);
-    pending.push_back(*std::move(asked));
+    pending.push_back(start_ask(*echo, Message::of(Number{i}), 10s));
     expected.push_back(i);
   }
   for (std::size_t i = pending.size(); i-- > 0;) {
-    auto answer = pending[i].get();
+    auto answer = pending[i]->wait();
     REQUIRE(answer);
     REQUIRE(answer->as<Number>() != nullptr);
     CHECK(answer->as<Number>()->value == static_cast<int>(i));
@@ -72,24 +70,22 @@ TEST_CASE("an ask that is rejected, not answered or not fetched releases its res
   const auto echo = (*system)->spawn<Echo>("echo");
   REQUIRE(echo);
   {
-    auto refused = AskFuture::ask(*echo, Message::of(std::vector<int>()), 10s);
-    REQUIRE(refused);
-    const auto answer = refused->get();
+    auto refused = start_ask(*echo, Message::of(std::vector<int>()), 10s);
+    const auto answer = refused->wait();
     REQUIRE(!answer);
     CHECK(answer.error().type_name() == "test.No");
-    CHECK(!refused->get());
+    CHECK(!refused->wait());
   }
-  auto silent = AskFuture::ask(*echo, Message::of(Silent{}), 1ms);
-  REQUIRE(silent);
-  const auto answer = silent->get();
+  auto silent = start_ask(*echo, Message::of(Silent{}), 1ms);
+  const auto answer = silent->wait();
   REQUIRE(!answer);
   CHECK((answer.error().is(ErrorCode::no_reply) || answer.error().is(ErrorCode::request_timeout)));
-  static_cast<void>(AskFuture::ask(*echo, Message::of(Number{1}), 10s));
+  static_cast<void>(start_ask(*echo, Message::of(Number{1}), 10s));
 
   const Pid gone = *echo;
   REQUIRE(gone.stop_blocking());
-  CHECK(!AskFuture::ask(gone, Message::of(Number{1}), 1s));
-  CHECK(!AskFuture::ask(gone, Message::of(Number{1}), 0s));
+  CHECK(!start_ask(gone, Message::of(Number{1}), 1s)->wait());
+  CHECK(!start_ask(gone, Message::of(Number{1}), 0s)->wait());
 }
 
-}  // namespace ask_future_test
+}  // namespace many_asks_test
