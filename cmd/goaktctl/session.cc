@@ -180,9 +180,7 @@ goakt::admin::Client Session::new_client(std::chrono::milliseconds timeout) cons
 }
 
 bool Session::has_tls_endpoint() const {
-  return std::ranges::any_of(endpoints_.addresses, [](const auto& address) {
-    return address.to_string().starts_with("https://");
-  });
+  return std::ranges::any_of(endpoints_.addresses, [](const auto& address) { return address.tls; });
 }
 
 bool Session::shows_progress() const {

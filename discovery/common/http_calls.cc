@@ -20,15 +20,15 @@ Result<http::Response> HttpCalls::send(const http::Request& request, Duration ti
 }
 
 Result<http::Response> HttpCalls::stream(const http::Request& request, Duration timeout,
-                                         const http::Client::Receiver& receive) {
+                                         const http::Receiver& receive) {
   return run(request, timeout, &receive);
 }
 
 Result<http::Response> HttpCalls::run(const http::Request& request, Duration timeout,
-                                      const http::Client::Receiver* receive) {
+                                      const http::Receiver* receive) {
   const auto time = std::chrono::ceil<std::chrono::milliseconds>(timeout);
-  const http::Client::Timeouts timeouts{
-      .connect = std::min(time / std::ssize(servers_), kMaxConnectTime), .request = time};
+  const http::Timeouts timeouts{.connect = std::min(time / std::ssize(servers_), kMaxConnectTime),
+                                .request = time};
   for (http::Failover failover(servers_.size(), timeouts.connect);;) {
     // A server that is in use is not left for a short delay: a Consul agent has this node's record.
     auto response = attempt(
@@ -43,10 +43,9 @@ Result<http::Response> HttpCalls::run(const http::Request& request, Duration tim
   }
 }
 
-Result<http::Response> HttpCalls::attempt(const http::Request& request,
-                                          http::Client::Timeouts timeouts,
+Result<http::Response> HttpCalls::attempt(const http::Request& request, http::Timeouts timeouts,
                                           std::chrono::milliseconds connect_timeout,
-                                          const http::Client::Receiver* receive) {
+                                          const http::Receiver* receive) {
   http::Client client(servers_.front(), timeouts, tls_);
   client.set_connect_timeout(connect_timeout);
   {
@@ -57,7 +56,6 @@ Result<http::Response> HttpCalls::attempt(const http::Request& request,
   auto response = receive ? client.stream(request, *receive) : client.send(request);
   MutexLock lock(mutex_);
   client_ = nullptr;
-  if (!response) return unexpected(http::with_node_hint(response.error()));
   return response;
 }
 

@@ -32,19 +32,18 @@ class HttpCalls {
   // Passes the body of a successful response to `receive` as it arrives. Returns after `timeout`
   // without data.
   [[nodiscard]] Result<http::Response> stream(const http::Request& request, Duration timeout,
-                                              const http::Client::Receiver& receive);
+                                              const http::Receiver& receive);
 
-  // Ends the current request and lets later ones fail. Thread-safe. A request that is just
-  // beginning may not notice.
+  // Ends the current request and lets later ones fail. Thread-safe.
   void cancel();
 
  private:
   [[nodiscard]] Result<http::Response> run(const http::Request& request, Duration timeout,
-                                           const http::Client::Receiver* receive);
+                                           const http::Receiver* receive);
   [[nodiscard]] Result<http::Response> attempt(const http::Request& request,
-                                               http::Client::Timeouts timeouts,
+                                               http::Timeouts timeouts,
                                                std::chrono::milliseconds connect_timeout,
-                                               const http::Client::Receiver* receive);
+                                               const http::Receiver* receive);
 
   std::vector<http::Address> servers_;
   const http::Tls tls_;

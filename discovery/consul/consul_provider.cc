@@ -2,6 +2,7 @@
 
 #include "discovery/common/http_calls.h"
 #include "goakt/base/formats/json.h"
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/discovery/cancellation.h"
 #include "goakt/config/node_keys.h"
@@ -78,9 +79,9 @@ http::Request ConsulProvider::request(std::string method, std::string target) co
 }
 
 std::string ConsulProvider::search_target() const {
-  const std::string name = http::encode(self_.system);
+  const std::string name = percent_encode(self_.system);
   std::string target = "/v1/health/service/" + name + "?tag=" + name;
-  if (!options_.datacenter.empty()) target += "&dc=" + http::encode(options_.datacenter);
+  if (!options_.datacenter.empty()) target += "&dc=" + percent_encode(options_.datacenter);
   if (options_.only_passing) target += "&passing=1";
   if (options_.allow_stale) target += "&stale=";
   return target;
@@ -108,7 +109,7 @@ Status ConsulProvider::publish(Duration timeout) {
   // An agent that was restarted without its data does not know the node any more.
   GOAKT_TRY(
       const http::Response known,
-      calls_.send(request("GET", "/v1/agent/service/" + http::encode(self_.address)), timeout));
+      calls_.send(request("GET", "/v1/agent/service/" + percent_encode(self_.address)), timeout));
   if (known.status == 200) return {};
   if (known.status != 404) return unexpected(consul_error(known));
   http::Request registering =
@@ -160,9 +161,10 @@ void ConsulProvider::wait_for_change(Duration timeout) {
 Status ConsulProvider::remove(Duration timeout) {
   // Is not affected by cancel(). Only the agent that is in use knows the node.
   HttpCalls last({calls_.servers().front()}, options_.tls);
-  GOAKT_TRY(const http::Response response,
-            last.send(request("PUT", "/v1/agent/service/deregister/" + http::encode(self_.address)),
-                      timeout));
+  GOAKT_TRY(
+      const http::Response response,
+      last.send(request("PUT", "/v1/agent/service/deregister/" + percent_encode(self_.address)),
+                timeout));
   if (response.status != 200 && response.status != 404) return unexpected(consul_error(response));
   return {};
 }

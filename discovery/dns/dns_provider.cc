@@ -3,8 +3,8 @@
 #include "discovery/common/dns_message.h"
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/discovery/cancellation.h"
-#include "goakt/cluster/discovery/host_names.h"
 #include "goakt/config/node_keys.h"
+#include "goakt/net/host_names.h"
 
 #include <algorithm>
 #include <arpa/inet.h>
@@ -129,9 +129,9 @@ class DnsProvider final : public Provider {
     if (options_.domain.starts_with('_')) return find_services(search);
     if (!options_.server.empty()) return query_ips(options_.domain, search);
     // The resolver of the operating system has timeouts of its own.
-    GOAKT_TRY(
-        const auto endpoints,
-        resolve_host(options_.domain, 0, options_.ipv6 ? AddressFamily::v6 : AddressFamily::any));
+    GOAKT_TRY(const auto endpoints,
+              net::resolve_host(options_.domain, 0,
+                                options_.ipv6 ? net::AddressFamily::v6 : net::AddressFamily::any));
     std::vector<std::string> addresses;
     for (const net::Endpoint& endpoint : endpoints) addresses.push_back(endpoint.ip());
     return addresses;

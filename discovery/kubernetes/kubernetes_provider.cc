@@ -2,6 +2,7 @@
 
 #include "discovery/common/http_calls.h"
 #include "goakt/base/formats/json.h"
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/host_port.h"
 #include "goakt/cluster/discovery/cancellation.h"
 #include "goakt/config/node_keys.h"
@@ -84,16 +85,16 @@ std::string list_target(const KubernetesOptions& options) {
   std::string name_space = options.name_space;
   if (name_space.empty()) name_space = trimmed_file(options.account_folder + "/namespace");
   if (!options.service.empty())
-    return "/apis/discovery.k8s.io/v1/namespaces/" + http::encode(name_space) +
+    return "/apis/discovery.k8s.io/v1/namespaces/" + percent_encode(name_space) +
            "/endpointslices?labelSelector=" +
-           http::encode("kubernetes.io/service-name=" + options.service);
+           percent_encode("kubernetes.io/service-name=" + options.service);
   std::vector<std::pair<std::string, std::string>> labels = options.pod_labels;
   std::sort(labels.begin(), labels.end());
   std::string selector;
   for (const auto& [name, value] : labels)
     selector += (selector.empty() ? "" : ",") + name + "=" + value;
-  return "/api/v1/namespaces/" + http::encode(name_space) +
-         "/pods?fieldSelector=status.phase%3DRunning&labelSelector=" + http::encode(selector);
+  return "/api/v1/namespaces/" + percent_encode(name_space) +
+         "/pods?fieldSelector=status.phase%3DRunning&labelSelector=" + percent_encode(selector);
 }
 
 Error kubernetes_error(const http::Response& response, const std::string& resource) {
@@ -182,7 +183,7 @@ Result<std::vector<std::string>> KubernetesProvider::find(Duration timeout) {
       return fail(ErrorCode::request_timeout,
                   "Kubernetes: the list of " + resource + " has too many pages for the time limit");
     std::string query = std::string("&limit=") + kPageSize;
-    if (!page.empty()) query += "&continue=" + http::encode(page);
+    if (!page.empty()) query += "&continue=" + percent_encode(page);
     // A request without time to connect would count as a failure of the server.
     GOAKT_TRY(const http::Response response,
               calls->send(request(query), std::max<Duration>(left, std::chrono::seconds(1))));
@@ -206,7 +207,7 @@ void KubernetesProvider::wait_for_change(Duration timeout) {
   const auto seconds = std::chrono::ceil<std::chrono::seconds>(timeout);
   // The first event is a change: no others are requested.
   const auto response =
-      (*calls)->stream(request("&watch=1&resourceVersion=" + http::encode(version_) +
+      (*calls)->stream(request("&watch=1&resourceVersion=" + percent_encode(version_) +
                                "&timeoutSeconds=" + std::to_string(seconds.count())),
                        timeout + std::chrono::seconds(5), [](std::string_view) { return false; });
   // Without the right to watch, nodes are searched for at intervals.

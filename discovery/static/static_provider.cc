@@ -1,8 +1,8 @@
 #include "discovery/static/static_provider.h"
 
 #include "goakt/cluster/discovery/cancellation.h"
-#include "goakt/cluster/discovery/host_names.h"
 #include "goakt/config/node_keys.h"
+#include "goakt/net/host_names.h"
 
 #include <utility>
 
@@ -26,7 +26,7 @@ class StaticProvider final : public Provider {
   Result<std::vector<std::string>> find(Duration) override { return addresses_; }
 
   Status check(Duration) override {
-    for (const std::string& address : addresses_) GOAKT_CHECK(resolve_address(address, 0));
+    for (const std::string& address : addresses_) GOAKT_CHECK(net::resolve_address(address, 0));
     return {};
   }
 

@@ -23,6 +23,13 @@ RULES = [
     # Waiting
 
     # HTTP clients
+    Rule(r"<httplib\.h>", "use http::Client; only goaktctl uses cpp-httplib", ("server/admin/client/http_connection.cc",)),
+    Rule(r"\bcurl_(?:easy_init|multi_init|global_init|url)\(", "use http::Client or http::CurlRequest", ("net/http/client/curl_request.",)),
+    Rule(r"\b(?:getaddrinfo|gethostbyname\w*)\(|\b(?:tcp|udp)::resolver\b", "use net::resolve_host or net::resolve", ("net/host_names.cc",)),
+    # The other exceptions read what is not the URL of an HTTP server: a request line, an origin, a file name, a NATS server.
+    Rule(r'(?:find|starts_with)\("(?:https?)?://"', "use http::Address::parse",
+         ("net/http/client/address.cc", "net/http/server/internal/request_parser.cc", "server/common/auth/cors.cc",
+          "server/common/jwt/issuer.cc", "net/nats/nats_client.cc")),
 
     # Following and authentication
     Rule(r"\bserver::Stream\b|\bresponder\.stream\(|\.subscribe =", "send a streamed body with server::LiveBody, which needs no thread",

@@ -1,6 +1,6 @@
 #include "command.h"
 #include "exit_codes.h"
-#include "goakt/net/http/client/client.h"
+#include "goakt/base/formats/percent_encoding.h"
 #include "requests/each_target.h"
 #include "requests/query.h"
 #include "session.h"
@@ -46,7 +46,7 @@ Command quarantine_release_command() {
              .schema = schema_of("QuarantinedActor"),
              .request = [](const std::string& name) -> goakt::admin::Call {
                const std::string target =
-                   "/v1/quarantine/" + goakt::http::encode(plain_name(name)) + "/release";
+                   "/v1/quarantine/" + goakt::percent_encode(plain_name(name)) + "/release";
                return {"POST", target, "{}", "application/json", {}};
              },
              .line = [](const Json& actor) { return "released " + actor.text("name"); }});

@@ -1,7 +1,7 @@
 #include "commands/state_list.h"
 
 #include "exit_codes.h"
-#include "goakt/net/http/client/client.h"
+#include "goakt/base/formats/percent_encoding.h"
 #include "requests/paging.h"
 #include "requests/query.h"
 #include "session.h"
@@ -76,7 +76,7 @@ int run_state_query(Session& session, const StateListOptions& o) {
   // Query::add() would omit a condition whose value is empty.
   std::string target = Query(kStoredStates).add("kind", kind).target();
   for (const auto& [name, value] : conditions)
-    target += "&" + goakt::http::encode(name) + "=" + goakt::http::encode(value);
+    target += "&" + goakt::percent_encode(name) + "=" + goakt::percent_encode(value);
   Query query(std::move(target));
   if (o.count) return print_state_count(session, std::move(query));
 

@@ -1,7 +1,7 @@
 #include "requests/query.h"
 
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/grain_id.h"
-#include "goakt/net/http/client/client.h"
 
 #include <algorithm>
 
@@ -18,7 +18,10 @@ Query::Query(std::string target)
 
 Query& Query::add(std::string_view key, std::string_view value) {
   if (value.empty()) return *this;
-  target_.append(is_first_ ? "?" : "&").append(key).append("=").append(goakt::http::encode(value));
+  target_.append(is_first_ ? "?" : "&")
+      .append(key)
+      .append("=")
+      .append(goakt::percent_encode(value));
   is_first_ = false;
   return *this;
 }
@@ -94,7 +97,7 @@ std::string actor_or_grain(std::string_view name) {
 }
 
 std::string item_target(std::string_view folder, std::string_view id, std::string_view rest) {
-  return std::string(folder) + "/" + goakt::http::encode(id) + std::string(rest);
+  return std::string(folder) + "/" + goakt::percent_encode(id) + std::string(rest);
 }
 
 }  // namespace goaktctl

@@ -1,7 +1,7 @@
 #include "requests/simple_command.h"
 
 #include "exit_codes.h"
-#include "goakt/net/http/client/client.h"
+#include "goakt/base/formats/percent_encoding.h"
 #include "requests/operation.h"
 #include "requests/query.h"
 #include "session.h"
@@ -106,7 +106,7 @@ int run(Session& session, const ParsedArguments& arguments) {
       const std::string placeholder = "{" + std::string(part.key) + "}";
       const std::string id = value.text.empty() ? "default" : plain(value.text, part.key);
       if (first_id.empty()) first_id = id;
-      path.replace(path.find(placeholder), placeholder.size(), goakt::http::encode(id));
+      path.replace(path.find(placeholder), placeholder.size(), goakt::percent_encode(id));
     } else if (part.as == As::query) {
       query.add(part.key, plain(value.text, part.key));
     } else if (part.as == As::if_match) {

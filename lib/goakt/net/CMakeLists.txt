@@ -1,8 +1,12 @@
 find_package(zstd CONFIG REQUIRED)
 pkg_check_modules(brotli REQUIRED libbrotlienc libbrotlidec)
 
-# Only the adapters use NATS, so it is linked with them. goaktctl links the HTTP client without Asio.
-goakt_component(NAME net EXCEPT nats UNITS "http/client|etcd" DEPENDS base
+# Only the adapters use NATS, so it is linked with them. goaktctl links only the first unit,
+# which needs neither Asio nor libcurl.
+goakt_component(NAME net EXCEPT nats
+                UNITS "host_names|endpoint|http/client/address|http/client/message"
+                      "http/client/client|http/client/curl_request|etcd"
+                DEPENDS base
                 EXTERNAL Boost::headers CURL::libcurl fmt::fmt OpenSSL::SSL ZLIB::ZLIB zstd::libzstd_shared
                          brotlienc brotlidec)
 # No fences around handlers: one thread at a time runs each context, others reach it through its mutex; and

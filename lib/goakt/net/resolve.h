@@ -11,9 +11,8 @@
 
 namespace goakt::net {
 
-// Resolves a host name by the system's resolver (hosts file, DNS) and passes its addresses, at
-// least one, to `done` on the loop's thread. An IP address resolves to itself, and localhost to
-// 127.0.0.1 if the system does not know it. Errors: unreachable, system_shutting_down.
+// Runs resolve_host() without blocking the loop, and passes the result to `done` on the loop's
+// thread. An IP address resolves to itself. Errors: unreachable, system_shutting_down.
 //
 // Each reactor resolves one name at a time. There is no timeout, and the end of the reactor waits
 // for the resolver; callers that cannot wait must have a timeout of their own.

@@ -5,7 +5,7 @@
 #include "goakt/base/backoff.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
-#include "goakt/cluster/discovery/host_names.h"
+#include "goakt/net/host_names.h"
 
 #include <algorithm>
 #include <deque>
@@ -72,10 +72,10 @@ void resolve_all(Answer& answer, std::uint16_t default_port, const OnEarly& on_e
   BlockingPool lookups("goakt-resolve", kMaxParallelNames);
   for (const std::string& address : answer.addresses) {
     if (net::Endpoint::parse(address) || net::Endpoint::parse(address, default_port)) {
-      add(resolve_address(address, default_port));
+      add(net::resolve_address(address, default_port));
     } else {
       std::packaged_task<Endpoints()> lookup(
-          [&address, default_port] { return resolve_address(address, default_port); });
+          [&address, default_port] { return net::resolve_address(address, default_port); });
       names.push_back(lookup.get_future());
       lookups.submit(std::move(lookup));
     }

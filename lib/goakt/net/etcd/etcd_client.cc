@@ -1,10 +1,14 @@
 #include "goakt/net/etcd/etcd_client.h"
 
-#include "goakt/net/etcd/internal/lane.h"
+#include "goakt/base/async/blocking_pool.h"
+#include "goakt/base/limits.h"
+#include "goakt/base/mutex.h"
+#include "goakt/net/etcd/internal/gateway.h"
 #include "goakt/net/etcd/internal/messages.h"
 #include "goakt/net/etcd/internal/watcher.h"
 
 #include <algorithm>
+#include <deque>
 #include <unordered_map>
 #include <utility>
 
@@ -38,27 +42,12 @@ struct CommitCall {
   void fail(Error error) const { done(unexpected(std::move(error))); }
 };
 
-// A request of its own. `run` gets the gateway, or the reason why there is none.
-struct OtherCall {
-  TimePoint limit;
-  std::function<void(Result<Gateway*>)> run;
-
-  void fail(Error error) const { run(unexpected(std::move(error))); }
-};
-
-std::vector<GetCall> take_gets(std::deque<GetCall>& queue) {
+std::vector<GetCall> take_batch(std::deque<GetCall>& queue) {
   std::vector<GetCall> batch;
   while (!queue.empty() && batch.size() < kMaxBatch) {
     batch.push_back(std::move(queue.front()));
     queue.pop_front();
   }
-  return batch;
-}
-
-std::vector<OtherCall> take_one(std::deque<OtherCall>& queue) {
-  std::vector<OtherCall> batch;
-  batch.push_back(std::move(queue.front()));
-  queue.pop_front();
   return batch;
 }
 
@@ -97,7 +86,7 @@ class Batch {
   std::size_t bytes_ = 0;
 };
 
-std::vector<CommitCall> take_commits(std::deque<CommitCall>& queue) {
+std::vector<CommitCall> take_batch(std::deque<CommitCall>& queue) {
   std::vector<CommitCall> calls;
   Batch batch;
   while (!queue.empty() && batch.add(queue.front().transaction)) {
@@ -125,7 +114,7 @@ void complete(const std::vector<Call>& calls, Result<std::vector<T>> results) {
   }
 }
 
-void run_gets(Gateway& gateway, std::vector<GetCall> calls) {
+void send_batch(Gateway& gateway, std::vector<GetCall> calls) {
   std::vector<std::string> keys;
   for (const GetCall& call : calls) keys.push_back(call.key);
   complete(calls,
@@ -143,7 +132,7 @@ Result<std::vector<TransactionResult>> commit(Gateway& gateway,
   return results;
 }
 
-void run_commits(Gateway& gateway, std::vector<CommitCall> calls) {
+void send_batch(Gateway& gateway, std::vector<CommitCall> calls) {
   std::vector<const Transaction*> transactions;
   for (const CommitCall& call : calls) transactions.push_back(&call.transaction);
   auto results = commit(gateway, transactions, limit_of(calls));
@@ -157,12 +146,8 @@ void run_commits(Gateway& gateway, std::vector<CommitCall> calls) {
   for (CommitCall& call : calls) {
     std::vector<CommitCall> single;
     single.push_back(std::move(call));
-    run_commits(gateway, std::move(single));
+    send_batch(gateway, std::move(single));
   }
-}
-
-void run_other(Gateway& gateway, const std::vector<OtherCall>& calls) {
-  for (const OtherCall& call : calls) call.run(&gateway);
 }
 
 // etcd has deleted the state that the next page belongs to.
@@ -220,25 +205,94 @@ Result<Renewal> renew_key(Gateway& gateway, const std::string& key, LeaseId leas
   return Renewal{true, entries.front() ? entries.front()->lease : 0};
 }
 
+// One connection to etcd, whose requests are the tasks of a pool with a single thread. Thread-safe.
+class Channel {
+ public:
+  Channel(const Options& options, SharedState& shared)
+      : options_(options), gateway_(options, shared, options.endpoint_timeout) {}
+
+  // Passes the result of `request(gateway, limit)` to `done`.
+  template <class T, class Request>
+  void call(TimePoint limit, Callback<T> done, Request request) {
+    MutexLock lock(mutex_);
+    if (Status admitted = admit(thread_.queued()); !admitted) {
+      lock.unlock();
+      return done(unexpected(std::move(admitted).error()));
+    }
+    thread_.submit([this, limit, done = std::move(done), request = std::move(request)] {
+      done(check_open(limit).and_then([&] { return request(gateway_, limit); }));
+    });
+  }
+
+  // Adds a call to those that gather while a request is in flight, and that share the next one.
+  // `waiting` must be used only through this channel.
+  template <class Call>
+  void call_in_batch(std::deque<Call>& waiting, Call next) {
+    MutexLock lock(mutex_);
+    if (Status admitted = admit(waiting.size()); !admitted) {
+      lock.unlock();
+      return next.fail(std::move(admitted).error());
+    }
+    waiting.push_back(std::move(next));
+    if (waiting.size() == 1) thread_.submit([this, &waiting] { send_batches(waiting); });
+  }
+
+  // Lets all calls fail that are not complete, and later ones at once.
+  void stop() {
+    MutexLock lock(mutex_);  // A call that was admitted must reach the pool before that ends.
+    gateway_.cancel();
+    lock.unlock();
+    thread_.finish();
+  }
+
+ private:
+  Status admit(std::size_t waiting) GOAKT_REQUIRES(mutex_) {
+    if (gateway_.is_canceled()) return fail(ErrorCode::request_canceled);
+    if (at_limit(Limit::etcd_requests, waiting >= options_.max_waiting))
+      return fail(ErrorCode::unreachable, "too many requests wait for etcd");
+    return {};
+  }
+
+  // A call that has waited too long behind others would only delay the next ones.
+  Status check_open(TimePoint limit) {
+    if (gateway_.is_canceled()) return fail(ErrorCode::request_canceled);
+    if (limit <= SystemClock::instance().now())
+      return fail(ErrorCode::unreachable, "etcd does not respond");
+    return {};
+  }
+
+  template <class Call>
+  void send_batches(std::deque<Call>& waiting) {
+    for (bool is_last = false; !is_last;) {
+      MutexLock lock(mutex_);
+      std::vector<Call> batch = take_batch(waiting);
+      is_last = waiting.empty();  // The next call submits another task.
+      lock.unlock();
+      std::erase_if(batch, [this](const Call& one) {
+        const Status open = check_open(one.limit);
+        if (!open) one.fail(open.error().clone());
+        return !open;
+      });
+      if (!batch.empty()) send_batch(gateway_, std::move(batch));
+    }
+  }
+
+  const Options& options_;
+  Gateway gateway_;
+  Mutex mutex_;
+  // The thread stays while it is idle, because the system might refuse a new one.
+  BlockingPool thread_{"goakt-etcd", 1, ThreadRole::shared, std::chrono::years(1)};
+};
+
 }  // namespace
 
 class Client::Impl {
  public:
-  explicit Impl(Options o)
-      : options(std::move(o)),
-        reads(options, shared, take_gets, run_gets),
-        writes(options, shared, take_commits, run_commits),
-        lists(options, shared, take_one, run_other),
-        leases(options, shared, take_one, run_other),
-        renewals(options, shared, take_one, run_other) {}
+  explicit Impl(Options o) : options(std::move(o)) {}
 
-  // The function of a call may make further calls, also to a lane that is destroyed earlier.
+  // The function of a call may make further calls, also on a channel that is destroyed earlier.
   ~Impl() {
-    reads.stop();
-    writes.stop();
-    lists.stop();
-    leases.stop();
-    renewals.stop();
+    for (Channel* channel : {&reads, &writes, &lists, &leases, &renewals}) channel->stop();
   }
 
   Impl(const Impl&) = delete;
@@ -249,21 +303,21 @@ class Client::Impl {
   // Sends a request of its own and passes the body of the response through `decode`.
   template <class T, class Decode>
   void post(std::string path, std::string body, Callback<T> done, Decode decode) {
-    const TimePoint time = limit();
-    leases.add({time, [=](Result<Gateway*> gateway) {
-                  if (!gateway) return done(unexpected(std::move(gateway).error()));
-                  done((*gateway)->post(path, body, time).and_then(decode));
-                }});
+    leases.call<T>(limit(), std::move(done), [=](Gateway& gateway, TimePoint end) {
+      return gateway.post(path, body, end).and_then(decode);
+    });
   }
 
   const Options options;
   SharedState shared;
+  std::deque<GetCall> gets;
+  std::deque<CommitCall> commits;
   // Each kind of request has a connection, so that none waits for a slower one.
-  Lane<GetCall> reads;
-  Lane<CommitCall> writes;
-  Lane<OtherCall> lists;
-  Lane<OtherCall> leases;
-  Lane<OtherCall> renewals;
+  Channel reads{options, shared};
+  Channel writes{options, shared};
+  Channel lists{options, shared};
+  Channel leases{options, shared};
+  Channel renewals{options, shared};
 };
 
 Client::Client(Options options) : impl_(std::make_unique<Impl>(std::move(options))) {}
@@ -271,20 +325,19 @@ Client::Client(Options options) : impl_(std::make_unique<Impl>(std::move(options
 Client::~Client() = default;
 
 void Client::get(std::string key, Callback<std::optional<KeyValue>> done) {
-  impl_->reads.add({impl_->limit(), std::move(key), std::move(done)});
+  impl_->reads.call_in_batch(impl_->gets, {impl_->limit(), std::move(key), std::move(done)});
 }
 
 void Client::list_after(std::string prefix, std::string after, std::size_t count,
                         Callback<std::vector<KeyValue>> done) {
-  const TimePoint limit = impl_->limit();
-  impl_->lists.add({limit, [=](Result<Gateway*> gateway) {
-                      if (!gateway) return done(unexpected(std::move(gateway).error()));
-                      done(read_range(**gateway, prefix, after, count, limit));
-                    }});
+  impl_->lists.call(impl_->limit(), std::move(done), [=](Gateway& gateway, TimePoint limit) {
+    return read_range(gateway, prefix, after, count, limit);
+  });
 }
 
 void Client::commit(Transaction transaction, Callback<TransactionResult> done) {
-  impl_->writes.add({impl_->limit(), std::move(transaction), std::move(done)});
+  impl_->writes.call_in_batch(impl_->commits,
+                              {impl_->limit(), std::move(transaction), std::move(done)});
 }
 
 void Client::grant(std::chrono::seconds ttl, Callback<LeaseId> done) {
@@ -298,12 +351,10 @@ void Client::keep_alive(LeaseId lease, Callback<bool> done) {
 }
 
 void Client::keep_key_alive(std::string key, LeaseId lease, Callback<Renewal> done) {
-  const TimePoint limit = impl_->limit();
-  // The read uses this lane too, so that a backlog of other reads cannot delay a renewal.
-  impl_->renewals.add({limit, [=](Result<Gateway*> gateway) {
-                         if (!gateway) return done(unexpected(std::move(gateway).error()));
-                         done(renew_key(**gateway, key, lease, limit));
-                       }});
+  // The read uses this connection too, so that a backlog of other reads cannot delay a renewal.
+  impl_->renewals.call(impl_->limit(), std::move(done), [=](Gateway& gateway, TimePoint limit) {
+    return renew_key(gateway, key, lease, limit);
+  });
 }
 
 void Client::revoke(LeaseId lease, Callback<void> done) {

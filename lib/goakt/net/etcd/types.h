@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/net/http/client/client.h"
+#include "goakt/net/http/client/message.h"
 
 #include <chrono>
 #include <cstddef>

@@ -39,6 +39,8 @@ class ReactorCore final : private polling::Scheduler, public polling::Poller {
   void detach() override;
 
   boost::asio::io_context context{1};
+  // Resolves host names, which blocks.
+  BlockingPool lookups{"goakt-resolve", 1};
 
  private:
   bool keep(polling::Poller& poller, polling::Job& job) override;

@@ -2,7 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
-#include "goakt/net/http/client/client.h"
+#include "goakt/net/http/client/message.h"
 
 #include <chrono>
 #include <functional>

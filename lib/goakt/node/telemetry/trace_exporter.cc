@@ -16,7 +16,7 @@ constexpr std::size_t kMaxBatch = 512;
 constexpr std::chrono::seconds kExportInterval{1};
 // The stop of a node waits for the collector this long, and for the request that is in flight then.
 constexpr std::chrono::seconds kExportCloseTimeout{2};
-constexpr http::Client::Timeouts kExportTimeouts{std::chrono::seconds(2), std::chrono::seconds(3)};
+constexpr http::Timeouts kExportTimeouts{std::chrono::seconds(2), std::chrono::seconds(3)};
 
 // The statuses after which OTLP repeats a request.
 bool is_retryable_status(int status) {

@@ -32,7 +32,7 @@ void add_trace_headers(HttpHeaders& headers, const MessageContext* context) {
   if (!parent || !add_default_header(headers, TraceParent::kHeader, parent->to_string())) return;
   // The state comes from a caller, whose mistake must not fail the request.
   const std::string* const state = context->find(TraceParent::kStateHeader);
-  if (state != nullptr && http_client::is_header_value(*state))
+  if (state != nullptr && http::is_header_value(*state))
     add_default_header(headers, TraceParent::kStateHeader, *state);
 }
 

@@ -1,5 +1,6 @@
 #include "goakt/server/common/router.h"
 
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/text.h"
 
 #include <algorithm>
@@ -76,36 +77,6 @@ HandlerResult call_handler(const Handler& handler, const Request& request) {
 }
 
 }  // namespace
-
-bool percent_decode(std::string_view text, std::string& out) {
-  out.clear();
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    if (text[i] != '%') {
-      out.push_back(text[i]);
-      continue;
-    }
-    if (i + 2 >= text.size()) return false;
-    const auto byte = hex_decode(text.substr(i + 1, 2));
-    if (!byte) return false;
-    out += *byte;
-    i += 2;
-  }
-  return true;
-}
-
-std::string percent_encode(std::string_view text) {
-  constexpr std::string_view kHex = "0123456789ABCDEF";
-  std::string out;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if ((c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' ||
-        c == '_' || c == '.')
-      out.push_back(c);
-    else
-      out.append({'%', kHex[byte >> 4], kHex[byte & 15]});
-  }
-  return out;
-}
 
 Handler handler_of(Preparer prepare) {
   return [prepare = std::move(prepare)](const Request& request) -> HandlerResult {

@@ -138,9 +138,4 @@ std::optional<ProblemDetails> check_role(const Request& request, Role required);
 // The response, or the document of the problem.
 Response response_of(HandlerResult result, const Request& request);
 
-// Decodes "%41b" to "Ab". Returns false for an invalid escape.
-bool percent_decode(std::string_view text, std::string& out);
-// Encodes a text as one segment of a path: "a/b" to "a%2Fb".
-std::string percent_encode(std::string_view text);
-
 }  // namespace goakt::server

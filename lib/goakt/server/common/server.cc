@@ -1,5 +1,6 @@
 #include "goakt/server/common/server.h"
 
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/uuid.h"
 #include "goakt/server/common/auth/cors.h"

@@ -102,7 +102,7 @@ const std::map<std::string, std::string>& refusals() {
   return kRefusals;
 }
 
-void prepare(Running& running, http::Client& client) {
+void prepare(Running& running, admin::HttpConnection& client) {
   for (const char* name : {"a", "b"}) running.spawn(name);
   for (const char* name : {"tick", "held"}) {
     const std::string body = std::string(R"({"target":"b","ref":")") + name +

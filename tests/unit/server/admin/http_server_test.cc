@@ -122,7 +122,7 @@ TEST_CASE("requests over TCP and over a unix socket carry the caller and its rol
 
 TEST_CASE("idle connections hold no thread and do not keep others waiting") {
   const ServerPtr server = serve();
-  std::vector<http::Client> idle;
+  std::vector<admin::HttpConnection> idle;
   for (int i = 0; i < 100; ++i) {
     idle.push_back(client_of(server));
     REQUIRE(idle.back().send(get("/")));

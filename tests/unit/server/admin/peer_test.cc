@@ -30,7 +30,7 @@ struct Fixture {
 
   Running here{{"remoting.enabled", "true"}, {"remoting.port", "0"}};
   Running there{{"remoting.enabled", "true"}, {"remoting.port", "0"}};
-  http::Client client = here.by_socket();
+  admin::HttpConnection client = here.by_socket();
 };
 
 constexpr const char* kSpawn = R"({"name":"a","kind":"test.quiet"})";

@@ -67,8 +67,8 @@ struct Bare {
     service->open();
   }
 
-  http::Client client() const {
-    return http::Client(*http::Address::parse(service->urls()[0]), {});
+  admin::HttpConnection client() const {
+    return admin::HttpConnection(*http::Address::parse(service->urls()[0]), {});
   }
 
   ScratchFolder folder;

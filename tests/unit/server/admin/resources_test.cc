@@ -28,7 +28,7 @@ http::Request erase(std::string target) {
 }
 
 // The operation of a 202 answer, once it is over.
-std::string finished(http::Client& client, const http::Response& accepted) {
+std::string finished(admin::HttpConnection& client, const http::Response& accepted) {
   REQUIRE_MESSAGE(accepted.status == 202, accepted.body);
   const std::string location(accepted.header("location"));
   const auto stream = call(client, get(location + "/stream"));

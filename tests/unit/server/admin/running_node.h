@@ -51,9 +51,9 @@ class Running {
     REQUIRE(service_->urls().size() == 2);
   }
 
-  http::Client by_socket() const { return client(0); }
+  admin::HttpConnection by_socket() const { return client(0); }
 
-  http::Client by_port(http::Client::Timeouts timeouts = {}) const { return client(1, timeouts); }
+  admin::HttpConnection by_port(http::Timeouts timeouts = {}) const { return client(1, timeouts); }
 
   node::Node& node() { return *node_; }
 
@@ -71,8 +71,8 @@ class Running {
   }
 
  private:
-  http::Client client(std::size_t url, http::Client::Timeouts timeouts = {}) const {
-    return http::Client(*http::Address::parse(service_->urls()[url]), timeouts);
+  admin::HttpConnection client(std::size_t url, http::Timeouts timeouts = {}) const {
+    return admin::HttpConnection(*http::Address::parse(service_->urls()[url]), timeouts);
   }
 
   ScratchFolder folder_;
@@ -81,13 +81,13 @@ class Running {
   std::unique_ptr<Service> service_;
 };
 
-inline http::Response call(http::Client& client, const http::Request& request) {
+inline http::Response call(admin::HttpConnection& client, const http::Request& request) {
   auto response = client.send(request);
   REQUIRE(response);
   return *std::move(response);
 }
 
-inline int status_of(http::Client& client, const http::Request& request) {
+inline int status_of(admin::HttpConnection& client, const http::Request& request) {
   const auto response = client.send(request);
   return response ? response->status : -1;
 }

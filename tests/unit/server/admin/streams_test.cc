@@ -159,7 +159,7 @@ TEST_CASE("too many streams are rejected, and open ones do not block other reque
          std::chrono::steady_clock::now() < deadline)
     std::this_thread::yield();
   CHECK(status_of(client, get("/v1/events?follow&maxAge=1ms")) == 429);
-  std::vector<http::Client> idle;
+  std::vector<admin::HttpConnection> idle;
   for (int i = 0; i < 100; ++i) {
     idle.push_back(running.by_port());
     REQUIRE(idle.back().send(get("/livez")));

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/net/http/client/client.h"
+#include "goakt/server/admin/client/http_connection.h"
 #include "goakt/server/admin/rest.h"
 #include "goakt/server/common/auth/request_guard.h"
 #include "goakt/server/common/listen_address.h"
@@ -14,7 +14,7 @@
 
 namespace goakt::admin {
 
-// Required by http::Client, and by the server with TLS.
+// Required by admin::HttpConnection, and by the server with TLS.
 inline const auto sigpipe_handler_before = std::signal(SIGPIPE, SIG_IGN);
 
 // A directory of its own that is gone after the test.
@@ -59,8 +59,8 @@ inline ServerPtr serve_on(net::ServerSocket socket, HttpServer::Options options,
   return must(HttpServer::start(std::move(socket), std::move(options), std::move(handle)));
 }
 
-inline http::Client client_of(const ServerPtr& server) {
-  return http::Client(*http::Address::parse(server->url()), {});
+inline admin::HttpConnection client_of(const ServerPtr& server) {
+  return admin::HttpConnection(*http::Address::parse(server->url()), {});
 }
 
 inline http::Request get(std::string target) {

@@ -98,9 +98,8 @@ Result<std::string> Gateway::send(std::string_view path, const std::string& body
 Result<http::Response> Gateway::exchange(const http::Request& request) {
   auto response = current_->send(request);
   // The next connection reads the certificates again, which may have been replaced.
-  if (response) return response;
-  disconnect();
-  return unexpected(http::with_node_hint(response.error()));
+  if (!response) disconnect();
+  return response;
 }
 
 Status Gateway::stream(std::string_view path, const std::string& body,
@@ -130,7 +129,7 @@ Status Gateway::stream(std::string_view path, const std::string& body,
   else
     use_next_endpoint();
   if (response && response->status < 300) return {};
-  if (!response) return unexpected(http::with_node_hint(response.error()));
+  if (!response) return unexpected(std::move(response).error());
   return unexpected(error_of(decode_rejection(response->status, response->body)));
 }
 
@@ -141,13 +140,14 @@ Result<http::Client*> Gateway::connect() {
     GOAKT_TRY(const auto address, http::Address::parse(options_.endpoints[endpoint_], "http"));
     auto client = std::make_unique<http::Client>(
         address,
-        http::Client::Timeouts{.connect = std::min(options_.endpoint_timeout, silence_),
-                               .request = silence_,
-                               .keep_alive = keep_alive_},
+        http::Timeouts{.connect = std::min(options_.endpoint_timeout, silence_),
+                       .request = silence_,
+                       .keep_alive = keep_alive_},
         options_.tls);
     current_ = client.get();
     MutexLock lock(mutex_);
     client_ = std::move(client);
+    if (is_canceled_) client_->cancel();
   }
   // As with http::Failover, the first round is brief.
   const std::size_t endpoints = options_.endpoints.size();

@@ -40,7 +40,7 @@ class SharedState {
 class Gateway {
  public:
   // `silence` is the time without data after which an endpoint counts as unreachable. For
-  // `keep_alive`, see http::Client::Timeouts.
+  // `keep_alive`, see http::Timeouts.
   Gateway(const Options& options, SharedState& shared, std::chrono::milliseconds silence,
           std::chrono::seconds keep_alive = {});
 
@@ -62,8 +62,7 @@ class Gateway {
   // Returns early if the gateway is cancelled.
   void sleep(Duration duration);
 
-  // Ends the current request and lets all others fail. Thread-safe. A request that is just
-  // beginning may not notice: repeat the call until the thread has ended.
+  // Ends the current request and lets all others fail. Thread-safe.
   void cancel();
   bool is_canceled();
 

@@ -1,6 +1,5 @@
 #include "goakt/net/etcd/internal/watcher.h"
 
-#include "goakt/base/thread_role.h"
 #include "goakt/net/etcd/internal/messages.h"
 
 #include <chrono>
@@ -24,24 +23,15 @@ Watcher::Watcher(const Options& options, SharedState& shared, std::string prefix
     : gateway_(options, shared, kMaxSilence, kKeepAlive),
       prefix_(std::move(prefix)),
       only_deletions_(only_deletions),
-      cursor_(listener),
-      thread_([this] { work(); }) {}
+      cursor_(listener) {
+  thread_.submit([this] { work(); });
+}
 
 Watcher::~Watcher() {
-  {
-    MutexLock lock(mutex_);
-    while (!has_ended_) {
-      lock.unlock();
-      gateway_.cancel();
-      lock.lock();
-      ended_.wait_for(lock, std::chrono::milliseconds(10));
-    }
-  }
-  thread_.join();
+  gateway_.cancel();
 }
 
 void Watcher::work() {
-  name_thread("goakt-etcd", ThreadRole::shared);
   while (!gateway_.is_canceled()) {
     bool has_begun = false;
     auto last_line = std::chrono::steady_clock::now();
@@ -59,9 +49,6 @@ void Watcher::work() {
     if (!has_begun || silence < kMaxSilence - kReconnectDelay) cursor_.interrupt();
     if (!result || !has_begun) gateway_.sleep(kReconnectDelay);
   }
-  MutexLock lock(mutex_);
-  has_ended_ = true;
-  ended_.notify_all();
 }
 
 }  // namespace goakt::etcd

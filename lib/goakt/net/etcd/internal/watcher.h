@@ -1,12 +1,11 @@
 #pragma once
 
-#include "goakt/base/mutex.h"
+#include "goakt/base/async/blocking_pool.h"
 #include "goakt/net/etcd/api.h"
 #include "goakt/net/etcd/internal/gateway.h"
 #include "goakt/net/etcd/watch_cursor.h"
 
 #include <string>
-#include <thread>
 
 namespace goakt::etcd {
 
@@ -26,11 +25,7 @@ class Watcher {
   const std::string prefix_;
   const bool only_deletions_;
   WatchCursor cursor_;
-
-  Mutex mutex_;
-  CondVar ended_;
-  bool has_ended_ GOAKT_GUARDED_BY(mutex_) = false;
-  std::thread thread_;
+  BlockingPool thread_{"goakt-etcd", 1, ThreadRole::shared};
 };
 
 }  // namespace goakt::etcd

@@ -9,27 +9,36 @@
 
 namespace goakt::http {
 
-// The address of an HTTP server: a Unix socket, or a host and port.
+// The URL of an HTTP server, as settings and flags give it: a Unix socket, or a host and port with
+// an optional path and query.
 //
-// It has its own parser, because that of cpp-httplib rejects most IPv6 addresses and does not
-// support Unix sockets.
+// The parser is our own, because goaktctl does not load libcurl. It accepts only plain URLs,
+// without a user or a fragment, which every other parser reads in the same way.
 struct GOAKT_INTERNAL_API Address {
   // Path of the Unix socket. Empty for TCP.
   std::string unix_path;
   std::string host;
   std::uint16_t port = 0;
   bool tls = false;
+  std::string path = {};   // empty, or beginning with a slash
+  std::string query = {};  // without the question mark
 
   bool is_unix() const { return !unix_path.empty(); }
 
   bool operator==(const Address&) const = default;
 
-  // Parses "unix:///run/goaktd/admin.sock", "http://127.0.0.1:4258" or "https://[::1]:80". The port
-  // is required: admin servers do not listen on port 80, so a missing port is a mistake, which
-  // would otherwise cause a timeout.
+  // Parses "unix:///run/goaktd/admin.sock", "http://[::1]:4258" or "https://example.org/goakt?a=b".
+  // Error: invalid_argument.
   [[nodiscard]] static Result<Address> parse(std::string_view url);
-  // Also accepts HOST:PORT, which gets `default_scheme`: "http" or "https".
+  // Also accepts HOST:PORT, which needs its port and gets `default_scheme`: "http" or "https".
   [[nodiscard]] static Result<Address> parse(std::string_view url, std::string_view default_scheme);
+
+  // Returns the value of the Host header.
+  std::string authority() const;
+  // Returns the target of a request for a resource below this URL, or for the URL itself if
+  // `resource` is empty. With "https://host/a?b", "/c?d" becomes "/a/c?d&b".
+  std::string target(std::string_view resource = {}) const;
+  // Returns the URL for messages. The query is left out, because it may contain a token.
   std::string to_string() const;
 };
 

@@ -2,12 +2,9 @@
 
 #include "goakt/base/limits.h"
 #include "goakt/base/thread_role.h"
+#include "goakt/net/host_names.h"
 
-#include <array>
 #include <chrono>
-#include <memory>
-#include <netdb.h>
-#include <sys/socket.h>
 #include <system_error>
 #include <thread>
 #include <utility>
@@ -22,37 +19,11 @@ constexpr Duration kAddressRefresh = std::chrono::seconds(30);
 constexpr Duration kAddressLifetime = std::chrono::minutes(5);
 constexpr std::size_t kMaxKnownNames = 1024;
 
-Result<std::string> look_up_addresses(const std::string& name) {
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* first = nullptr;
-  if (const int code = ::getaddrinfo(name.c_str(), nullptr, &hints, &first); code != 0) {
-    if (name == "localhost") return "127.0.0.1";  // RFC 6761, even if the hosts file lacks it
-    return fail(ErrorCode::unreachable,
-                std::string("the host name was not resolved: ") + ::gai_strerror(code));
-  }
-  const std::unique_ptr<addrinfo, void (*)(addrinfo*)> owner(first, &::freeaddrinfo);
-  std::string list;
-  for (const addrinfo* each = first; each != nullptr; each = each->ai_next) {
-    std::array<char, NI_MAXHOST> text{};
-    if (::getnameinfo(each->ai_addr, each->ai_addrlen, text.data(), NI_MAXHOST, nullptr, 0,
-                      NI_NUMERICHOST) != 0)
-      continue;
-    const std::string address = text.data();
-    // libcurl refuses the whole list if an address has a scope.
-    if (address.find('%') != std::string::npos) continue;
-    list += list.empty() ? "" : ",";
-    list += each->ai_family == AF_INET6 ? "[" + address + "]" : address;
-  }
-  if (list.empty()) return fail(ErrorCode::unreachable, "the host name has no usable address");
-  return list;
-}
-
 }  // namespace
 
 HostNames::HostNames(OnResult on_result) : on_result_(std::move(on_result)) {}
 
-const std::string* HostNames::find(const std::string& name) {
+const Addresses* HostNames::find(const std::string& name) {
   const auto it = known_.find(name);
   const Duration age =
       it != known_.end() ? SystemClock::instance().now() - it->second.since : kAddressLifetime;
@@ -68,14 +39,14 @@ void HostNames::begin_lookup(const std::string& name) {
   try {
     std::thread([name, on_result = on_result_] {
       name_thread("goakt-lookup", ThreadRole::application);
-      on_result(name, look_up_addresses(name));
+      on_result(name, net::resolve_host(name, 0));
     }).detach();
   } catch (const std::system_error& error) {
     on_result_(name, fail(ErrorCode::overloaded, error.what()));
   }
 }
 
-void HostNames::finish_lookup(const std::string& name, const Result<std::string>& addresses) {
+void HostNames::finish_lookup(const std::string& name, const Result<Addresses>& addresses) {
   lookups_.erase(name);
   if (!addresses) return;
   if (at_limit(Limit::host_names, known_.size() >= kMaxKnownNames)) known_.clear();

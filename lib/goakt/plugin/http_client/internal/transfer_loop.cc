@@ -58,9 +58,6 @@ Result<std::unique_ptr<TransferLoop>> TransferLoop::open() {
   const auto cannot_start = [](const std::string& why) {
     return fail(ErrorCode::overloaded, "the HTTP client cannot start: " + why);
   };
-  // It is never undone, because plugins may use libcurl too.
-  static const CURLcode initialized = curl_global_init(CURL_GLOBAL_DEFAULT);
-  if (initialized != CURLE_OK) return cannot_start(curl_easy_strerror(initialized));
   std::unique_ptr<TransferLoop> loop(new TransferLoop);
   if (loop->multi_ == nullptr || loop->epoll_ < 0 || loop->inbox_->descriptor < 0)
     return cannot_start("the process has too many open files");
@@ -77,9 +74,9 @@ TransferLoop::TransferLoop()
     : inbox_(std::make_shared<Inbox>()),
       epoll_(::epoll_create1(EPOLL_CLOEXEC)),
       max_transfers_(transfer_limit()),
-      multi_(curl_multi_init()),
-      names_([this, inbox = inbox_](const std::string& name, Result<std::string> addresses) {
-        const auto result = std::make_shared<Result<std::string>>(std::move(addresses));
+      multi_(http::make_curl_multi()),
+      names_([this, inbox = inbox_](const std::string& name, Result<Addresses> addresses) {
+        const auto result = std::make_shared<Result<Addresses>>(std::move(addresses));
         inbox->post([this, name, result] { on_lookup(name, *result); });
       }) {
   curl_multi_setopt(multi_, CURLMOPT_SOCKETFUNCTION, &watch);
@@ -173,7 +170,7 @@ void TransferLoop::admit(Transfer& transfer) {
 
 void TransferLoop::connect(Transfer& transfer) {
   if (!transfer.host_name().empty()) {
-    const std::string* const addresses = names_.find(transfer.host_name());
+    const Addresses* const addresses = names_.find(transfer.host_name());
     if (addresses == nullptr) return unresolved_.push_back(&transfer);
     transfer.use_addresses(*addresses);
   }
@@ -182,11 +179,12 @@ void TransferLoop::connect(Transfer& transfer) {
   running_.insert(&transfer);
 }
 
-void TransferLoop::on_lookup(const std::string& name, const Result<std::string>& addresses) {
+void TransferLoop::on_lookup(const std::string& name, const Result<Addresses>& addresses) {
   names_.finish_lookup(name, addresses);
   for (Transfer* const transfer : std::exchange(unresolved_, {})) {
     if (!addresses && transfer->host_name() == name)
-      transfer->fail(addresses.error().clone());
+      transfer->fail({addresses.error().code(),
+                      "the host name was not resolved: " + addresses.error().message()});
     else
       connect(*transfer);
   }

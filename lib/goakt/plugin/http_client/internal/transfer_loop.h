@@ -43,7 +43,7 @@ class TransferLoop {
 
   void admit(Transfer& transfer);
   void connect(Transfer& transfer);
-  void on_lookup(const std::string& name, const Result<std::string>& addresses);
+  void on_lookup(const std::string& name, const Result<Addresses>& addresses);
   void remove(Transfer& transfer);
 
   const std::shared_ptr<Inbox> inbox_;  // shared with the threads of lookups

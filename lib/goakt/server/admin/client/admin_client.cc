@@ -180,11 +180,10 @@ http::Request Client::prepare(Call call, std::string& id) {
   return request;
 }
 
-http::Client& Client::connection() {
+HttpConnection& Client::connection() {
   if (connections_.empty()) {
-    connections_.emplace_back(endpoint(),
-                              http::Client::Timeouts{connect_timeout(options_), options_.timeout},
-                              options_.tls);
+    connections_.emplace_back(
+        endpoint(), http::Timeouts{connect_timeout(options_), options_.timeout}, options_.tls);
   }
   return connections_.front();
 }
@@ -274,13 +273,13 @@ CallResult Client::call(Call call) {
   }
 }
 
-CallResult Client::stream(Call call, const http::Client::Receiver& receive, milliseconds idle) {
+CallResult Client::stream(Call call, const http::Receiver& receive, milliseconds idle) {
   std::string id;
   const http::Request request = prepare(std::move(call), id);
   std::optional<CallFailure> failure;
   http::Failover failover(endpoints_.addresses.size(), connect_timeout(options_));
   for (;;) {
-    http::Client connection(endpoint(), {connect_timeout(options_), idle}, options_.tls);
+    HttpConnection connection(endpoint(), {connect_timeout(options_), idle}, options_.tls);
     connection.set_connect_timeout(failover.connect_timeout());
     auto response = connection.stream(request, receive);
     if (response && response->status < 400)

@@ -1,7 +1,7 @@
 #pragma once
 
-#include "goakt/net/http/client/client.h"
 #include "goakt/server/admin/client/endpoints.h"
+#include "goakt/server/admin/client/http_connection.h"
 #include "goakt/server/admin/client/problem.h"
 
 #include <chrono>
@@ -87,7 +87,7 @@ class Client {
   // Receives a stream until its end and passes each part to `receive`. It is not repeated after an
   // error, because only the caller knows where to continue. `idle` is the maximum time without
   // data.
-  [[nodiscard]] CallResult stream(Call call, const http::Client::Receiver& receive,
+  [[nodiscard]] CallResult stream(Call call, const http::Receiver& receive,
                                   std::chrono::milliseconds idle = kStreamIdle);
 
   // Sets the timeout of the following calls, for requests that take long.
@@ -105,14 +105,14 @@ class Client {
   bool is_change(const http::Request& request) const;
   [[nodiscard]] Result<http::Response> try_endpoints(const http::Request& request, bool only_first);
   http::Request prepare(Call call, std::string& id);
-  http::Client& connection();
+  HttpConnection& connection();
   void skip_endpoint();
   void trace(int level, std::string_view line) const;
   void trace_answer(const http::Response& response) const;
 
   Endpoints endpoints_;
   Options options_;
-  std::vector<http::Client> connections_;  // at most one, to endpoint()
+  std::vector<HttpConnection> connections_;  // at most one, to endpoint()
   bool may_have_written_ = false;
 };
 

@@ -1,9 +1,8 @@
-#include "goakt/net/http/client/client.h"
+#include "goakt/server/admin/client/http_connection.h"
 
-#include "goakt/base/host_port.h"
 #include "goakt/base/mutex.h"
-#include "goakt/base/text.h"
 #include "goakt/base/thread_role.h"
+#include "goakt/net/host_names.h"
 
 #include <httplib.h>
 #include <openssl/err.h>
@@ -13,37 +12,26 @@
 #include <algorithm>
 #include <cerrno>
 #include <fcntl.h>
-#include <netdb.h>
-#include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <sys/socket.h>
 #include <thread>
 #include <unistd.h>
 
-namespace goakt::http {
+namespace goakt::admin {
 
 namespace {
 
-// Returns the IP address of a host, or `host` itself if it cannot be resolved.
-std::string numeric(const std::string& host) {
-  addrinfo hints{};
-  hints.ai_socktype = SOCK_STREAM;
-  addrinfo* found = nullptr;
-  if (::getaddrinfo(host.c_str(), nullptr, &hints, &found) != 0) return host;
-  char text[NI_MAXHOST] = {};
-  ::getnameinfo(found->ai_addr, found->ai_addrlen, text, sizeof text, nullptr, 0, NI_NUMERICHOST);
-  ::freeaddrinfo(found);
-  return text;
-}
-
-std::unique_ptr<httplib::ClientImpl> make_client(const Address& address, const Tls& tls) {
+std::unique_ptr<httplib::ClientImpl> make_httplib_client(const http::Address& address,
+                                                         const http::Tls& tls) {
   if (address.is_unix()) return std::make_unique<httplib::ClientImpl>(address.unix_path, 80);
   if (!address.tls) return std::make_unique<httplib::ClientImpl>(address.host, address.port);
   const std::string& name = tls.server_name.empty() ? address.host : tls.server_name;
   auto client =
       std::make_unique<httplib::SSLClient>(name, address.port, tls.cert_file, tls.key_file);
   // Connects to the host in the address, but requests and verifies the other name.
-  if (name != address.host) client->set_hostname_addr_map({{name, numeric(address.host)}});
+  if (name != address.host) {
+    const auto found = net::resolve_host(address.host, address.port);
+    client->set_hostname_addr_map({{name, found ? found->front().ip() : address.host}});
+  }
   if (!tls.ca_file.empty()) client->set_ca_cert_path(tls.ca_file);
   client->enable_server_certificate_verification(tls.verify);
   return client;
@@ -51,8 +39,9 @@ std::unique_ptr<httplib::ClientImpl> make_client(const Address& address, const T
 
 }  // namespace
 
-struct Client::Connection {
-  Connection(const Address& address, const Tls& tls) : client(make_client(address, tls)) {}
+struct HttpConnection::Impl {
+  Impl(const http::Address& address, const http::Tls& tls)
+      : client(make_httplib_client(address, tls)) {}
 
   // The result of OpenSSL's verification of the server's certificate.
   long verification() const {
@@ -102,29 +91,12 @@ class ResponseTimeout {
   std::thread thread_;
 };
 
-constexpr std::size_t kMaxErrorBody = 1024 * 1024;
-
-void enable_keep_alive(int socket, int seconds) {
-  const auto set = [socket](int level, int name, int value) {
-    ::setsockopt(socket, level, name, &value, sizeof value);
-  };
-  set(SOL_SOCKET, SO_KEEPALIVE, 1);
-  set(IPPROTO_TCP, TCP_KEEPIDLE, seconds);
-  set(IPPROTO_TCP, TCP_KEEPINTVL, seconds);
-  set(IPPROTO_TCP, TCP_KEEPCNT, 3);
-}
-
-std::string host_header(const Address& address) {
-  if (address.is_unix()) return "localhost";
-  return join_host_port(address.host, address.port);
-}
-
-tl::unexpected<Error> unreachable(const Address& address, std::string_view why) {
+tl::unexpected<Error> unreachable(const http::Address& address, std::string_view why) {
   return fail(ErrorCode::unreachable, address.to_string().append(": ").append(why));
 }
 
 // Returns true if this user may not connect to the Unix socket.
-bool is_socket_forbidden(const Address& address) {
+bool is_socket_forbidden(const http::Address& address) {
   return address.is_unix() &&
          ::faccessat(AT_FDCWD, address.unix_path.c_str(), W_OK, AT_EACCESS) != 0 && errno == EACCES;
 }
@@ -155,7 +127,7 @@ bool was_certificate_rejected() {
 
 // Explains why the certificate of the server was rejected. `result` is that of OpenSSL's
 // verification, which does not include the name.
-tl::unexpected<Error> untrusted(const Address& address, long result) {
+tl::unexpected<Error> untrusted(const http::Address& address, long result) {
   const auto explain = [&](const std::string& why, const char* hint) {
     return unexpected(
         Error(ErrorCode::unreachable, address.to_string() + ": " + why).with_hint(hint));
@@ -184,7 +156,7 @@ tl::unexpected<Error> untrusted(const Address& address, long result) {
 }
 
 // `verification` is the result of OpenSSL's verification of the server's certificate.
-tl::unexpected<Error> failure(const Address& address, httplib::Error error, long verification,
+tl::unexpected<Error> failure(const http::Address& address, httplib::Error error, long verification,
                               bool timed_out) {
   if (address.tls && was_certificate_rejected()) {
     return unexpected(
@@ -221,17 +193,11 @@ tl::unexpected<Error> failure(const Address& address, httplib::Error error, long
 
 }  // namespace
 
-std::string_view Response::header(std::string_view name) const {
-  for (const Header& header : headers)
-    if (equal_ignoring_case(header.name, name)) return header.value;
-  return {};
-}
-
-Client::Client(Address address, Timeouts timeouts, const Tls& tls)
+HttpConnection::HttpConnection(http::Address address, http::Timeouts timeouts, const http::Tls& tls)
     : address_(std::move(address)),
       timeouts_(timeouts),
-      connection_(std::make_unique<Connection>(address_, tls)) {
-  httplib::ClientImpl& client = *connection_->client;
+      impl_(std::make_unique<Impl>(address_, tls)) {
+  httplib::ClientImpl& client = *impl_->client;
   if (address_.is_unix()) client.set_address_family(AF_UNIX);
   client.set_keep_alive(true);
   // Headers and body are written separately, which takes 40 ms with Nagle's algorithm.
@@ -240,50 +206,46 @@ Client::Client(Address address, Timeouts timeouts, const Tls& tls)
   client.set_url_encode(false);
   client.set_connection_timeout(timeouts_.connect);
   client.set_write_timeout(timeouts_.request);
-  if (const auto interval = static_cast<int>(timeouts_.keep_alive.count()); interval > 0)
-    client.set_socket_options([interval](int socket) { enable_keep_alive(socket, interval); });
 }
 
-Client::Client(Client&&) noexcept = default;
-Client& Client::operator=(Client&&) noexcept = default;
-Client::~Client() = default;
+HttpConnection::HttpConnection(HttpConnection&&) noexcept = default;
+HttpConnection& HttpConnection::operator=(HttpConnection&&) noexcept = default;
+HttpConnection::~HttpConnection() = default;
 
-Result<Response> Client::send(const Request& request) {
+Result<http::Response> HttpConnection::send(const http::Request& request) {
   return run(request, nullptr);
 }
 
-Result<Response> Client::stream(const Request& request, const Receiver& receive) {
+Result<http::Response> HttpConnection::stream(const http::Request& request,
+                                              const http::Receiver& receive) {
   return run(request, &receive);
 }
 
-void Client::set_connect_timeout(std::chrono::milliseconds timeout) {
-  connection_->client->set_connection_timeout(timeout);
+void HttpConnection::set_connect_timeout(std::chrono::milliseconds timeout) {
+  impl_->client->set_connection_timeout(timeout);
 }
 
-void Client::cancel() {
-  connection_->client->stop();
-}
-
-Result<Response> Client::run(const Request& request, const Receiver* receive) {
-  if (!connection_->client->is_valid())
+Result<http::Response> HttpConnection::run(const http::Request& request,
+                                           const http::Receiver* receive) {
+  if (!impl_->client->is_valid())
     return fail(ErrorCode::invalid_argument,
                 "the client certificate and key cannot be read or do not match");
   httplib::Request out;
   out.method = request.method;
-  out.path = request.target;
+  out.path = address_.target(request.target);
   out.body = request.body;
-  for (const Header& header : request.headers) out.headers.emplace(header.name, header.value);
-  out.headers.emplace("Host", host_header(address_));
+  for (const http::Header& header : request.headers) out.headers.emplace(header.name, header.value);
+  out.headers.emplace("Host", address_.authority());
   if (!request.content_type.empty()) out.headers.emplace("Content-Type", request.content_type);
 
-  Response response;
+  http::Response response;
   bool ended_by_receiver = false;
-  const std::optional<PossibleStream>& possible = request.stream;
-  connection_->client->set_read_timeout(possible ? std::max(possible->idle, timeouts_.request)
-                                                 : timeouts_.request);
-  ResponseTimeout timeout(*connection_->client, receive    ? 2 * timeouts_.connect
-                                                : possible ? timeouts_.request
-                                                           : std::chrono::milliseconds(0));
+  const std::optional<http::PossibleStream>& possible = request.stream;
+  impl_->client->set_read_timeout(possible ? std::max(possible->idle, timeouts_.request)
+                                           : timeouts_.request);
+  ResponseTimeout timeout(*impl_->client, receive    ? 2 * timeouts_.connect
+                                          : possible ? timeouts_.request
+                                                     : std::chrono::milliseconds(0));
   const auto read_head = [&](const httplib::Response& head) {
     timeout.cancel();
     response.status = head.status;
@@ -296,51 +258,25 @@ Result<Response> Client::run(const Request& request, const Receiver* receive) {
   out.content_receiver = [&](const char* data, std::size_t size, std::uint64_t, std::uint64_t) {
     if (!receive || response.status >= 400) {
       response.body.append(data, size);
-      return !receive || response.body.size() < kMaxErrorBody;
+      return !receive || response.body.size() < http::kMaxErrorBody;
     }
     ended_by_receiver = !(*receive)({data, size});
     return !ended_by_receiver;
   };
   ::ERR_clear_error();
   const auto begin = std::chrono::steady_clock::now();
-  auto result = connection_->client->send(out);
+  auto result = impl_->client->send(out);
   if (result) {
     // Nothing was called if the response has no body.
     if (response.status == 0) read_head(*result);
     return response;
   }
   if (receive && (possible || ended_by_receiver || response.status >= 400)) return response;
-  // cpp-httplib takes trailers for an error. They follow the complete body; etcd sends them with
-  // its error messages.
-  if (!response.body.empty() && !response.header("Trailer").empty()) return response;
   const auto took = std::chrono::steady_clock::now() - begin;
   // cpp-httplib does not distinguish a timeout from a failed read.
   const bool nothing_received = !receive || response.status == 0;
   const bool timed_out = timeout.cancel() || (nothing_received && took >= timeouts_.request);
-  return failure(address_, result.error(), connection_->verification(), timed_out);
+  return failure(address_, result.error(), impl_->verification(), timed_out);
 }
 
-Error with_node_hint(const Error& error) {
-  if (error.hint().empty()) return error.clone();
-  return Error(error.code(), std::string(error.message()))
-      .with_hint("check the settings tls.ca, tls.cert and tls.key of this server, and their files");
-}
-
-std::string encode(std::string_view text) {
-  constexpr std::string_view kHex = "0123456789ABCDEF";
-  std::string out;
-  out.reserve(text.size());
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (is_letter_or_digit(c) || std::string_view("-_.~").find(c) != std::string_view::npos) {
-      out.push_back(c);
-    } else {
-      out.push_back('%');
-      out.push_back(kHex[byte >> 4]);
-      out.push_back(kHex[byte & 15]);
-    }
-  }
-  return out;
-}
-
-}  // namespace goakt::http
+}  // namespace goakt::admin

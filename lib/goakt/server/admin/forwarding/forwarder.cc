@@ -2,6 +2,7 @@
 
 #include "goakt/base/errors.h"
 #include "goakt/base/formats/json.h"
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/host_port.h"
 #include "goakt/net/endpoint.h"
 #include "goakt/node/operations/local_node.h"

@@ -1,5 +1,6 @@
 #include "goakt/server/admin/forwarding/peer_actor.h"
 
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/cluster/datacenter/datacenters.h"

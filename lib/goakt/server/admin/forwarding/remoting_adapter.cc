@@ -1,6 +1,7 @@
 #include "goakt/server/admin/forwarding/remoting_adapter.h"
 
 #include "goakt/base/errors.h"
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
 #include "goakt/base/type_names.h"

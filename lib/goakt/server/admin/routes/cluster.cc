@@ -1,3 +1,4 @@
+#include "goakt/base/formats/percent_encoding.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/members/io/roster.h"
 #include "goakt/node/operations/health.h"

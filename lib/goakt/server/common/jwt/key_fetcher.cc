@@ -11,8 +11,8 @@ namespace goakt::server {
 
 namespace {
 
-constexpr http::Client::Timeouts kKeyServerTimeouts{.connect = std::chrono::seconds(3),
-                                                    .request = std::chrono::seconds(5)};
+constexpr http::Timeouts kKeyServerTimeouts{.connect = std::chrono::seconds(3),
+                                            .request = std::chrono::seconds(5)};
 // For a server that sends its response very slowly.
 constexpr Duration kMaxKeyFetch = std::chrono::seconds(30);
 constexpr Backoff kKeyFetchBackoff{std::chrono::seconds(1), std::chrono::seconds(30)};

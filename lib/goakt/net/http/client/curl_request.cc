@@ -1,0 +1,231 @@
+#include "goakt/net/http/client/curl_request.h"
+
+#include "goakt/base/text.h"
+
+#include <algorithm>
+#include <sys/socket.h>
+#include <utility>
+
+namespace goakt::http {
+
+namespace {
+
+// Includes interim responses and trailers, of which a server could send any number.
+constexpr std::size_t kMaxResponseHeaders = 64 * 1024;
+constexpr std::size_t kMaxUrl = 64 * 1024;
+
+struct Origin {
+  std::string scheme;
+  std::string host;
+  std::string port;
+
+  std::string text() const { return scheme + "://" + host + ":" + port; }
+};
+
+bool is_visible_ascii(char c) {
+  return c > ' ' && c <= '~';
+}
+
+// RFC 9110, section 5.6.2.
+bool is_http_token(std::string_view text) {
+  constexpr std::string_view kMarks = "!#$%&'*+-.^_`|~";
+  return !text.empty() && std::ranges::all_of(text, [&](char c) {
+    return is_letter_or_digit(c) || kMarks.find(c) != std::string_view::npos;
+  });
+}
+
+// It uses the parser of libcurl, so that both see the same host.
+Result<Origin> origin_of_url(const std::string& url) {
+  const auto invalid = [](const std::string& why) {
+    return fail(ErrorCode::invalid_argument, "the URL of the request is not valid: " + why);
+  };
+  if (url.size() > kMaxUrl) return invalid("it is longer than 64 KiB");
+  if (!std::ranges::all_of(url, is_visible_ascii))
+    return invalid("spaces and characters outside ASCII must be percent-encoded");
+  const std::unique_ptr<CURLU, void (*)(CURLU*)> parsed(curl_url(), &curl_url_cleanup);
+  if (const CURLUcode code = curl_url_set(parsed.get(), CURLUPART_URL, url.c_str(), 0))
+    return invalid(curl_url_strerror(code));
+  const auto part = [&](CURLUPart which) {
+    char* text = nullptr;
+    curl_url_get(parsed.get(), which, &text, CURLU_DEFAULT_PORT);
+    const std::unique_ptr<char, void (*)(void*)> owner(text, &curl_free);
+    return lower_case(text != nullptr ? text : "");
+  };
+  Origin origin{part(CURLUPART_SCHEME), part(CURLUPART_HOST), part(CURLUPART_PORT)};
+  if (origin.scheme != "http" && origin.scheme != "https")
+    return invalid("it must begin with http:// or https://");
+  return origin;
+}
+
+Status check_method_and_headers(const Request& request) {
+  const auto invalid = [](std::string why) {
+    return fail(ErrorCode::invalid_argument, std::move(why));
+  };
+  if (!is_http_token(request.method) || request.method == "CONNECT")
+    return invalid("the method of the request is not valid");
+  for (const auto& [name, value] : request.headers) {
+    if (!is_http_token(name)) return invalid("the name of a header is not valid");
+    if (!is_header_value(value)) return invalid("the header " + name + " has a control character");
+    // They could make the server take a part of the body for another request.
+    if (equal_ignoring_case(name, "Content-Length") ||
+        equal_ignoring_case(name, "Transfer-Encoding"))
+      return invalid("the header " + name + " must be left to the client");
+  }
+  return {};
+}
+
+std::string_view without_blanks(std::string_view text) {
+  constexpr std::string_view kBlanks = " \t\r\n";
+  text.remove_prefix(std::min(text.find_first_not_of(kBlanks), text.size()));
+  return text.substr(0, text.find_last_not_of(kBlanks) + 1);
+}
+
+// libcurl would believe the last one. RFC 9112, section 6.3.
+bool has_conflicting_lengths(const std::vector<Header>& headers) {
+  const std::string* length = nullptr;
+  for (const auto& [name, value] : headers) {
+    if (!equal_ignoring_case(name, "Content-Length")) continue;
+    if (length != nullptr && *length != value) return true;
+    length = &value;
+  }
+  return false;
+}
+
+curl_socket_t open_private_socket(void*, curlsocktype, curl_sockaddr* address) {
+  return ::socket(address->family, address->socktype | SOCK_CLOEXEC, address->protocol);
+}
+
+int refuse_own_lookup(void*, void*, void*) {
+  return 1;
+}
+
+}  // namespace
+
+bool is_header_value(std::string_view text) {
+  return std::ranges::none_of(text,
+                              [](unsigned char c) { return (c < ' ' && c != '\t') || c == 0x7f; });
+}
+
+CURLM* make_curl_multi() {
+  // It is never undone, because plugins may use libcurl too.
+  static const CURLcode initialized = curl_global_init(CURL_GLOBAL_DEFAULT);
+  return initialized == CURLE_OK ? curl_multi_init() : nullptr;
+}
+
+Result<std::string> server_of(const std::string& url) {
+  GOAKT_TRY(const Origin origin, origin_of_url(url));
+  return origin.text();
+}
+
+template <bool (CurlRequest::*kReceive)(std::string_view)>
+std::size_t CurlRequest::pass_to(char* data, std::size_t, std::size_t size, void* self) {
+  return (static_cast<CurlRequest*>(self)->*kReceive)({data, size}) ? size : CURL_WRITEFUNC_ERROR;
+}
+
+CurlRequest::CurlRequest() {
+  set(CURLOPT_ERRORBUFFER, detail_.data());
+  set(CURLOPT_PREREQFUNCTION, &before_sending);
+  set(CURLOPT_PREREQDATA, this);
+  set(CURLOPT_HEADERFUNCTION, &pass_to<&CurlRequest::on_header>);
+  set(CURLOPT_HEADERDATA, this);
+  set(CURLOPT_WRITEFUNCTION, &pass_to<&CurlRequest::on_body>);
+  set(CURLOPT_WRITEDATA, this);
+  set(CURLOPT_OPENSOCKETFUNCTION, &open_private_socket);
+  set(CURLOPT_NOSIGNAL, 1L);
+  set(CURLOPT_PROXY, "");  // not that of the environment
+  set(CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_1_1});
+  set(CURLOPT_TCP_KEEPALIVE, 1L);
+  set(CURLOPT_SSLVERSION, long{CURL_SSLVERSION_TLSv1_2});
+}
+
+void CurlRequest::append(List& list, const std::string& line) {
+  list.reset(curl_slist_append(list.release(), line.c_str()));
+  GOAKT_ASSERT(list != nullptr);
+}
+
+Status CurlRequest::set_request(const std::string& url, Request request) {
+  if (!request.content_type.empty())
+    request.headers.push_back({"Content-Type", request.content_type});
+  GOAKT_CHECK(check_method_and_headers(request));
+  GOAKT_TRY(const Origin origin, origin_of_url(url));
+  server_ = origin.text();
+  if (!origin.host.starts_with('[') && !net::Endpoint::parse(origin.host, 0))
+    host_name_ = origin.host;
+  port_ = origin.port;
+  request_body_ = std::move(request.body);
+
+  const std::string& method = request.method;
+  set(CURLOPT_URL, url.c_str());
+  set(CURLOPT_CUSTOMREQUEST, method.c_str());
+  if (method == "HEAD") {
+    set(CURLOPT_NOBODY, 1L);
+  } else if (!request_body_.empty() || method == "POST" || method == "PUT" || method == "PATCH") {
+    set(CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request_body_.size()));
+    set(CURLOPT_POSTFIELDS, request_body_.data());
+  }
+  set(CURLOPT_USERAGENT, "goakt-cpp");
+  // For libcurl, "Name;" is an empty header, and "Name:" removes one that it would add.
+  for (const auto& [name, value] : request.headers)
+    append(headers_, without_blanks(value).empty() ? name + ";" : name + ": " + value);
+  append(headers_, "Content-Type:");
+  append(headers_, "Expect:");
+  set(CURLOPT_HTTPHEADER, headers_.get());
+  return {};
+}
+
+// If a reused connection ends without a response, libcurl would send the request up to five more
+// times, although the server may have acted on it.
+int CurlRequest::before_sending(void* self, char*, char*, int, int) {
+  const bool was_sent = std::exchange(static_cast<CurlRequest*>(self)->was_sent_, true);
+  return was_sent ? CURL_PREREQFUNC_ABORT : CURL_PREREQFUNC_OK;
+}
+
+// The resolver of libcurl starts a thread for each request, and an abort waits for that thread.
+void CurlRequest::use_addresses(std::span<const net::Endpoint> addresses) {
+  std::string list;
+  for (const net::Endpoint& address : addresses) {
+    if (address.scope() != 0) continue;  // libcurl would refuse the whole list.
+    list += list.empty() ? ':' : ',';
+    list += address.is_v6() ? "[" + address.ip() + "]" : address.ip();
+  }
+  // "+" adds an entry to libcurl's cache of names, and "-" removes one.
+  append(addresses_, (list.empty() ? "-" : "+") + host_name_ + ":" + port_ + list);
+  set(CURLOPT_RESOLVE, addresses_.get());
+  set(CURLOPT_RESOLVER_START_FUNCTION, &refuse_own_lookup);
+}
+
+bool CurlRequest::on_header(std::string_view line) {
+  header_bytes_ += line.size();
+  if (header_bytes_ > kMaxResponseHeaders)
+    return refuse("the headers of the response are longer than 64 KiB");
+  long status = 0;
+  curl_easy_getinfo(handle(), CURLINFO_RESPONSE_CODE, &status);
+  response_.status = static_cast<int>(status);
+  std::vector<Header>& headers = response_.headers;
+  if (line.starts_with("HTTP/"))
+    headers.clear();  // of an interim response
+  else if (const auto colon = line.find(':'); colon != std::string_view::npos)
+    headers.push_back(
+        {std::string(line.substr(0, colon)), std::string(without_blanks(line.substr(colon + 1)))});
+  else if (without_blanks(line).empty() && has_conflicting_lengths(headers))
+    return refuse("the response has two different lengths");
+  return true;
+}
+
+bool CurlRequest::refuse(std::string why) {
+  refusal_ = std::move(why);
+  return false;
+}
+
+std::string CurlRequest::describe(CURLcode code) const {
+  if (is_refused()) return refusal_;
+  if (code == CURLE_ABORTED_BY_CALLBACK)  // before_sending
+    return "the connection has ended without a response";
+  // It can quote a certificate, and errors are stored as UTF-8.
+  std::string detail = detail_.front() != '\0' ? detail_.data() : curl_easy_strerror(code);
+  std::ranges::replace_if(
+      detail, [](char c) { return !is_visible_ascii(c); }, ' ');
+  return detail;
+}
+
+}  // namespace goakt::http

@@ -1,0 +1,108 @@
+#pragma once
+
+#include "goakt/base/assert.h"
+#include "goakt/base/result.h"
+#include "goakt/net/endpoint.h"
+#include "goakt/net/http/client/message.h"
+
+#include <array>
+#include <cstddef>
+#include <curl/curl.h>
+#include <memory>
+#include <span>
+#include <string>
+#include <string_view>
+
+namespace goakt::http {
+
+// Returns a new multi handle, which has its own connections, or null if libcurl cannot start.
+CURLM* make_curl_multi();
+
+// Returns false if the text could end its header and begin another.
+bool is_header_value(std::string_view text);
+
+// Returns "https://pay.example:443" for a URL of that server. Error: invalid_argument.
+[[nodiscard]] Result<std::string> server_of(const std::string& url);
+
+// One HTTP request on libcurl, with the rules that hold for all requests of a node: HTTP/1.1, no
+// proxy, no redirects, no silent retries, and a bound on the headers of the response. A subclass
+// adds its options and takes the body, and its owner runs it in a multi handle. Not thread-safe.
+class CurlRequest {
+ public:
+  CurlRequest(const CurlRequest&) = delete;
+  CurlRequest& operator=(const CurlRequest&) = delete;
+  virtual ~CurlRequest() = default;
+
+  // Call it once. `url` takes the place of the request's target. Error: invalid_argument.
+  [[nodiscard]] Status set_request(const std::string& url, Request request);
+
+  CURL* handle() const { return handle_.get(); }
+
+  // As "https://pay.example:443".
+  const std::string& server() const { return server_; }
+
+  // The name that must be resolved, or an empty text if the URL has an address.
+  const std::string& host_name() const { return host_name_; }
+
+  // Gives libcurl the addresses of that name. Without any, the request can only reuse a connection,
+  // and otherwise ends with CURLE_COULDNT_RESOLVE_HOST.
+  void use_addresses(std::span<const net::Endpoint> addresses);
+
+  // Returns true if the server may have received the request.
+  bool was_sent() const { return was_sent_; }
+
+ protected:
+  CurlRequest();
+
+  template <class T>
+  void set(CURLoption option, T value) {
+    const CURLcode code = curl_easy_setopt(handle(), option, value);
+    GOAKT_ASSERT(code == CURLE_OK);
+  }
+
+  // Gets a part of the body of the response. Returns false to end the request.
+  virtual bool on_body(std::string_view data) = 0;
+
+  // Notes why the response is not acceptable, and returns false.
+  bool refuse(std::string why);
+
+  bool is_refused() const { return !refusal_.empty(); }
+
+  // Explains why the request has ended with that code.
+  std::string describe(CURLcode code) const;
+
+  // The status and the headers, as far as they have arrived.
+  Response response_;
+
+ private:
+  struct Cleanup {
+    void operator()(CURL* handle) const { curl_easy_cleanup(handle); }
+
+    void operator()(curl_slist* list) const { curl_slist_free_all(list); }
+  };
+
+  using List = std::unique_ptr<curl_slist, Cleanup>;
+
+  static void append(List& list, const std::string& line);
+  static int before_sending(void* self, char*, char*, int, int);
+  template <bool (CurlRequest::*kReceive)(std::string_view)>
+  static std::size_t pass_to(char* data, std::size_t, std::size_t size, void* self);
+  bool on_header(std::string_view line);
+
+  std::string server_;
+  std::string host_name_;
+  std::string port_;
+  std::string request_body_;
+
+  bool was_sent_ = false;
+  std::size_t header_bytes_ = 0;
+  std::string refusal_;
+  std::array<char, CURL_ERROR_SIZE> detail_ = {};
+
+  List headers_;
+  List addresses_;
+  // The last member, because it refers to the others.
+  const std::unique_ptr<CURL, Cleanup> handle_{curl_easy_init()};
+};
+
+}  // namespace goakt::http
