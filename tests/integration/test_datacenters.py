@@ -317,7 +317,7 @@ def test_a_password_in_the_url_of_a_server_is_rejected_and_not_printed():
 
 
 def test_each_endpoint_of_etcd_is_checked_before_it_is_needed():
-    table = '{"endpoints": ["http://127.0.0.1:1", "http://second"]}'
-    for flag in ("--etcd.endpoints=http://127.0.0.1:1,http://second", f"--discovery.etcd.connection={table}",
+    table = '{"endpoints": ["http://127.0.0.1:1", "second"]}'
+    for flag in ("--etcd.endpoints=http://127.0.0.1:1,second", f"--discovery.etcd.connection={table}",
                  f"--datacenter.etcd.connection={table}"):
-        assert '"http://second" is not an endpoint' in check_configuration(flag)
+        assert '"second" is not an endpoint' in check_configuration(flag)

@@ -55,7 +55,7 @@ Status check_dispatchers(const config::Settings& settings) {
 std::vector<config::Diagnostic> check_settings(const config::Settings& settings) {
   std::vector<config::Diagnostic> findings;
   if (const std::string& url = settings.get(config::kTracingEndpoint); !url.empty())
-    if (const auto collector = telemetry::Collector::parse(url); !collector)
+    if (const auto collector = telemetry::parse_collector_url(url); !collector)
       findings.push_back(
           settings.diagnostic(config::kTracingEndpoint, collector.error().message()));
   for (const config::TextKey key : {config::kTracingCa, config::kHttpClientCa})

@@ -97,8 +97,8 @@ void tune_system(ActorSystem& system, const config::Settings& settings) {
 Result<std::shared_ptr<telemetry::TraceExporter>> make_trace_exporter(
     const config::Settings& settings, const std::string& instance, const Logger& log) {
   if (settings.get(config::kTracingEndpoint).empty()) return nullptr;
-  GOAKT_TRY(telemetry::Collector collector,
-            telemetry::Collector::parse(settings.get(config::kTracingEndpoint)));
+  GOAKT_TRY(http::Address collector,
+            telemetry::parse_collector_url(settings.get(config::kTracingEndpoint)));
   const std::string& service = settings.get(config::kTracingServiceName);
   telemetry::TraceExporter::Options options{
       .collector = std::move(collector),

@@ -25,21 +25,18 @@ bool is_retryable_status(int status) {
 
 }  // namespace
 
-Result<Collector> Collector::parse(std::string_view url) {
+Result<http::Address> parse_collector_url(std::string_view url) {
   constexpr std::string_view kPath = "/v1/traces";
-  if (!url.starts_with("http://") && !url.starts_with("https://"))
+  auto collector = http::Address::parse(url);
+  if (!collector || collector->is_unix())
     return fail(ErrorCode::invalid_argument, "must be a URL such as http://127.0.0.1:4318");
-  const std::size_t slash = std::min(url.find('/', url.find("://") + 3), url.size());
-  GOAKT_TRY(http::Address address, http::Address::parse(url.substr(0, slash)));
-  std::string path(url.substr(slash));
-  if (path.ends_with('/')) path.pop_back();
-  if (!path.ends_with(kPath)) path += kPath;
-  return Collector{std::move(address), std::move(path)};
+  if (collector->path.ends_with('/')) collector->path.pop_back();
+  if (!collector->path.ends_with(kPath)) collector->path += kPath;
+  return collector;
 }
 
 TraceExporter::TraceExporter(Options options)
-    : options_(std::move(options)),
-      client_(options_.collector.address, kExportTimeouts, options_.tls) {
+    : options_(std::move(options)), client_(options_.collector, kExportTimeouts, options_.tls) {
   thread_.repeat([this] { return export_periodically(); }, kExportInterval);
 }
 
@@ -92,7 +89,7 @@ bool TraceExporter::export_batch() {
 
 TraceExporter::Outcome TraceExporter::send(std::span<const SpanRecord> batch) {
   const auto response = client_.send({.method = "POST",
-                                      .target = options_.collector.path,
+                                      .target = {},
                                       .headers = options_.headers,
                                       .body = encode_otlp(options_.resource, batch),
                                       .content_type = "application/x-protobuf"});
@@ -102,7 +99,7 @@ TraceExporter::Outcome TraceExporter::send(std::span<const SpanRecord> batch) {
   }
   if (!is_failing_.exchange(true))
     options_.log.warn("the collector does not accept spans",
-                      {{"collector", options_.collector.address.to_string()},
+                      {{"collector", options_.collector.to_string()},
                        {"error", response ? "HTTP status " + std::to_string(response->status)
                                           : response.error().message()}});
   return !response || is_retryable_status(response->status) ? Outcome::unavailable

@@ -19,14 +19,9 @@
 
 namespace goakt::telemetry {
 
-// Where a collector accepts spans.
-struct GOAKT_INTERNAL_API Collector {
-  http::Address address;
-  std::string path;
-
-  // Appends /v1/traces to the path of the URL unless it ends so. Error: invalid_argument.
-  static Result<Collector> parse(std::string_view url);
-};
+// Returns where a collector accepts spans: /v1/traces is appended to the path of the URL unless it
+// ends so. Error: invalid_argument.
+[[nodiscard]] GOAKT_INTERNAL_API Result<http::Address> parse_collector_url(std::string_view url);
 
 // Sends spans to a collector by OTLP over HTTP, in batches, from a thread of its own. While the
 // collector is slow or down, the queue fills, and further spans are dropped. Thread-safe.
@@ -35,7 +30,7 @@ class GOAKT_INTERNAL_API TraceExporter final : public Tracer {
   static constexpr std::size_t kMaxQueued = 8'192;
 
   struct Options {
-    Collector collector;
+    http::Address collector;
     std::vector<http::Header> headers = {};
     http::Tls tls = {};
     Resource resource = {};

@@ -5,15 +5,17 @@
 namespace goakt::telemetry {
 
 TEST_CASE("the URL of a collector gets the path of traces") {
-  CHECK(Collector::parse("http://127.0.0.1:4318")->path == "/v1/traces");
-  CHECK(Collector::parse("https://example.org:443/otlp/")->path == "/otlp/v1/traces");
-  CHECK(Collector::parse("http://[::1]:4318/v1/traces")->path == "/v1/traces");
+  CHECK(parse_collector_url("http://127.0.0.1:4318")->path == "/v1/traces");
+  CHECK(parse_collector_url("https://example.org:443/otlp/")->path == "/otlp/v1/traces");
+  CHECK(parse_collector_url("http://[::1]:4318/v1/traces")->path == "/v1/traces");
+  CHECK(parse_collector_url("https://example.org").value().port == 443);
+  CHECK(parse_collector_url("http://a:1?token=a/b").value().target() == "/v1/traces?token=a/b");
   for (const char* wrong : {"", "127.0.0.1:4318", "grpc://a:4317", "http://", "http:///v1"})
-    CHECK_MESSAGE(!Collector::parse(wrong), wrong);
+    CHECK_MESSAGE(!parse_collector_url(wrong), wrong);
 }
 
 TEST_CASE("spans for a collector that is down take bounded memory") {
-  TraceExporter exporter({.collector = {{.unix_path = "/nonexistent/collector", .host = {}}, "/"}});
+  TraceExporter exporter({.collector = {.unix_path = "/nonexistent/collector", .host = {}}});
   constexpr std::size_t kSpans = 3 * TraceExporter::kMaxQueued;
   for (std::size_t i = 0; i < kSpans; ++i) exporter.record({});
   // One batch is outside the queue.

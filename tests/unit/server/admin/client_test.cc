@@ -34,7 +34,7 @@ std::string closed_port() {
 
 }  // namespace
 
-TEST_CASE("endpoints are unix paths or http addresses with a port") {
+TEST_CASE("endpoints are unix paths or http addresses") {
   const auto unix_one = http::Address::parse("unix:///run/goaktd/admin.sock");
   REQUIRE(unix_one);
   CHECK(unix_one->unix_path == "/run/goaktd/admin.sock");
@@ -44,12 +44,28 @@ TEST_CASE("endpoints are unix paths or http addresses with a port") {
   CHECK(v6->port == 80);
   CHECK(v6->to_string() == "http://[fd09::1]:80");
   for (const char* bad :
-       {"", "unix://relative", "http://host", "http://:80", "http://h:0", "http://h:99999",
-        "http://h:8x", "ftp://h:1", "http://a b:1", "http://u@h:1", "http://::1:80"})
+       {"", "unix://relative", "http://host:", "http://h/a b", "http://h#f", "http://a\\b",
+        "http://:80", "http://h:0", "http://h:99999", "http://h:8x", "ftp://h:1", "http://a b:1",
+        "http://u@h:1", "http://::1:80"})
     CHECK_MESSAGE(!http::Address::parse(bad), bad);
 
   CHECK(endpoints({"http://a:1,http://b:2", "unix:///s"}).addresses.size() == 3);
   CHECK(!parse_endpoints({","}));
+}
+
+TEST_CASE("an endpoint may omit its port, and have a path and a query") {
+  const auto parse = [](const char* url) { return http::Address::parse(url).value(); };
+  CHECK(parse("http://[::1]").port == 80);
+  CHECK(parse("http://[::1]").authority() == "[::1]");
+  CHECK(parse("https://h:80").authority() == "h:80");
+  CHECK(parse("https://h").target() == "/");
+  const http::Address ingress = parse("https://h/goakt/?token=secret");
+  CHECK(ingress.authority() == "h");
+  CHECK(ingress.target() == "/goakt/?token=secret");
+  CHECK(ingress.target("/v1/actors?limit=1") == "/goakt/v1/actors?limit=1&token=secret");
+  CHECK(ingress.to_string() == "https://h:443/goakt/");
+  for (const char* bad : {"http://u:secret@h", "http://h:0?secret", "http://h:0?a@secret"})
+    CHECK(http::Address::parse(bad).error().message().find("secret") == std::string::npos);
 }
 
 TEST_CASE("the default list ends with the loopback port and names only sockets that exist") {

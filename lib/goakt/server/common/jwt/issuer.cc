@@ -54,7 +54,7 @@ bool has_form_of_jwt(std::string_view token) {
 Status Issuer::check(const config::Settings& settings, const IssuerSettings& names) {
   const std::string& source = settings.get(names.jwks);
   if (is_key_url(source)) {
-    GOAKT_CHECK(KeyUrl::parse(source));
+    GOAKT_CHECK(parse_key_url(source));
   } else {
     GOAKT_CHECK(read_key_file(source, KeySet()));
   }
@@ -75,7 +75,7 @@ Result<std::unique_ptr<Issuer>> Issuer::open(const config::Settings& settings,
     apply();
     return issuer;
   }
-  GOAKT_TRY(KeyUrl url, KeyUrl::parse(issuer->source_));
+  GOAKT_TRY(http::Address url, parse_key_url(issuer->source_));
   auto receive = [self = issuer.get(), what = "the keys of " + names.jwks.name(),
                   log = std::move(log), observe = std::move(observe),
                   previous = std::string()](Result<std::string> fetched) mutable {

@@ -19,27 +19,21 @@ constexpr Backoff kKeyFetchBackoff{std::chrono::seconds(1), std::chrono::seconds
 
 }  // namespace
 
-Result<KeyUrl> KeyUrl::parse(std::string_view url) {
-  const bool is_tls = url.starts_with("https://");
-  if (!is_tls && !url.starts_with("http://"))
-    return fail(ErrorCode::invalid_argument, "a URL must begin with https://");
-  const std::string_view origin = url.substr(0, url.find('/', url.find("://") + 3));
-  const bool has_port = origin.rfind(':') > origin.find(':') && !origin.ends_with(']');
-  const char* const default_port = has_port ? "" : is_tls ? ":443" : ":80";
-  auto server = http::Address::parse(std::string(origin) + default_port);
-  if (!server) return fail(ErrorCode::invalid_argument, "the URL has no valid host and port");
-  if (!is_tls && !is_loopback(server->host))
+Result<http::Address> parse_key_url(std::string_view url) {
+  auto address = http::Address::parse(url);
+  if (!address || address->is_unix())
     return fail(ErrorCode::invalid_argument,
-                "keys from " + server->host + " could be tampered with in transit; use https://");
-  const std::string_view target = url.substr(origin.size());
-  return KeyUrl{*std::move(server), std::string(target.empty() ? "/" : target)};
+                "a URL must begin with https:// and have a valid host and port");
+  if (!address->tls && !is_loopback(address->host))
+    return fail(ErrorCode::invalid_argument,
+                "keys from " + address->host + " could be tampered with in transit; use https://");
+  return address;
 }
 
-KeyFetcher::KeyFetcher(KeyUrl url, const http::Tls& tls, Duration interval, Receiver receive)
-    : target_(std::move(url.target)),
-      interval_(interval),
+KeyFetcher::KeyFetcher(http::Address url, const http::Tls& tls, Duration interval, Receiver receive)
+    : interval_(interval),
       receive_(std::move(receive)),
-      client_(std::move(url.server), kKeyServerTimeouts, tls) {
+      client_(std::move(url), kKeyServerTimeouts, tls) {
   thread_.repeat([this] { return refresh(); });
 }
 
@@ -63,7 +57,6 @@ Duration KeyFetcher::refresh() {
 
 Result<std::string> KeyFetcher::fetch() {
   http::Request request;
-  request.target = target_;
   // The server would close an idle connection long before the next fetch, which would then fail.
   request.headers.push_back({"Connection", "close"});
   const TimePoint deadline = SystemClock::instance().now() + kMaxKeyFetch;

@@ -12,15 +12,9 @@
 
 namespace goakt::server {
 
-// Where an issuer publishes its keys.
-struct KeyUrl {
-  http::Address server;
-  std::string target;
-
-  // Error: invalid_argument, also for plain HTTP to another machine, whose response anybody on the
-  // way could replace.
-  [[nodiscard]] static Result<KeyUrl> parse(std::string_view url);
-};
+// Returns where an issuer publishes its keys. Error: invalid_argument, also for plain HTTP to
+// another machine, whose response anybody on the way could replace.
+[[nodiscard]] Result<http::Address> parse_key_url(std::string_view url);
 
 // Fetches a key set periodically, on a thread of its own, so that no request waits for the issuer.
 // Thread-safe.
@@ -33,7 +27,7 @@ class KeyFetcher {
   // Gets each document or error, on that thread. Returns false if the fetch must be retried.
   using Receiver = std::function<bool(Result<std::string>)>;
 
-  KeyFetcher(KeyUrl url, const http::Tls& tls, Duration interval, Receiver receive);
+  KeyFetcher(http::Address url, const http::Tls& tls, Duration interval, Receiver receive);
   ~KeyFetcher();
 
   // Makes the next fetch begin as soon as kMinPause permits.
@@ -44,7 +38,6 @@ class KeyFetcher {
   Duration refresh();
   [[nodiscard]] Result<std::string> fetch();
 
-  const std::string target_;
   const Duration interval_;
   const Receiver receive_;
   http::Client client_;
