@@ -7,7 +7,7 @@ import pytest
 
 from support import build
 from support.admin import admin_of, metric, post
-from support.cluster import Cluster, rows, three_nodes
+from support.cluster import NO_DRAIN, PATIENT_MAP, Cluster, rows, three_nodes, wait_for_members
 from support.go_peers import report, string
 from support.waiting import eventually
 
@@ -129,3 +129,19 @@ def test_no_number_of_remote_actors_exhausts_the_handles(folder):
     with one_caller(folder) as (_, node):
         for number in range(FLOOD):
             assert call([node], 0, f"address-many goakt://far@127.0.0.1:9/n{number}-") == "address-many"
+
+
+def test_the_endpoints_of_replaced_nodes_are_freed(folder):
+    cluster = Cluster(folder, 3, f"--plugin={build.plugin('interop_plugin')}", "--system.relocation=false", NO_DRAIN, *PATIENT_MAP)
+    cluster.seeds = cluster.gossip[:1]
+    with cluster.start(0, "--remoting.idle-timeout=2s") as staying:
+        spawn(staying.ready(), "caller0", "interop.caller")
+        for number in (1, 2):
+            with cluster.start(number) as passing:
+                wait_for_members(passing.ready(), [cluster.id(0), cluster.id(number)])
+                spawn(passing, f"echo{number}")
+                # The first node keeps a handle and a cached address, which both refer to the endpoint.
+                eventually("the actor replies", lambda number=number: call([staying], 0, f"ask echo{number}") == "re:hi")
+                assert metric(staying, "goakt_remoting_endpoints") >= 1
+                passing.stop()
+        eventually("no endpoint is left", lambda: metric(staying, "goakt_remoting_endpoints") == 0)

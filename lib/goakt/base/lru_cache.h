@@ -64,6 +64,12 @@ class LruCache {
     items_.erase(item);
   }
 
+  template <class Predicate>
+  void erase_if(Predicate matches) {
+    for (auto next = items_.begin(); next != items_.end();)
+      if (const Item& item = *next++; matches(item.value)) erase(item.key);
+  }
+
   void clear() {
     index_.clear();
     items_.clear();

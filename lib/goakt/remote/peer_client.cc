@@ -58,7 +58,7 @@ Result<Pid> Client::pid_of(const Address& address) {
       return local;
     return unexpected(errors::actor_not_found(address.text()));
   }
-  return handles_.find_or_add(address.text(), [&] { return remote_actor(address); });
+  return endpoints_->handles().find_or_add(address.text(), [&] { return remote_actor(address); });
 }
 
 Result<RemoteActor> Client::remote_actor(const Address& address) {
@@ -68,7 +68,7 @@ Result<RemoteActor> Client::remote_actor(const Address& address) {
       std::string(address.host()), static_cast<std::uint16_t>(address.port()), kMaxEndpoints);
   if (!endpoint)
     return fail(ErrorCode::invalid_argument, "cannot address " + address.text() +
-                                                 ": this node has handles to the actors of " +
+                                                 ": this node is in contact with " +
                                                  std::to_string(kMaxEndpoints) + " nodes already");
   return RemoteActor{address, std::move(endpoint)};
 }

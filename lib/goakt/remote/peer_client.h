@@ -1,7 +1,7 @@
 #pragma once
 
+#include "goakt/actor/message/remote_actor.h"
 #include "goakt/actor/pid.h"
-#include "goakt/actor/ports/handle_table.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/address.h"
 #include "goakt/base/clock.h"
@@ -127,8 +127,6 @@ class GOAKT_INTERNAL_API Client final : public wire::RpcClient {
   const RemoteAccess runtime_;
   const ClientOptions options_;
   const std::shared_ptr<Endpoints> endpoints_;
-  // By address.
-  HandleTable handles_{runtime_, kKeptHandles};
 };
 
 }  // namespace goakt::remote

@@ -79,7 +79,7 @@ TEST_CASE(
   near.loops.stop();
 }
 
-TEST_CASE("idle connections are closed, and an endpoint is removed unless a handle refers to it") {
+TEST_CASE("idle connections are closed, and an endpoint is removed while its handles stay valid") {
   for (const Protocol protocol : {Protocol::duplex, Protocol::legacy}) {
     const SocketNode near(
         {}, {.tell_timeout = kTimeout, .sweep_interval = 10ms, .protocols = {protocol}});
@@ -95,9 +95,11 @@ TEST_CASE("idle connections are closed, and an endpoint is removed unless a hand
       CHECK(echo.tell(words("x")));
       CHECK(echo.ask<StringValue>(words("y"), kTimeout));
       CHECK(eventually([&] { return far.server->connections() == 0; }));
+      CHECK(eventually([&] { return near.client->stats().endpoints == 0; }));
     }
+    CHECK(near.pid(port, "echo") == echo);
     const ClientStats stats = near.client->stats();
-    CHECK(stats.endpoints == 1);
+    CHECK(stats.tells == 3);
     CHECK(stats.failed_tells == 0);
     CHECK(stats.lost_connections == 0);
   }

@@ -89,6 +89,10 @@ class Directory {
   // Forgets where the actor of that name was, because it has moved or stopped.
   virtual void forget_name(std::string_view /*name*/) {}
 
+  // Frees the cached addresses, with their routes, of the nodes that were forgotten. It visits the
+  // whole cache.
+  virtual void free_forgotten_addresses() {}
+
   // Returns the route for the messages of an actor that was to move here from `source`, but has not
   // started. Without one, they become dead letters.
   virtual std::shared_ptr<RemoteRoute> route_to_source(const Pid& /*actor*/,

@@ -23,7 +23,7 @@ HandleTable::HandleTable(const RemoteAccess& runtime, std::size_t capacity)
 
 Result<Pid> HandleTable::find_or_add(const std::string& key,
                                      const std::function<Result<RemoteActor>()>& make) {
-  Shard& shard = shards_[std::hash<std::string>()(key) % shards_.size()];
+  Shard& shard = shard_of(key);
   MutexLock lock(shard.mutex);
   if (const auto known = shard.handles.find(key); known != shard.handles.end()) {
     internal::mark_used(known->second);
@@ -41,6 +41,23 @@ Result<Pid> HandleTable::find_or_add(const std::string& key,
             runtime_.handles().make_pid(std::move(actor.address), std::move(actor.route)));
   shard.queue.push_back({&shard.handles.emplace(key, handle).first->first, now});
   return handle;
+}
+
+void HandleTable::detach(const std::unordered_set<const RemoteRoute*>& routes,
+                         const std::shared_ptr<RemoteRoute>& stand_in) {
+  for (Shard& shard : shards_) {
+    MutexLock lock(shard.mutex);
+    for (const auto& [key, handle] : shard.handles)
+      internal::detach_route(handle, routes, stand_in);
+  }
+}
+
+void HandleTable::attach(const std::string& key, const RemoteRoute& stand_in,
+                         const std::shared_ptr<RemoteRoute>& route) {
+  Shard& shard = shard_of(key);
+  MutexLock lock(shard.mutex);
+  if (const auto known = shard.handles.find(key); known != shard.handles.end())
+    internal::attach_route(known->second, stand_in, route);
 }
 
 void HandleTable::evict(Shard& shard, TimePoint now) {

@@ -11,8 +11,10 @@
 #include <cstddef>
 #include <deque>
 #include <functional>
+#include <memory>
 #include <string>
 #include <unordered_map>
+#include <unordered_set>
 #include <vector>
 
 namespace goakt {
@@ -38,6 +40,14 @@ class GOAKT_INTERNAL_API HandleTable {
   [[nodiscard]] Result<Pid> find_or_add(const std::string& key,
                                         const std::function<Result<RemoteActor>()>& make);
 
+  // Gives `stand_in` to the handles that have one of these routes and are not pinned, so that the
+  // routes can be freed while the handles stay valid. It visits all handles.
+  void detach(const std::unordered_set<const RemoteRoute*>& routes,
+              const std::shared_ptr<RemoteRoute>& stand_in);
+  // Gives `route` to the handle for `key`, if that has `stand_in`.
+  void attach(const std::string& key, const RemoteRoute& stand_in,
+              const std::shared_ptr<RemoteRoute>& route);
+
  private:
   struct Candidate {
     // Points into `Shard::handles`.
@@ -52,6 +62,10 @@ class GOAKT_INTERNAL_API HandleTable {
     // All handles, in the order in which they are considered for eviction.
     std::deque<Candidate> queue GOAKT_GUARDED_BY(mutex);
   };
+
+  Shard& shard_of(const std::string& key) {
+    return shards_[std::hash<std::string>()(key) % shards_.size()];
+  }
 
   void evict(Shard& shard, TimePoint now) GOAKT_REQUIRES(shard.mutex);
 

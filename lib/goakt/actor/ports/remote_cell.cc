@@ -19,7 +19,17 @@ struct RemoteHandle final : Actor {
   explicit RemoteHandle(RemoteActor target)
       : actor(std::make_shared<const RemoteActor>(std::move(target))) {}
 
-  const std::shared_ptr<const RemoteActor> actor;
+  bool is_pinned() const { return actor.use_count() > 1 || !detached.expired(); }
+
+  // Returns the previous value of `actor`.
+  std::shared_ptr<const RemoteActor> set_route(const std::shared_ptr<RemoteRoute>& route) {
+    return std::exchange(actor,
+                         std::make_shared<const RemoteActor>(RemoteActor{actor->address, route}));
+  }
+
+  std::shared_ptr<const RemoteActor> actor;
+  // The value of `actor` before attach_route(), whose owners still pin the handle.
+  std::weak_ptr<const RemoteActor> detached;
   std::size_t watches = 0;
   bool is_used = false;
 };
@@ -65,13 +75,28 @@ bool mark_used(const Pid& pid) {
 bool release_if_unused(const Pid& pid) {
   std::unique_ptr<Actor> released;  // destroyed without the lock
   visit_handle(pid, [&](RemoteHandle& handle) {
-    if (std::exchange(handle.is_used, false) || handle.watches != 0 || handle.actor.use_count() > 1)
-      return;
+    if (std::exchange(handle.is_used, false) || handle.watches != 0 || handle.is_pinned()) return;
     Cell& cell = *PidAccess::cell(pid);
     released.reset(std::exchange(cell.actor, nullptr));
     cell.system->cells.release(cell);
   });
   return released != nullptr;
+}
+
+void detach_route(const Pid& pid, const std::unordered_set<const RemoteRoute*>& routes,
+                  const std::shared_ptr<RemoteRoute>& stand_in) {
+  std::shared_ptr<const RemoteActor> replaced;  // destroyed without the lock
+  visit_handle(pid, [&](RemoteHandle& handle) {
+    if (!handle.is_pinned() && routes.contains(handle.actor->route.get()))
+      replaced = handle.set_route(stand_in);
+  });
+}
+
+void attach_route(const Pid& pid, const RemoteRoute& stand_in,
+                  const std::shared_ptr<RemoteRoute>& route) {
+  visit_handle(pid, [&](RemoteHandle& handle) {
+    if (handle.actor->route.get() == &stand_in) handle.detached = handle.set_route(route);
+  });
 }
 
 Pid make_remote_handle(System& system, RemoteActor actor) {

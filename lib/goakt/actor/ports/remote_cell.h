@@ -9,6 +9,7 @@
 
 #include <memory>
 #include <string>
+#include <unordered_set>
 #include <utility>
 
 // Handles to actors on other nodes are cells with the flag kRemote. Their actor object handles no
@@ -64,5 +65,11 @@ bool mark_used(const Pid& pid);
 
 // Ends a remote handle and returns true, unless it is pinned or has been used since the last call.
 bool release_if_unused(const Pid& pid);
+
+// See HandleTable::detach and HandleTable::attach.
+void detach_route(const Pid& pid, const std::unordered_set<const RemoteRoute*>& routes,
+                  const std::shared_ptr<RemoteRoute>& stand_in);
+void attach_route(const Pid& pid, const RemoteRoute& stand_in,
+                  const std::shared_ptr<RemoteRoute>& route);
 
 }  // namespace goakt::internal

@@ -17,6 +17,8 @@ constexpr std::int64_t kEndedSession = 1;
 
 // A node that never leaves must not fill the memory.
 constexpr std::size_t kMaxLeaving = 100;
+// After this time, a node that has left counts as one that was never seen.
+constexpr Duration kAbsenceMemory = std::chrono::hours(1);
 
 // Returns the node that the record of an actor or grain names.
 NodeAddress node_in(std::string_view key, const std::string& value) {
@@ -112,6 +114,8 @@ std::vector<DepartedGoNodes::Change> DepartedGoNodes::update(
     is_waiting_ = is_waiting_ || !sent.empty();
   }
   std::erase_if(leaving_, [](const auto& item) { return item.second.empty(); });
+  std::erase_if(absent_,
+                [&](const auto& item) { return now - item.second > kAbsenceMemory + delay; });
   return changes;
 }
 

@@ -54,6 +54,14 @@ void AddressCache::erase(std::string_view name) {
   shard.entries.erase(name);
 }
 
+void AddressCache::erase_forgotten() {
+  for (const auto& owned : shards_) {
+    Shard& shard = *owned;
+    MutexLock lock(shard.mutex);
+    shard.entries.erase_if([](const Entry& entry) { return entry.owner->is_forgotten.load(); });
+  }
+}
+
 void AddressCache::clear() {
   for (const auto& owned : shards_) {
     Shard& shard = *owned;

@@ -42,6 +42,8 @@ class GOAKT_INTERNAL_API AddressCache {
   // Does nothing if the name has no entry.
   void confirm(std::string_view name, TimePoint until);
   void erase(std::string_view name);
+  // Frees the entries that are void. Otherwise they stay until they are looked up or evicted.
+  void erase_forgotten();
   void clear();
 
  private:

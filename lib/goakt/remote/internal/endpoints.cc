@@ -1,5 +1,6 @@
 #include "goakt/remote/internal/endpoints.h"
 
+#include "goakt/actor/ports/directory.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/limits.h"
 #include "goakt/remote/internal/remote_endpoint.h"
@@ -8,6 +9,52 @@
 #include <utility>
 
 namespace goakt::remote {
+
+namespace {
+
+// The route of the handles whose endpoint was idle. The first use of such a handle connects it to
+// the endpoint again. Messages keep their order, because a peer never has two endpoints.
+class DetachedRoute final : public RemoteRoute {
+ public:
+  explicit DetachedRoute(std::shared_ptr<Endpoints> endpoints) : endpoints_(std::move(endpoints)) {}
+
+  Status deliver(const Address& to, Envelope* message) override {
+    return attach(to)->deliver(to, message);
+  }
+
+  Status deliver_held(const Address& to, Envelope* message) override {
+    return attach(to)->deliver_held(to, message);
+  }
+
+  Status deliver_or_return(const Address& to, Message& ask, OnMissing on_missing) override {
+    return attach(to)->deliver_or_return(to, ask, std::move(on_missing));
+  }
+
+  void watch(const Address& actor, const Pid& watcher, std::function<void(Status)> done) override {
+    attach(actor)->watch(actor, watcher, std::move(done));
+  }
+
+  void unwatch(const Address& actor, const Pid& watcher) override {
+    attach(actor)->unwatch(actor, watcher);
+  }
+
+  void command(const Address& actor, RemoteCommand command, Duration timeout,
+               std::function<void(Status)> done) override {
+    attach(actor)->command(actor, command, timeout, std::move(done));
+  }
+
+ private:
+  std::shared_ptr<RemoteRoute> attach(const Address& actor) const {
+    std::shared_ptr<RemoteRoute> endpoint = endpoints_->find_or_add(
+        std::string(actor.host()), static_cast<std::uint16_t>(actor.port()));
+    endpoints_->handles().attach(actor.text(), *this, endpoint);
+    return endpoint;
+  }
+
+  const std::shared_ptr<Endpoints> endpoints_;
+};
+
+}  // namespace
 
 Endpoints::Endpoints(const RemoteAccess& runtime, std::shared_ptr<Dialer> dialer,
                      ClientOptions options)
@@ -67,16 +114,30 @@ void Endpoints::sweep() {
     idle = by_node_;
   }
   std::erase_if(idle, [](const auto& entry) { return !entry.second->release_if_idle(); });
+  std::unordered_set<const RemoteRoute*> referenced;
   MutexLock lock(mutex_);
   for (const auto& [node, endpoint] : idle) {
     // If only the two maps refer to the endpoint, no other thread can begin to use it.
-    if (endpoint.use_count() != 2 || endpoint->is_used()) continue;
+    const bool is_referenced = endpoint.use_count() != 2;
+    if (is_referenced) referenced.insert(endpoint.get());
+    if (is_referenced || endpoint->is_used()) continue;
     endpoint->add_stats(of_removed_);
     endpoint->close(runtime_.clock().now());
     by_node_.erase(node);
   }
   is_sweep_scheduled_ = false;
   schedule_sweep();
+  lock.unlock();
+  if (referenced.empty()) return;
+  // The tables can be too large for the thread of the timers.
+  runtime_.tasks().run_in(ThreadPool::eviction, [weak = weak_from_this(), referenced] {
+    if (const auto self = weak.lock()) self->release_references(referenced);
+  });
+}
+
+void Endpoints::release_references(const std::unordered_set<const RemoteRoute*>& idle) {
+  handles_.detach(idle, std::make_shared<DetachedRoute>(shared_from_this()));
+  if (const auto& directory = runtime_.ports().directory) directory->free_forgotten_addresses();
 }
 
 void Endpoints::close(Duration timeout) {

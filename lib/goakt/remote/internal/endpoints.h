@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/actor/ports/handle_table.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/mutex.h"
 #include "goakt/remote/peer_client.h"
@@ -10,14 +11,17 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <unordered_set>
 #include <vector>
 
 namespace goakt::remote {
 
 class RemoteEndpoint;
 
-// The endpoints of a Client, one for each peer. An idle endpoint loses its connections and buffers,
-// and is removed unless the handle of an actor refers to it. Thread-safe.
+// The endpoints of a Client, one for each peer, and the handles that send through them. An idle
+// endpoint first loses its connections and buffers, and is then removed, because peers that were
+// replaced rarely return at the same address. Its handles stay valid: their next use creates
+// another endpoint. Thread-safe.
 class Endpoints final : public std::enable_shared_from_this<Endpoints> {
  public:
   Endpoints(const RemoteAccess& runtime, std::shared_ptr<Dialer> dialer, ClientOptions options);
@@ -26,6 +30,9 @@ class Endpoints final : public std::enable_shared_from_this<Endpoints> {
   std::shared_ptr<RemoteEndpoint> find_or_add(const std::string& host, std::uint16_t port,
                                               std::size_t limit = SIZE_MAX);
   std::vector<std::shared_ptr<RemoteEndpoint>> all();
+
+  // By the address of the actor.
+  HandleTable& handles() { return handles_; }
 
   // The counters include the endpoints that have been removed.
   ClientStats stats();
@@ -36,10 +43,14 @@ class Endpoints final : public std::enable_shared_from_this<Endpoints> {
  private:
   void schedule_sweep() GOAKT_REQUIRES(mutex_);
   void sweep();
+  // Takes these endpoints from handles and cached addresses, so that the next sweep can remove
+  // them.
+  void release_references(const std::unordered_set<const RemoteRoute*>& idle);
 
   const RemoteAccess runtime_;
   const std::shared_ptr<Dialer> dialer_;
   const ClientOptions options_;
+  HandleTable handles_{runtime_, Client::kKeptHandles};
   Mutex mutex_;
   // By HOST:PORT.
   std::map<std::string, std::shared_ptr<RemoteEndpoint>> by_node_ GOAKT_GUARDED_BY(mutex_);

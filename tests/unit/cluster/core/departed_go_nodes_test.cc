@@ -70,6 +70,15 @@ TEST_CASE("a Go node that was never seen has left after some time") {
   CHECK(!others.is_waiting());
 }
 
+TEST_CASE("a Go node that has left long ago is forgotten") {
+  DepartedGoNodes nodes;
+  CHECK(nodes.update({}, {kGo}, TimePoint(1h)).empty());
+  CHECK(nodes.update({}, {}, TimePoint(1h)).empty());
+  CHECK(nodes.update({}, {}, TimePoint(3h)).empty());
+  CHECK(nodes.update({entry("a", record("a", true))}, {}, TimePoint(3h)).empty());
+  CHECK(nodes.is_waiting());
+}
+
 TEST_CASE("the actors that a Go node has sent before it left are written once it is gone") {
   DepartedGoNodes nodes;
   nodes.add(kGo, {record("a", true), record("b", true), "garbage"}, {});

@@ -332,6 +332,10 @@ void ActorDirectory::forget_name(std::string_view name) {
     names->resolver().registry().run(&Lookup::forget_name, std::string(name));
 }
 
+void ActorDirectory::free_forgotten_addresses() {
+  if (const auto names = this->names()) names->resolver().registry().cache()->erase_forgotten();
+}
+
 std::vector<Pid> ActorDirectory::singletons() const {
   const auto names = this->names();
   if (!names) return {};

@@ -72,6 +72,7 @@ class GOAKT_INTERNAL_API ActorDirectory final : public Directory {
   bool is_member(std::string_view node) override;
   void forget_node(std::string_view node) override;
   void forget_name(std::string_view name) override;
+  void free_forgotten_addresses() override;
   std::shared_ptr<RemoteRoute> route_to_source(const Pid& actor, const Address& source) override;
   void claim_run(Run run, std::function<void(bool)> done) override;
   RunStats run_stats() const override;

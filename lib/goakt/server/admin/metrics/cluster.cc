@@ -70,7 +70,7 @@ void add_remoting_metrics(Exposition& out, node::Remoting& link) {
             "Watches that actors of other nodes have on actors of this one.",
             static_cast<double>(link.client().runtime().handles().remote_watchers()));
   out.gauge("goakt_remoting_endpoints",
-            "Other nodes that are in use, or to whose actors handles exist.",
+            "Other nodes for which remoting keeps state, because they were recently used.",
             static_cast<double>(sent.endpoints));
   out.gauge("goakt_remoting_inbound_connections", "Open connections from other nodes.",
             static_cast<double>(link.inbound_connections()));
