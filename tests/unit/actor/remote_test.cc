@@ -229,6 +229,21 @@ TEST_CASE("a full table evicts unused handles, and gives their keys new ones") {
   CHECK(f.add(table, "unused").tell(Text{"again"}));
 }
 
+TEST_CASE("a handle changes its route unless it is pinned, and keeps its pins") {
+  Fixture f;
+  HandleTable table(f.access, 4);
+  const Pid handle = f.add(table, "a");
+  const auto stand_in = std::make_shared<Kept>();
+  table.detach({f.route.get()}, stand_in);
+  const auto pinned = f.access.handles().pin(handle);
+  CHECK(pinned->route.get() == stand_in.get());
+  table.attach("a", *stand_in, f.route);
+  table.detach({f.route.get()}, stand_in);
+  f.flood(table);
+  REQUIRE(handle.is_running());
+  CHECK(f.access.handles().pin(handle)->route.get() == f.route.get());
+}
+
 TEST_CASE("a table evicts no handle that is new, and shrinks after a flood") {
   Fixture f;
   HandleTable table(f.access, 4);
