@@ -16,7 +16,7 @@ std::vector<SettingRow> make_rows() {
   using enum SettingKind;
   return {
       {"--endpoint", "endpoints", "GOAKTCTL_ENDPOINTS", list, "",
-       "address of the admin API: unix:///PATH, http://HOST:PORT or https://HOST:PORT; repeatable "
+       "address of the admin API: unix:///PATH, or http[s]://HOST[:PORT][/PATH]; repeatable "
        "or comma-separated, tried in order",
        "Connection", "", true},
       {"--endpoint-order", "endpoint-order", "", text, "given",
