@@ -1,6 +1,7 @@
 #pragma once
 
-#include <tl/expected.hpp>
+#include "goakt/base/export.h"
+#include "goakt/base/result.h"
 
 #include <span>
 #include <string>
@@ -14,7 +15,7 @@ struct ArchiveFile {
 
 // Returns the bytes of a .tar.zst archive, or the reason why it cannot be created. Only their owner
 // can read the extracted files.
-[[nodiscard]] tl::expected<std::string, std::string> make_archive(
+GOAKT_INTERNAL_API tl::expected<std::string, std::string> make_archive(
     std::span<const ArchiveFile> files);
 
 }  // namespace goakt

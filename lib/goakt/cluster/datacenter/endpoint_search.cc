@@ -38,6 +38,10 @@ constexpr std::size_t kMaxAttempts = 32;
 
 // Shared with the requests, which may end after the search.
 struct EndpointSearch {
+  EndpointSearch(std::weak_ptr<remote::Client> sender, wire::FindActor question,
+                 coro::Strand& strand)
+      : client(std::move(sender)), request(std::move(question)), responded(strand) {}
+
   std::weak_ptr<remote::Client> client;
   wire::FindActor request;
   coro::Notification responded;
@@ -100,8 +104,8 @@ void search_endpoints(std::weak_ptr<remote::Client> client, controlplane::Record
     if (const auto open = client.lock()) open->runtime().tasks().after(delay, std::move(task));
   };
   const auto strand = std::make_shared<coro::Strand>(sender->runtime().clock(), timers.inlined());
-  const auto search = std::make_shared<EndpointSearch>(EndpointSearch{
-      std::move(client), {std::move(actor), datacenter.id}, coro::Notification(*strand)});
+  const auto search = std::make_shared<EndpointSearch>(
+      std::move(client), wire::FindActor{std::move(actor), datacenter.id}, *strand);
   // A system that stops drops its timers, and with them the strand.
   const auto outcome = std::make_shared<Completion<SearchResult>>(std::move(done));
   strand->serve<SearchResult>(Completion<SearchResult>::callback_of(outcome), [&] {

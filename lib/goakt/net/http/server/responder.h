@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/export.h"
 #include "goakt/net/bytes.h"
 #include "goakt/net/function.h"
 #include "goakt/net/http/server/message.h"
@@ -18,7 +19,7 @@ class Session;
 // A body that is sent while it is produced. A move-only handle for any thread, one at a time, which
 // may outlive the server. No method blocks. Destroying it before end() closes the connection, so
 // that the client knows that the body is incomplete.
-class Stream {
+class GOAKT_INTERNAL_API Stream {
  public:
   Stream() = default;
   Stream(Stream&&) noexcept = default;
@@ -52,7 +53,7 @@ class Stream {
 // The obligation to answer one request. A move-only handle for any thread, one at a time, which may
 // outlive the server. No method blocks, calls a handler or fails: if the client has gone, the
 // response is dropped. Destroying it without a response sends status 500.
-class Responder {
+class GOAKT_INTERNAL_API Responder {
  public:
   Responder() = default;
   explicit Responder(std::shared_ptr<internal::Session> session);

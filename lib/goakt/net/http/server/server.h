@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/clock.h"
+#include "goakt/base/export.h"
 #include "goakt/base/result.h"
 #include "goakt/net/function.h"
 #include "goakt/net/http/server/message.h"
@@ -54,7 +55,7 @@ struct ServerOptions {
 // Serves HTTP/1.1 (RFC 9110 and 9112) on one socket, with a loop for each connection. Neither
 // connections nor requests occupy a thread. A connection has one request at a time: the next one is
 // passed to the handler after the response to the previous one.
-class Server {
+class GOAKT_INTERNAL_API Server {
  public:
   // Gets one request when its body has arrived. It is destroyed without a call if the rest of the
   // request is invalid or does not arrive.

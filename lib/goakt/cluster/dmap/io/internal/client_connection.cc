@@ -12,7 +12,7 @@ namespace goakt::dmap {
 namespace {
 
 // Each search for expired calls reads all of them, so it is not repeated more often than this.
-constexpr std::chrono::milliseconds kExpiryInterval{50};
+constexpr std::chrono::milliseconds kCallExpiryInterval{50};
 // Longer requests are sent without a copy.
 constexpr std::size_t kMaxCopied = 4096;
 
@@ -64,7 +64,7 @@ void ClientConnection::expire() {
       expired.push_back(std::exchange(call.done, {}));
     } else {
       has_others = true;
-      wake_at(std::max<TimePoint>(call.deadline, now + kExpiryInterval));
+      wake_at(std::max<TimePoint>(call.deadline, now + kCallExpiryInterval));
     }
   }
   if (expired.empty() && state_ == State::open) return;
