@@ -18,7 +18,6 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/durable/durable.h"
 
 #include <chrono>
 #include <cstddef>

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/actor.h"
+#include "goakt/actor/detail/durable_kind.h"
 #include "goakt/actor/handlers.h"
 #include "goakt/actor/message/envelope.h"
 #include "goakt/actor/message/type.h"
@@ -11,8 +12,6 @@
 #include "goakt/base/result.h"
 
 #include <cstdint>
-#include <optional>
-#include <span>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -69,21 +68,9 @@ namespace internal {
 template <class A>
 struct ActivityTraits;
 class Durability;
-struct FollowedType;
 
 // The messages of an Outbox are stored for the receiver with this kind and its name.
 inline constexpr std::string_view kOutboxKind = "goakt.outbox";
-
-// What the runtime knows about a durable class.
-struct DurableKind {
-  std::string_view name;
-  Reads reads;
-  const MessageType* state;
-  Timespan key_retention;
-  Timespan time_to_live;
-  std::span<const std::string_view> indexes;
-  const std::vector<FollowedType>* followed_types = nullptr;  // only of a projection
-};
 
 // The part of Durable that does not depend on the type of the state.
 class GOAKT_API DurableActor : public Actor {
@@ -120,63 +107,6 @@ class GOAKT_API DurableActor : public Actor {
 
   Durability* durability_ = nullptr;
 };
-
-// True for the classes that derive from Projection (projection.h).
-template <class A>
-concept IsProjection = requires {
-  A::template followed_types<A>();
-};
-
-template <class A>
-const std::vector<FollowedType>* followed_types_of() {
-  if constexpr (IsProjection<A>)
-    return &A::template followed_types<A>();
-  else
-    return nullptr;
-}
-
-// True for the address of a static data member that converts to T.
-template <class Pointer, class T>
-concept PointsTo =
-    std::is_pointer_v<Pointer> && std::is_convertible_v<decltype(*std::declval<Pointer>()), T>;
-
-template <class A>
-std::optional<DurableKind> durable_kind_of() {
-  if constexpr (std::is_base_of_v<DurableActor, A>) {
-    static_assert(
-        requires { std::string_view(A::kind); },
-        "a durable grain must declare a public member `static constexpr std::string_view kind`");
-    static_assert(
-        requires {
-          { &A::reads } -> PointsTo<Reads>;
-        },
-        "`reads` must be a public `static constexpr goakt::Reads`");
-    static_assert(
-        requires {
-          { &A::key_retention } -> PointsTo<Duration>;
-        },
-        "`key_retention` must be a public `static constexpr goakt::Timespan`");
-    static_assert(
-        requires {
-          { &A::time_to_live } -> PointsTo<Duration>;
-        },
-        "`time_to_live` must be a public `static constexpr goakt::Timespan`");
-    static_assert(
-        requires {
-          { &A::indexes } -> PointsTo<decltype(DurableKind::indexes)>;
-        },
-        "`indexes` must be a public `static constexpr auto indexes = goakt::indexes(...)`");
-    return DurableKind{A::kind,
-                       A::reads,
-                       &message_type<typename A::DurableState>(),
-                       A::key_retention,
-                       A::time_to_live,
-                       A::indexes,
-                       followed_types_of<A>()};
-  } else {
-    return std::nullopt;
-  }
-}
 
 }  // namespace internal
 

@@ -1,6 +1,7 @@
 #include "tests/simulation/state/ledger.h"
 
 #include "goakt/durable/activities/activity.h"
+#include "goakt/durable/durable.h"
 #include "goakt/durable/storage/delivery_failed.h"
 #include "goakt/durable/storage/expiry.h"
 #include "goakt/durable/storage/message_body.h"

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/actor/actor.h"
+#include "goakt/actor/detail/durable_kind.h"
 #include "goakt/actor/detail/optional_members.h"
 #include "goakt/actor/grain.h"
 #include "goakt/actor/handlers.h"
@@ -10,7 +11,6 @@
 #include "goakt/actor/spawn_options.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/durable/durable.h"
 
 #include <concepts>
 #include <cstddef>

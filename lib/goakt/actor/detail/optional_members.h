@@ -1,10 +1,10 @@
 #pragma once
 
 #include "goakt/actor/actor.h"
+#include "goakt/actor/detail/durable_kind.h"
 #include "goakt/actor/extension.h"
 #include "goakt/actor/handlers.h"
 #include "goakt/actor/message/exposure.h"
-#include "goakt/durable/durable.h"
 
 #include <concepts>
 #include <memory>

@@ -8,7 +8,6 @@
 #include "goakt/actor/quarantine/quarantine_filter.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/limits.h"
-#include "goakt/durable/projections/projection.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -24,10 +23,8 @@ tl::unexpected<Error> overloaded(const std::string& why) {
 }
 
 Status check_name(const GrainKind& kind, const GrainId& id) {
-  if (!kind.durable || kind.durable->followed_types == nullptr || id.name() == kProjectionName)
-    return {};
-  return fail(ErrorCode::invalid_argument, "the kind is a projection, whose only grain is " +
-                                               GrainId(id.kind(), kProjectionName).to_string());
+  if (!kind.durable) return {};
+  return PidAccess::cell(kind.parent)->system->hooks.durability->check_name(*kind.durable, id);
 }
 
 Status check_type_is_handled(const GrainKind& kind, std::string_view type) {

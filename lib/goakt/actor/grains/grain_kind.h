@@ -4,7 +4,6 @@
 #include "goakt/actor/pid.h"
 #include "goakt/actor/spawn_options.h"
 #include "goakt/actor/system.h"
-#include "goakt/durable/query/index_set.h"
 
 #include <atomic>
 #include <cstdint>
@@ -14,6 +13,7 @@
 
 namespace goakt::internal {
 
+class IndexSet;
 struct KindInfo;
 
 // A registered kind of grain. Its options are kept here and not in each cell, so that a grain is no
@@ -31,7 +31,7 @@ struct GrainKind {
   const Behaviour* behaviour = nullptr;  // that of each new activation
   // Both are set for a durable class.
   std::optional<DurableKind> durable = {};
-  std::optional<IndexSet> indexes = {};
+  std::shared_ptr<const IndexSet> indexes = {};
 
   mutable std::atomic<std::uint64_t> active{0};
   mutable std::atomic<std::uint64_t> activations{0};

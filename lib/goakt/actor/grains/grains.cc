@@ -49,8 +49,8 @@ bool has_expired(const Message& message) {
 }
 
 // Returns the indexes of a durable kind.
-Result<std::optional<IndexSet>> check_grain_factory(const System& system,
-                                                    const GrainFactory& factory) {
+Result<std::shared_ptr<const IndexSet>> check_grain_factory(const System& system,
+                                                            const GrainFactory& factory) {
   const SpawnOptions& options = factory.options.actor;
   const auto invalid = [&](const std::string& why) {
     return fail(ErrorCode::invalid_argument, "the kind of grain \"" + factory.kind + "\" " + why);
@@ -61,7 +61,7 @@ Result<std::optional<IndexSet>> check_grain_factory(const System& system,
   GOAKT_CHECK(system.dispatcher.find_pool(factory.options.actor.dispatcher));
   const ActorSpec example = factory.make();
   const auto& durable = example.durable;
-  if (!durable) return std::nullopt;
+  if (!durable) return nullptr;
   const auto takes_events = [](const Behaviour::Entry& handler) {
     return handler.type->name.starts_with("Recorded<");
   };
@@ -69,10 +69,7 @@ Result<std::optional<IndexSet>> check_grain_factory(const System& system,
       std::ranges::any_of(example.behaviour->entries, takes_events))
     return invalid(
         "has a handler for goakt::Recorded, but its class does not derive from goakt::Projection");
-  Result<IndexSet> resolved = IndexSet::resolve(*durable->state, durable->indexes);
-  if (!resolved) return invalid(resolved.error().message());
-  GOAKT_CHECK(system.hooks.durability->admit(factory.kind, *durable, options));
-  return std::move(*resolved);
+  return system.hooks.durability->admit(factory.kind, *durable, options);
 }
 
 }  // namespace
@@ -89,7 +86,7 @@ Status Grains::add_kind(GrainFactory factory) {
   if (find_kind(factory.kind) != nullptr)
     return fail(ErrorCode::grain_kind_conflict,
                 "the kind of grain \"" + factory.kind + "\" is registered already");
-  GOAKT_TRY(std::optional<IndexSet> index_set, check_grain_factory(system_, factory));
+  GOAKT_TRY(std::shared_ptr<const IndexSet> index_set, check_grain_factory(system_, factory));
   SpawnOptions& options = factory.options.actor;
   SpawnOptions of_cells = options;
   of_cells.long_lived = factory.options.deactivate_after.count() == 0;

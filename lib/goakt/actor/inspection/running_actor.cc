@@ -12,7 +12,6 @@
 #include "goakt/actor/quarantine/crash_log.h"
 #include "goakt/actor/quarantine/quarantine_filter.h"
 #include "goakt/base/grain_id.h"
-#include "goakt/durable/activities/attempt.h"
 
 namespace goakt {
 
@@ -46,7 +45,7 @@ RunningActor running_actor() noexcept {
   }
   actor.name = cell->name();
   actor.kind = cell->kind->name;
-  actor.root = internal::blamed_for_attempt(*cell);
+  actor.root = cell->system->hooks.activities->blamed_grain(*cell);
   if (cell->has(internal::kSystemActor) || !actor.root.empty()) return actor;
   if (!cell->parent->has(internal::kSystemActor)) actor.parent = cell->parent->name();
   while (!cell->parent->has(internal::kSystemActor)) cell = cell->parent;

@@ -26,7 +26,7 @@ struct SpawnOptions;
 }  // namespace goakt
 
 // All that the core knows of its features (docs/design/034-the-core-and-its-features.md). A feature
-// implements these interfaces in its own folder, and actor/assembly installs it.
+// implements these interfaces in its own folder, and node/create_system.cc installs it.
 //
 // Invariants: A message to a plain local actor passes no hook; the comment of each interface names
 // the flag or pointer that leads to it. A function that takes a Cell is called by the thread that
@@ -34,6 +34,7 @@ struct SpawnOptions;
 namespace goakt::internal {
 
 class Gate;
+class IndexSet;
 struct Cell;
 struct DurableKind;
 struct GrainKind;
@@ -62,10 +63,6 @@ class Feature {
 
   // The shutdown hooks have ended, and timers no longer fire.
   virtual void on_stopped() {}
-
-  // Waits for threads of its own, at most until that time of the real clock. Called for
-  // Hooks::activities, the only feature whose threads run code of the application.
-  virtual Status stop_threads(TimePoint /*deadline*/) { return {}; }
 
   // The threads have ended. Call discard_unstopped() for cells that are not in the table of names.
   virtual void on_destroy() {}
@@ -203,11 +200,24 @@ class Transactions {
 
 class DurabilityHooks : public Feature {
  public:
-  // A durable class is being registered as the kind of grain `name`. Error: invalid_argument if it
-  // cannot run in this system, or with these options.
-  virtual Status admit(std::string_view name, const DurableKind& kind,
-                       const SpawnOptions& options) = 0;
+  // A durable class is being registered as the kind of grain `name`. Returns its indexes. Error:
+  // invalid_argument if it cannot run in this system, or with these options.
+  virtual Result<std::shared_ptr<const IndexSet>> admit(std::string_view name,
+                                                        const DurableKind& kind,
+                                                        const SpawnOptions& options) = 0;
+  // Error: invalid_argument if the kind cannot have a grain with that id.
+  virtual Status check_name(const DurableKind& kind, const GrainId& id) const = 0;
   virtual std::unique_ptr<Transactions> attach(Cell& cell, const DurableKind& kind) = 0;
+};
+
+// Activities run code of the application on behalf of a grain, but outside its turns.
+class ActivityHooks : public Feature {
+ public:
+  // If the actor runs an attempt, returns the grain that is blamed for a crash, and otherwise an
+  // empty text. Async-signal-safe.
+  virtual std::string_view blamed_grain(const Cell& cell) const noexcept = 0;
+  // Waits for the threads of blocking attempts, at most until that time of the real clock.
+  virtual Status stop_threads(TimePoint deadline) = 0;
 };
 
 // -- Actors on other nodes: handles whose cells have the flag kRemote
@@ -303,7 +313,7 @@ struct Hooks {
   std::unique_ptr<Feature> topics;
   std::unique_ptr<Feature> streams;
   std::unique_ptr<DurabilityHooks> durability;
-  std::unique_ptr<Feature> activities;
+  std::unique_ptr<ActivityHooks> activities;
   std::unique_ptr<Feature> backfills;
   std::unique_ptr<QuarantineHooks> quarantine;
   std::unique_ptr<FlowHooks> flows;  // for actors with CellExtension::flow

@@ -18,7 +18,7 @@ namespace goakt::internal {
 class System;
 
 // The kinds of activity of one actor system. None is ever removed. Thread-safe.
-class ActivityKinds final : public Feature {
+class ActivityKinds final : public ActivityHooks {
  public:
   static ActivityKinds& of(const System& system);
 
@@ -30,6 +30,7 @@ class ActivityKinds final : public Feature {
   ActivityKind* find(std::string_view name) const;
   std::vector<ActivityKind*> all() const;
 
+  std::string_view blamed_grain(const Cell& cell) const noexcept override;
   // Error: request_timeout, with the kinds whose blocking attempts have not returned.
   Status stop_threads(TimePoint deadline) override;
 

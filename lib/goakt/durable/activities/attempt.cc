@@ -11,6 +11,7 @@
 #include "goakt/base/assert.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/uuid.h"
+#include "goakt/durable/activities/activity_kinds.h"
 #include "goakt/durable/activities/error_marks.h"
 
 #include <chrono>
@@ -172,7 +173,7 @@ void Attempt::finish(AttemptEnd end, Result<storage::Value> outcome) {
   if (end != AttemptEnd::canceled) done_(std::move(outcome));
 }
 
-std::string_view blamed_for_attempt(const Cell& cell) noexcept {
+std::string_view ActivityKinds::blamed_grain(const Cell& cell) const noexcept {
   if (cell.kind->type != &typeid(AttemptActor) || cell.actor == nullptr) return {};
   return static_cast<const AttemptActor*>(cell.actor)->attempt->blamed();
 }

@@ -18,7 +18,6 @@
 namespace goakt::internal {
 
 class System;
-struct Cell;
 
 // One attempt of an activity. A coroutine runs as the only handler of a short-lived actor, so it
 // waits, is cancelled and is simulated like any other. A blocking function runs on a thread of its
@@ -70,9 +69,5 @@ class Attempt : public std::enable_shared_from_this<Attempt> {
   std::atomic<bool> has_ended_{false};
   std::stop_source stop_;
 };
-
-// Returns Attempt::blamed() if the actor runs an attempt, and else an empty text.
-// Async-signal-safe.
-std::string_view blamed_for_attempt(const Cell& cell) noexcept;
 
 }  // namespace goakt::internal

@@ -13,6 +13,7 @@
 #include "goakt/durable/activities/activity_row.h"
 #include "goakt/durable/activities/attempt.h"
 #include "goakt/durable/activities/error_marks.h"
+#include "goakt/durable/durable.h"
 #include "goakt/durable/storage/failed_attempt.h"
 
 #include <chrono>

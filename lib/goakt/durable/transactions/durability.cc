@@ -16,6 +16,7 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/base/handler_error.h"
 #include "goakt/base/limits.h"
+#include "goakt/durable/query/index_set.h"
 #include "goakt/durable/storage/message_body.h"
 #include "goakt/durable/storage/transaction_size.h"
 #include "goakt/durable/transactions/pending_request.h"

@@ -8,6 +8,7 @@
 #include "goakt/base/grain_id.h"
 #include "goakt/base/text.h"
 #include "goakt/durable/projections/projection.h"
+#include "goakt/durable/query/index_set.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/durability.h"
 #include "goakt/durable/transactions/isolated_retries.h"
@@ -87,12 +88,15 @@ void DurableGrains::on_stopped() {
   if (client_) client_->close();
 }
 
-Status DurableGrains::admit(std::string_view name, const DurableKind& kind,
-                            const SpawnOptions& options) {
-  const auto invalid = [&](const char* why) {
+Result<std::shared_ptr<const IndexSet>> DurableGrains::admit(std::string_view name,
+                                                             const DurableKind& kind,
+                                                             const SpawnOptions& options) {
+  const auto invalid = [&](const std::string& why) {
     return fail(ErrorCode::invalid_argument,
                 "the kind of grain \"" + std::string(name) + "\" " + why);
   };
+  Result<IndexSet> resolved = IndexSet::resolve(*kind.state, kind.indexes);
+  if (!resolved) return invalid(resolved.error().message());
   if (!equal_ignoring_case(kind.name, name))
     return invalid("must be the `kind` of its durable class");
   if (equal_ignoring_case(name, kOutboxKind)) return invalid("is reserved");
@@ -109,7 +113,13 @@ Status DurableGrains::admit(std::string_view name, const DurableKind& kind,
   // that the program can register its other kinds first. A cluster member starts it after its join.
   if (!system_.ports.grains)
     system_.timers.after(storage::Client::kPollInterval, [this] { client_->start_polling(); });
-  return {};
+  return std::make_shared<const IndexSet>(*std::move(resolved));
+}
+
+Status DurableGrains::check_name(const DurableKind& kind, const GrainId& id) const {
+  if (kind.followed_types == nullptr || id.name() == kProjectionName) return {};
+  return fail(ErrorCode::invalid_argument, "the kind is a projection, whose only grain is " +
+                                               GrainId(id.kind(), kProjectionName).to_string());
 }
 
 std::unique_ptr<Transactions> DurableGrains::attach(Cell& cell, const DurableKind& kind) {

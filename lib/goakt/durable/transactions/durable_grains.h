@@ -41,8 +41,9 @@ class DurableGrains final : public DurabilityHooks {
 
   void on_start() override;
   void on_stopped() override;
-  Status admit(std::string_view name, const DurableKind& kind,
-               const SpawnOptions& options) override;
+  Result<std::shared_ptr<const IndexSet>> admit(std::string_view name, const DurableKind& kind,
+                                                const SpawnOptions& options) override;
+  Status check_name(const DurableKind& kind, const GrainId& id) const override;
   std::unique_ptr<Transactions> attach(Cell& cell, const DurableKind& kind) override;
 
  private:
