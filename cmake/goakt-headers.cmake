@@ -32,7 +32,7 @@ set(plugin_api goakt/goakt.h goakt/activities.h goakt/streams.h goakt/data.h goa
                goakt/remote/reliable/outbox.h)
 # Tests of actors and programs with a node of their own also include these.
 set(embedding_api goakt/run_node.h goakt/testkit/testkit.h
-                  goakt/testkit/cluster/test_cluster.h goakt/durable/storage/memory.h
+                  goakt/testkit/cluster/test_cluster.h goakt/testkit/memory_engine.h
                   goakt/durable/storage/sqlite/sqlite.h goakt/durable/storage/postgres/postgres.h)
 # Programs that call a cluster from outside include this one.
 set(client_api goakt/remote/client/client.h)

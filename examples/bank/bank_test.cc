@@ -2,7 +2,7 @@
 #include "branch.h"
 #include "crasher.h"
 
-#include <goakt/durable/storage/memory.h>
+#include <goakt/testkit/memory_engine.h>
 #include <goakt/testkit/testkit.h>
 
 #include <doctest/doctest.h>

@@ -3,9 +3,9 @@
 #include "goakt/config/data_directory.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/durable/storage/engine.h"
-#include "goakt/durable/storage/memory.h"
 #include "goakt/durable/storage/postgres/postgres.h"
 #include "goakt/durable/storage/sqlite/sqlite.h"
+#include "goakt/testkit/memory_engine.h"
 
 #include <algorithm>
 #include <filesystem>

@@ -7,9 +7,9 @@
 #include "goakt/base/async/completion.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/random.h"
-#include "goakt/durable/storage/memory.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/testkit/internal/text.h"
+#include "goakt/testkit/memory_engine.h"
 #include "goakt/testkit/test_run.h"
 
 #include <algorithm>

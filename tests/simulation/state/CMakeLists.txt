@@ -38,7 +38,7 @@ goakt_planted_fault(repeated-save-reported-as-conflict ${batcher}
 goakt_planted_fault(batch-not-sorted ${batcher}
   "std::ranges::stable_sort(taken, {}, id_of)" "taken.end()")
 
-set(memory durable/storage/memory.cc)
+set(memory testkit/memory_engine.cc)
 goakt_planted_fault(late-save-applied ${memory}
   "actor->version == request->version - 1" "actor->version != request->version")
 goakt_planted_fault(new-row-has-old-token ${memory}
@@ -66,7 +66,7 @@ goakt_planted_fault(partial-result ${memory}
 goakt_planted_fault(stale-row-not-listed ${memory}
   "!query.selects(actor.indexed.stamp)" "actor.indexed.stamp.empty()")
 
-set(messages durable/storage/memory_messages.cc)
+set(messages testkit/internal/memory_messages.cc)
 goakt_planted_fault(reminder-fetched-early ${messages}
   "it->due > now" "false")
 goakt_planted_fault(messages-not-polled ${messages}

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/durable/storage/engine.h"
-#include "goakt/durable/storage/memory.h"
+#include "goakt/testkit/memory_engine.h"
 #include "tests/simulation/machine_clock.h"
 #include "tests/simulation/state/ledger.h"
 #include "tests/simulation/state/projection.h"

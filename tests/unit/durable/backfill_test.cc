@@ -1,6 +1,6 @@
 #include "goakt/durable/query/backfill_host.h"
 #include "goakt/durable/storage/engine.h"
-#include "goakt/durable/storage/memory.h"
+#include "goakt/testkit/memory_engine.h"
 #include "tests/unit/durable/queried.h"
 #include "tests/unit/durable/stores.h"
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/durable/storage/feed.h"
-#include "goakt/durable/storage/memory.h"
+#include "goakt/testkit/memory_engine.h"
 #include "tests/unit/durable/stores.h"
 
 #include <doctest/doctest.h>

@@ -3,9 +3,9 @@
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/durable/durable.h"
 #include "goakt/durable/storage/engine.h"
-#include "goakt/durable/storage/memory.h"
 #include "goakt/durable/storage/pool.h"
 #include "goakt/durable/transactions/state_access.h"
+#include "goakt/testkit/memory_engine.h"
 #include "goakt/testkit/testkit.h"
 
 #include <doctest/doctest.h>

@@ -2,10 +2,10 @@
 
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/held_message.h"
-#include "goakt/durable/storage/memory.h"
 #include "goakt/durable/storage/pool.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
+#include "goakt/testkit/memory_engine.h"
 #include "goakt/testkit/testkit.h"
 #include "tests/unit/durable/durable_fixture.h"
 #include "tests/unit/durable/stores.h"

@@ -1,7 +1,7 @@
 #include "goakt/testkit/cluster/servers.h"
 
 #include "goakt/cluster/store/io/etcd_store.h"
-#include "goakt/durable/storage/memory.h"
+#include "goakt/testkit/memory_engine.h"
 
 #include <chrono>
 #include <optional>

@@ -1,9 +1,9 @@
-#include "goakt/durable/storage/memory.h"
+#include "goakt/testkit/memory_engine.h"
 
 #include "goakt/base/checked_time.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
-#include "goakt/durable/storage/memory_messages.h"
+#include "goakt/testkit/internal/memory_messages.h"
 
 #include <algorithm>
 #include <deque>

@@ -1,4 +1,4 @@
-#include "goakt/durable/storage/memory_messages.h"
+#include "goakt/testkit/internal/memory_messages.h"
 
 #include "goakt/base/checked_time.h"
 
