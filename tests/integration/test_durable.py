@@ -269,7 +269,7 @@ def test_reminders_of_a_kind_that_only_one_member_has_are_left_to_that_member(fo
 
 
 def test_a_cluster_refuses_a_database_for_each_member(folder):
-    for words in ([], ["config", "check"], ["--state.engine=memory"]):
+    for words in ([], ["config", "check"], ["--state.engine=sqlite"]):
         result = run_goaktd(PLUGIN, "--cluster", f"--data.dir={folder}/data", *words)
         assert result.returncode == 78, result.stderr
         assert "must share the database" in result.stderr and "state.sqlite.path" in result.stderr

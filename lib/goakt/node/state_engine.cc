@@ -5,7 +5,6 @@
 #include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/postgres/postgres.h"
 #include "goakt/durable/storage/sqlite/sqlite.h"
-#include "goakt/testkit/memory_engine.h"
 
 #include <algorithm>
 #include <filesystem>
@@ -43,15 +42,13 @@ bool needs_state_engine(const config::Settings& settings, const Kinds& kinds) {
 
 Status check_state_engine(const config::Settings& settings, const Kinds& kinds) {
   const std::string& engine = settings.get(config::kStateEngine);
-  const bool is_private =
-      engine == "memory" || (engine == "sqlite" && settings.get(config::kStateSqlitePath).empty());
+  const bool is_private = engine == "sqlite" && settings.get(config::kStateSqlitePath).empty();
   if (!is_private || !settings.get(config::kClusterEnabled) || !needs_state_engine(settings, kinds))
     return {};
   return unexpected(
       Error(ErrorCode::invalid_argument,
-            std::string("state.engine: the members of a cluster must share the database of their "
-                        "durable grains, but each would have its own in ") +
-                (engine == "memory" ? "memory" : "data.dir"))
+            "state.engine: the members of a cluster must share the database of their "
+            "durable grains, but each would have its own in data.dir")
           .with_hint("set state.engine = \"postgres\" and state.postgres.url; members on one "
                      "machine can use SQLite with the same state.sqlite.path"));
 }
@@ -62,7 +59,6 @@ Result<std::shared_ptr<storage::Engine>> open_state_engine(
       .timeout = settings.get(config::kStateTimeout),
       .event_retention = settings.get(config::kStateEventRetention)};
   const std::string& engine = settings.get(config::kStateEngine);
-  if (engine == "memory") return storage::open_memory(nullptr, options);
   if (engine == "postgres")
     return storage::open_postgres(std::move(url), options,
                                   settings.get(config::kStatePostgresSchema));

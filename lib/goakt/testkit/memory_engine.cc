@@ -3,6 +3,7 @@
 #include "goakt/base/checked_time.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/random.h"
+#include "goakt/durable/storage/engine.h"
 #include "goakt/testkit/internal/memory_messages.h"
 
 #include <algorithm>

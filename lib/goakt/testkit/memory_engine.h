@@ -2,7 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
-#include "goakt/durable/storage/engine.h"
+#include "goakt/durable/storage/engine_options.h"
 
 #include <memory>
 

@@ -3,6 +3,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/base/result.h"
 #include "goakt/base/uuid.h"
+#include "goakt/durable/storage/engine_options.h"
 #include "goakt/durable/storage/event_cursor.h"
 #include "goakt/durable/storage/index.h"
 
@@ -15,9 +16,7 @@
 #include <string_view>
 #include <vector>
 
-// The interface of the databases that keep the state of durable grains. Applications only open an
-// engine, with open_postgres(), open_sqlite() or open_memory(). The rest of this header is the
-// contract between the runtime and an engine.
+// The contract between the runtime and the databases that keep the state of durable grains.
 //
 // An actor's id is KIND/NAME. Its row has a token, a version and its state. A load replaces the
 // token, and all other requests of the actor are conditional on it, so the database alone decides
@@ -386,16 +385,6 @@ inline bool is_rejection(const Error& error) {
   return !error.is(ErrorCode::state_unavailable) && !error.is(ErrorCode::state_outcome_unknown) &&
          !error.is(ErrorCode::request_timeout);
 }
-
-// What all engines can be configured with.
-struct EngineOptions {
-  // How long a call of a connection waits for the database.
-  Timespan timeout = std::chrono::seconds(5);
-  // Older events are removed. Zero keeps them for ever.
-  Timespan event_retention{};
-  // Bounds the time that the load of a busy actor takes.
-  std::size_t max_loaded_keys = 250'000;
-};
 
 // A database. All its connections refuse, with state_unavailable, a store with another id than the
 // first one that any of them has seen. Thread-safe.

@@ -57,7 +57,8 @@ struct Indexed {
 GOAKT_API std::string stamp_of(std::vector<std::string> fields);
 
 // Returns the first of the fields that the stamp lacks, or an empty string.
-std::string first_missing(std::string_view stamp, std::span<const std::string> fields);
+GOAKT_INTERNAL_API std::string first_missing(std::string_view stamp,
+                                             std::span<const std::string> fields);
 
 // A query with a range and an equality first walks through this many entries of the range, and then
 // through four times as many in each round. Before a round, it looks for an equality that has
@@ -102,9 +103,9 @@ struct IndexQuery {
   Duration timeout = std::chrono::seconds(2);
 
   // Returns the fields that it uses.
-  std::vector<std::string> fields() const;
+  GOAKT_INTERNAL_API std::vector<std::string> fields() const;
   // The rows that it returns are between these two positions, and at neither of them.
-  IndexPosition lower_bound() const;
+  GOAKT_INTERNAL_API IndexPosition lower_bound() const;
   IndexPosition upper_bound() const;  // see lower_bound()
 };
 
@@ -135,7 +136,7 @@ struct StaleQuery {
   bool is_exact = false;            // also selects the rows whose stamps have further fields
 
   // Returns true if it selects the rows with that stamp.
-  bool selects(std::string_view stamp) const;
+  GOAKT_INTERNAL_API bool selects(std::string_view stamp) const;
 };
 
 // The row of an actor whose entries have to be written.

@@ -1,6 +1,7 @@
 #include "goakt/durable/storage/postgres/postgres.h"
 
 #include "goakt/base/checked_time.h"
+#include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/postgres/internal/columns.h"
 #include "goakt/durable/storage/postgres/internal/store.h"
 

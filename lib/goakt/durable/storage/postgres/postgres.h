@@ -2,7 +2,7 @@
 
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/durable/storage/engine.h"
+#include "goakt/durable/storage/engine_options.h"
 
 #include <functional>
 #include <memory>

@@ -1,6 +1,7 @@
 #include "goakt/durable/storage/sqlite/sqlite.h"
 
 #include "goakt/base/checked_time.h"
+#include "goakt/durable/storage/engine.h"
 #include "goakt/durable/storage/sqlite/internal/database.h"
 #include "goakt/durable/storage/sqlite/internal/events.h"
 #include "goakt/durable/storage/sqlite/internal/files.h"

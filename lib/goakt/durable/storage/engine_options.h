@@ -1,0 +1,24 @@
+#pragma once
+
+#include "goakt/base/clock.h"
+
+#include <chrono>
+#include <cstddef>
+
+namespace goakt::storage {
+
+// A database that keeps the state of durable grains. An application opens one with open_postgres(),
+// open_sqlite() or open_memory(), and passes it to its actor system in SystemOptions::state.
+class Engine;
+
+// What all engines can be configured with.
+struct EngineOptions {
+  // How long a call of a connection waits for the database.
+  Timespan timeout = std::chrono::seconds(5);
+  // Older events are removed. Zero keeps them for ever.
+  Timespan event_retention{};
+  // Bounds the time that the load of a busy actor takes.
+  std::size_t max_loaded_keys = 250'000;
+};
+
+}  // namespace goakt::storage
