@@ -1,4 +1,5 @@
 #include <goakt/goakt.h>
+#include <goakt/remote/wire/fields.h>
 #include <goakt/run_node.h>
 
 #include <httplib.h>

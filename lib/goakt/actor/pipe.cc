@@ -7,6 +7,7 @@
 #include "goakt/actor/internal/supervision.h"
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/messages.h"
+#include "goakt/base/circuit_breaker.h"
 #include "goakt/base/thread_role.h"
 
 #include <atomic>

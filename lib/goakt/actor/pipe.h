@@ -4,7 +4,6 @@
 #include "goakt/actor/message/envelope.h"
 #include "goakt/actor/pid.h"
 #include "goakt/actor/ref.h"
-#include "goakt/base/circuit_breaker.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
@@ -19,6 +18,7 @@
 namespace goakt {
 
 class ActorSystem;
+class CircuitBreaker;  // goakt/base/circuit_breaker.h
 class ReceiveContext;
 
 // Limits of a piped task.

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/base/log.h"
-#include "goakt/cluster/discovery/provider.h"
+#include "goakt/base/result.h"
 #include "goakt/config/settings.h"
 
 #include <functional>
@@ -14,6 +14,15 @@ namespace goakt {
 namespace controlplane {
 class ControlPlane;
 }
+
+// The author of a provider includes <goakt/cluster/discovery/provider.h>, which describes these.
+namespace discovery {
+class Provider;
+struct Self;
+// Makes a provider from the settings.
+using Factory =
+    std::function<Result<std::unique_ptr<Provider>>(const Self&, const config::Settings&)>;
+}  // namespace discovery
 
 // The factories from which the settings of a node choose by name. The library has none of its own:
 // run_node() supplies them, and plugins can add discovery providers.

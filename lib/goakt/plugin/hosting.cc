@@ -4,6 +4,7 @@
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/text.h"
 #include "goakt/base/type_names.h"
+#include "goakt/durable/activities/activity_factory.h"
 
 #include <algorithm>
 #include <utility>
@@ -28,8 +29,8 @@ void register_types(ActorSystem& system, const Kinds& kinds) {
 }
 
 Status register_grains(ActorSystem& system, const Kinds& kinds) {
-  for (const internal::ActivityFactory& factory : kinds.activities())
-    GOAKT_CHECK(internal::register_activity_factory(system, factory));
+  for (const auto& factory : kinds.activities())
+    GOAKT_CHECK(internal::register_activity_factory(system, *factory));
   for (const Kind* kind : kinds.all()) {
     if (Status exists = check_dispatcher(system, kind->defaults.dispatcher); !exists)
       return unexpected(

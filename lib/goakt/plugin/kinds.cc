@@ -3,6 +3,8 @@
 #include "goakt/actor/ports/make_dependency.h"
 #include "goakt/base/text.h"
 #include "goakt/base/type_names.h"
+#include "goakt/cluster/discovery/provider.h"
+#include "goakt/durable/activities/activity_factory.h"
 #include "goakt/remote/wire/serializers.h"
 
 #include <algorithm>
@@ -95,7 +97,7 @@ Status Kinds::add_activity(internal::ActivityFactory factory) {
   if (std::ranges::count(activities_, factory.kind, &internal::ActivityFactory::kind) != 0)
     return fail(ErrorCode::invalid_argument,
                 "the kind of activity \"" + factory.kind + "\" is registered already");
-  activities_.push_back(std::move(factory));
+  activities_.push_back(std::make_shared<const internal::ActivityFactory>(std::move(factory)));
   return {};
 }
 

@@ -7,7 +7,6 @@
 #include "goakt/base/metrics/metrics.h"
 #include "goakt/base/result.h"
 #include "goakt/config/settings.h"
-#include "goakt/durable/activities/activity_factory.h"
 #include "goakt/plugin/adapters.h"
 #include "goakt/remote/wire/payload_type.h"
 
@@ -22,6 +21,13 @@
 #include <vector>
 
 namespace goakt {
+
+// These are defined by <goakt/activities.h>.
+namespace internal {
+struct ActivityFactory;
+template <class A, class... Args>
+ActivityFactory activity_factory_of(const ActivityOptions& options, const Args&... args);
+}  // namespace internal
 
 namespace wire {
 class Serializers;
@@ -112,7 +118,9 @@ class GOAKT_API Kinds {
   [[nodiscard]] Status add_activity(internal::ActivityFactory factory);
 
   // Returns the kinds of activity in the order of their registration.
-  const std::vector<internal::ActivityFactory>& activities() const { return activities_; }
+  const std::vector<std::shared_ptr<const internal::ActivityFactory>>& activities() const {
+    return activities_;
+  }
 
   // Registers a type that is not a protobuf message. Error: invalid_argument if its name is empty,
   // or if the name or the type is already registered.
@@ -151,7 +159,7 @@ class GOAKT_API Kinds {
   std::map<std::string, Kind, std::less<>> by_name_;
   std::map<std::string, DependencyType, std::less<>> dependencies_;
   std::shared_ptr<const wire::Serializers> serializers_;
-  std::vector<internal::ActivityFactory> activities_;
+  std::vector<std::shared_ptr<const internal::ActivityFactory>> activities_;
   config::KeyTable keys_;
   std::vector<SettingsSection> sections_;
   std::vector<goakt::metrics::Metric> metrics_;

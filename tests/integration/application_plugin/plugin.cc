@@ -1,6 +1,7 @@
 // An application that uses all that a node offers to plugins. It writes what happens to the file
 // `journal`, and misbehaves as the setting app.fault says.
 #include "goakt/goakt.h"
+#include "goakt/remote/wire/fields.h"
 
 #include <google/protobuf/wrappers.pb.h>
 

@@ -2,6 +2,7 @@
 
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/logging/log_format.h"
+#include "goakt/remote/wire/fields.h"
 #include "tests/simulation/nodes/situations.h"
 
 #include <algorithm>

@@ -1,5 +1,6 @@
 #include "goakt/actor/pipe.h"
 
+#include "goakt/base/circuit_breaker.h"
 #include "tests/unit/actor/seeded_system.h"
 
 #include <thread>

@@ -1,3 +1,4 @@
+#include "goakt/remote/wire/fields.h"
 #include "goakt/testkit/cluster/test_cluster.h"
 
 #include <doctest/doctest.h>

@@ -3,7 +3,7 @@
 #include "goakt/actor/message/envelope.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
-#include "goakt/remote/wire/fields.h"
+#include "goakt/remote/wire/value.h"
 
 #include <concepts>
 #include <cstdint>
@@ -43,7 +43,8 @@ struct PayloadType {
   // Gets any bytes that a peer has sent. Called on any thread.
   std::function<Result<Message>(std::string_view)> decode;
 
-  // For a struct that describes its fields (fields.h), or another type that is listed there.
+  // For a struct that describes its fields (fields.h), or another type that is listed there. The
+  // caller includes that header.
   template <class M>
   static PayloadType of(Format format, std::string_view name) {
     return {std::string(name), format, &message_type<M>(),

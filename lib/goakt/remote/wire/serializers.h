@@ -4,6 +4,7 @@
 #include "goakt/actor/message/type.h"
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
+#include "goakt/remote/wire/fields.h"
 #include "goakt/remote/wire/payload.h"
 #include "goakt/remote/wire/payload_type.h"
 #include "goakt/remote/wire/sentinel.h"

@@ -3,6 +3,7 @@
 // must compile. With `expect each:`, every `refused:` below must have a static assertion of its
 // own.
 
+#include "goakt/activities.h"
 #include "goakt/actor/system.h"
 #include "goakt/durable/durable.h"
 #include "goakt/plugin/plugin.h"

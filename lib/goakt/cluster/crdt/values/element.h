@@ -2,6 +2,7 @@
 
 #include "goakt/base/export.h"
 #include "goakt/base/result.h"
+#include "goakt/remote/wire/fields.h"
 #include "goakt/remote/wire/payload_type.h"
 
 #include <compare>
