@@ -23,7 +23,7 @@ def installed_headers():
 def public_headers():
     """Like installed_headers(), without those that the main page excludes."""
     section = (ROOT / MAIN_PAGE).read_text(encoding="utf-8").split("## What is not public API")[1]
-    headers = installed_headers()
+    headers = {name: path for name, path in installed_headers().items() if "/detail/" not in name}
     for name in re.findall(r"`(goakt/\S+\.h)`", section):
         if not headers.pop(name, None):
             sys.exit(f"{MAIN_PAGE}: {name} is not installed; remove it from the table")

@@ -23,7 +23,6 @@
 #include "goakt/actor/system_options.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/log.h"
-#include "goakt/base/logging/log_output.h"
 #include "goakt/base/metrics/metrics.h"
 #include "goakt/base/result.h"
 #include "goakt/durable/durable.h"

@@ -3,6 +3,7 @@
 import pytest
 
 import coroutines
+import headers
 import layers
 import limits
 import views
@@ -54,9 +55,9 @@ class TestCoroutines:
 
 
 class TestLayers:
-    TABLE = layers.Table("base:\nnet: base\nactor: base\ndiscovery: base\nremoting: actor/grains net\n"
-                         "node: //discovery/* remoting\n//discovery/*: discovery\n"
-                         "//discovery/mdns: discovery net\n.: node\n"
+    TABLE = layers.Table("base:\nnet: base\nactor: base\ncluster/discovery: base\nremote: actor/grains net\n"
+                         "node: //discovery/* remote\n//discovery/*: cluster/discovery\n"
+                         "//discovery/mdns: cluster/discovery net\n.: node\n"
                          "shared actor\nactor/grains: actor\nnet/tls: net\n")
     HEADERS = {"lib/goakt/actor/grains/kind.h": '#include "goakt/actor/internal/cell.h"\n'}
 
@@ -93,6 +94,12 @@ class TestLayers:
                 ("lib/goakt/remote/server.cc", "discovery/etcd/etcd.h")):
             assert self.problems(path, header), f"{path} -> {header}"
 
+    def test_keeps_the_cores_of_the_product_from_io(self):
+        table = layers.Table(layers.read(layers.TABLE))
+        for core in ("cluster/gossip", "cluster/names", "cluster/dmap/internal", "durable/storage"):
+            for header in ("net/loop.h", "actor/system.h", "cluster/names/io/routes.h"):
+                assert layers.check({f"lib/goakt/{core}/x.cc": f'#include "goakt/{header}"'}, table)
+
     def test_limits_the_modules_of_a_folder(self):
         paths = [f"lib/a/{number}{suffix}" for number in range(layers.MAX_MODULES) for suffix in (".h", ".cc")]
         assert layers.check_sizes([*paths, "lib/a/b/more.h"], self.TABLE) == []
@@ -102,6 +109,19 @@ class TestLayers:
     def test_refuses_a_table_with_a_cycle(self):
         with pytest.raises(SystemExit, match="a cycle"):
             layers.Table("a: b\nb: c\nc: a\n")
+
+
+class TestHeaders:
+    GROUPS = {"plugins": ["a.h"], "programs": ["b.h"]}
+    FILES = {"a.h": "GOAKT_API void a();", "b.h": '#include "goakt/a.h"', "c.h": "GOAKT_INTERNAL_API void c();"}
+
+    def test_accepts_a_complete_list(self):
+        assert headers.check(self.FILES, self.GROUPS) == []
+
+    def test_refuses_an_unlisted_include_and_the_wrong_macro(self):
+        for name, text in (("b.h", '#include "goakt/c.h"'), ("a.h", '#include "goakt/b.h"'),
+                           ("a.h", "GOAKT_INTERNAL_API void a();"), ("c.h", "GOAKT_API void c();")):
+            assert len(headers.check({**self.FILES, name: text}, self.GROUPS)) == 1, f"{name}: {text}"
 
 
 class TestLimits:

@@ -6,9 +6,9 @@ co_await. Return a std::string, or a `const std::string&`, which `auto` copies.
 """
 
 import re
-import subprocess
 
-from files import ROOT, finish, read
+from files import finish, read
+from headers import FOLDER, read_groups
 
 ALLOWED = {
     # The storage is static.
@@ -43,10 +43,10 @@ def functions_returning_views(text):
 
 
 def main():
-    headers = subprocess.check_output(["cmake", "-P", "cmake/goakt-headers.cmake"], cwd=ROOT, text=True).split()[::2]
+    headers = [FOLDER + name for group in read_groups().values() for name in group]
     finish([f"{header}: {name}() returns a view, which dangles if a lambda or a coroutine keeps it; return an owning value"
             for header in headers for name in functions_returning_views(read(header))
-            if name not in ALLOWED.get(header.removeprefix("lib/goakt/"), ())])
+            if name not in ALLOWED.get(header.removeprefix(FOLDER), ())])
 
 
 if __name__ == "__main__":

@@ -44,7 +44,7 @@ def test_recommended_headers_are_installed(installed):
         if page.startswith(INTERNALS):
             text = " ".join(re.findall(r"#include <.*>", text))
         problems += [f"{page}: {name}" for name in not_installed(text, installed)]
-    assert not problems, "add these headers to cmake/goakt-headers.cmake, or recommend others"
+    assert not problems, "add these headers to cmake/public-headers.txt, or recommend others"
 
 
 def test_each_way_to_name_a_header_is_checked(installed):

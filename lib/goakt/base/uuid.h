@@ -29,10 +29,10 @@ class Uuid {
   static Uuid random() noexcept { return random(Rng::local()); }
 
   // Parses the text form, 36 characters in either case, of any version.
-  GOAKT_API static std::optional<Uuid> parse(std::string_view text) noexcept;
+  GOAKT_INTERNAL_API static std::optional<Uuid> parse(std::string_view text) noexcept;
 
   // Returns for example "9f3c1f0e-7a51-4a8e-9c1d-2b9f4f6f0c11", or "" for "none".
-  GOAKT_API std::string to_string() const;
+  GOAKT_INTERNAL_API std::string to_string() const;
 
   // Returns true if all bits are zero.
   constexpr bool is_none() const noexcept { return (high_ | low_) == 0; }
@@ -52,7 +52,7 @@ class Uuid {
 
 // Returns a ULID: 26 characters for 48 bits of time in milliseconds and 80 random bits. ULIDs sort
 // by time. Used for requests, idempotency keys and operations. Not for secrets.
-GOAKT_API std::string make_ulid(std::chrono::system_clock::time_point now, Rng& rng);
+GOAKT_INTERNAL_API std::string make_ulid(std::chrono::system_clock::time_point now, Rng& rng);
 
 // The same with the current time and the generator of this thread.
 inline std::string make_ulid() {

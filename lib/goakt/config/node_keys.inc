@@ -393,8 +393,8 @@ GOAKT_KEY(kNatsTlsKey, "nats.tls.key", text, .reload = true, .cluster_only = tru
 // [state]
 GOAKT_KEY(kStateEngine, "state.engine", text, .default_value = "sqlite",
           .choices = "sqlite|postgres",
-          .doc = "database of the durable grains; if "
-                 "this is not set, a node without durable kinds opens no database")
+          .doc = "database of the durable grains; if this is not set, a node without durable "
+                 "kinds opens no database")
 GOAKT_KEY(kStateSqlitePath, "state.sqlite.path", text,
           .doc = "SQLite file, which all members of a cluster must share; empty: state.db in "
                  "data.dir (not allowed in a cluster)")

@@ -116,8 +116,9 @@ class GOAKT_API Plugin {
     (static_cast<void>(message_type<M>()), ...);
   }
 
-  // Lets a struct that describes its fields (remote/wire/fields.h) be sent to other nodes, as CBOR
-  // or JSON. All nodes must use the same name and format; for a Go node, the name is PACKAGE.TYPE.
+  // Lets a struct that describes its fields (include <goakt/remote/wire/fields.h>) be sent to other
+  // nodes, as CBOR or JSON. All nodes must use the same name and format; for a Go node, the name is
+  // PACKAGE.TYPE.
   template <class M>
   void message(std::string_view name, wire::Format format = wire::Format::cbor) {
     check(kinds_.add_message(wire::PayloadType::of<M>(format, name)));

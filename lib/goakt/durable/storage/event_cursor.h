@@ -13,7 +13,7 @@ namespace goakt::storage {
 
 // The position of a reader in the events of durable grains. Applications get only its text. The
 // default cursor is before the first event ever recorded. Value type.
-struct GOAKT_API EventCursor {
+struct GOAKT_INTERNAL_API EventCursor {
   // The position of that event in the feed or, in the history of one grain, its number.
   std::int64_t position = 0;
   // Identifies the event, so that a reader detects when a restore of the database has given its

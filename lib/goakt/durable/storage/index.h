@@ -54,7 +54,7 @@ struct Indexed {
 };
 
 // Returns the fields in ascending order, separated by spaces.
-GOAKT_API std::string stamp_of(std::vector<std::string> fields);
+GOAKT_INTERNAL_API std::string stamp_of(std::vector<std::string> fields);
 
 // Returns the first of the fields that the stamp lacks, or an empty string.
 GOAKT_INTERNAL_API std::string first_missing(std::string_view stamp,

@@ -3,8 +3,8 @@
 // must compile. With `expect each:`, every `refused:` below must have a static assertion of its
 // own.
 
-#include "goakt/activities.h"
 #include "goakt/actor/system.h"
+#include "goakt/durable/activities/activity_factory.h"
 #include "goakt/durable/durable.h"
 #include "goakt/plugin/plugin.h"
 #include "goakt/stream/stream.h"
