@@ -110,7 +110,7 @@ void Attempt::spawn_actor() {
   const std::string name = "GoAktActivity-" + Uuid::random().to_string();
   // It fails only if the system stops. The grain then hands the activity back.
   static_cast<void>(internal::spawn_actor(
-      system_, {system_.user, name, std::move(factory), std::move(options), kInternal}));
+      system_, {system_.user, name, std::move(spec), std::move(options), kInternal}));
 }
 
 void Attempt::cancel() {
