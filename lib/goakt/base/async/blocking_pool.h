@@ -19,7 +19,7 @@ namespace goakt {
 //
 // Tasks wait in order while all threads are busy, and also while the operating system refuses
 // another thread; the pool then keeps trying. The caller must bound the queue. Thread-safe.
-class GOAKT_API BlockingPool {
+class GOAKT_INTERNAL_API BlockingPool {
  public:
   // `name` is that of the threads, such as "goakt-state".
   BlockingPool(std::string name, std::size_t max_threads, ThreadRole role = ThreadRole::application,

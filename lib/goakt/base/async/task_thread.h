@@ -19,7 +19,7 @@ class TaskQueue;
 // A thread for work that happens at certain times: the tasks of an executor, which several strands
 // can share, or a periodic step. If the operating system refuses the thread, the work waits for it.
 // Declare it after the members that the work uses, so that it stops first. Thread-safe.
-class GOAKT_API TaskThread {
+class GOAKT_INTERNAL_API TaskThread {
  public:
   // Does one round of periodic work, and returns the pause before the next.
   using Step = std::function<Duration()>;

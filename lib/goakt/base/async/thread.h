@@ -20,8 +20,8 @@ inline constexpr std::chrono::milliseconds kThreadRetryDelay{100};
 //
 // That can happen at any time, because other processes count against the same limits. Code that
 // cannot handle the error uses a BlockingPool or a TaskThread, whose tasks wait instead.
-GOAKT_API Result<std::thread> start_thread(std::string_view name, ThreadRole role,
-                                           std::function<void()> body);
+GOAKT_INTERNAL_API Result<std::thread> start_thread(std::string_view name, ThreadRole role,
+                                                    std::function<void()> body);
 
 // Calls `retry` after kThreadRetryDelay, on a thread that was started before all others for this
 // purpose. The function must not block. If not even that thread has started, the caller is a thread
