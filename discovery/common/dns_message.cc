@@ -1,6 +1,6 @@
 #include "discovery/common/dns_message.h"
 
-#include "goakt/base/big_endian.h"
+#include "goakt/base/formats/big_endian.h"
 
 #include <algorithm>
 #include <arpa/inet.h>

@@ -46,7 +46,7 @@ RULES = [
     # Formats, backoff and caches
     Rule(r"#include <nlohmann/", "use Json, or wire::Value for payloads", ("base/formats/json.cc", "remote/wire/value_reader.cc")),
     Rule(r'"\\\\u(?:00|[{%"])', "use append_json_string of base/formats/json_string.h", ("base/formats/json_string.cc",)),
-    Rule(r"__builtin_bswap|\bshift -= 8\b|\b(\w+) = \1 << 8 \|", "use base/big_endian.h", ("base/big_endian.h",)),
+    Rule(r"__builtin_bswap|\bshift -= 8\b|\b(\w+) = \1 << 8 \|", "use base/formats/big_endian.h", ("base/formats/big_endian.h",)),
     Rule(r"0123456789\+/|'\+', '-'\)|EVP_(?:En|De)codeBlock", "use the base64 functions of base/text.h", ("base/text.cc",)),
     Rule(r"(?i)0xedb88320", "use the CRC-32 of zlib"),
     Rule(r"map<std::string(?:_view)?, [\w:<> ]+::iterator\b", "use LruCache of base/lru_cache.h"),

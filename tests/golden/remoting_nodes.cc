@@ -3,7 +3,7 @@
 #include "goakt/actor/extension.h"
 #include "goakt/actor/held_message.h"
 #include "goakt/actor/ports/remote.h"
-#include "goakt/base/type_names.h"
+#include "goakt/base/formats/type_names.h"
 #include "goakt/cluster/topics/remote_topics.h"
 #include "goakt/net/connect.h"
 #include "goakt/remote/wire/frame.h"

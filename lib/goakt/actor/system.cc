@@ -11,9 +11,9 @@
 #include "goakt/actor/lookup.h"
 #include "goakt/actor/messages.h"
 #include "goakt/base/errors.h"
+#include "goakt/base/formats/type_names.h"
 #include "goakt/base/names.h"
 #include "goakt/base/resources.h"
-#include "goakt/base/type_names.h"
 #include "goakt/base/uuid.h"
 
 #include <algorithm>

@@ -2,8 +2,8 @@
 
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/ports/remote.h"
+#include "goakt/base/formats/type_names.h"
 #include "goakt/base/text.h"
-#include "goakt/base/type_names.h"
 #include "goakt/durable/activities/activity_factory.h"
 
 #include <algorithm>

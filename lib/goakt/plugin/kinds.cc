@@ -1,8 +1,8 @@
 #include "goakt/plugin/kinds.h"
 
 #include "goakt/actor/ports/make_dependency.h"
+#include "goakt/base/formats/type_names.h"
 #include "goakt/base/text.h"
-#include "goakt/base/type_names.h"
 #include "goakt/cluster/discovery/provider.h"
 #include "goakt/durable/activities/activity_factory.h"
 #include "goakt/remote/wire/serializers.h"

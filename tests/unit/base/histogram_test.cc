@@ -1,4 +1,4 @@
-#include "goakt/base/histogram.h"
+#include "goakt/base/metrics/histogram.h"
 
 #include "goakt/base/random.h"
 

@@ -1,6 +1,6 @@
 #include "goakt/base/names.h"
 
-#include "goakt/base/type_names.h"
+#include "goakt/base/formats/type_names.h"
 
 #include <doctest/doctest.h>
 

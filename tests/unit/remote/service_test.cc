@@ -3,7 +3,7 @@
 #include "goakt/actor/messages.h"
 #include "goakt/actor/ports/directory.h"
 #include "goakt/actor/ports/remote.h"
-#include "goakt/base/type_names.h"
+#include "goakt/base/formats/type_names.h"
 #include "goakt/remote/placement_handler.h"
 #include "goakt/remote/wire/batch.h"
 #include "goakt/remote/wire/serializers.h"

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/actor/ports/remote.h"
-#include "goakt/base/big_endian.h"
+#include "goakt/base/formats/big_endian.h"
 #include "goakt/net/loop.h"
 #include "goakt/net/reactor.h"
 #include "goakt/remote/peer_client.h"

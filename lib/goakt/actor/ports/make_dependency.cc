@@ -2,7 +2,7 @@
 
 #include "goakt/actor/internal/system.h"
 #include "goakt/actor/system.h"
-#include "goakt/base/type_names.h"
+#include "goakt/base/formats/type_names.h"
 
 namespace goakt {
 

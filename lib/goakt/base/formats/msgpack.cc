@@ -1,6 +1,6 @@
 #include "goakt/base/formats/msgpack.h"
 
-#include "goakt/base/big_endian.h"
+#include "goakt/base/formats/big_endian.h"
 
 #include <array>
 #include <limits>

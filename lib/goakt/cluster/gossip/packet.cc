@@ -1,6 +1,6 @@
 #include "goakt/cluster/gossip/packet.h"
 
-#include "goakt/base/big_endian.h"
+#include "goakt/base/formats/big_endian.h"
 #include "goakt/cluster/gossip/lzw.h"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #include "goakt/cluster/gossip/tcp_frame.h"
 
-#include "goakt/base/big_endian.h"
+#include "goakt/base/formats/big_endian.h"
 
 #include <openssl/evp.h>
 

@@ -2,7 +2,7 @@
 
 #include "goakt/base/assert.h"
 #include "goakt/base/errors.h"
-#include "goakt/base/type_names.h"
+#include "goakt/base/formats/type_names.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/cluster/timing.h"
 

@@ -1,6 +1,6 @@
 #include "goakt/cluster/placement/host.h"
 
-#include "goakt/base/type_names.h"
+#include "goakt/base/formats/type_names.h"
 #include "goakt/cluster/members/node_meta.h"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #include "goakt/cluster/placement/move_plan.h"
 
-#include "goakt/base/type_names.h"
+#include "goakt/base/formats/type_names.h"
 
 #include <algorithm>
 #include <map>

@@ -1,6 +1,6 @@
 #include "goakt/cluster/placement/placement_rules.h"
 
-#include "goakt/base/type_names.h"
+#include "goakt/base/formats/type_names.h"
 
 #include <algorithm>
 #include <array>

@@ -1,7 +1,7 @@
 #include "goakt/cluster/placement/singleton.h"
 
 #include "goakt/base/errors.h"
-#include "goakt/base/type_names.h"
+#include "goakt/base/formats/type_names.h"
 
 #include <algorithm>
 #include <iterator>

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/base/export.h"
-#include "goakt/base/histogram.h"
+#include "goakt/base/metrics/histogram.h"
 
 #include <array>
 #include <cstdint>

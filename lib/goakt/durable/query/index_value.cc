@@ -1,6 +1,6 @@
 #include "goakt/durable/query/index_value.h"
 
-#include "goakt/base/big_endian.h"
+#include "goakt/base/formats/big_endian.h"
 #include "goakt/base/formats/timestamp.h"
 #include "goakt/base/text.h"
 #include "goakt/durable/storage/index.h"

@@ -1,6 +1,6 @@
 #include "goakt/node/telemetry/otlp.h"
 
-#include "goakt/base/big_endian.h"
+#include "goakt/base/formats/big_endian.h"
 #include "goakt/base/metrics/valid_text.h"
 
 #include <cstdint>

@@ -1,6 +1,6 @@
 #include "goakt/remote/duplex/frame.h"
 
-#include "goakt/base/big_endian.h"
+#include "goakt/base/formats/big_endian.h"
 #include "goakt/remote/duplex/internal/cursor.h"
 
 #include <internal/network.pb.h>

@@ -1,6 +1,6 @@
 #include "goakt/remote/wire/batch.h"
 
-#include "goakt/base/big_endian.h"
+#include "goakt/base/formats/big_endian.h"
 #include "goakt/remote/wire/durations.h"
 #include "goakt/remote/wire/internal/protobuf_fields.h"
 #include "goakt/remote/wire/internal/utf8.h"

@@ -1,6 +1,6 @@
 #include "goakt/remote/wire/frame.h"
 
-#include "goakt/base/big_endian.h"
+#include "goakt/base/formats/big_endian.h"
 
 #include <google/protobuf/message_lite.h>
 

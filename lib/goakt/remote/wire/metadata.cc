@@ -1,7 +1,7 @@
 #include "goakt/remote/wire/metadata.h"
 
 #include "goakt/actor/message/context.h"
-#include "goakt/base/big_endian.h"
+#include "goakt/base/formats/big_endian.h"
 #include "goakt/base/text.h"
 
 #include <algorithm>

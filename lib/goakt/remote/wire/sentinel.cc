@@ -1,6 +1,6 @@
 #include "goakt/remote/wire/sentinel.h"
 
-#include "goakt/base/big_endian.h"
+#include "goakt/base/formats/big_endian.h"
 #include "goakt/remote/wire/internal/delivery_envelope.h"
 #include "goakt/remote/wire/internal/protobuf_message.h"
 

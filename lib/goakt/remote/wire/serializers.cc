@@ -1,7 +1,7 @@
 #include "goakt/remote/wire/serializers.h"
 
 #include "goakt/base/errors.h"
-#include "goakt/base/type_names.h"
+#include "goakt/base/formats/type_names.h"
 #include "goakt/remote/wire/internal/protobuf_message.h"
 #include "goakt/remote/wire/stream_messages.h"
 

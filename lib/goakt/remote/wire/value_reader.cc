@@ -1,4 +1,4 @@
-#include "goakt/base/big_endian.h"
+#include "goakt/base/formats/big_endian.h"
 #include "goakt/remote/wire/value.h"
 
 #include <nlohmann/json.hpp>

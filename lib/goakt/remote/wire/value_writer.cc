@@ -1,5 +1,5 @@
-#include "goakt/base/big_endian.h"
 #include "goakt/base/checked_time.h"
+#include "goakt/base/formats/big_endian.h"
 #include "goakt/base/formats/json_string.h"
 #include "goakt/base/text.h"
 #include "goakt/remote/wire/value.h"

@@ -1,7 +1,7 @@
 #include "goakt/cluster/crdt/values/element.h"
 
 #include "goakt/actor/message/deterministic_bytes.h"
-#include "goakt/base/big_endian.h"
+#include "goakt/base/formats/big_endian.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/base/text.h"
 #include "goakt/remote/wire/payload.h"

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/base/big_endian.h"
+#include "goakt/base/formats/big_endian.h"
 #include "goakt/base/formats/msgpack.h"
 #include "goakt/base/result.h"
 

@@ -2,7 +2,7 @@
 
 #include "goakt/actor/quarantine/quarantine.h"
 #include "goakt/base/async/block_on.h"
-#include "goakt/base/type_names.h"
+#include "goakt/base/formats/type_names.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/store/actor_record.h"
 #include "goakt/cluster/store/keys.h"

@@ -1,7 +1,7 @@
 #include "goakt/cluster/store/io/map_store.h"
 
 #include "goakt/base/async/strand.h"
-#include "goakt/base/big_endian.h"
+#include "goakt/base/formats/big_endian.h"
 #include "goakt/cluster/dmap/entry.h"
 #include "goakt/cluster/dmap/hash.h"
 #include "goakt/cluster/dmap/io/map_service.h"

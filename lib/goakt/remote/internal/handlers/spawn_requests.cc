@@ -4,7 +4,7 @@
 #include "goakt/actor/quarantine/construction.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/errors.h"
-#include "goakt/base/type_names.h"
+#include "goakt/base/formats/type_names.h"
 #include "goakt/remote/internal/actor_spec.h"
 #include "goakt/remote/internal/handlers/spawn_redirect.h"
 #include "goakt/remote/internal/typed_handlers.h"

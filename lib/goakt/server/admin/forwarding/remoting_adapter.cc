@@ -2,9 +2,9 @@
 
 #include "goakt/base/errors.h"
 #include "goakt/base/formats/percent_encoding.h"
+#include "goakt/base/formats/type_names.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
-#include "goakt/base/type_names.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/spawner.h"
 #include "goakt/remote/actor_calls.h"

@@ -2,7 +2,7 @@
 
 #include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/metric.h"
-#include "goakt/base/type_names.h"
+#include "goakt/base/formats/type_names.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/lookup.h"
 #include "goakt/server/admin/resources/actor_json.h"

@@ -1,6 +1,6 @@
 #include "goakt/server/admin/resources/cursor.h"
 
-#include "goakt/base/big_endian.h"
+#include "goakt/base/formats/big_endian.h"
 #include "goakt/base/hash.h"
 #include "goakt/base/text.h"
 #include "goakt/node/operations/local_node.h"

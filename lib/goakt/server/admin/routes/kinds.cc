@@ -1,4 +1,4 @@
-#include "goakt/base/type_names.h"
+#include "goakt/base/formats/type_names.h"
 #include "goakt/durable/query/query_access.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/plugin/schema/message_types.h"

@@ -1,6 +1,6 @@
 #include "goakt/base/errors.h"
+#include "goakt/base/formats/type_names.h"
 #include "goakt/base/text.h"
-#include "goakt/base/type_names.h"
 #include "goakt/cluster/datacenter/datacenters.h"
 #include "goakt/cluster/datacenter/selection.h"
 #include "goakt/node/operations/local_node.h"

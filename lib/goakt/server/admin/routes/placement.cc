@@ -1,6 +1,6 @@
+#include "goakt/base/formats/type_names.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
-#include "goakt/base/type_names.h"
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/telemetry/event_log.h"

@@ -1,7 +1,7 @@
 #include "goakt/durable/storage/postgres/internal/values.h"
 
-#include "goakt/base/big_endian.h"
 #include "goakt/base/checked_time.h"
+#include "goakt/base/formats/big_endian.h"
 #include "goakt/base/text.h"
 
 #include <chrono>
