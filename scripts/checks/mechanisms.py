@@ -21,6 +21,19 @@ RULES = [
     # Threads and timers
 
     # Waiting
+    Rule(r"#include <future>|\bstd::(?:(?:shared_)?future|promise|packaged_task)\b",
+         "write a coroutine, or wait for a Completion of base/async/completion.h"),
+    Rule(r"\bstruct promise_type\b", "use Task in actors, and coro::Task elsewhere",
+         ("base/async/task.h", "server/api/loop_coroutine.h")),
+    Rule(r"\b(?:sleep_for|sleep_until|usleep|nanosleep)\(", "wait for a Completion, or use a PollLoop if there is no signal",
+         ("base/async/poll_loop.h",
+          # Clocks, and waits that make virtual time pass.
+          "base/clock.", "testkit/cluster/process.cc", "actor/internal/system.cc", "node/cluster_services.cc",
+          # The delay before a retry.
+          "actor/internal/shutdown.cc", "actor/internal/spawn.cc", "base/async/thread.cc",
+          "durable/storage/sqlite/internal/database.cc", "server/admin/client/admin_client.cc",
+          # A rate or a period of measurement that the user has asked for.
+          "server/admin/routes/top.cc", "cmd/goaktctl/commands/message.cc", "cmd/goaktctl/commands/metric.cc")),
 
     # HTTP clients
     Rule(r"<httplib\.h>", "use http::Client; only goaktctl uses cpp-httplib", ("server/admin/client/http_connection.cc",)),

@@ -1,6 +1,7 @@
 #include "command.h"
 #include "commands/condition.h"
 #include "exit_codes.h"
+#include "goakt/base/async/poll_loop.h"
 #include "goakt/base/backoff.h"
 #include "goakt/base/text.h"
 #include "output/terminal.h"
@@ -10,7 +11,6 @@
 
 #include <algorithm>
 #include <memory>
-#include <thread>
 
 namespace goaktctl {
 
@@ -196,14 +196,13 @@ class WaitLoop {
       return std::chrono::duration<double>(Clock::now() - begin).count();
     };
     constexpr goakt::Backoff kPause{milliseconds(20), milliseconds(500)};
-    unsigned polls = 0;
     auto last_message = begin;
     std::optional<Clock::time_point> met_since;
     StatusLine status(session_.shows_progress());
     // A node that does not respond must not consume the whole time.
     session_.client().set_timeout(
         std::min(session_.settings().duration("timeout"), milliseconds(5'000)));
-    for (;;) {
+    for (goakt::PollLoop poll(kPause);; poll.pause()) {
       const Snapshot snapshot = take_snapshot(session_, o_.target, path_, wants_readiness_);
       if (const auto exit = check_failure(snapshot)) return *exit;
       const Json* object = snapshot.object ? &*snapshot.object : nullptr;
@@ -234,7 +233,6 @@ class WaitLoop {
         if (!session_.shows_progress())
           session_.info("waiting for " + o_.target + ": " + describe(snapshot));
       }
-      std::this_thread::sleep_for(kPause.after(++polls));
     }
   }
 

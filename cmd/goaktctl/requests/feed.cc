@@ -1,6 +1,7 @@
 #include "requests/feed.h"
 
 #include "exit_codes.h"
+#include "goakt/base/async/poll_loop.h"
 #include "interrupt.h"
 #include "requests/event_cursors.h"
 #include "requests/nodes.h"
@@ -8,7 +9,6 @@
 #include "requests/stream.h"
 
 #include <chrono>
-#include <thread>
 #include <utility>
 
 namespace goaktctl {
@@ -45,10 +45,10 @@ int poll_feed(Session& session, const Feed& feed, const std::vector<std::string>
   }
   exit_with_reader();
   auto last_response = Clock::now();
-  for (;;) {
+  for (goakt::PollLoop poll(kInterval);;) {
     for (const Json& event : events) print_event(session, schema, event);
     if (!session.out().flush()) return Exit::broken_pipe;
-    std::this_thread::sleep_for(kInterval);
+    poll.pause();
     Query next = feed.query;
     next.add("after", cursors.text()).add("limit", kWholeList);
     const auto latest = try_nodes(session, std::move(next), nodes);

@@ -1,6 +1,7 @@
 #include "requests/operation.h"
 
 #include "exit_codes.h"
+#include "goakt/base/async/poll_loop.h"
 #include "goakt/base/backoff.h"
 #include "interrupt.h"
 #include "output/terminal.h"
@@ -9,7 +10,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <thread>
 
 namespace goaktctl {
 
@@ -136,11 +136,10 @@ std::optional<Json> poll_operation(Session& session, std::string_view id, Clock:
   Clock::time_point deadline = Clock::now() + kTakeoverTimeout;
   if (const auto limit = session.settings().duration("wait-timeout"); limit.count() > 0)
     deadline = std::min<Clock::time_point>(deadline, begin + limit);
-  for (;;) {
+  for (goakt::PollLoop poll(kTakeoverPollInterval, deadline - Clock::now());;) {
     auto response = session.client().get(session.with_node(item_target("/v1/operations", id)));
-    if (response || !is_owner_unreachable(response.error()) || Clock::now() >= deadline)
+    if (response || !is_owner_unreachable(response.error()) || !poll.pause())
       return session.document(std::move(response), exit);
-    std::this_thread::sleep_for(kTakeoverPollInterval);
   }
 }
 
@@ -153,7 +152,7 @@ int await_operation(Session& session, Json& operation) {
   const auto limit = session.settings().duration("wait-timeout");
   const auto begin = Clock::now();
   constexpr goakt::Backoff kPause{std::chrono::milliseconds(20), std::chrono::milliseconds(500)};
-  for (unsigned polls = 1; !is_finished(operation); ++polls) {
+  for (goakt::PollLoop poll(kPause); !is_finished(operation);) {
     if (limit.count() > 0 && Clock::now() - begin >= limit) {
       status.clear();
       set_exit_message({});
@@ -164,7 +163,7 @@ int await_operation(Session& session, Json& operation) {
                           "watch it with: " + watch_command);
     }
     status.show(progress_line(operation));
-    std::this_thread::sleep_for(kPause.after(polls));
+    poll.pause();
     int exit = Exit::ok;
     auto next = poll_operation(session, id, begin, exit);
     if (!next) return exit;

@@ -1,13 +1,13 @@
 #include "requests/stream.h"
 
 #include "exit_codes.h"
+#include "goakt/base/async/poll_loop.h"
 #include "goakt/base/backoff.h"
 #include "goakt/base/text.h"
 #include "interrupt.h"
 #include "output/text.h"
 
 #include <algorithm>
-#include <thread>
 
 namespace goaktctl {
 
@@ -84,11 +84,11 @@ int follow(Session& session, goakt::admin::Call call, AtEnd at_end, const Receiv
   call.headers.push_back({"Accept", "application/x-ndjson"});
   call.target = session.with_node(call.target);
   constexpr goakt::Backoff kPause{std::chrono::milliseconds(100), std::chrono::seconds(2)};
-  for (unsigned failures = 0;; ++failures) {
+  for (goakt::PollLoop poll(kPause);; poll.pause()) {
     goakt::admin::Call attempt = call;
     if (!last_id.empty()) attempt.headers.push_back({"Last-Event-ID", last_id});
     const auto receive_object = [&](const Json& object) {
-      failures = 0;
+      poll.reset();
       const std::string type = object.text("type");
       // The events of durable actors are identified by their cursors.
       if (auto id = object.text("id", object.text("cursor")); !id.empty()) last_id = std::move(id);
@@ -111,10 +111,9 @@ int follow(Session& session, goakt::admin::Call call, AtEnd at_end, const Receiv
     if (is_done || (!resumes && (result || has_ended))) return Exit::ok;
     const bool is_temporary = result || result.error().exit == Exit::not_applied;
     // A healthy stream may be silent for longer than the timeout, so that counts from the break.
-    if (failures == 0 || result) broken_at = Clock::now();
+    if (poll.is_first() || result) broken_at = Clock::now();
     if (!result && (!is_temporary || !resumes || Clock::now() - broken_at > timeout))
       return session.report(result.error());
-    std::this_thread::sleep_for(kPause.after(failures + 1));
   }
 }
 

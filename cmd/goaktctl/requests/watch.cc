@@ -1,13 +1,13 @@
 #include "requests/watch.h"
 
 #include "exit_codes.h"
+#include "goakt/base/async/poll_loop.h"
 #include "goakt/base/formats/volatile_members.h"
 #include "interrupt.h"
 #include "output/terminal.h"
 #include "output/text.h"
 
 #include <algorithm>
-#include <thread>
 #include <unistd.h>
 #include <unordered_map>
 
@@ -32,8 +32,8 @@ int append_texts(Session& session, std::string last, std::chrono::milliseconds i
                  const DrawText& draw) {
   exit_with_reader();
   session.out().raw(last);
-  while (session.out().flush()) {
-    std::this_thread::sleep_for(std::max(interval, kMinInterval));
+  for (goakt::PollLoop poll(std::max(interval, kMinInterval)); session.out().flush();) {
+    poll.pause();
     int exit = Exit::ok;
     if (auto text = draw(exit); text && *text != last) {
       last = *std::move(text);
@@ -79,7 +79,7 @@ int watch_text(Session& session, const std::string& title, std::chrono::millisec
   if (!is_terminal(STDOUT_FILENO)) return append_texts(session, *std::move(text), interval, draw);
   std::string last;
   Terminal terminal;
-  for (;;) {
+  for (goakt::PollLoop poll(std::max(interval, kMinInterval));;) {
     const auto now = std::chrono::system_clock::now();
     std::string head = title;
     if (interval.count() > 0)
@@ -89,7 +89,7 @@ int watch_text(Session& session, const std::string& title, std::chrono::millisec
     if (text) last = std::move(*text);
     terminal.draw(head + "\n\n" + last);
     if (!session.out().flush()) return Exit::broken_pipe;
-    std::this_thread::sleep_for(std::max(interval, kMinInterval));
+    poll.pause();
     text = draw(exit);
   }
 }
@@ -108,14 +108,14 @@ int watch_list(Session& session, const Schema& schema, std::chrono::milliseconds
   auto objects = fetch(exit);
   if (!objects) return exit;
   std::vector<Json> before;
-  for (;;) {
+  for (goakt::PollLoop poll(std::max(interval, kMinInterval));;) {
     if (objects) {
       for (const Json& each : changes_between(schema, before, *objects))
         session.out().document_line(each);
       if (!session.out().flush()) return Exit::broken_pipe;
       before = std::move(*objects);
     }
-    std::this_thread::sleep_for(std::max(interval, kMinInterval));
+    poll.pause();
     objects = fetch(exit);
   }
 }

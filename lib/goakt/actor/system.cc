@@ -32,8 +32,8 @@ ActorSystem::ActorSystem(std::unique_ptr<System> system) : system_(std::move(sys
 ActorSystem::~ActorSystem() {
   if (system_->running()) static_cast<void>(system_->stop());
   // The system guardian may be stopping the system on another thread.
-  while (system_->state.load(std::memory_order_acquire) == System::State::stopping)
-    std::this_thread::sleep_for(std::chrono::milliseconds(1));
+  if (system_->state.load(std::memory_order_acquire) >= System::State::stopping)
+    static_cast<void>(system_->ended.wait());
   // After a stop that timed out, handlers may still be running. Give them a little more time.
   constexpr auto kGrace = std::chrono::seconds(2);
   if (HookExecution* hook = system_->abandoned_hook.get(); hook != nullptr && !hook->wait(kGrace))

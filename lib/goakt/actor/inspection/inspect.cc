@@ -146,15 +146,18 @@ Status tell_again(const ActorSystem& system, const DeadLetter& letter) {
   return {};
 }
 
+Status await_turn(const Pid& pid, Duration timeout) {
+  if (!pid) return fail(ErrorCode::dead);
+  const auto completion = std::make_shared<Completion<>>();
+  internal::post(pid, [waiter = internal::Waiter(completion, ErrorCode::dead)](Cell&) mutable {
+    waiter.release()->finish({});
+  });
+  return internal::await_completion(internal::System::of(*pid.system()), *completion, timeout);
+}
+
 Result<std::chrono::nanoseconds> ping(ActorSystem& system, std::chrono::nanoseconds timeout) {
-  auto completion = std::make_shared<Completion<>>();
   const auto begin = std::chrono::steady_clock::now();
-  auto answer = [waiter = internal::Waiter(completion, ErrorCode::dead)](Cell&) mutable {
-    if (const auto waiting = waiter.release()) waiting->finish({});
-  };
-  const Pid guardian = internal::pid_of(*internal::System::of(system).user);
-  if (!guardian || !internal::post(guardian, std::move(answer))) return fail(ErrorCode::dead);
-  GOAKT_CHECK(internal::await_completion(internal::System::of(system), *completion, timeout));
+  GOAKT_CHECK(await_turn(internal::pid_of(*internal::System::of(system).user), timeout));
   return std::chrono::steady_clock::now() - begin;
 }
 

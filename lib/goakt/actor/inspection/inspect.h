@@ -77,6 +77,10 @@ GOAKT_INTERNAL_API void replay_dead_letters_if(
 [[nodiscard]] GOAKT_INTERNAL_API Status tell_again(const ActorSystem& system,
                                                    const DeadLetter& letter);
 
+// Blocks until a local actor has handled the control messages and commands that it has been sent.
+// Errors: dead, request_timeout.
+[[nodiscard]] GOAKT_INTERNAL_API Status await_turn(const Pid& pid, Duration timeout);
+
 // Measures how long a control message to the user guardian takes. Errors: dead if the system is not
 // running, request_timeout.
 [[nodiscard]] GOAKT_INTERNAL_API Result<std::chrono::nanoseconds> ping(

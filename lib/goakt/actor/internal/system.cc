@@ -237,6 +237,7 @@ Status System::start() {
     watchdog.stop();
     dispatcher.stop(TimePoint::max());
     state.store(State::stopped, std::memory_order_release);
+    ended.finish({});
     return started;
   }
   const Behaviour& nothing = no_behaviour();
@@ -309,6 +310,7 @@ Status System::stop() {
   events.close();
   options.logger.flush();
   state.store(State::stopped, std::memory_order_release);
+  ended.finish({});
   return shutdown.result();
 }
 

@@ -17,6 +17,7 @@
 #include "goakt/actor/internal/pause.h"
 #include "goakt/actor/metric.h"
 #include "goakt/actor/system.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 
@@ -202,6 +203,9 @@ class System {
   void publish(E&& make_event) {
     if (GOAKT_UNLIKELY(events.has_subscribers())) events.publish(Event(make_event()));
   }
+
+  // Finished after the state has become `stopped`.
+  Completion<> ended;
 
  private:
   std::array<SpinLock, 64> tree_locks;

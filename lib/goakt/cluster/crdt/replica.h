@@ -2,6 +2,7 @@
 
 #include "goakt/actor/pid.h"
 #include "goakt/actor/ports/remote.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/result.h"
@@ -92,7 +93,7 @@ class Replica {
   // The node is a member of a cluster, but has no replicator.
   std::atomic<bool> is_disabled{false};
   // The replicator has fetched the data of the members that it found at the join, or given up.
-  std::atomic<bool> has_caught_up{false};
+  Completion<> caught_up;
   std::atomic<std::uint64_t> peers{0};
   // These count messages.
   std::atomic<std::uint64_t> sent{0};

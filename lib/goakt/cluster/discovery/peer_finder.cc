@@ -1,6 +1,7 @@
 #include "goakt/cluster/discovery/peer_finder.h"
 
 #include "goakt/base/async/blocking_pool.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/async/task_thread.h"
 #include "goakt/base/backoff.h"
 #include "goakt/base/mutex.h"
@@ -9,7 +10,7 @@
 
 #include <algorithm>
 #include <deque>
-#include <future>
+#include <list>
 #include <utility>
 
 namespace goakt::discovery {
@@ -68,29 +69,26 @@ void resolve_all(Answer& answer, std::uint16_t default_port, const OnEarly& on_e
     else
       answer.add_error(std::move(found).error());
   };
-  std::vector<std::future<Endpoints>> names;
+  std::list<Completion<std::vector<net::Endpoint>>> names;
   BlockingPool lookups("goakt-resolve", kMaxParallelNames);
   for (const std::string& address : answer.addresses) {
     if (net::Endpoint::parse(address) || net::Endpoint::parse(address, default_port)) {
       add(net::resolve_address(address, default_port));
     } else {
-      std::packaged_task<Endpoints()> lookup(
-          [&address, default_port] { return net::resolve_address(address, default_port); });
-      names.push_back(lookup.get_future());
-      lookups.submit(std::move(lookup));
+      lookups.submit([&address, default_port, &name = names.emplace_back()] {
+        name.finish(net::resolve_address(address, default_port));
+      });
     }
   }
   const auto deadline = std::chrono::steady_clock::now() + kResolveGrace;
-  bool is_late = false;
-  for (auto& name : names) {
-    const std::future_status status = name.wait_until(deadline);
-    if (status == std::future_status::ready) add(name.get());
-    if (status == std::future_status::timeout) is_late = true;
-  }
-  if (is_late) on_early(answer.endpoints);
+  names.remove_if([&](auto& name) {
+    const bool is_resolved = name.wait_for(deadline - std::chrono::steady_clock::now());
+    if (is_resolved) add(name.wait());
+    return is_resolved;
+  });
+  if (!names.empty()) on_early(answer.endpoints);
   lookups.finish();
-  for (auto& name : names)
-    if (name.valid()) add(name.get());
+  for (auto& name : names) add(name.wait());
 }
 
 // Publishes this node and finds others.

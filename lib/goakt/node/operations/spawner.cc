@@ -3,6 +3,7 @@
 #include "goakt/actor/ports/prepared_spawn.h"
 #include "goakt/actor/quarantine/construction.h"
 #include "goakt/base/address.h"
+#include "goakt/base/async/poll_loop.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/formats/type_names.h"
 #include "goakt/base/names.h"
@@ -14,8 +15,6 @@
 #include "goakt/remote/actor_calls.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/wire/member_requests.h"
-
-#include <thread>
 
 namespace goakt::operations {
 
@@ -109,8 +108,7 @@ Result<Pid> Spawner::spawn_here(const SpawnRequest& request) const {
 Result<Pid> Spawner::spawn(const SpawnRequest& request) const {
   GOAKT_CHECK(check_is_no_grain(node_.kinds(), request));
   // An actor releases its name in the cluster shortly after it has stopped.
-  const TimePoint deadline = SystemClock::instance().now() + kNameReleaseTimeout;
-  for (;; std::this_thread::sleep_for(kNameReleaseTimeout / 100)) {
+  for (PollLoop poll(kNameReleaseTimeout / 100, kNameReleaseTimeout);;) {
     auto pid = is_bound_here(request)
                    ? spawn_here(request)
                    : node_.system().spawn_on(request.name, request.kind, choice_of(request));
@@ -124,7 +122,7 @@ Result<Pid> Spawner::spawn(const SpawnRequest& request) const {
     if (existing) existing = accept_existing(request, *existing);
     if (existing || !existing.error().is(ErrorCode::actor_not_found)) return existing;
     if (node_.registry() == nullptr || !pid.error().is(ErrorCode::actor_already_exists) ||
-        SystemClock::instance().now() >= deadline)
+        !poll.pause())
       return pid;
   }
 }

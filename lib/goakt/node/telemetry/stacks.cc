@@ -1,5 +1,6 @@
 #include "goakt/node/telemetry/stacks.h"
 
+#include "goakt/base/async/poll_loop.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/thread_role.h"
 
@@ -101,13 +102,13 @@ bool capture_stack(pid_t thread, int signal) {
     c.phase.store(Phase::none);
     return false;
   }
-  for (int i = 0; i < 200; ++i) {
-    if (c.phase.load() == Phase::done) return true;
-    std::this_thread::sleep_for(std::chrono::milliseconds(1));
-  }
+  // A signal handler must not lock the mutex of a Completion.
+  PollLoop poll(std::chrono::milliseconds(1), std::chrono::milliseconds(200));
+  while (c.phase.load() != Phase::done)
+    if (!poll.pause()) break;
   Phase expected = Phase::requested;
   if (c.phase.compare_exchange_strong(expected, Phase::none)) return false;
-  // The handler has just started, so it will finish soon.
+  // The handler has started, so it has finished or will do so soon.
   while (c.phase.load() != Phase::done) std::this_thread::yield();
   return true;
 }

@@ -1,12 +1,12 @@
 #include "goakt/plugin/internal/timed_call.h"
 
+#include "goakt/base/async/completion.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/mutex.h"
 #include "goakt/plugin/application.h"
 
 #include <chrono>
-#include <future>
 #include <utility>
 #include <vector>
 
@@ -43,16 +43,15 @@ std::optional<Status> call_within(Duration timeout, std::function<Status()> func
                                   const std::function<bool()>& is_cancelled) {
   constexpr std::chrono::milliseconds kPollInterval{100};
   const TimePoint deadline = time_after(SystemClock::instance().now(), timeout);
-  const auto done = std::make_shared<std::promise<Status>>();
-  std::future<Status> result = done->get_future();
+  const auto done = std::make_shared<Completion<>>();
   auto thread = std::make_unique<TaskThread>("goakt-lifecycle");
-  thread->executor()({}, [done, run = std::move(function)] { done->set_value(guarded(run)); });
-  while (result.wait_for(kPollInterval) != std::future_status::ready) {
+  thread->executor()({}, [done, run = std::move(function)] { done->finish(guarded(run)); });
+  while (!done->wait_for(kPollInterval)) {
     if (SystemClock::instance().now() < deadline && !is_cancelled()) continue;
     abandon(std::move(thread));
     return std::nullopt;
   }
-  return result.get();
+  return done->wait();
 }
 
 void abandon(std::unique_ptr<TaskThread> thread) {

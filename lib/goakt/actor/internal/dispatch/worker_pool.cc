@@ -92,10 +92,7 @@ bool WorkerPool::stop(std::chrono::steady_clock::time_point deadline) {
   bool all_ended = true;
   for (auto& worker : workers_) {
     if (!worker->thread.joinable()) continue;
-    while (!worker->ended.load(std::memory_order_acquire) &&
-           std::chrono::steady_clock::now() < deadline)
-      std::this_thread::sleep_for(std::chrono::microseconds(100));
-    if (worker->ended.load(std::memory_order_acquire)) {
+    if (worker->ended.wait_for(deadline - std::chrono::steady_clock::now())) {
       worker->thread.join();
     } else {
       worker->thread.detach();
@@ -113,7 +110,7 @@ void WorkerPool::run(Worker& worker) {
   become_busy(worker);
   run_turns(worker);
   this_thread.worker = nullptr;
-  worker.ended.store(true, std::memory_order_release);
+  worker.ended.finish({});
 }
 
 bool WorkerPool::run_one(Worker& worker) {

@@ -5,6 +5,7 @@
 #include "goakt/actor/internal/dispatch/lane.h"
 #include "goakt/actor/internal/dispatch/run_ring.h"
 #include "goakt/actor/internal/dispatch/turn.h"
+#include "goakt/base/async/completion.h"
 #include "goakt/base/async/poller.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/mutex.h"
@@ -57,9 +58,9 @@ struct alignas(64) Worker {
   TurnState turn;
   std::atomic<std::uint64_t> turns{0};
   std::atomic<std::uint64_t> steals{0};
-  std::atomic<bool> ended{false};
   std::atomic<int> thread_id{0};  // of the kernel
   std::thread thread;
+  Completion<> ended;
 
   // Jobs have a queue of their own, so that no number of actors can delay them.
   RunRing<polling::Job> jobs;

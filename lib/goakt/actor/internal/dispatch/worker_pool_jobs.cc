@@ -1,12 +1,12 @@
 #include "goakt/actor/internal/dispatch/fences.h"
 #include "goakt/actor/internal/dispatch/job_scope.h"
 #include "goakt/actor/internal/dispatch/worker_pool.h"
+#include "goakt/base/async/poll_loop.h"
 #include "goakt/base/async/poller.h"
 #include "goakt/base/clock.h"
 
 #include <chrono>
 #include <cstdint>
-#include <thread>
 #include <vector>
 
 // The part of the worker pool that serves a poller: who polls, and who runs its jobs.
@@ -59,10 +59,9 @@ void WorkerPool::hand_over() {
 
 void WorkerPool::release_poller() {
   if (!is_serving_.exchange(false)) return;
-  while (!try_take_poller()) {
+  // A signal would cost the workers something each time that they give up the poller.
+  for (PollLoop poll(std::chrono::microseconds(100)); !try_take_poller(); poll.pause())
     poller_->interrupt();
-    std::this_thread::sleep_for(std::chrono::microseconds(100));
-  }
   poller_->detach();
   heavy_fence();
   for (const auto& worker : workers_) return_jobs(*worker);

@@ -101,7 +101,7 @@ class ReplicatorActor final : public Actor {
     const TimePoint next = std::min(core_.advance(), review_at_);
     send_outputs();
     finish_syncs();
-    if (knows_peers_ && core_.has_caught_up()) replica_.has_caught_up = true;
+    if (knows_peers_ && core_.has_caught_up()) replica_.caught_up.finish({});
     if (next >= timer_at_) return;
     timer_at_ = next;
     ctx.schedule_once(Due(), std::max(next, now) - now, "due");
@@ -342,12 +342,8 @@ void replicate_with(ActorSystem& system, const std::shared_ptr<cluster::MemberLi
 }
 
 void await_data(ActorSystem& system) {
-  const Replica& replica = Replica::of(system);
-  if (!replica.replicator.get()) return;
-  Clock& clock = replica.runtime.clock();
-  const TimePoint deadline = clock.now() + kCatchUpTimeout;
-  while (!replica.has_caught_up && clock.now() < deadline)
-    clock.sleep_for(std::chrono::milliseconds(2));
+  Replica& replica = Replica::of(system);
+  if (replica.replicator.get()) replica.caught_up.wait_for(kCatchUpTimeout);
 }
 
 void replicate_with(ActorSystem& system, OtherDatacenters datacenters) {

@@ -5,6 +5,7 @@
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
 #include "goakt/base/async/completion.h"
+#include "goakt/base/async/poll_loop.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/io/actor_directory.h"
@@ -105,12 +106,10 @@ std::vector<Status> ActorMover::move(const std::vector<std::string>& names, cons
 
 bool ActorMover::close(Duration timeout) {
   is_closed_ = true;
-  Clock& clock = SystemClock::instance();
-  const TimePoint limit = time_after(clock.now(), timeout);
+  PollLoop poll(kForwardingQuietPeriod / 20, timeout);
   while (running_ != 0 || cluster_.directory->held_messages() != 0 ||
          is_forwarding(system_, kForwardingQuietPeriod)) {
-    if (clock.now() >= limit) return false;
-    clock.sleep_for(kForwardingQuietPeriod / 20);
+    if (!poll.pause()) return false;
   }
   return true;
 }

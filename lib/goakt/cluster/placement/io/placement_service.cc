@@ -2,6 +2,7 @@
 
 #include "goakt/actor/ports/directory.h"
 #include "goakt/base/async/block_on.h"
+#include "goakt/base/async/poll_loop.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/formats/type_names.h"
 #include "goakt/base/names.h"
@@ -21,7 +22,6 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
-#include <thread>
 #include <utility>
 
 namespace goakt::cluster {
@@ -76,10 +76,9 @@ Status stop_and_start(const std::string& name, const NodeMeta& from, const NodeM
     return stopped;
 
   // GoAkt removes the record later, and by name. It would remove that of the new actor as well.
-  const TimePoint deadline = SystemClock::instance().now() + kGoRecordRemovalTimeout;
-  while (!read_actor_entries(cluster.store, name).value_or(entries).empty() &&
-         SystemClock::instance().now() < deadline)
-    std::this_thread::sleep_for(kGoRecordInterval);
+  PollLoop poll(kGoRecordInterval, kGoRecordRemovalTimeout);
+  while (!read_actor_entries(cluster.store, name).value_or(entries).empty())
+    if (!poll.pause()) break;
   cluster.directory.forget_node(from.remoting_address().text());
 
   const auto spawn_on = [&](const NodeMeta& node) {

@@ -19,7 +19,6 @@
 #include "goakt/remote/wire/member_requests.h"
 
 #include <algorithm>
-#include <future>
 #include <utility>
 #include <vector>
 

@@ -1,4 +1,5 @@
 #include "goakt/actor/extension.h"
+#include "goakt/actor/inspection/inspect.h"
 #include "goakt/actor/metric.h"
 #include "goakt/actor/ports/directory.h"
 #include "goakt/base/address.h"
@@ -14,7 +15,6 @@
 #include <algorithm>
 #include <chrono>
 #include <internal/remoting.pb.h>
-#include <thread>
 
 // Requests about one existing actor, identified by its name or, for a child, by PARENT/NAME.
 
@@ -334,8 +334,7 @@ Duration time_left(const HandlerContext& node, const Request& request) {
 
 void reinstate_blocking(const Pid& pid) {
   static_cast<void>(pid.reinstate());
-  constexpr auto kInterval = std::chrono::microseconds(200);
-  for (int i = 0; i < 5000 && pid.is_suspended(); ++i) std::this_thread::sleep_for(kInterval);
+  if (pid.is_suspended()) static_cast<void>(await_turn(pid, std::chrono::seconds(1)));
 }
 
 void add_actor_requests(Handlers& handlers, HandlerContext& node) {

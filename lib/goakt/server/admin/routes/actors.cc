@@ -18,7 +18,6 @@
 
 #include <algorithm>
 #include <optional>
-#include <thread>
 
 namespace goakt::admin {
 
@@ -221,14 +220,8 @@ Prepared passivate(const Request& request, const operations::LocalNode& node) {
                        }};
 }
 
-// Waits up to a second until `is_done` returns true. The runtime applies such changes in a later
-// turn of the actor, and the response shall show the result.
-template <class IsDone>
-void await_turn(IsDone is_done) {
-  const auto until = std::chrono::steady_clock::now() + std::chrono::seconds(1);
-  while (!is_done() && std::chrono::steady_clock::now() < until)
-    std::this_thread::sleep_for(std::chrono::milliseconds(1));
-}
+// The runtime applies some changes in a later turn of the actor, and the response should show them.
+constexpr std::chrono::seconds kTurnTimeout{1};
 
 Prepared passivation(const Request& request, const operations::LocalNode& node) {
   const auto pid = find_user_actor(request, node);
@@ -247,17 +240,14 @@ Prepared passivation(const Request& request, const operations::LocalNode& node) 
       [pid = *pid, pause = *paused, &node]() -> HandlerResult {
         const Status sent = pause ? pid.tell(PausePassivation{}) : pid.tell(ResumePassivation{});
         if (!sent) return problem(sent.error());
-        await_turn([&] {
-          const auto facts = inspect(pid);
-          return !facts || facts->passivation_paused == pause;
-        });
+        static_cast<void>(await_turn(pid, kTurnTimeout));
         return json_response(actor_document(pid, node, Role::operate));
       }};
 }
 
 Status reinstate(const Pid& pid) {
   GOAKT_CHECK(pid.reinstate());
-  await_turn([&] { return !pid.is_suspended(); });
+  if (pid.is_suspended()) static_cast<void>(await_turn(pid, kTurnTimeout));
   return {};
 }
 

@@ -3,6 +3,7 @@
 #include "goakt/actor/grains/grain_access.h"
 #include "goakt/base/async/block_on.h"
 #include "goakt/base/async/completion.h"
+#include "goakt/base/async/poll_loop.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/store/keys.h"
 #include "goakt/node/operations/local_node.h"
@@ -31,7 +32,6 @@ namespace {
 constexpr std::size_t kMaxExaminedGrains = 20'000;
 // For an activation or a deactivation, unless the client gives up earlier.
 constexpr std::chrono::seconds kGrainChangeTimeout{50};
-constexpr std::chrono::milliseconds kDeactivationPollInterval{2};
 
 GrainId requested_grain(const Request& request) {
   return {request.param("kind"), request.param("name")};
@@ -133,13 +133,13 @@ Prepared deactivate_grain(const Request& request, const operations::LocalNode& n
     if (!slot) return problem(too_many_waits());
     const GrainAccess grains(node.system());
     grains.deactivate(id, node.ask_timeout());
-    SystemClock& clock = SystemClock::instance();
-    const TimePoint deadline = clock.now() + time_for_peer(request, kGrainChangeTimeout);
+    // The control queue closes before the grain is unregistered, so no task in it could report
+    // that.
+    PollLoop poll(std::chrono::milliseconds(2), time_for_peer(request, kGrainChangeTimeout));
     while (grains.find(id) == actor) {
-      if (clock.now() >= deadline)
+      if (!poll.pause())
         return problem(Problem::node_timeout,
                        id.to_string() + " is still busy, and will be deactivated afterwards");
-      clock.sleep_for(kDeactivationPollInterval);
     }
     return json_response(grain_in_state(id, "deactivated").set("node", node.name()));
   };

@@ -1,5 +1,7 @@
 #include "goakt/durable/storage/postgres/internal/libpq_session.h"
 
+#include "goakt/base/async/completion.h"
+#include "goakt/base/async/thread.h"
 #include "goakt/base/thread_role.h"
 #include "goakt/durable/storage/engine.h"
 
@@ -9,11 +11,9 @@
 #include <cerrno>
 #include <chrono>
 #include <cstdint>
-#include <future>
 #include <libpq-fe.h>
 #include <optional>
 #include <poll.h>
-#include <system_error>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -95,8 +95,8 @@ Session::Session(Handle handle, std::string name)
 
 // libpq blocks while it looks up a host name, so this happens on a thread that can be left behind.
 Result<Session::Handle> Session::start(const Target& target, TimePoint deadline) {
-  std::packaged_task<Handle()> task([target] {
-    name_thread("goakt-resolve", ThreadRole::application);
+  const auto started = std::make_shared<Completion<Handle>>();
+  auto thread = start_thread("goakt-resolve", ThreadRole::application, [target, started] {
     std::vector<const char*> keywords, values;
     for (const auto& [keyword, value] : target) {
       keywords.push_back(keyword.c_str());
@@ -104,21 +104,15 @@ Result<Session::Handle> Session::start(const Target& target, TimePoint deadline)
     }
     keywords.push_back(nullptr);
     values.push_back(nullptr);
-    return Handle(PQconnectStartParams(keywords.data(), values.data(), 0));
+    started->finish(Handle(PQconnectStartParams(keywords.data(), values.data(), 0)));
   });
-  std::future<Handle> started = task.get_future();
-  try {
-    std::thread thread(std::move(task));
-    if (started.wait_until(deadline) == std::future_status::timeout) {
-      thread.detach();
-      return fail(ErrorCode::state_unavailable,
-                  "the host name was not resolved within the timeout");
-    }
-    thread.join();
-  } catch (const std::system_error& error) {
-    return fail(ErrorCode::state_unavailable, error.what());
+  if (!thread) return fail(ErrorCode::state_unavailable, thread.error().message());
+  if (!started->wait_for(deadline - SystemClock::instance().now())) {
+    thread->detach();
+    return fail(ErrorCode::state_unavailable, "the host name was not resolved within the timeout");
   }
-  return started.get();
+  thread->join();
+  return started->wait();
 }
 
 Result<std::unique_ptr<Session>> Session::open(const Target& target, TimePoint deadline) {
