@@ -23,8 +23,8 @@ RULES = [
     # Waiting
     Rule(r"#include <future>|\bstd::(?:(?:shared_)?future|promise|packaged_task)\b",
          "write a coroutine, or wait for a Completion of base/async/completion.h"),
-    Rule(r"\bstruct promise_type\b", "use Task in actors, and coro::Task elsewhere",
-         ("base/async/task.h", "server/api/loop_coroutine.h")),
+    Rule(r"\b(?:struct|using) promise_type\b", "use Task in actors, and coro::Task elsewhere",
+         ("actor/task.h", "stream/stream.h", "base/async/task.h", "base/async/scope.cc",  "server/api/loop_coroutine.h")),
     Rule(r"\b(?:sleep_for|sleep_until|usleep|nanosleep)\(", "wait for a Completion, or use a PollLoop if there is no signal",
          ("base/async/poll_loop.h",
           # Clocks, and waits that make virtual time pass.

@@ -77,7 +77,7 @@ struct Member {
     const auto outcome = std::make_shared<std::promise<Result<Pid>>>();
     auto found = outcome->get_future();
     directory.resolve(name, [outcome](Result<Pid> pid) { outcome->set_value(std::move(pid)); });
-    return found->wait();
+    return found.get();
   }
 
   FakeClock clock;

@@ -165,6 +165,23 @@ TEST_CASE("a crash of the node of a durable grain loses no acknowledged change")
   });
 }
 
+TEST_CASE("tells from another node fill a mailbox as fast as it is emptied") {
+  constexpr int kTells = 1'000;
+  int handled = 0;
+  TestCluster cluster(2, {}, box_office);
+  const auto count = [&handled](goakt::ReceiveContext& ctx) {
+    const Number* const next = ctx.message<Number>();
+    if (next != nullptr && next->value() == handled) ++handled;
+    return goakt::Status();
+  };
+  REQUIRE(cluster.node(1).system().spawn_function("narrow", count,
+                                                  {.mailbox = goakt::Mailbox::bounded(1)}));
+  for (int i = 0; i < kTells; ++i) cluster.node(0).tell("narrow", number(i));
+  // An attempt in each tick of the timers would take a second.
+  cluster.advance(300ms);
+  CHECK(handled == kTells);
+}
+
 TEST_CASE("the watch of a grain whose kind no member has ends without a timeout") {
   TestCluster cluster(1, {}, box_office);
   goakt::TestProbe probe = cluster.node(0).probe();
