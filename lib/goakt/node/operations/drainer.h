@@ -6,7 +6,7 @@
 #include "goakt/cluster/placement/move_plan.h"
 #include "goakt/node/operations/move_operation.h"
 #include "goakt/node/operations/operations.h"
-#include "goakt/node/operations/parts.h"
+#include "goakt/node/operations/dependencies.h"
 #include "goakt/node/operations/refusal.h"
 #include "goakt/node/operations/schedule_moves.h"
 

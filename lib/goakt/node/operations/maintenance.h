@@ -5,7 +5,7 @@
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/node/operations/drainer.h"
-#include "goakt/node/operations/parts.h"
+#include "goakt/node/operations/dependencies.h"
 #include "goakt/node/operations/rebalancer.h"
 
 #include <memory>

@@ -8,7 +8,7 @@
 #include "goakt/cluster/placement/io/shared_rules.h"
 #include "goakt/cluster/placement/move_plan.h"
 #include "goakt/node/operations/operations.h"
-#include "goakt/node/operations/parts.h"
+#include "goakt/node/operations/dependencies.h"
 #include "goakt/node/operations/refusal.h"
 
 #include <atomic>

@@ -5,7 +5,7 @@
 #include "goakt/base/log.h"
 #include "goakt/base/problem/problem.h"
 #include "goakt/cluster/placement/move_plan.h"
-#include "goakt/node/operations/parts.h"
+#include "goakt/node/operations/dependencies.h"
 
 #include <functional>
 #include <optional>

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "goakt/node/operations/parts.h"
+#include "goakt/node/operations/dependencies.h"
 
 #include <cstdint>
 #include <functional>
