@@ -33,7 +33,7 @@ std::unique_ptr<goakt::server::HttpServer> start_server() {
   options.limits.body = 4096;
   options.admit = [](const goakt::http::server::Request& head, goakt::server::Request& request) {
     const auto refusal = goakt::server::check_head(head, false, false, {});
-    return refusal ? std::optional(refusal->to_response(request)) : std::nullopt;
+    return refusal ? std::optional(problem_response(*refusal, request)) : std::nullopt;
   };
   const auto handle = [](goakt::server::Request& request) {
     goakt::server::Response response;

@@ -1,11 +1,11 @@
-#include "goakt/server/common/problem_details.h"
+#include "goakt/base/problem/problem_details.h"
 
 #include "goakt/base/error_codes.h"
 #include "goakt/base/text.h"
 
 #include <algorithm>
 
-namespace goakt::server {
+namespace goakt {
 
 namespace {
 
@@ -162,29 +162,4 @@ Json ProblemDetails::to_json(std::string_view instance, std::string_view request
   return json;
 }
 
-Response ProblemDetails::to_response(const Request& request) const {
-  Response response;
-  response.status = http_status(code_);
-  response.content_type = kProblemType;
-  Json document = shown_to(request.outsider).to_json(request.path, request.request_id);
-  if (is_retryable_with_key_ && !request.header("idempotency-key").empty())
-    document.set("retryable", true);
-  response.body = document.dump() + "\n";
-  if (!retry_after_.empty() || response.status == 429)
-    response.set_header("Retry-After", retry_after_.empty() ? "1" : retry_after_);
-  else if (code_ == Problem::held_off)
-    response.set_header("Retry-After", "5");
-  if (!allow_.empty()) response.set_header("Allow", allow_);
-  if (response.status == 401) response.set_header("WWW-Authenticate", "Bearer");
-  return response;
-}
-
-ProblemDetails missing_credentials(const Request& request) {
-  if (request.listener == ListenerKind::proxy && request.header("authorization").empty())
-    return {Problem::unauthenticated,
-            "credentials are missing; a request with the headers of a proxy, or in HTTP/1.0, "
-            "always needs them"};
-  return {Problem::unauthenticated, "credentials are missing or invalid"};
-}
-
-}  // namespace goakt::server
+}  // namespace goakt

@@ -1,10 +1,11 @@
 #pragma once
 
 #include "goakt/base/error.h"
+#include "goakt/base/export.h"
+#include "goakt/base/formats/json.h"
+#include "goakt/base/log.h"
 #include "goakt/base/problem/problem.h"
 #include "goakt/base/result.h"
-#include "goakt/server/common/fields.h"
-#include "goakt/server/common/message.h"
 
 #include <optional>
 #include <string>
@@ -12,14 +13,27 @@
 #include <utility>
 #include <vector>
 
-namespace goakt::server {
+namespace goakt {
+
+// An invalid member of a request.
+struct FieldError {
+  std::string pointer;  // JSON pointer, "/kind"
+  std::string detail;
+};
+
+// A client of the API for applications that is an end user, or has no valid credentials. It reads
+// only what ProblemDetails::shown_to() returns.
+struct Outsider {
+  Logger log;              // gets the texts that are withheld
+  std::string request_id;  // by which an operator finds them
+};
 
 // Why a request failed, as a problem document (RFC 9457). The code, one of base/problem/problem.h,
 // decides the HTTP status and the exit code of goaktctl; the detail describes the case.
 //
 // An Outsider gets a fixed text in place of the detail and the hint, unless the problem is
 // disclosed or an application's rejection.
-class ProblemDetails {
+class GOAKT_INTERNAL_API ProblemDetails {
  public:
   // The problem is disclosed if its code blames the request, as invalid_argument and forbidden do.
   ProblemDetails(Problem code, std::string detail);
@@ -52,6 +66,12 @@ class ProblemDetails {
 
   const std::string& hint() const { return hint_; }
 
+  const std::string& retry_after() const { return retry_after_; }
+
+  const std::string& allow() const { return allow_; }
+
+  bool is_retryable_with_key() const { return is_retryable_with_key_; }
+
   // Returns what the outsider may read, and logs a detail that it withholds. Without an outsider,
   // returns the whole problem.
   ProblemDetails shown_to(const std::optional<Outsider>& outsider) const;
@@ -59,7 +79,6 @@ class ProblemDetails {
   Json to_json(std::string_view instance, std::string_view request_id) const;
   // The short form, for a part of a response: code, status, detail and hint.
   Json to_json() const;
-  Response to_response(const Request& request) const;
 
  private:
   Problem code_;
@@ -84,20 +103,18 @@ inline tl::unexpected<ProblemDetails> problem(ProblemDetails details) {
   return tl::unexpected<ProblemDetails>(std::move(details));
 }
 
-inline tl::unexpected<ProblemDetails> problem(Problem code, std::string detail) {
-  return problem(ProblemDetails(code, std::move(detail)));
+inline tl::unexpected<ProblemDetails> problem(Problem code, std::string detail,
+                                              std::string hint = {}) {
+  return problem(ProblemDetails(code, std::move(detail)).with_hint(std::move(hint)));
 }
 
 inline tl::unexpected<ProblemDetails> problem(const Error& error) {
   return problem(ProblemDetails::from_error(error));
 }
 
-// Returns the problem of a request that has no role.
-ProblemDetails missing_credentials(const Request& request);
-
 // For the error of a check that the port itself has applied to the request.
 inline tl::unexpected<ProblemDetails> disclosed_problem(const Error& error) {
   return problem(ProblemDetails::from_error(error).disclosed());
 }
 
-}  // namespace goakt::server
+}  // namespace goakt

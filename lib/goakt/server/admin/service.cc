@@ -101,7 +101,7 @@ Status Service::serve(net::ServerSocket listener, const config::Settings& settin
                       Request& request) -> std::optional<Response> {
     const bool is_unix = request.listener == ListenerKind::socket;
     if (const auto refusal = check_head(head, is_unix, tls_ != nullptr, names))
-      return refusal->to_response(request);
+      return problem_response(*refusal, request);
     return pipeline_->admit(request);
   };
   const auto handle = [this](Request& request) { return pipeline_->handle(request); };

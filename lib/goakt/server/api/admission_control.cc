@@ -12,9 +12,6 @@
 
 namespace goakt::api {
 
-using server::problem;
-using server::ProblemDetails;
-
 namespace {
 
 RateLimit rate_limit_of(const config::Settings& settings, config::NumberKey key) {
@@ -24,7 +21,7 @@ RateLimit rate_limit_of(const config::Settings& settings, config::NumberKey key)
 
 // A browser's EventSource cannot set headers (RFC 6750, section 2.3). No later step sees the token
 // in the query, so none can log it or pass it on.
-server::OrProblem<void> move_token_from_query(server::Request& request) {
+OrProblem<void> move_token_from_query(server::Request& request) {
   const auto found = request.query.find("access_token");
   if (found == request.query.end()) return {};
   const std::string token = std::move(request.query.extract(found).mapped());
@@ -89,8 +86,8 @@ std::string AdmissionControl::allowed_origin(const http::server::InvalidRequest&
   return is_cut && !patterns.empty() ? "*" : "";
 }
 
-server::OrProblem<server::Grant> AdmissionControl::admit(const http::server::Request& head,
-                                                         server::Request& request) {
+OrProblem<server::Grant> AdmissionControl::admit(const http::server::Request& head,
+                                                 server::Request& request) {
   if (auto moved = move_token_from_query(request); !moved) return problem(std::move(moved).error());
   auto [credential, token_problem] = authenticator_->authenticate(request);
   if (token_problem) return problem(*std::move(token_problem));
@@ -112,7 +109,7 @@ server::OrProblem<server::Grant> AdmissionControl::admit(const http::server::Req
   return std::move(credential.grant);
 }
 
-server::OrProblem<void> AdmissionControl::apply_limits(server::Request& request) {
+OrProblem<void> AdmissionControl::apply_limits(server::Request& request) {
   const bool is_user = request.identity.is_user();
   const std::string_view id = goakt::internal::id_view(request.identity);
   const Duration wait = (is_user ? user_rate_ : service_rate_).take(id, false);

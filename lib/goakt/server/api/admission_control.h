@@ -8,7 +8,7 @@
 #include "goakt/server/api/user_quota.h"
 #include "goakt/server/common/auth/authenticator.h"
 #include "goakt/server/common/message.h"
-#include "goakt/server/common/problem_details.h"
+#include "goakt/server/common/problem_response.h"
 
 #include <functional>
 #include <memory>
@@ -50,18 +50,17 @@ class AdmissionControl {
 
   // Sets the request's `identity` and `validity`, removes a token from its query, and counts
   // it against the caller's limits.
-  server::OrProblem<server::Grant> admit(const http::server::Request& head,
-                                         server::Request& request);
+  OrProblem<server::Grant> admit(const http::server::Request& head, server::Request& request);
 
   void write_metrics(metrics::Exposition& out) const;
 
  private:
   AdmissionControl(const config::Settings& settings, const operations::Health& health, Logger log);
 
-  server::OrProblem<void> apply_limits(server::Request& request);
+  OrProblem<void> apply_limits(server::Request& request);
   // Logs who has reached the limit of that setting, and returns the problem.
-  server::ProblemDetails refuse(const server::Request& request, std::string_view setting,
-                                std::string detail);
+  ProblemDetails refuse(const server::Request& request, std::string_view setting,
+                        std::string detail);
 
   const operations::Health& health_;
   const Logger log_;

@@ -25,8 +25,6 @@
 namespace goakt::api {
 
 using server::MessageBody;
-using server::problem;
-using server::ProblemDetails;
 
 namespace {
 
@@ -84,13 +82,13 @@ void begin_span(Exchange& exchange, const ActorSystem& system) {
   exchange.span.set("url.path", request.path);
 }
 
-server::OrProblem<Ref> receiver_of(const server::Request& request) {
+OrProblem<Ref> receiver_of(const server::Request& request) {
   const std::string_view kind = request.param("kind");
   const std::string_view name = request.param("name");
   Ref to = kind.empty() ? Ref(name) : Ref(GrainId(kind, name));
   const Status valid =
       to.grain() != nullptr ? to.grain()->validate() : names::check_user_actor(name);
-  if (!valid) return server::disclosed_problem(valid.error());
+  if (!valid) return disclosed_problem(valid.error());
   return to;
 }
 
@@ -139,7 +137,7 @@ void respond_with(const Message& reply, const MessageBody& asked, Exchange& exch
   converter.print_elsewhere(
       reply, style,
       [waiting = std::make_shared<Exchange>(std::move(exchange)), name = std::string(type),
-       format = asked.format](server::OrProblem<std::string> json) {
+       format = asked.format](OrProblem<std::string> json) {
         if (json) return waiting->respond(json_reply(*std::move(json), name, format));
         // Any other status would promise that the message has not been applied.
         waiting->respond(problem(Problem::node_timeout,
@@ -156,7 +154,7 @@ struct Calls::Call final : server::MessageCall {
         exchange(std::move(of_call)),
         in_flight(std::in_place, exchange.counters(), exchange.request.body.size()) {}
 
-  void finish(server::OrProblem<Message> reply) override {
+  void finish(OrProblem<Message> reply) override {
     in_flight.reset();  // First, because the client's next call may need the place.
     exchange.is_replayed = is_replayed;
     if (!reply) return exchange.respond(problem(std::move(reply).error()));
@@ -187,7 +185,7 @@ struct Calls::Call final : server::MessageCall {
   bool has_large_body() const { return exchange.request.body.size() > kMaxSmallBody; }
 
   // Returns the kind of the receiver that a lookup has found, or null if it is unknown.
-  server::OrProblem<const Kind*> accept(const Result<server::FoundActor>& found) {
+  OrProblem<const Kind*> accept(const Result<server::FoundActor>& found) {
     if (!found)
       return problem(Problem::cluster_unavailable,
                      "looking up the actor: " + found.error().message());
@@ -203,7 +201,7 @@ struct Calls::Call final : server::MessageCall {
 
   // Checks the call and parses its message. Returns false if a newer member has to convert it
   // first.
-  server::OrProblem<bool> prepare_here(const Kind* kind) {
+  OrProblem<bool> prepare_here(const Kind* kind) {
     // A member that has converted the body has also checked the call.
     const bool is_converted = body.converted.has_value();
     if (const Status allowed = is_converted ? Status() : check(kind); !allowed) {
@@ -303,7 +301,7 @@ bool Calls::has_queued_too_long(const Call& call) const {
          at_limit(Limit::api_large_bodies, runtime_.clock().now() >= call.deadline);
 }
 
-server::OrProblem<void> Calls::read_body(Call& call) const {
+OrProblem<void> Calls::read_body(Call& call) const {
   const std::size_t max_parsed =
       std::min(kMaxExpansion * max_body_of(call.exchange.request), kMaxBytes);
   auto body = MessageBody::of_caller(call.exchange.request, types_.get(), max_parsed);
@@ -334,9 +332,9 @@ ResultOn<server::FoundActor> Calls::look_up(const Call& call) const {
   return {call.exchange.responder().loop(), begin};
 }
 
-ResultOn<server::OrProblem<MessageBody::Converted>> Calls::convert(const Call& call,
-                                                                   const Kind* kind) const {
-  using Conversion = Completion<server::OrProblem<MessageBody::Converted>>;
+ResultOn<OrProblem<MessageBody::Converted>> Calls::convert(const Call& call,
+                                                           const Kind* kind) const {
+  using Conversion = Completion<OrProblem<MessageBody::Converted>>;
   const auto begin = [this, &call, kind](const std::shared_ptr<Conversion>& conversion) {
     const server::Applicant applicant{call.key.owner,
                                       std::string(call.exchange.request.param("name"))};

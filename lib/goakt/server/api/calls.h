@@ -48,14 +48,14 @@ class Calls {
   ContinueOn parser_of(const Call& call) const;
   // Returns true if the deadline has passed while the call waited for that thread.
   bool has_queued_too_long(const Call& call) const;
-  server::OrProblem<void> read_body(Call& call) const;
+  OrProblem<void> read_body(Call& call) const;
   // Returns the receiver's kind if that needs no lookup.
   std::optional<const Kind*> known_kind_of(const Call& call) const;
   // These two continue on the connection's loop, because the threads of the cluster and of remoting
   // must not parse messages.
   ResultOn<server::FoundActor> look_up(const Call& call) const;
-  ResultOn<server::OrProblem<server::MessageBody::Converted>> convert(const Call& call,
-                                                                      const Kind* kind) const;
+  ResultOn<OrProblem<server::MessageBody::Converted>> convert(const Call& call,
+                                                              const Kind* kind) const;
   void send(std::unique_ptr<Call> call) const;
 
   const operations::LocalNode& node_;

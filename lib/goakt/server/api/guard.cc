@@ -14,8 +14,6 @@
 
 namespace goakt::api {
 
-using server::problem;
-
 namespace {
 
 // Returns null if this node has no such kind of grain.
@@ -24,8 +22,8 @@ const Kind* kind_of_grain(const GrainId& grain, const operations::LocalNode& nod
   return kind != nullptr && kind->grain ? kind : nullptr;
 }
 
-server::OrProblem<void> check_call(const GrainId& grain, const Caller& caller,
-                                   const operations::LocalNode& node) {
+OrProblem<void> check_call(const GrainId& grain, const Caller& caller,
+                           const operations::LocalNode& node) {
   const Kind* const kind = kind_of_grain(grain, node);
   const Status allowed = goakt::internal::check_caller(exposure_of(kind), caller, grain.name());
   // The member that converts the body of a call also checks its caller.
@@ -33,8 +31,8 @@ server::OrProblem<void> check_call(const GrainId& grain, const Caller& caller,
   return problem(server::problem_of_ask(allowed.error()).disclosed());
 }
 
-server::OrProblem<void> check_read(const GrainId& grain, const Caller& caller,
-                                   const operations::LocalNode& node) {
+OrProblem<void> check_read(const GrainId& grain, const Caller& caller,
+                           const operations::LocalNode& node) {
   const Kind* const kind = kind_of_grain(grain, node);
   const Status allowed = goakt::internal::check_reader(exposure_of(kind), caller, grain.name());
   if (allowed) return {};  // The feed applies check_has_kind().
@@ -43,17 +41,16 @@ server::OrProblem<void> check_read(const GrainId& grain, const Caller& caller,
   return problem(server::problem_of_ask(allowed.error()).disclosed());
 }
 
-server::OrProblem<void> check_grain(const GrainId& grain, const server::Request& request,
-                                    const operations::LocalNode& node) {
+OrProblem<void> check_grain(const GrainId& grain, const server::Request& request,
+                            const operations::LocalNode& node) {
   // A kind with an encoded slash would be unknown here, and name another grain later.
-  if (const Status valid = grain.validate(); !valid)
-    return server::disclosed_problem(valid.error());
+  if (const Status valid = grain.validate(); !valid) return disclosed_problem(valid.error());
   return request.is_safe() ? check_read(grain, request.identity, node)
                            : check_call(grain, request.identity, node);
 }
 
 // The kind of a named actor takes a lookup, which an end user must not cause in vain.
-server::OrProblem<void> check_any_actor(const Caller& caller, const operations::LocalNode& node) {
+OrProblem<void> check_any_actor(const Caller& caller, const operations::LocalNode& node) {
   const auto is_open = [&](const Kind* kind) {
     return !kind->grain && goakt::internal::is_open_to(kind->exposure, caller);
   };
@@ -61,10 +58,9 @@ server::OrProblem<void> check_any_actor(const Caller& caller, const operations::
   return problem(Problem::forbidden, "no kind of actor with a name is open to end users");
 }
 
-server::OrProblem<void> check_query(const server::Request& request,
-                                    const operations::LocalNode& node) {
+OrProblem<void> check_query(const server::Request& request, const operations::LocalNode& node) {
   if (may_query(request.identity, node.kinds().find(request.param("kind")))) return {};
-  return problem(server::ProblemDetails(Problem::forbidden, "the caller may not query this kind")
+  return problem(ProblemDetails(Problem::forbidden, "the caller may not query this kind")
                      .with_hint("end users cannot run queries; for others, the function authorize "
                                 "of the kind must admit the empty name"));
 }
@@ -75,8 +71,7 @@ bool may_query(const Caller& caller, const Kind* kind) {
   return !caller.is_user() && goakt::internal::check_reader(exposure_of(kind), caller, "");
 }
 
-server::OrProblem<void> check_access(const server::Request& request,
-                                     const operations::LocalNode& node) {
+OrProblem<void> check_access(const server::Request& request, const operations::LocalNode& node) {
   const server::Grant grant{request.role, request.kinds};
   if (request.params.contains("kind") || request.params.contains("name")) {
     if (!grant.allows(request.param("kind")))
@@ -93,15 +88,14 @@ server::OrProblem<void> check_access(const server::Request& request,
   return check_grain(GrainId(request.query_value("actor")), request, node);
 }
 
-server::OrProblem<void> check_has_kind(const operations::LocalNode& node,
-                                       std::string_view grain_id) {
+OrProblem<void> check_has_kind(const operations::LocalNode& node, std::string_view grain_id) {
   const GrainId grain(grain_id);
   if (kind_of_grain(grain, node) != nullptr) return {};
   const Problem code =
       server::has_newer_member(node) ? Problem::cluster_unavailable : Problem::kind_not_found;
   return problem(
-      server::ProblemDetails(code, "this node lacks the kind \"" + grain.kind() +
-                                       "\", so it cannot tell who may read its events")
+      ProblemDetails(code, "this node lacks the kind \"" + grain.kind() +
+                               "\", so it cannot tell who may read its events")
           .with_hint("use a node that has the kind; to read the feed without it, list the other "
                      "kinds in the parameter kind"));
 }

@@ -2,7 +2,7 @@
 
 #include "goakt/server/common/gateway/feed.h"
 #include "goakt/server/common/message.h"
-#include "goakt/server/common/problem_details.h"
+#include "goakt/server/common/problem_response.h"
 
 #include <string_view>
 
@@ -22,13 +22,11 @@ namespace goakt::api {
 //
 // Requires: the request has its route and is authenticated. Problems: forbidden, invalid_argument;
 // cluster_unavailable if only a newer member can decide.
-server::OrProblem<void> check_access(const server::Request& request,
-                                     const operations::LocalNode& node);
+OrProblem<void> check_access(const server::Request& request, const operations::LocalNode& node);
 
 // A node serves only the events of kinds that it has, because it cannot know what `authorize` of
 // another kind would say. Problems: cluster_unavailable during an update, otherwise kind_not_found.
-server::OrProblem<void> check_has_kind(const operations::LocalNode& node,
-                                       std::string_view grain_id);
+OrProblem<void> check_has_kind(const operations::LocalNode& node, std::string_view grain_id);
 
 // Returns true if the caller is no end user, and `authorize` admits it to the kind as a whole, for
 // which the empty name stands. A count or a cursor tells about grains that a page would omit.

@@ -13,9 +13,6 @@
 
 namespace goakt::api {
 
-using server::problem;
-using server::ProblemDetails;
-
 struct Queries::Open {
   Exchange exchange;
   server::QueryParameters parameters;
@@ -57,7 +54,7 @@ void Queries::start(Exchange&& exchange) {
 }
 
 // A query needs no condition, so without this check services could read the states of every kind.
-server::OrProblem<void> Queries::check_kind(const server::Request& request) const {
+OrProblem<void> Queries::check_kind(const server::Request& request) const {
   const std::string name(request.param("kind"));
   if (node_.kinds().find(name) == nullptr)
     return problem(Problem::kind_not_found, "this node has no kind \"" + name + "\"");

@@ -36,7 +36,7 @@ class Queries {
 
   template <class T, class Print>
   Callback<T> respond_later(std::shared_ptr<Open> query, Print print);
-  server::OrProblem<void> check_kind(const server::Request& request) const;
+  OrProblem<void> check_kind(const server::Request& request) const;
   server::HandlerResult print_page(const Open& query, Result<StoredPage> page) const;
 
   const operations::LocalNode& node_;

@@ -20,8 +20,6 @@
 
 namespace goakt::api {
 
-using server::problem;
-using server::ProblemDetails;
 using server::Role;
 
 namespace {
@@ -53,7 +51,7 @@ void treat_as_outsider(const http::server::Request& head, server::Request& reque
     return header.first == TraceParent::kHeader || header.first == TraceParent::kStateHeader;
   });
   if (head.count("x-request-id") != 0) request.request_id = make_ulid();
-  request.outsider = server::Outsider{log, request.request_id};
+  request.outsider = Outsider{log, request.request_id};
 }
 
 // Anybody may learn that the node does not serve now.
@@ -171,7 +169,8 @@ std::optional<server::Response> Service::admit(const http::server::Request& head
                                                server::Request& request) const {
   std::optional<server::Response> response = admission_->apply_cors(head, request);
   if (!response)
-    if (const auto refusal = find_refusal(head, request)) response = refusal->to_response(request);
+    if (const auto refusal = find_refusal(head, request))
+      response = problem_response(*refusal, request);
   if (response) counters_->requests.count(request.route_path(), response->status, {});
   return response;
 }
@@ -198,7 +197,7 @@ std::optional<ProblemDetails> Service::find_refusal(const http::server::Request&
   return refusal ? refusal : server::check_body(head);
 }
 
-server::OrProblem<void> Service::check_is_open() const {
+OrProblem<void> Service::check_is_open() const {
   const Phase phase = phase_;
   if (phase == Phase::starting) return not_serving(Problem::starting, "the node is starting");
   if (phase == Phase::stopping) return not_serving(Problem::stopping, "the node is stopping");
@@ -208,7 +207,8 @@ server::OrProblem<void> Service::check_is_open() const {
 server::Response Service::handle(const server::Request& request) {
   const TimePoint begin = SystemClock::instance().now();
   const auto open = check_is_open();
-  server::Response response = open ? server::run_route(request) : open.error().to_response(request);
+  server::Response response =
+      open ? server::run_route(request) : problem_response(open.error(), request);
   counters_->requests.count(request.route_path(), response.status,
                             SystemClock::instance().now() - begin);
   return response;

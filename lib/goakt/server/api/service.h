@@ -68,9 +68,9 @@ class Service {
   // These run on the loops of the connections, or on the worker of the server.
   std::optional<server::Response> admit(const http::server::Request& head,
                                         server::Request& request) const;
-  std::optional<server::ProblemDetails> find_refusal(const http::server::Request& head,
-                                                     server::Request& request) const;
-  server::OrProblem<void> check_is_open() const;
+  std::optional<ProblemDetails> find_refusal(const http::server::Request& head,
+                                             server::Request& request) const;
+  OrProblem<void> check_is_open() const;
   server::Response handle(const server::Request& request);
   void read_feed(Exchange&& exchange);
   server::HandlerResult check_readiness() const;

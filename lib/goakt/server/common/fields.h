@@ -1,6 +1,7 @@
 #pragma once
 
 #include "goakt/base/formats/json.h"
+#include "goakt/base/problem/problem_details.h"
 
 #include <cstdint>
 #include <functional>
@@ -12,12 +13,6 @@
 #include <vector>
 
 namespace goakt::server {
-
-// An invalid member of a request.
-struct FieldError {
-  std::string pointer;  // JSON pointer, "/kind"
-  std::string detail;
-};
 
 // Reads the members of a JSON object and collects all errors, so that a client learns of all
 // mistakes at once. Members that no function asked for are errors, too.

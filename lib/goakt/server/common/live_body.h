@@ -2,7 +2,7 @@
 
 #include "goakt/server/common/message.h"
 #include "goakt/server/common/object_writer.h"
-#include "goakt/server/common/problem_details.h"
+#include "goakt/server/common/problem_response.h"
 
 #include <cstddef>
 #include <functional>

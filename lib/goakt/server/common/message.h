@@ -2,6 +2,7 @@
 
 #include "goakt/actor/message/caller.h"
 #include "goakt/base/log.h"
+#include "goakt/base/problem/problem_details.h"
 #include "goakt/net/http/server/responder.h"
 #include "goakt/server/common/auth/credential.h"
 #include "goakt/server/common/auth/role.h"
@@ -30,13 +31,6 @@ enum class ListenerKind : std::uint8_t {
   loopback,  // TCP on 127.0.0.1 or ::1
   network,   // TCP on any other address, always with TLS
   proxy,     // any of these, if the request shows that a proxy has passed it on
-};
-
-// A client of the API for applications that is an end user, or has no valid credentials. It reads
-// only what ProblemDetails::shown_to() returns.
-struct Outsider {
-  Logger log;              // gets the texts that are withheld
-  std::string request_id;  // by which an operator finds them
 };
 
 // A parsed request together with the caller's identity and role.

@@ -4,7 +4,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/server/common/auth/credential.h"
 #include "goakt/server/common/message.h"
-#include "goakt/server/common/problem_details.h"
+#include "goakt/server/common/problem_response.h"
 
 #include <chrono>
 #include <cstdint>

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/server/common/message.h"
-#include "goakt/server/common/problem_details.h"
+#include "goakt/server/common/problem_response.h"
 
 #include <cstdint>
 #include <optional>

@@ -179,7 +179,7 @@ std::optional<ProblemDetails> Router::match(Request& request) const {
 }
 
 Response Router::dispatch(Request& request) const {
-  if (const auto refusal = match(request)) return refusal->to_response(request);
+  if (const auto refusal = match(request)) return problem_response(*refusal, request);
   return run_route(request);
 }
 
@@ -205,7 +205,7 @@ std::optional<ProblemDetails> check_role(const Request& request, Role required) 
 }
 
 Response response_of(HandlerResult result, const Request& request) {
-  return result ? *std::move(result) : result.error().to_response(request);
+  return result ? *std::move(result) : problem_response(result.error(), request);
 }
 
 }  // namespace goakt::server

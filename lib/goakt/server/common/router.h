@@ -2,7 +2,7 @@
 
 #include "goakt/net/http/server/responder.h"
 #include "goakt/server/common/message.h"
-#include "goakt/server/common/problem_details.h"
+#include "goakt/server/common/problem_response.h"
 #include "goakt/server/common/target.h"
 
 #include <deque>

@@ -4,7 +4,7 @@
 #include "goakt/base/host_port.h"
 #include "goakt/base/uuid.h"
 #include "goakt/server/common/auth/cors.h"
-#include "goakt/server/common/problem_details.h"
+#include "goakt/server/common/problem_response.h"
 #include "goakt/server/common/router.h"
 
 #include <algorithm>
@@ -148,7 +148,7 @@ http::server::Server::Admission HttpServer::admit(const http::server::Request& h
     Quota::Share share = in_pool_.take_request(request.body.size());
     if (!share) {
       const ProblemDetails busy(Problem::rate_limited, "too many requests wait for this node");
-      return send_response(busy.to_response(request), request, responder);
+      return send_response(problem_response(busy, request), request, responder);
     }
     pool_.submit([this, admitted = std::move(request), responder = std::move(responder),
                   share = std::move(share)]() mutable { serve(admitted, responder); });
@@ -160,7 +160,7 @@ http::server::Response HttpServer::reject(const http::server::InvalidRequest& in
   Request request;
   request.request_id = make_ulid();
   if (options_.allowed_origin) request.allowed_origin = options_.allowed_origin(invalid);
-  Response response = problem_of_invalid(invalid, options_).to_response(request);
+  Response response = problem_response(problem_of_invalid(invalid, options_), request);
   response.status = invalid.status;
   return to_httpd(response, request);
 }
@@ -194,7 +194,7 @@ Response HttpServer::answer(Request& request) const {
   try {
     return handle_(request);
   } catch (const std::exception& error) {
-    return ProblemDetails(Problem::internal, error.what()).to_response(request);
+    return problem_response(ProblemDetails(Problem::internal, error.what()), request);
   }
 }
 

@@ -140,7 +140,7 @@ InitialActors read_initial_actors(const config::Settings& settings, const Kinds&
     SpawnRequest actor = admin::read_actor(fields, kinds);
     // A start hook, or another member of the cluster, may have started the actor already.
     actor.if_absent = true;
-    for (const server::FieldError& wrong : fields.finish())
+    for (const FieldError& wrong : fields.finish())
       actors.errors.push_back(actor_error(actor, wrong.pointer.substr(1) + " " + wrong.detail));
     if (kinds.find(actor.kind) == nullptr) actors.errors.push_back(unknown_kind(actor, kinds));
     if (grain_options_of(actor, kinds) != nullptr)

@@ -147,7 +147,7 @@ TEST_CASE(
 TEST_CASE("a server's problem keeps code, detail and exit code; a foreign page is quoted") {
   const ServerPtr server = serve_on(free_port(), {}, [](Request& request) {
     if (request.path == "/page") return Response{404, "<html>", "text/html", {}, {}};
-    return ProblemDetails(Problem::already_exists, "taken").to_response(request);
+    return problem_response(ProblemDetails(Problem::already_exists, "taken"), request);
   });
   Client client(endpoints({server->url()}), quick());
   auto result = client.post("/v1/actors", "{}");
@@ -165,7 +165,7 @@ TEST_CASE("reads, and writes with their key, are repeated after 503") {
   std::atomic<int> calls{0};
   const ServerPtr server = serve_on(free_port(), {}, [&](Request& request) {
     ++calls;
-    return ProblemDetails(Problem::starting, "soon").to_response(request);
+    return problem_response(ProblemDetails(Problem::starting, "soon"), request);
   });
   Client client(endpoints({server->url()}), quick());
   CHECK(client.get("/v1").error().exit == 6);
@@ -179,7 +179,7 @@ TEST_CASE(
   std::atomic<int> refused{0};
   const ServerPtr starting = serve_on(free_port(), {}, [&](Request& request) {
     ++refused;
-    return ProblemDetails(Problem::starting, "soon").to_response(request);
+    return problem_response(ProblemDetails(Problem::starting, "soon"), request);
   });
   const ServerPtr server = serve_on(free_port(), {}, [](Request&) {
     Response response;

@@ -67,10 +67,10 @@ TEST_CASE("an end user does not learn the address of the database") {
   const ProblemDetails down(Problem::state_unavailable, "db.internal:5432 refuses connections");
   server::Request request;
   request.identity = Caller::service("billing");
-  CHECK(down.to_response(request).body.find("db.internal") != std::string::npos);
+  CHECK(problem_response(down, request).body.find("db.internal") != std::string::npos);
   request.outsider.emplace();
-  CHECK(down.to_response(request).body.find("db.internal") == std::string::npos);
-  CHECK(down.to_response(request).status == 503);
+  CHECK(problem_response(down, request).body.find("db.internal") == std::string::npos);
+  CHECK(problem_response(down, request).status == 503);
 }
 
 }  // namespace fields_test

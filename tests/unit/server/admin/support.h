@@ -54,7 +54,7 @@ inline ServerPtr serve_on(net::ServerSocket socket, HttpServer::Options options,
   options.admit = [is_tls = options.tls != nullptr](const http::server::Request& head,
                                                     Request& request) {
     const auto refusal = check_head(head, request.listener == ListenerKind::socket, is_tls, {});
-    return refusal ? std::optional(refusal->to_response(request)) : std::nullopt;
+    return refusal ? std::optional(problem_response(*refusal, request)) : std::nullopt;
   };
   return must(HttpServer::start(std::move(socket), std::move(options), std::move(handle)));
 }

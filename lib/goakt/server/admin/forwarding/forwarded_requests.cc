@@ -36,9 +36,9 @@ remote::AdminResponse refusal_of_forwarded(const remote::AdminRequest& forwarded
   Request request;
   request.path = forwarded.path;
   request.request_id = forwarded.request_id;
-  return to_forwarded(
-      ProblemDetails(Problem::rate_limited, "too many requests of other nodes wait for this node")
-          .to_response(request));
+  return to_forwarded(problem_response(
+      ProblemDetails(Problem::rate_limited, "too many requests of other nodes wait for this node"),
+      request));
 }
 
 }  // namespace
@@ -90,27 +90,28 @@ remote::AdminResponse ForwardedRequests::handle(remote::AdminRequest forwarded) 
   Response response = pipeline_.handle_forwarded(request);
   const bool lacks_trust = response.status == 403 && is_lowered;
   if (lacks_trust) {
-    response =
+    response = problem_response(
         ProblemDetails(Problem::forbidden,
                        "without TLS and client certificates between the nodes, " + node_.name() +
                            " gives other nodes the role viewer only")
             .with_hint(
                 "set tls.cert, tls.key and tls.ca on all nodes, or use the admin API of that "
                 "node: goaktctl --endpoint. If only trusted machines can connect, set "
-                "remoting.insecure = true")
-            .to_response(request);
+                "remoting.insecure = true"),
+        request);
   } else if (response.is_stream()) {
-    response =
+    response = problem_response(
         ProblemDetails(Problem::peer_unsupported, "streams of another node are not supported")
-            .with_hint("use the admin API of that node: goaktctl --endpoint")
-            .to_response(request);
+            .with_hint("use the admin API of that node: goaktctl --endpoint"),
+        request);
   } else if (response.body.size() > forwarded.max_response) {
-    response = ProblemDetails(Problem::invalid_argument,
-                              "the response of " + node_.name() + " has " +
-                                  std::to_string(response.body.size()) + " bytes; the limit is " +
-                                  std::to_string(forwarded.max_response))
-                   .with_hint("request fewer items")
-                   .to_response(request);
+    response = problem_response(
+        ProblemDetails(Problem::invalid_argument, "the response of " + node_.name() + " has " +
+                                                      std::to_string(response.body.size()) +
+                                                      " bytes; the limit is " +
+                                                      std::to_string(forwarded.max_response))
+            .with_hint("request fewer items"),
+        request);
   }
   return to_forwarded(std::move(response), lacks_trust || !pipeline_.is_open());
 }

@@ -242,7 +242,7 @@ Response Forwarder::dispatch(Request& request) const {
       if (current)
         request.target_node = *std::move(current);
       else if (current.error().code() != Problem::actor_not_found)
-        return current.error().to_response(request);
+        return problem_response(current.error(), request);
     }
     return dispatch_once(request);
   }
@@ -250,7 +250,7 @@ Response Forwarder::dispatch(Request& request) const {
   for (int moves = 0; moves < kMaxFollowedMoves && reports_missing_actor(response); ++moves) {
     auto current = find_current_node(request, node_);
     if (!current && current.error().code() == Problem::actor_not_found) break;
-    if (!current) return current.error().to_response(request);
+    if (!current) return problem_response(current.error(), request);
     // It may be the same node, if the actor was starting there.
     request.target_node = *std::move(current);
     response = dispatch_once(request);
@@ -260,7 +260,7 @@ Response Forwarder::dispatch(Request& request) const {
 
 Response Forwarder::dispatch_forwarded(Request& request) const {
   if (const auto is_here = check_is_for_this_node(request, node_); !is_here)
-    return is_here.error().to_response(request);
+    return problem_response(is_here.error(), request);
   // The route then tells an actor that has just left from one that does not exist.
   if (named_node(request).empty() && node_.cluster() != nullptr)
     request.actor = top_level_name(named_actor(request));

@@ -62,20 +62,21 @@ Pending send_to(const cluster::MemberInfo& member, const remote::AdminRequest& r
 
 MemberResponse wait_for(Pending pending, const cluster::MemberInfo& member,
                         const Request& request) {
-  if (member.has_failed()) return {member_is_absent(member).to_response(request)};
+  if (member.has_failed()) return {problem_response(member_is_absent(member), request)};
   if (!pending) {
-    return {ProblemDetails(Problem::peer_unsupported,
-                           member.name() + " runs GoAkt (Go), which does not support this request")
-                .to_response(request)};
+    return {problem_response(
+        ProblemDetails(Problem::peer_unsupported,
+                       member.name() + " runs GoAkt (Go), which does not support this request"),
+        request)};
   }
   auto received = pending->wait();
-  if (!received) return {no_response(member.name(), received.error()).to_response(request)};
+  if (!received) return {problem_response(no_response(member.name(), received.error()), request)};
   if (received->status == 0) {
-    return {
-        ProblemDetails(Problem::node_unreachable, member.name() + " does not serve the admin API")
-            .not_executed()
-            .to_response(request),
-        received->is_declined};
+    return {problem_response(ProblemDetails(Problem::node_unreachable,
+                                            member.name() + " does not serve the admin API")
+                                 .not_executed(),
+                             request),
+            received->is_declined};
   }
   MemberResponse response;
   response.status = received->status;

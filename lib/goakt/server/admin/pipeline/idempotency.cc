@@ -49,15 +49,16 @@ Response IdempotencyStore::respond(const Request& request, const std::function<R
   const std::string_view key = request.header("idempotency-key");
   if (key.empty()) return run();
   if (!is_valid_key(key)) {
-    return ProblemDetails(Problem::invalid_argument,
-                          "an Idempotency-Key must have at most 128 printable characters")
-        .to_response(request);
+    return problem_response(
+        ProblemDetails(Problem::invalid_argument,
+                       "an Idempotency-Key must have at most 128 printable characters"),
+        request);
   }
   const auto age = parse_age(request.header("idempotency-age"));
   if (!age)
-    return ProblemDetails(Problem::invalid_argument,
-                          "Idempotency-Age must be a number of milliseconds")
-        .to_response(request);
+    return problem_response(ProblemDetails(Problem::invalid_argument,
+                                           "Idempotency-Age must be a number of milliseconds"),
+                            request);
   std::string full_key = request.caller + '\n' + request.path + '\n';
   full_key += key;
   std::string hash = sha256(request.body);
@@ -69,25 +70,26 @@ Response IdempotencyStore::respond(const Request& request, const std::function<R
     if (const Entry* const known = entries_.peek(full_key)) {
       const Entry& entry = *known;
       if (entry.body_hash != hash) {
-        return ProblemDetails(Problem::idempotency_mismatch,
-                              "this Idempotency-Key was used with another body")
-            .to_response(request);
+        return problem_response(ProblemDetails(Problem::idempotency_mismatch,
+                                               "this Idempotency-Key was used with another body"),
+                                request);
       }
-      Response again = entry.running
-                           ? ProblemDetails(Problem::wrong_state,
-                                            "the first request with this key is still running")
-                                 .with_retry_after("1")
-                                 .to_response(request)
-                           : entry.response;
+      Response again =
+          entry.running
+              ? problem_response(ProblemDetails(Problem::wrong_state,
+                                                "the first request with this key is still running")
+                                     .with_retry_after("1"),
+                                 request)
+              : entry.response;
       if (!entry.running) again.set_header("Idempotency-Replayed", "true");
       return again;
     }
     if (*age > now - begin_) {
-      return ProblemDetails(
-                 Problem::node_timeout,
-                 "the node has restarted since this request was sent first; it may or may "
-                 "not have been executed before")
-          .to_response(request);
+      return problem_response(
+          ProblemDetails(Problem::node_timeout,
+                         "the node has restarted since this request was sent first; it may or may "
+                         "not have been executed before"),
+          request);
     }
     mine = &entries_.insert(full_key, {std::move(hash), now, true, {}});
   }

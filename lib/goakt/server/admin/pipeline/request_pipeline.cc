@@ -24,7 +24,7 @@ bool is_denial(const Response& response) {
 
 std::optional<Response> refusal_of(const Router& router, Request& request) {
   const auto details = router.match(request);
-  return details ? std::optional(details->to_response(request)) : std::nullopt;
+  return details ? std::optional(problem_response(*details, request)) : std::nullopt;
 }
 
 // Reads and checks the parameters that all routes have in common.
@@ -73,14 +73,16 @@ std::optional<Response> RequestPipeline::find_refusal(Request& request) {
   if (request.listener != ListenerKind::socket) {
     const Duration wait = rate_limit_.take(request.caller, !request.is_safe());
     if (wait.count() > 0) {
-      return ProblemDetails(Problem::rate_limited, "too many requests from " + request.caller)
-          .with_hint("the unix socket has no rate limit for direct requests")
-          .with_retry_after(seconds_text(wait))
-          .to_response(request);
+      return problem_response(
+          ProblemDetails(Problem::rate_limited, "too many requests from " + request.caller)
+              .with_hint("the unix socket has no rate limit for direct requests")
+              .with_retry_after(seconds_text(wait)),
+          request);
     }
   }
   auto refusal = authorize(request);
-  if (refusal && token_problem && is_denial(*refusal)) return token_problem->to_response(request);
+  if (refusal && token_problem && is_denial(*refusal))
+    return problem_response(*token_problem, request);
   return refusal;
 }
 
@@ -106,7 +108,7 @@ Response RequestPipeline::handle_forwarded(Request& request) {
   const auto begin = std::chrono::steady_clock::now();
   const auto details = read_common_parameters(request);
   Response response = !is_open_ ? respond_while_starting(request)
-                      : details ? details->to_response(request)
+                      : details ? problem_response(*details, request)
                                 : forwarder_.dispatch_forwarded(request);
   record(request, response, std::chrono::steady_clock::now() - begin);
   return response;
@@ -123,29 +125,30 @@ bool RequestPipeline::is_served_while_starting(const Request& request) const {
 }
 
 Response RequestPipeline::starting_response(const Request& request) const {
-  return ProblemDetails(Problem::starting, startup_text(request, health_))
-      .with_hint("see goaktctl logs, or wait with: goaktctl wait endpoint")
-      .to_response(request);
+  return problem_response(ProblemDetails(Problem::starting, startup_text(request, health_))
+                              .with_hint("see goaktctl logs, or wait with: goaktctl wait endpoint"),
+                          request);
 }
 
 Response RequestPipeline::respond_while_starting(Request& request) const {
   if (!is_served_while_starting(request)) return starting_response(request);
-  if (const auto details = check_query_words(request)) return details->to_response(request);
+  if (const auto details = check_query_words(request)) return problem_response(*details, request);
   return startup_routes_.dispatch(request);
 }
 
 Response RequestPipeline::process(Request& request) {
   if (is_console_path(request.path)) return run_route(request);
   if (!is_open_) return respond_while_starting(request);
-  if (const auto details = read_common_parameters(request)) return details->to_response(request);
+  if (const auto details = read_common_parameters(request))
+    return problem_response(*details, request);
   if (const auto located = forwarder_.locate(request); !located)
-    return located.error().to_response(request);
+    return problem_response(located.error(), request);
   const std::string_view fields = request.query_value("fields");
   if (std::ranges::count(fields, ',') >= kMaxSelectedFields)
-    return ProblemDetails(
-               Problem::invalid_argument,
-               "fields must have at most " + std::to_string(kMaxSelectedFields) + " paths")
-        .to_response(request);
+    return problem_response(
+        ProblemDetails(Problem::invalid_argument,
+                       "fields must have at most " + std::to_string(kMaxSelectedFields) + " paths"),
+        request);
   const auto run = [&] { return forwarder_.dispatch(request); };
   // Stored responses belong to a caller, so the caller must be authenticated. Dry runs are not
   // stored: the same key must work for the change itself. The key of a call is its receiver's.

@@ -8,7 +8,7 @@
 #include "goakt/server/common/auth/tokens.h"
 #include "goakt/server/common/jwt/issuer.h"
 #include "goakt/server/common/message.h"
-#include "goakt/server/common/problem_details.h"
+#include "goakt/server/common/problem_response.h"
 
 #include <functional>
 #include <memory>

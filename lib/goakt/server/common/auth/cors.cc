@@ -1,7 +1,7 @@
 #include "goakt/server/common/auth/cors.h"
 
 #include "goakt/base/text.h"
-#include "goakt/server/common/problem_details.h"
+#include "goakt/server/common/problem_response.h"
 #include "goakt/server/common/router.h"
 
 #include <algorithm>
@@ -31,9 +31,10 @@ bool is_preflight(const http::server::Request& head) {
 
 Response preflight_response(const http::server::Request& head, const Request& request) {
   if (request.allowed_origin.empty())
-    return ProblemDetails(Problem::forbidden, "web pages of this origin may not send requests")
-        .with_hint("add the origin to api.allowed-origins")
-        .to_response(request);
+    return problem_response(
+        ProblemDetails(Problem::forbidden, "web pages of this origin may not send requests")
+            .with_hint("add the origin to api.allowed-origins"),
+        request);
   Response response = no_content();
   response.set_header("Access-Control-Allow-Methods", "GET, HEAD, POST");
   // No header grants anything that the page's token does not.

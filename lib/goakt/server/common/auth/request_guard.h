@@ -1,7 +1,7 @@
 #pragma once
 
 #include "goakt/net/http/server/message.h"
-#include "goakt/server/common/problem_details.h"
+#include "goakt/server/common/problem_response.h"
 
 #include <optional>
 #include <string>

@@ -2,7 +2,7 @@
 
 #include "goakt/actor/message/envelope.h"
 #include "goakt/base/error.h"
-#include "goakt/server/common/problem_details.h"
+#include "goakt/server/common/problem_response.h"
 
 namespace goakt::server {
 

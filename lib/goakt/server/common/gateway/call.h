@@ -6,7 +6,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/server/common/gateway/message_body.h"
 #include "goakt/server/common/message.h"
-#include "goakt/server/common/problem_details.h"
+#include "goakt/server/common/problem_response.h"
 
 #include <chrono>
 #include <cstdint>

@@ -5,7 +5,7 @@
 #include "goakt/base/clock.h"
 #include "goakt/plugin/schema/message_json.h"
 #include "goakt/server/common/gateway/message_body.h"
-#include "goakt/server/common/problem_details.h"
+#include "goakt/server/common/problem_response.h"
 
 #include <chrono>
 #include <functional>

@@ -7,7 +7,7 @@
 #include "goakt/plugin/schema/message_types.h"
 #include "goakt/server/common/gateway/state_store.h"
 #include "goakt/server/common/message.h"
-#include "goakt/server/common/problem_details.h"
+#include "goakt/server/common/problem_response.h"
 
 #include <optional>
 #include <string>

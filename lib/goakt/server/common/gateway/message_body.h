@@ -4,7 +4,7 @@
 #include "goakt/actor/message/envelope.h"
 #include "goakt/server/common/fields.h"
 #include "goakt/server/common/message.h"
-#include "goakt/server/common/problem_details.h"
+#include "goakt/server/common/problem_response.h"
 
 #include <cstdint>
 #include <functional>

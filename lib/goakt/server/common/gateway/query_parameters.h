@@ -2,7 +2,7 @@
 
 #include "goakt/actor/query.h"
 #include "goakt/server/common/message.h"
-#include "goakt/server/common/problem_details.h"
+#include "goakt/server/common/problem_response.h"
 
 #include <string>
 #include <string_view>

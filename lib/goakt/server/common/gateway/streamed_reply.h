@@ -4,7 +4,7 @@
 #include "goakt/base/async/quota.h"
 #include "goakt/server/common/gateway/converter.h"
 #include "goakt/server/common/message.h"
-#include "goakt/server/common/problem_details.h"
+#include "goakt/server/common/problem_response.h"
 
 #include <cstdint>
 

@@ -9,7 +9,7 @@
 #include "goakt/server/common/jwt/key_fetcher.h"
 #include "goakt/server/common/jwt/key_set.h"
 #include "goakt/server/common/jwt/token_cache.h"
-#include "goakt/server/common/problem_details.h"
+#include "goakt/server/common/problem_response.h"
 
 #include <atomic>
 #include <cstddef>
