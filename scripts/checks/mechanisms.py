@@ -21,6 +21,9 @@ RULES = [
     # Threads and timers
 
     # Waiting
+    Rule(r"\bkHandOverTimeout\)\s*\.", "move grains in batches with cluster::transfer_grains", ("cluster/placement/grain_plan.cc",)),
+    Rule(r"\b(?:drain_endpoints|evacuate_some_grains)\(", "drain a node with operations::Drainer, which also runs on virtual time",
+         ("node/operations/drainer.cc", "cluster/placement/io/placement_service.", "remote/stream_refs/")),
     Rule(r"#include <future>|\bstd::(?:(?:shared_)?future|promise|packaged_task)\b",
          "write a coroutine, or wait for a Completion of base/async/completion.h"),
     Rule(r"\b(?:struct|using) promise_type\b", "use Task in actors, and coro::Task elsewhere",

@@ -51,8 +51,7 @@ class ReportedBackfill final : public BackfillOperation {
 
   void finish(const Status& outcome) override {
     if (outcome) operation_->set_total(handled_);
-    // The names of protobuf fields need no escapes.
-    operation_->set_result(R"({"indexes":")" + indexes_ + R"("})");
+    operation_->add_result({{"indexes", indexes_}});
     operations_.finish(*operation_, outcome);
   }
 

@@ -333,7 +333,11 @@ void Node::add_reload_hooks() {
 
 Node::~Node() {
   if (system_->is_running()) static_cast<void>(stop());
-  if (maintenance_) maintenance_->shut_down();
+  if (maintenance_) {
+    maintenance_->shut_down();
+    maintenance_->close();
+    maintenance_thread_->stop();
+  }
   if (datacenters_) datacenters_->stop();
   // The services and the split-brain resolver report to the event log until then.
   services_->close();
@@ -432,11 +436,13 @@ void Node::start_maintenance() {
     ++attributes_.version;
     events_.add("node.state", local_.name(), std::move(state));
   };
-  maintenance_ = std::make_unique<operations::Maintenance>(operations::Parts{
+  maintenance_thread_ = std::make_unique<TaskThread>("goakt-operation", ThreadRole::application);
+  maintenance_ = std::make_unique<operations::Maintenance>(operations::Dependencies{
       .system = *system_,
       .kinds = *kinds_,
-      .configuration = reloader_,
+      .settings = [this] { return reloader_.settings(); },
       .membership = *membership_,
+      .id = membership_->id(),
       .birthdate = birthdate_,
       .placement = services_->placement(),
       .rules = services_->rules(),
@@ -444,7 +450,8 @@ void Node::start_maintenance() {
       .client = remoting_->client(),
       .map = store_->map.get(),
       .operations = operations_,
-      .bulk = bulk_->executor(),
+      .clock = SystemClock::instance(),
+      .executor = maintenance_thread_->executor(),
       .log = options_.log.named("cluster"),
       .tells_for_former_actors = [this] { return remoting_->tells_for_former_actors(); },
       .on_state = on_state,
@@ -484,7 +491,7 @@ Status Node::stop() {
     operations::log_ending_schedules(operations::staying_schedules(*system_), options_.log);
   services_->hand_over();
   crashes_->note_stop();
-  if (maintenance_) maintenance_->drainer().finish_forwarding();
+  if (maintenance_) maintenance_->finish_forwarding();
   errors::add(stopped, services_->stop());
   if (datacenters_) datacenters_->stop();
   if (peer_finder_) peer_finder_->stop();

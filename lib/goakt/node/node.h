@@ -192,6 +192,7 @@ class GOAKT_INTERNAL_API Node {
   const operations::Spawner spawner_;
   std::unique_ptr<CrashLogStore> crashes_;
   std::unique_ptr<crdt::SnapshotFile> snapshots_;
+  std::unique_ptr<TaskThread> maintenance_thread_;
   std::unique_ptr<operations::Maintenance> maintenance_;
   operations::Operations operations_;  // last: running operations use everything above
 };

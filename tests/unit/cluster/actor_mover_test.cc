@@ -4,6 +4,7 @@
 #include "goakt/actor/ports/move.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
+#include "goakt/base/async/block_on.h"
 #include "goakt/base/async/completion.h"
 #include "goakt/base/async/task_thread.h"
 #include "goakt/base/thread_role.h"
@@ -253,8 +254,20 @@ struct Member {
         [&](auto done) { directory->locator_environment()->has_actor(x, std::move(done)); });
   }
 
+  std::vector<Status> move_all(const std::vector<std::string>& actors, const NodeMeta& target,
+                               const MoveOptions& options = {}) {
+    auto outcomes = block_on_call<std::vector<Status>>(
+        [&](auto done) { mover->begin_move(actors, target, options, done); });
+    REQUIRE(outcomes);
+    return *std::move(outcomes);
+  }
+
+  Status close_mover(Duration timeout) {
+    return coro::block_on([&] { return mover->close(timeout); });
+  }
+
   Status move(const Member& target, const MoveOptions& options = {kLong, kLong}) {
-    return std::move(mover->move({"x"}, target.meta, options).at(0));
+    return std::move(move_all({"x"}, target.meta, options).at(0));
   }
 
   std::future<Status> move_later(const Member& target, MoveOptions options = {kLong, kLong}) {
@@ -472,10 +485,10 @@ TEST_CASE_FIXTURE(Trio, "an actor that cannot move is not disturbed") {
   send(2);
   b.script.has_kind = false;
   CHECK(fails_with(a.move(b), ErrorCode::type_not_registered));
-  CHECK(fails_with(a.mover->move({"x"}, meta_of(4199))[0], ErrorCode::unreachable));
+  CHECK(fails_with(a.move_all({"x"}, meta_of(4199))[0], ErrorCode::unreachable));
   a.spawn("fixed", {.relocatable = false});
   a.script.fails_to_save = true;
-  const auto outcomes = a.mover->move({"x", "fixed", "unknown"}, c.meta);
+  const auto outcomes = a.move_all({"x", "fixed", "unknown"}, c.meta);
   CHECK(fails_with(outcomes[0], ErrorCode::panic));
   CHECK(fails_with(outcomes[1], ErrorCode::invalid_argument));
   CHECK(fails_with(outcomes[2], ErrorCode::actor_not_found));
@@ -677,10 +690,10 @@ TEST_CASE_FIXTURE(Trio,
   const int dialled = cable->dialled();
   send(100);
   REQUIRE(eventually([&] { return cable->dialled() > dialled + 5; }));
-  CHECK_FALSE(a.mover->close(600ms));
+  CHECK_FALSE(a.close_mover(600ms));
   cable->attach(b.meta.remoting_port, *b.service);
   CHECK(count() == 100);
-  CHECK(a.mover->close(kLong));
+  CHECK(a.close_mover(kLong));
 }
 
 TEST_CASE_FIXTURE(Trio, "asks that a forwarder cannot send yet remain in its mailbox") {

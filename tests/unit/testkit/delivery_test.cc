@@ -424,8 +424,8 @@ TEST_CASE_FIXTURE(OneNode, "delivery: a failure is reported once, and a restart 
 }
 
 struct Nodes {
-  explicit Nodes(std::uint64_t seed)
-      : cluster(seed, {}, [kept = ledger](Plugin& plugin) {
+  explicit Nodes(std::uint64_t seed, const goakt::TestClusterOptions& options = {})
+      : cluster(seed, options, [kept = ledger](Plugin& plugin) {
           plugin.actor<Counter>("Counter", {}, kept);
           plugin.actor<Recorder>("Recorder", {}, kept);
         }) {
@@ -484,7 +484,7 @@ TEST_CASE("delivery: a relocated consumer gets the unconfirmed messages") {
 }
 
 TEST_CASE("delivery: a relocated producer is a producer again") {
-  Nodes f(3);
+  Nodes f(3, {.settings = {{"shutdown.drain", "false"}}});
   f.produce_up_to(10);
   f.cluster.run_until([&] { return f.ledger->confirmed.size() == 10; });
   const std::string controller = producer_controller(f.producer());

@@ -1,5 +1,6 @@
 #include "goakt/cluster/placement/grain_plan.h"
 
+#include "goakt/base/async/cancellation.h"
 #include "goakt/base/text.h"
 #include "goakt/cluster/placement/choose_node.h"
 #include "goakt/cluster/timing.h"
@@ -160,6 +161,32 @@ coro::Task<Result<std::vector<GrainHost>>> query_grain_loads(wire::RpcClient& pe
     if (loads) hosts.push_back({std::move(members[i].host), *std::move(loads)});
   }
   co_return std::move(hosts);
+}
+
+coro::Task<Status> transfer_grains(wire::RpcClient& peers, const GrainTransfer& transfer,
+                                   const GrainBatches& batches) {
+  constexpr std::chrono::milliseconds kBusyGrainsDelay{100};
+  coro::Strand& strand = coro::Strand::current();
+  std::uint64_t open = transfer.request.count;
+  for (int fruitless = 0; open != 0 && fruitless < batches.attempts;) {
+    if (fruitless != 0) co_await strand.sleep(fruitless * kBusyGrainsDelay);
+    if (batches.stop.stop_requested()) co_return fail(ErrorCode::request_canceled);
+    wire::HandOverGrains batch = transfer.request;
+    batch.count = std::min(open, batches.size);
+    GOAKT_CO_CHECK(co_await batches.may_move(batch.count));
+    const TimePoint next =
+        strand.now() + batches.time_per_grain * static_cast<Duration::rep>(batch.count);
+    auto response = coro::unless_stopped(
+        batches.stop, peers.call(transfer.from.remoting, batch, kHandOverTimeout).on(strand));
+    Result<std::uint64_t> reported = co_await response;
+    if (strand.now() < next) co_await strand.sleep(next - strand.now());
+    if (!reported) co_return unexpected(std::move(reported).error());
+    const std::uint64_t moved = std::min(*reported, batch.count);
+    batches.on_moved(moved);
+    open -= moved;
+    fruitless = moved == 0 ? fruitless + 1 : 0;
+  }
+  co_return Status();
 }
 
 }  // namespace goakt::cluster

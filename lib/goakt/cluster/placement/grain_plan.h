@@ -8,6 +8,8 @@
 #include "goakt/remote/wire/member_requests.h"
 
 #include <cstdint>
+#include <functional>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -57,5 +59,25 @@ GOAKT_INTERNAL_API bool shares_grains(const KnownMember& member);
 // not fail.
 GOAKT_INTERNAL_API coro::Task<Result<std::vector<GrainHost>>> query_grain_loads(
     wire::RpcClient& peers, std::vector<KnownMember> members);
+
+// How transfer_grains() divides its work.
+struct GrainBatches {
+  std::uint64_t size = 1;
+  // A batch takes at least this time for each of its grains.
+  Duration time_per_grain{};
+  // The transfer ends when this many batches in a row have found no idle grain.
+  int attempts = 1;
+  // Gets the size of each batch before it begins. An error ends the transfer.
+  std::function<coro::Task<Status>(std::uint64_t count)> may_move;
+  // Gets the number of grains that each batch has moved.
+  std::function<void(std::uint64_t count)> on_moved;
+  std::stop_token stop = {};
+};
+
+// Asks the source to hand the grains over, one batch at a time. It also succeeds if busy grains
+// remain. Errors: those of remoting and of `may_move`; request_canceled after a stop.
+GOAKT_INTERNAL_API coro::Task<Status> transfer_grains(wire::RpcClient& peers,
+                                                      const GrainTransfer& transfer,
+                                                      const GrainBatches& batches);
 
 }  // namespace goakt::cluster

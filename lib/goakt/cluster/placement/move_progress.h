@@ -2,6 +2,7 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
+#include "goakt/base/formats/json.h"
 #include "goakt/base/result.h"
 #include "goakt/cluster/members/node_names.h"
 #include "goakt/cluster/placement/move_plan.h"
@@ -51,8 +52,7 @@ struct MoveOutcome {
 GOAKT_INTERNAL_API std::string_view to_string(MoveOutcome::Kind kind);
 // Returns {"actors": [...], "actorsTruncated": N, "remaining": N} with the first `limit` outcomes,
 // and the number of all actors that are still on their former nodes.
-GOAKT_INTERNAL_API std::string outcomes_json(const std::vector<MoveOutcome>& outcomes,
-                                             std::size_t limit);
+GOAKT_INTERNAL_API Json outcomes_json(const std::vector<MoveOutcome>& outcomes, std::size_t limit);
 
 // The course of a drain, a rebalance or a move: divides plans into batches, repeats failed moves,
 // and asks for new plans until one has nothing left to do. It always ends, because attempts and

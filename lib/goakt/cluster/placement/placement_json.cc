@@ -178,28 +178,21 @@ std::optional<JournalEntry> JournalEntry::decode(std::string_view text) {
   return json_struct::parse<JournalEntry>(text);
 }
 
-std::string outcomes_json(const std::vector<MoveOutcome>& outcomes, std::size_t limit) {
-  std::vector<Json> actors;
-  for (const MoveOutcome& outcome : outcomes) {
-    if (actors.size() == limit) break;
-    Json actor = {{"from", outcome.move.from},
-                  {"name", outcome.move.name},
-                  {"outcome", to_string(outcome.kind)},
-                  {"reason", outcome.move.reason}};
-    if (outcome.kind == MoveOutcome::Kind::moved || outcome.kind == MoveOutcome::Kind::restarted)
-      actor["to"] = outcome.move.to;
+Json outcomes_json(const std::vector<MoveOutcome>& outcomes, std::size_t limit) {
+  using Kind = MoveOutcome::Kind;
+  Json actors = Json::array();
+  std::size_t remaining = 0;
+  for (const auto& [kind, move] : outcomes) {
+    if (kind == Kind::failed || kind == Kind::unattempted || kind == Kind::stayed) ++remaining;
+    if (actors.items().size() == limit) continue;
+    Json actor;
+    actor.set("from", move.from).set("name", move.name);
+    actor.set("outcome", to_string(kind)).set("reason", move.reason);
+    if (kind == Kind::moved || kind == Kind::restarted) actor.set("to", move.to);
     actors.push_back(std::move(actor));
   }
-  const std::size_t truncated = outcomes.size() - actors.size();
-  Json json;
-  json["actors"] = std::move(actors);
-  json["actorsTruncated"] = truncated;
-  json["remaining"] = std::ranges::count_if(outcomes, [](const MoveOutcome& outcome) {
-    using Kind = MoveOutcome::Kind;
-    return outcome.kind == Kind::failed || outcome.kind == Kind::unattempted ||
-           outcome.kind == Kind::stayed;
-  });
-  return json.dump();
+  const std::size_t truncated = outcomes.size() - actors.items().size();
+  return {{"actors", std::move(actors)}, {"actorsTruncated", truncated}, {"remaining", remaining}};
 }
 
 }  // namespace goakt::cluster

@@ -3,6 +3,7 @@
 #include "goakt/base/async/executor.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/log.h"
+#include "goakt/config/settings.h"
 
 #include <cstdint>
 #include <functional>
@@ -15,14 +16,10 @@ class Kinds;
 
 namespace goakt::cluster {
 class ActorMover;
-class Membership;
+class MemberList;
 class PlacementService;
 class SharedRules;
 }  // namespace goakt::cluster
-
-namespace goakt::config {
-class Reloader;
-}
 
 namespace goakt::dmap {
 class MapService;
@@ -36,27 +33,33 @@ namespace goakt::operations {
 
 class Operations;
 
-// What drains and rebalances work with. All of it must outlive them and their operations.
-struct Parts {
+// What drains and rebalances work with, in goaktd and in a TestCluster. All of it must outlive
+// them.
+struct Dependencies {
   ActorSystem& system;
   const Kinds& kinds;
-  const config::Reloader& configuration;
-  const cluster::Membership& membership;
+  std::function<config::Settings()> settings;  // returns the current ones
+  const cluster::MemberList& membership;
+  std::string id;  // of this member
   WallTime birthdate;
   cluster::PlacementService& placement;  // must be open
   cluster::SharedRules& rules;
   cluster::ActorMover& mover;
   remote::Client& client;
-  const dmap::MapService* map;  // null if the store is etcd
+  const dmap::MapService* map = nullptr;  // null if the store is etcd
   Operations& operations;
-  Executor bulk;
+  Clock& clock;
+  // Runs the coroutines. A plan may concern all actors, so other work should not share it.
+  Executor executor;
+  // Set on virtual time: runs the executor until the condition holds, or returns false.
+  std::function<bool(const std::function<bool()>&)> run_until = {};
   Logger log;
   // See remote::Service::tells_for_former_actors.
   std::function<std::uint64_t()> tells_for_former_actors;
   // Gets the name of each new state of this node, such as "draining".
-  std::function<void(std::string state)> on_state;
+  std::function<void(std::string state)> on_state = [](const std::string&) {};
   // Called, if it is set, when the node should be stopped. Must not block.
-  std::function<void()> on_leave;
+  std::function<void()> on_leave = {};
 };
 
 }  // namespace goakt::operations

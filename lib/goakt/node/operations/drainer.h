@@ -2,16 +2,18 @@
 
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
-#include "goakt/base/mutex.h"
+#include "goakt/base/problem/problem_details.h"
 #include "goakt/cluster/placement/move_plan.h"
-#include "goakt/node/operations/move_operation.h"
-#include "goakt/node/operations/operations.h"
 #include "goakt/node/operations/dependencies.h"
-#include "goakt/node/operations/refusal.h"
+#include "goakt/node/operations/move_operation.h"
+#include "goakt/node/operations/operation_runner.h"
+#include "goakt/node/operations/operations.h"
 #include "goakt/node/operations/schedule_moves.h"
 
 #include <atomic>
 #include <cstddef>
+#include <optional>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -45,37 +47,38 @@ struct DrainRequest {
 //
 // Calls block until the other members know the new state, for a second at most. They are refused
 // with drain_in_progress during a drain, and with wrong_state once the node is leaving.
-// Thread-safe.
+// Thread-safe, except that the coroutines belong to the runner's strand.
 class GOAKT_INTERNAL_API Drainer {
  public:
-  // `parts` must outlive it.
-  explicit Drainer(const Parts& parts) : parts_(parts) {}
+  // The arguments must outlive it, and the runner must be closed before it is destroyed.
+  Drainer(const Dependencies& deps, OperationRunner& runner) : deps_(deps), runner_(runner) {}
 
-  [[nodiscard]] OrRefusal<> check_idle() const;
+  [[nodiscard]] OrProblem<void> check_idle() const;
   // Both succeed if there is nothing to change. A drained node counts as cordoned.
-  [[nodiscard]] OrRefusal<> cordon(const Cause& cause);
-  [[nodiscard]] OrRefusal<> uncordon(const Cause& cause);
+  [[nodiscard]] OrProblem<void> cordon(const Cause& cause);
+  [[nodiscard]] OrProblem<void> uncordon(const Cause& cause);
 
   // Checks the request, and returns what it would move. Further refusals: no_eligible_node,
   // kind_not_registered.
-  [[nodiscard]] OrRefusal<cluster::MovePlan> plan(const DrainRequest& request);
+  [[nodiscard]] OrProblem<cluster::MovePlan> plan(const DrainRequest& request);
   // Returns what would become of the schedules of this node.
   std::vector<ScheduleMove> plan_schedules(const DrainRequest& request) const;
   // Starts the operation "node.drain", or "node.leave" if no actors move.
-  [[nodiscard]] OrRefusal<OperationPtr> start(DrainRequest request);
+  [[nodiscard]] OrProblem<OperationPtr> start(DrainRequest request);
+
   // Returns true if such an operation has decided that the node stops.
-  bool has_decided_to_leave() const;
+  bool has_decided_to_leave() const { return has_decided_to_leave_; }
 
   // Prepares the stop of the node as the settings shutdown.* say. Replaces a drain that is running.
-  // Schedules are handed over even without a drain. Blocks.
-  void shut_down();
-  // The last step before the actors stop. Refuses further moves, and blocks while messages arrive
+  // Schedules are handed over even without a drain.
+  coro::Task<> shut_down();
+  // The last step before the actors stop. Refuses further moves, and waits while messages arrive
   // for actors that have moved, or tells depend on this node. The latter ends at
   // shutdown.drain-timeout, which counts from the call of shut_down().
-  void finish_forwarding();
+  coro::Task<> finish_forwarding();
   // Makes both return as soon as the moves in progress have ended and their messages have had a few
   // seconds. Returns false if that changes nothing.
-  bool hurry();
+  bool skip_drain();
 
   // Returns true if the drain of shut_down() has left actors that should have moved, although
   // another member was active. They are relocated without their state and messages. Also
@@ -83,36 +86,40 @@ class GOAKT_INTERNAL_API Drainer {
   bool is_drain_incomplete() const { return is_drain_incomplete_; }
 
  private:
-  OrRefusal<> check_idle_locked() const GOAKT_REQUIRES(mutex_);
-  OrRefusal<> check_survivors() const;
+  std::string name() const;
+  OrProblem<void> check_survivors() const;
   std::size_t count_active_others() const;
-  void set_state(cluster::NodeState state, const Cause& cause);
   std::vector<cluster::PlacedActor> local_actors() const;
   ScheduleScope schedule_scope(std::vector<std::string> to) const;
   // Singletons are not counted, because they are handed over afterwards.
   std::size_t count_movable_actors() const;
-  void warn_of_remaining_actors(const OperationStatus& status, const std::string& reason) const;
-  cluster::MovePlan plan_for(const std::vector<cluster::PlacedActor>& actors,
-                             const DrainRequest& request) const;
-  Result<OperationPtr> start_locked(DrainRequest request) GOAKT_REQUIRES(mutex_);
-  Status run(Operation& operation, const DrainRequest& request);
-  Status drain(Operation& operation, const DrainRequest& request);
-  void hand_over_last_schedules();
-  void drain_for_shutdown(const Cause& cause);
-  // Blocks. Returns true if the drain has succeeded.
-  bool run_forced_drain(const Cause& cause, const MoveLimits& limits);
+  coro::Task<Result<cluster::MovePlan>> plan_for(std::vector<cluster::PlacedActor> actors,
+                                                 const DrainRequest& request) const;
+  void log_end(const Operation& operation, const Status& ended, std::uint64_t tells) const;
 
-  const Parts& parts_;
+  // -- On the strand.
+  OrProblem<void> check_no_drain() const;
+  void set_state(cluster::NodeState state, const Cause& cause);
+  // Sets the state, and announces it.
+  coro::Task<> enter(cluster::NodeState state, const Cause& cause);
+  coro::Task<OrProblem<void>> set_cordoned(bool is_cordoned, const Cause& cause);
+  OrProblem<OperationPtr> begin(DrainRequest request);
+  coro::Task<Status> run(Operation& operation, const DrainRequest& request);
+  coro::Task<Status> drain(Operation& operation, const DrainRequest& request);
+  coro::Task<> drain_for_shutdown(const Cause& cause);
+  // Returns true if the drain has succeeded before its deadline.
+  coro::Task<bool> run_forced_drain(const Cause& cause, const MoveLimits& limits);
+
+  const Dependencies& deps_;
+  OperationRunner& runner_;
   std::atomic<bool> is_drain_incomplete_{false};
+  std::atomic<bool> has_decided_to_leave_{false};
+  std::stop_source skipped_;
 
-  mutable Mutex mutex_;
-  CondVar hurried_;
-  // The last one. Until it has finished, only its work changes the state.
-  OperationPtr operation_ GOAKT_GUARDED_BY(mutex_);
-  bool has_decided_to_leave_ GOAKT_GUARDED_BY(mutex_) = false;
-  bool is_shutting_down_ GOAKT_GUARDED_BY(mutex_) = false;
-  TimePoint shutdown_began_ GOAKT_GUARDED_BY(mutex_) = {};
-  bool is_hurried_ GOAKT_GUARDED_BY(mutex_) = false;
+  // The rest belongs to the strand.
+  // The last operation. Until it has finished, only its work changes the state.
+  OperationPtr operation_;
+  std::optional<TimePoint> shutdown_began_;
 };
 
 }  // namespace goakt::operations

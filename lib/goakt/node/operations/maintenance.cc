@@ -1,5 +1,8 @@
 #include "goakt/node/operations/maintenance.h"
 
+#include "goakt/base/async/block_on.h"
+
+#include <algorithm>
 #include <chrono>
 #include <utility>
 
@@ -11,40 +14,76 @@ constexpr std::chrono::seconds kMaintenanceInterval{1};
 
 }  // namespace
 
-Maintenance::Maintenance(Parts parts)
-    : parts_(std::move(parts)),
-      strand_(std::make_shared<coro::Strand>(SystemClock::instance(), parts_.bulk)),
-      drainer_(parts_),
-      rebalancer_(parts_, *strand_) {
-  // The first spawns already need both. After a failure, run() tries again.
-  static_cast<void>(rules().read());
-  placement().announce();
-  strand_->run([this] { strand_->start(run()); });
+Maintenance::Maintenance(Dependencies deps)
+    : deps_(std::move(deps)),
+      runner_(deps_),
+      drainer_(deps_, runner_),
+      rebalancer_(deps_, runner_) {
+  runner_.block_on(open());
 }
 
 Maintenance::~Maintenance() {
-  strand_->close();
+  close();
 }
 
-void Maintenance::set_weight(int weight) {
-  placement().states()->change_own([&](cluster::MemberStatus& status) { status.weight = weight; });
-  placement().announce();
+coro::Task<> Maintenance::open() {
+  // The first spawns already need both. After a failure, run() tries again.
+  static_cast<void>(co_await rules().fetch());
+  co_await placement().announce();
+  runner_.strand().start(run());
 }
 
 coro::Task<> Maintenance::run() {
   for (;;) {
-    co_await strand_->sleep(kMaintenanceInterval);
+    co_await runner_.strand().sleep(kMaintenanceInterval);
     co_await rules().repair();
-    strand_->output([this] { rules().refresh(); });
+    runner_.strand().output([this] { rules().refresh(); });
     co_await rebalancer_.tick();
   }
 }
 
+void Maintenance::set_weight(int weight) {
+  placement().states()->change_own([&](cluster::MemberStatus& status) { status.weight = weight; });
+  runner_.block_on(placement().announce());
+}
+
+OrProblem<OperationPtr> Maintenance::start_moves(OperationRequest request, Evacuation evacuation,
+                                                 MoveLimits limits) {
+  const auto plan = [this,
+                     evacuation = std::move(evacuation)](const cluster::MoveProgress& progress) {
+    return plan_moves(placement(), rules(),
+                      {progress.remaining(evacuation.actors), evacuation.options});
+  };
+  const auto work = [this, moves = MoveWork{plan, limits}](Operation& operation) {
+    return run_moves(operation, placement(), moves);
+  };
+  return runner_.strand().access([&] { return runner_.start(std::move(request), work); });
+}
+
+OrProblem<OperationPtr> Maintenance::recover_moves(const std::string& id) {
+  auto journal = coro::block_on([&] { return cluster::MoveJournal::read(placement(), id); });
+  if (!journal) return problem(journal.error());
+  if (!*journal) return nullptr;
+  const cluster::JournalHeader header = (*journal)->header;
+  // A present member answers for itself, and for earlier processes with its id.
+  if (std::ranges::count(placement().others(), header.owner, &cluster::MemberStatus::id) != 0)
+    return nullptr;
+  const OperationRequest request{header.type, header.target, header.by, header.request_id, {}, id};
+  const auto work = [this, contents = std::move(**journal)](Operation& operation) {
+    return report_interrupted(operation, placement(), contents);
+  };
+  return runner_.strand().access([&] { return runner_.start(request, work); });
+}
+
 void Maintenance::shut_down() {
   placement().abandon_delegated_moves();
-  rebalancer_.stop();
-  drainer_.shut_down();
-  strand_->close();
+  runner_.block_on(rebalancer_.stop());
+  runner_.block_on(drainer_.shut_down());
+}
+
+void Maintenance::finish_forwarding() {
+  runner_.block_on(drainer_.finish_forwarding());
+  close();
 }
 
 }  // namespace goakt::operations

@@ -1,31 +1,31 @@
 #pragma once
 
-#include "goakt/base/async/strand.h"
 #include "goakt/base/export.h"
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/shared_rules.h"
-#include "goakt/node/operations/drainer.h"
 #include "goakt/node/operations/dependencies.h"
+#include "goakt/node/operations/drainer.h"
+#include "goakt/node/operations/operation_runner.h"
 #include "goakt/node/operations/rebalancer.h"
 
-#include <memory>
+#include <string>
+#include <vector>
 
 namespace goakt::operations {
 
-// The parts with which operators take a member out of service and decide where actors run. A
-// coroutine on the bulk executor keeps the rules current and resumes rebalances. Thread-safe,
-// except for shut_down().
+// Lets operators take a member out of service and decide where actors run: it has the drainer and
+// the rebalancer, starts moves, and keeps the placement rules current. Thread-safe.
 class GOAKT_INTERNAL_API Maintenance {
  public:
   // Reads the rules and the states of the members.
-  explicit Maintenance(Parts parts);
+  explicit Maintenance(Dependencies deps);
   ~Maintenance();
   Maintenance(const Maintenance&) = delete;
   Maintenance& operator=(const Maintenance&) = delete;
 
-  cluster::PlacementService& placement() { return parts_.placement; }
+  cluster::PlacementService& placement() { return deps_.placement; }
 
-  cluster::SharedRules& rules() { return parts_.rules; }
+  cluster::SharedRules& rules() { return deps_.rules; }
 
   Drainer& drainer() { return drainer_; }
 
@@ -33,14 +33,28 @@ class GOAKT_INTERNAL_API Maintenance {
 
   // Blocks until the other members know the weight, for a second at most.
   void set_weight(int weight);
-  // Drains the node (Drainer::shut_down), and ends all other work. Blocks.
+
+  // Starts an operation that moves the actors as cluster::plan_evacuation() says.
+  [[nodiscard]] OrProblem<OperationPtr> start_moves(OperationRequest request, Evacuation evacuation,
+                                                    MoveLimits limits);
+  // Takes over a drain, a rebalance or a move whose process has failed: see report_interrupted().
+  // Returns null if there is no such operation. Blocks. Errors: those of the store.
+  [[nodiscard]] OrProblem<OperationPtr> recover_moves(const std::string& id);
+
+  // The first step of a stop. Ends the rebalance, and blocks for Drainer::shut_down().
   void shut_down();
+  // The last step before the actors stop. Blocks for Drainer::finish_forwarding(), and closes.
+  void finish_forwarding();
+
+  // Ends all work at once. Call it before the executor stops.
+  void close() { runner_.close(); }
 
  private:
+  coro::Task<> open();
   coro::Task<> run();
 
-  const Parts parts_;
-  const std::shared_ptr<coro::Strand> strand_;
+  const Dependencies deps_;
+  OperationRunner runner_;
   Drainer drainer_;
   Rebalancer rebalancer_;
 };

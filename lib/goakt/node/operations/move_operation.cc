@@ -1,7 +1,9 @@
 #include "goakt/node/operations/move_operation.h"
 
+#include "goakt/base/async/cancellation.h"
 #include "goakt/cluster/placement/io/move_journal.h"
 #include "goakt/cluster/placement/io/placement_service.h"
+#include "goakt/cluster/placement/io/shared_rules.h"
 
 #include <algorithm>
 #include <functional>
@@ -26,47 +28,47 @@ constexpr std::chrono::seconds kRelocationTimeout{60};
 constexpr std::chrono::seconds kMissingRecordTimeout{10};
 constexpr std::chrono::milliseconds kLocateInterval{500};
 
-Status take_steps(Operation& operation, cluster::PlacementService& placement, const MoveWork& work,
-                  MoveProgress& progress, MoveJournal& journal) {
+coro::Task<Status> take_steps(Operation& operation, cluster::PlacementService& placement,
+                              const MoveWork& work, MoveProgress& progress, MoveJournal& journal) {
   using Kind = MoveProgress::Step::Kind;
-  Clock& clock = SystemClock::instance();
-  const TimePoint deadline = clock.now() + work.limits.deadline;
-  TimePoint last_step = clock.now();
+  const coro::Strand& strand = coro::Strand::current();
+  const TimePoint deadline = strand.now() + work.limits.deadline;
+  TimePoint last_step = strand.now();
   while (!operation.is_cancelled()) {
-    const MoveProgress::Step step = progress.next(clock.now());
+    const TimePoint now = strand.now();
+    const MoveProgress::Step step = progress.next(now);
     if (step.kind == Kind::done) break;
     if (step.kind == Kind::plan) {
-      auto plan = work.plan(progress);
+      auto plan = co_await work.plan(progress);
       if (!plan) {
-        if (clock.now() >= std::min(deadline, last_step + kPlanTimeout))
-          return unexpected(std::move(plan).error().while_doing("planning"));
-        operation.wait_for_cancel(kPlanRetryInterval);
+        if (strand.now() >= std::min(deadline, last_step + kPlanTimeout))
+          co_return unexpected(std::move(plan).error().while_doing("planning"));
+        co_await coro::sleep_unless_stopped(operation.stop_token(), kPlanRetryInterval);
         continue;
       }
-      progress.set_plan(*plan, clock.now());
-      journal.add_plan(*plan);
+      progress.set_plan(*plan, strand.now());
+      co_await journal.add_plan(*plan);
       operation.set_total(progress.total());
       operation.set_phase("moving-actors");
-    } else if (const auto left =
-                   std::chrono::ceil<std::chrono::milliseconds>(deadline - clock.now());
-               left.count() <= 0) {
-      return fail(ErrorCode::request_timeout,
-                  "the deadline has passed before all actors have moved");
+    } else if (now >= deadline) {
+      co_return fail(ErrorCode::request_timeout,
+                     "the deadline has passed before all actors have moved");
     } else if (step.kind == Kind::wait) {
-      operation.wait_for_cancel(
-          std::min(left, std::chrono::ceil<std::chrono::milliseconds>(step.until - clock.now())));
+      const Duration pause = std::min(step.until, deadline) - now;
+      co_await coro::sleep_unless_stopped(operation.stop_token(), pause);
     } else {
-      if (work.may_move) GOAKT_CHECK(work.may_move(progress, step.batch));
+      const Duration left = std::chrono::ceil<std::chrono::milliseconds>(deadline - now);
+      const Duration grace = std::min(work.limits.grace, left);
+      if (work.may_move) GOAKT_CO_CHECK(co_await work.may_move(progress, step.batch));
       const std::size_t before = progress.moved();
-      const auto results = placement.move(step.batch, std::min<Duration>(work.limits.grace, left),
-                                          [&] { return operation.is_cancelled(); });
-      progress.finish(step.batch, results, clock.now());
-      journal.add_moves(step.batch, results);
+      const auto results = co_await placement.move(step.batch, grace, operation.stop_token());
+      progress.finish(step.batch, results, strand.now());
+      co_await journal.add_moves(step.batch, results);
       operation.item_done(progress.moved() - before);
     }
-    last_step = clock.now();
+    last_step = strand.now();
   }
-  return {};
+  co_return Status();
 }
 
 std::set<std::string> present_member_ids(const cluster::PlacementService& placement) {
@@ -76,17 +78,19 @@ std::set<std::string> present_member_ids(const cluster::PlacementService& placem
 }
 
 // The attempts to reach a source may be used up before gossip reports its failure.
-void await_failure_detection(Operation& operation, const cluster::PlacementService& placement,
-                             const std::vector<MoveOutcome>& outcomes) {
+coro::Task<> await_failure_detection(Operation& operation,
+                                     const cluster::PlacementService& placement,
+                                     const std::vector<MoveOutcome>& outcomes) {
+  const coro::Strand& strand = coro::Strand::current();
   std::set<std::string> suspects;
   for (const auto& [kind, move] : outcomes)
     if (kind == MoveOutcome::Kind::failed && move.problem == Problem::node_unreachable)
       suspects.insert(move.from);
   const auto is_suspect = [&](const auto& member) { return suspects.contains(member.id); };
-  const TimePoint deadline = SystemClock::instance().now() + kFailureDetectionTimeout;
+  const TimePoint deadline = strand.now() + kFailureDetectionTimeout;
   while (std::ranges::any_of(placement.others(), is_suspect) && !operation.is_cancelled() &&
-         SystemClock::instance().now() < deadline)
-    operation.wait_for_cancel(kLocateInterval);
+         strand.now() < deadline)
+    co_await coro::sleep_unless_stopped(operation.stop_token(), kLocateInterval);
 }
 
 // Sets the outcome of an actor without a confirmed move, which now runs on `host` or, if that is
@@ -111,14 +115,16 @@ void set_located(MoveOutcome& outcome, const std::string& host, bool has_source_
 
 // Finds out where the actors run, and waits for those that are being relocated. Sources that are
 // not among the `survivors` have failed. Errors: those of the store.
-Status await_relocation(Operation& operation, const cluster::PlacementService& placement,
-                        std::vector<MoveOutcome*> open, const std::set<std::string>& survivors) {
-  Clock& clock = SystemClock::instance();
-  const TimePoint began = clock.now();
+coro::Task<Status> await_relocation(Operation& operation,
+                                    const cluster::PlacementService& placement,
+                                    std::vector<MoveOutcome*> open,
+                                    const std::set<std::string>& survivors) {
+  const coro::Strand& strand = coro::Strand::current();
+  const TimePoint began = strand.now();
   while (!open.empty() && !operation.is_cancelled()) {
     operation.set_phase("awaiting-relocation");
-    const Duration waited = clock.now() - began;
-    auto places = placement.locate_actors();
+    const Duration waited = strand.now() - began;
+    auto places = co_await placement.locate_actors();
     if (places) {
       std::erase_if(open, [&](MoveOutcome* outcome) {
         const auto place = places->find(outcome->move.name);
@@ -130,12 +136,12 @@ Status await_relocation(Operation& operation, const cluster::PlacementService& p
         return true;
       });
     } else if (waited >= kRelocationTimeout) {
-      return unexpected(
+      co_return unexpected(
           std::move(places).error().while_doing("locating the actors of a failed node"));
     }
-    if (!open.empty()) operation.wait_for_cancel(kLocateInterval);
+    if (!open.empty()) co_await coro::sleep_unless_stopped(operation.stop_token(), kLocateInterval);
   }
-  return {};
+  co_return Status();
 }
 
 void report_outcomes(Operation& operation, const cluster::PlacementService& placement,
@@ -150,32 +156,42 @@ void report_outcomes(Operation& operation, const cluster::PlacementService& plac
     else if (kind != MoveOutcome::Kind::moved)
       operation.item_skipped();
   }
-  operation.set_result(cluster::outcomes_json(outcomes, kOutcomesInResult));
+  operation.add_result(cluster::outcomes_json(outcomes, kOutcomesInResult));
   if (outcomes.size() > kOutcomesInResult)
-    operation.attach("application/json", cluster::outcomes_json(outcomes, outcomes.size()));
+    operation.attach("application/json", cluster::outcomes_json(outcomes, outcomes.size()).dump());
   operation.set_phase("");
 }
 
-Status report_interrupted(Operation& operation, const cluster::PlacementService& placement,
-                          MoveJournal::Contents journal) {
+}  // namespace
+
+coro::Task<Result<cluster::MovePlan>> plan_moves(const cluster::PlacementService& placement,
+                                                 const cluster::SharedRules& rules,
+                                                 Evacuation evacuation) {
+  if (evacuation.actors.empty()) co_return cluster::MovePlan();
+  const std::vector<cluster::Host> hosts = co_await placement.query_loads();
+  co_return cluster::plan_evacuation(evacuation.actors, hosts, *rules.cached(), evacuation.options);
+}
+
+coro::Task<Status> report_interrupted(Operation& operation,
+                                      const cluster::PlacementService& placement,
+                                      MoveJournal::Contents journal) {
   operation.set_total(journal.outcomes.size());
   std::set<std::string> survivors = present_member_ids(placement);
   survivors.erase(journal.header.owner);  // a new process may have its id
   std::vector<MoveOutcome*> open;
   for (MoveOutcome& outcome : journal.outcomes)
     if (outcome.kind != MoveOutcome::Kind::moved) open.push_back(&outcome);
-  Status located = await_relocation(operation, placement, std::move(open), survivors);
+  Status located = co_await await_relocation(operation, placement, std::move(open), survivors);
   operation.item_done(static_cast<std::uint64_t>(
       std::ranges::count(journal.outcomes, MoveOutcome::Kind::moved, &MoveOutcome::kind)));
   report_outcomes(operation, placement, std::move(journal.outcomes));
-  if (!located) return located;
-  return fail(ErrorCode::unreachable,
-              placement.name_of(journal.header.owner) + " has failed during the operation");
+  if (!located) co_return std::move(located);
+  co_return fail(ErrorCode::unreachable,
+                 placement.name_of(journal.header.owner) + " has failed during the operation");
 }
 
-}  // namespace
-
-Status run_moves(Operation& operation, cluster::PlacementService& placement, const MoveWork& work) {
+coro::Task<Status> run_moves(Operation& operation, cluster::PlacementService& placement,
+                             const MoveWork& work) {
   operation.set_phase("planning");
   MoveProgress progress(std::min(work.limits.concurrency, remote::MoveRequest::kMaxNames),
                         std::bind_front(&cluster::PlacementService::name_of, &placement));
@@ -183,7 +199,7 @@ Status run_moves(Operation& operation, cluster::PlacementService& placement, con
   MoveJournal journal(
       placement, status.id,
       {placement.states()->own().id, status.type, status.target, status.by, status.request_id});
-  Status ended = take_steps(operation, placement, work, progress, journal);
+  Status ended = co_await take_steps(operation, placement, work, progress, journal);
 
   std::vector<MoveOutcome> outcomes = progress.outcomes();
   // An actor that was too slow for its move may have ended since, or its move may have completed.
@@ -195,32 +211,18 @@ Status run_moves(Operation& operation, cluster::PlacementService& placement, con
     kind = MoveOutcome::Kind::gone;
     move.reason = "it no longer runs on that node; before, " + move.reason;
   }
-  if (ended) await_failure_detection(operation, placement, outcomes);
+  if (ended) co_await await_failure_detection(operation, placement, outcomes);
   const std::set<std::string> survivors = present_member_ids(placement);
   std::vector<MoveOutcome*> orphans;
   for (MoveOutcome& outcome : outcomes)
     if (outcome.kind != MoveOutcome::Kind::moved && outcome.kind != MoveOutcome::Kind::gone &&
         !survivors.contains(outcome.move.from))
       orphans.push_back(&outcome);
-  if (ended) ended = await_relocation(operation, placement, std::move(orphans), survivors);
+  if (ended) ended = co_await await_relocation(operation, placement, std::move(orphans), survivors);
   report_outcomes(operation, placement, std::move(outcomes));
-  if (ended && work.finish && operation.status().failed == 0) ended = work.finish();
-  journal.remove();
-  return ended;
-}
-
-Result<OperationPtr> recover_moves(const std::string& id, Operations& operations,
-                                   cluster::PlacementService& placement) {
-  GOAKT_TRY(auto journal, MoveJournal::read(placement, id));
-  if (!journal) return nullptr;
-  const cluster::JournalHeader header = journal->header;
-  // A present member answers for itself, and for earlier processes with its id.
-  if (std::ranges::count(placement.others(), header.owner, &cluster::MemberStatus::id) != 0)
-    return nullptr;
-  return operations.start({header.type, header.target, header.by, header.request_id, {}, id},
-                          [&placement, contents = *std::move(journal)](Operation& operation) {
-                            return report_interrupted(operation, placement, contents);
-                          });
+  if (ended && work.finish && operation.status().failed == 0) ended = co_await work.finish();
+  co_await journal.remove();
+  co_return std::move(ended);
 }
 
 }  // namespace goakt::operations

@@ -2,13 +2,11 @@
 
 #include "goakt/base/hash.h"
 #include "goakt/base/limits.h"
-#include "goakt/base/thread_role.h"
 #include "goakt/base/uuid.h"
 
 #include <algorithm>
 #include <array>
 #include <exception>
-#include <thread>
 
 namespace goakt::operations {
 
@@ -64,11 +62,6 @@ void Operation::update(Change change) {
   changed_.notify_all();
 }
 
-bool Operation::wait_for_cancel(std::chrono::milliseconds timeout) const {
-  MutexLock lock(mutex_);
-  return changed_.wait_for(lock, timeout, [this] { return is_cancelled(); });
-}
-
 bool Operation::commit() {
   MutexLock lock(mutex_);
   state_.is_committed = !is_cancelled();
@@ -102,8 +95,13 @@ void Operation::item_failed(OperationFailure failure) {
   });
 }
 
-void Operation::set_result(std::string json) {
-  update([&](State& state) { state.status.result = std::move(json); });
+void Operation::add_result(Json members) {
+  update([&](State& state) {
+    // Copies of the status share the previous result.
+    Json result = state.status.result ? *state.status.result : Json::object();
+    for (Json::Member& member : members.members()) result.set(member.key, std::move(member.value));
+    state.status.result = std::make_shared<const Json>(std::move(result));
+  });
 }
 
 void Operation::attach(std::string content_type, std::string bytes) {
@@ -121,12 +119,6 @@ OperationStatus Operation::status() const {
 bool Operation::has_finished() const {
   MutexLock lock(mutex_);
   return is_finished(state_.status.state);
-}
-
-void Operation::wait(Duration timeout) const {
-  MutexLock lock(mutex_);
-  changed_.wait_for(lock, timeout,
-                    [this]() GOAKT_REQUIRES(mutex_) { return is_finished(state_.status.state); });
 }
 
 OperationStatus Operation::changed_since(std::uint64_t version,
@@ -150,22 +142,12 @@ std::shared_ptr<const Operation::Attachment> Operation::attachment() const {
   return state_.attachment;
 }
 
-Operations::~Operations() {
-  {
-    MutexLock lock(mutex_);
-    stopping_ = true;
-  }
-  drain();
-}
-
 void Operations::drain() {
   MutexLock lock(mutex_);
-  for (const OperationPtr& operation : kept_) {
-    // With its mutex held, because wait_for_cancel() would otherwise miss the notification.
-    operation->update(
-        [&](Operation::State&) { operation->cancelled_.store(true, std::memory_order_release); });
-  }
-  ended_.wait(lock, [this]() GOAKT_REQUIRES(mutex_) { return threads_ == 0; });
+  stopping_ = true;
+  for (const OperationPtr& operation : kept_) operation->cancelled_.request_stop();
+  lock.unlock();
+  pool_.finish();
 }
 
 OperationPtr Operations::make_operation(OperationRequest request) const {
@@ -197,23 +179,14 @@ OperationPtr Operations::begin(OperationRequest request) {
 
 Result<OperationPtr> Operations::start(OperationRequest request, Work work) {
   OperationPtr operation = make_operation(std::move(request));
-  {
-    MutexLock lock(mutex_);
-    if (stopping_) return fail(ErrorCode::system_shutting_down);
-    if (const auto same = std::ranges::find(kept_, operation->id(), &Operation::id);
-        same != kept_.end())
-      return *same;
-    if (at_limit(Limit::operations, queue_.size() >= kMaxQueued))
-      return fail(ErrorCode::mailbox_full, "too many operations are queued");
-    forget_old();
-    kept_.push_back(operation);
-    queue_.push_back({operation, std::move(work)});
-    if (threads_ < kAtOnce) {
-      ++threads_;
-      // Detached, because threads end in any order. drain() waits until threads_ is 0.
-      std::thread([this] { run(); }).detach();
-    }
-  }
+  MutexLock lock(mutex_);
+  if (stopping_) return fail(ErrorCode::system_shutting_down);
+  if (at_limit(Limit::operations, pool_.queued() >= kMaxQueued))
+    return fail(ErrorCode::mailbox_full, "too many operations are queued");
+  forget_old();
+  kept_.push_back(operation);
+  pool_.submit([this, operation, work = std::move(work)] { execute(*operation, work); });
+  lock.unlock();
   if (listener_) listener_(operation->status());
   return operation;
 }
@@ -230,19 +203,6 @@ void Operations::forget_old() {
     }
     return status.finished && *status.finished < oldest;
   });
-}
-
-void Operations::run() {
-  name_thread("goakt-operation", ThreadRole::application);
-  MutexLock lock(mutex_);
-  while (!queue_.empty()) {
-    const QueuedOperation next = std::move(queue_.front());
-    queue_.pop_front();
-    lock.unlock();
-    execute(*next.operation, next.work);
-    lock.lock();
-  }
-  if (--threads_ == 0) ended_.notify_all();
 }
 
 void Operations::mark_running(Operation& operation) {
@@ -311,23 +271,13 @@ bool Operations::cancel(Operation& operation) {
   bool is_cancelled = false;
   operation.update([&](Operation::State& state) {
     if (is_finished(state.status.state) || state.is_committed) return;
-    operation.cancelled_.store(true, std::memory_order_release);
+    operation.cancelled_.request_stop();
     if (state.status.state == OperationState::running)
       state.status.state = OperationState::cancelling;
     is_cancelled = true;
   });
   if (is_cancelled && listener_) listener_(operation.status());
   return is_cancelled;
-}
-
-void Operations::abort(Operation& operation) {
-  cancel(operation);
-  MutexLock lock(mutex_);
-  const auto dequeued = std::erase_if(
-      queue_, [&](const QueuedOperation& queued) { return queued.operation.get() == &operation; });
-  lock.unlock();
-  if (dequeued != 0) finish(operation, {});
-  while (!operation.has_finished()) operation.wait(kKeptFor);
 }
 
 std::string Operations::member_tag(std::string_view remoting_address) {

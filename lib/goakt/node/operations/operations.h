@@ -1,18 +1,20 @@
 #pragma once
 
+#include "goakt/base/async/blocking_pool.h"
 #include "goakt/base/clock.h"
 #include "goakt/base/export.h"
+#include "goakt/base/formats/json.h"
 #include "goakt/base/mutex.h"
 #include "goakt/base/problem/problem.h"
 #include "goakt/base/result.h"
 
-#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
+#include <stop_token>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -60,9 +62,9 @@ struct OperationStatus {
   std::uint64_t skipped = 0;
   std::vector<OperationFailure> failures;  // the first Operations::kFailuresShown
   std::uint64_t failure_count = 0;
-  std::string result;            // a JSON object, or empty
-  std::optional<Error> problem;  // why the operation failed as a whole
-  std::uint64_t version = 0;     // incremented by each change
+  std::shared_ptr<const Json> result;  // an object, or null
+  std::optional<Error> problem;        // why the operation failed as a whole
+  std::uint64_t version = 0;           // incremented by each change
 
   OperationStatus() = default;
   OperationStatus(const OperationStatus& other);
@@ -73,7 +75,7 @@ struct OperationStatus {
 
 class Operations;
 
-// One operation. Its work reports progress from its own thread, while others inspect it, wait for
+// One operation. Its work reports progress, while others inspect it, wait for
 // it and cancel it. Thread-safe.
 class GOAKT_INTERNAL_API Operation {
  public:
@@ -82,10 +84,11 @@ class GOAKT_INTERNAL_API Operation {
   // -- for the work
 
   // Returns true if the operation was cancelled: the work should return soon.
-  bool is_cancelled() const { return cancelled_.load(std::memory_order_acquire); }
+  bool is_cancelled() const { return cancelled_.stop_requested(); }
 
-  // Blocks until the operation is cancelled, or for `timeout`. Returns is_cancelled().
-  bool wait_for_cancel(std::chrono::milliseconds timeout) const;
+  // Lets the cancellation end a wait.
+  std::stop_token stop_token() const { return cancelled_.get_token(); }
+
   // Refuses later attempts to cancel, before a step that cannot be undone. Returns false if the
   // operation has been cancelled.
   [[nodiscard]] bool commit();
@@ -95,8 +98,8 @@ class GOAKT_INTERNAL_API Operation {
   void item_done(std::uint64_t count = 1);
   void item_skipped(std::uint64_t count = 1);
   void item_failed(OperationFailure failure);
-  // Sets the result, a JSON object.
-  void set_result(std::string json);
+  // Sets the members of that object in the result, which keeps its other members.
+  void add_result(Json members);
   // Attaches a file that clients can download.
   void attach(std::string content_type, std::string bytes);
 
@@ -104,8 +107,6 @@ class GOAKT_INTERNAL_API Operation {
 
   OperationStatus status() const;
   bool has_finished() const;
-  // Blocks until the operation has finished, or for `timeout`.
-  void wait(Duration timeout) const;
   // Returns the status as soon as its version is not `version`, or after `timeout`.
   OperationStatus changed_since(std::uint64_t version, std::chrono::milliseconds timeout) const;
   // Up to `most` failures, beginning with number `from`.
@@ -134,7 +135,7 @@ class GOAKT_INTERNAL_API Operation {
   void update(Change change);
 
   std::string id_;
-  std::atomic<bool> cancelled_{false};
+  std::stop_source cancelled_;
   mutable Mutex mutex_;
   mutable CondVar changed_;
   State state_ GOAKT_GUARDED_BY(mutex_);
@@ -152,9 +153,11 @@ struct OperationRequest {
   std::string id = {};
 };
 
-// The long-running work of a node, for example benchmarks: see Operation. Each operation runs on a
-// thread of its own. Up to kAtOnce run at the same time, the others are queued. Finished operations
-// are kept for inspection. Thread-safe.
+// The table of a node's long-running work, in which operators follow and cancel it. Finished
+// operations are kept for inspection.
+//
+// Work that blocks, such as a backup, gets a thread from start(). Drains, rebalances and moves are
+// coroutines instead (OperationRunner), and never wait for such a thread. Thread-safe.
 class GOAKT_INTERNAL_API Operations {
  public:
   static constexpr std::size_t kKept = 1'000;
@@ -171,8 +174,7 @@ class GOAKT_INTERNAL_API Operations {
   Operations(std::string owner_tag, Listener listener)
       : owner_tag_(std::move(owner_tag)), listener_(std::move(listener)) {}
 
-  // Cancels all operations and waits until they have finished.
-  ~Operations();
+  ~Operations() { drain(); }
 
   // Returns the tag of the member of a cluster with that remoting address, HOST:PORT.
   static std::string member_tag(std::string_view remoting_address);
@@ -182,7 +184,7 @@ class GOAKT_INTERNAL_API Operations {
   using Work = std::function<Status(Operation&)>;
 
   // Queues the operation and returns at once. Errors: mailbox_full if too many are queued,
-  // system_shutting_down. If an operation with `request.id` exists, returns that one instead.
+  // system_shutting_down.
   [[nodiscard]] Result<OperationPtr> start(OperationRequest request, Work work);
   // Begins an operation whose work runs elsewhere, and so takes no thread and waits for none. Its
   // owner must call finish() before this object is destroyed.
@@ -194,11 +196,9 @@ class GOAKT_INTERNAL_API Operations {
   std::vector<OperationPtr> all() const;
   // Returns false if the operation has already finished or committed.
   bool cancel(Operation& operation);
-  // Cancels the operation, and waits until it has finished. A queued one finishes at once.
-  void abort(Operation& operation);
 
-  // Cancels all operations and waits until they have finished. Call it before something is
-  // destroyed that their work uses.
+  // Cancels all operations, and waits for those of start(). Call it before something is destroyed
+  // that their work uses. Later calls of start() fail.
   void drain();
 
   // The number of operations that have not finished.
@@ -214,26 +214,18 @@ class GOAKT_INTERNAL_API Operations {
   std::vector<Count> counts() const;
 
  private:
-  struct QueuedOperation {
-    OperationPtr operation;
-    Work work;
-  };
-
   OperationPtr make_operation(OperationRequest request) const;
   void mark_running(Operation& operation);
-  void run();
   void execute(Operation& operation, const Work& work);
   void forget_old() GOAKT_REQUIRES(mutex_);
 
   const std::string owner_tag_;
   const Listener listener_;
   mutable Mutex mutex_;
-  CondVar ended_;
   std::deque<OperationPtr> kept_ GOAKT_GUARDED_BY(mutex_);  // oldest first
-  std::deque<QueuedOperation> queue_ GOAKT_GUARDED_BY(mutex_);
   std::vector<Count> counts_ GOAKT_GUARDED_BY(mutex_);
-  std::size_t threads_ GOAKT_GUARDED_BY(mutex_) = 0;
   bool stopping_ GOAKT_GUARDED_BY(mutex_) = false;
+  BlockingPool pool_{"goakt-operation", kAtOnce};
 };
 
 }  // namespace goakt::operations

@@ -53,16 +53,16 @@ SchedulePlan plan_schedules(const std::vector<ScheduleOrigin>& schedules,
   return plan;
 }
 
-SchedulePlan plan_schedules(const Parts& parts, const ScheduleScope& scope) {
-  const std::vector<ScheduleOrigin> schedules = ScheduleAccess(parts.system).origins();
+coro::Task<SchedulePlan> plan_schedules(const Dependencies& deps, const ScheduleScope& scope) {
+  const std::vector<ScheduleOrigin> schedules = ScheduleAccess(deps.system).origins();
   if (std::ranges::none_of(schedules, &ScheduleOrigin::is_by_operator))
-    return plan_schedules(schedules, {}, {});
-  std::vector<cluster::Host> members = parts.placement.query_loads();
+    co_return plan_schedules(schedules, {}, {});
+  std::vector<cluster::Host> members = co_await deps.placement.query_loads();
   std::erase_if(members, [&](const cluster::Host& member) {
-    return !member.is_goaktd || member.id() == parts.membership.id() ||
+    return !member.is_goaktd || member.id() == deps.id ||
            (!scope.to.empty() && std::ranges::count(scope.to, member.id()) == 0);
   });
-  return plan_schedules(schedules, std::move(members), scope.local_actors());
+  co_return plan_schedules(schedules, std::move(members), scope.local_actors());
 }
 
 // Returns true if the member may have executed a request that has failed like this.
@@ -73,35 +73,37 @@ bool is_outcome_unknown(const Error& error) {
 
 // Errors: those of ScheduleAccess and of remoting; unless the outcome is unknown, the schedule then
 // continues here. If that is impossible, as when its reference has been reused: dead.
-Status hand_over_schedule(const Parts& parts, const std::string& reference,
-                          const cluster::Host& member) {
-  const ScheduleAccess schedules(parts.system);
+coro::Task<Status> hand_over_schedule(const Dependencies& deps, const std::string& reference,
+                                      const cluster::Host& member) {
+  const ScheduleAccess schedules(deps.system);
   const HostPort address = parse_host_port(member.status.remoting.text()).value_or(HostPort());
-  const TimePoint began = SystemClock::instance().now();
-  GOAKT_TRY(ScheduleSnapshot snapshot, schedules.take(reference));
-  Status adopted =
-      parts.client.call(address, remote::AdoptSchedule{snapshot}, kAdoptionTimeout).get();
-  if (adopted || is_outcome_unknown(adopted.error())) return adopted;
-  if (!snapshot.info.paused) snapshot.info.due_in -= SystemClock::instance().now() - began;
+  const TimePoint began = deps.clock.now();
+  GOAKT_CO_TRY(ScheduleSnapshot snapshot, schedules.take(reference));
+  auto response = deps.client.call(address, remote::AdoptSchedule{snapshot}, kAdoptionTimeout)
+                      .on(coro::Strand::current());
+  Status adopted = co_await response;
+  if (adopted || is_outcome_unknown(adopted.error())) co_return std::move(adopted);
+  if (!snapshot.info.paused) snapshot.info.due_in -= deps.clock.now() - began;
   if (const Status kept = schedules.adopt(snapshot); !kept)
-    return fail(ErrorCode::dead, kept.error().message());
-  return adopted;
+    co_return fail(ErrorCode::dead, kept.error().message());
+  co_return std::move(adopted);
 }
 
 // Sets the outcome in `move`, and removes the members that fail. Returns false if the schedule has
 // ended since the plan.
-bool move_schedule(const Parts& parts, ScheduleMove& move, std::vector<cluster::Host>& members) {
+coro::Task<bool> move_schedule(const Dependencies& deps, ScheduleMove& move,
+                               std::vector<cluster::Host>& members) {
   move.reason = "all members that could take it have failed";
   move.failure = Problem::no_eligible_node;
   for (auto member = members.begin(); member != members.end();) {
     const std::string name = member->name();
-    const Status moved = hand_over_schedule(parts, move.reference, *member);
+    const Status moved = co_await hand_over_schedule(deps, move.reference, *member);
     if (moved) {
       move = {move.reference, move.target, move.is_by_operator, name};
-      return true;
+      co_return true;
     }
     const Error& error = moved.error();
-    if (error.is(ErrorCode::schedule_reference_not_found)) return false;
+    if (error.is(ErrorCode::schedule_reference_not_found)) co_return false;
     move.failure = problem_of(error.code());
     if (error.is(ErrorCode::schedule_already_exists)) {
       move.reason = name + " has another schedule with this reference; cancel one of them";
@@ -122,33 +124,37 @@ bool move_schedule(const Parts& parts, ScheduleMove& move, std::vector<cluster::
       member = members.erase(member);
     }
   }
-  return true;
+  co_return true;
 }
 
 }  // namespace
 
-std::vector<ScheduleMove> plan_schedule_moves(const Parts& parts, const ScheduleScope& scope) {
-  return plan_schedules(parts, scope).moves;
+coro::Task<Result<std::vector<ScheduleMove>>> plan_schedule_moves(const Dependencies& deps,
+                                                                  const ScheduleScope& scope) {
+  SchedulePlan plan = co_await plan_schedules(deps, scope);
+  co_return std::move(plan.moves);
 }
 
 std::vector<ScheduleMove> staying_schedules(const ActorSystem& system) {
   return plan_schedules(ScheduleAccess(system).origins(), {}, {}).moves;
 }
 
-std::vector<ScheduleMove> move_schedules(const Parts& parts, const ScheduleScope& scope,
-                                         const std::function<bool()>& is_cancelled) {
-  SchedulePlan plan = plan_schedules(parts, scope);
+coro::Task<std::vector<ScheduleMove>> move_schedules(const Dependencies& deps,
+                                                     const ScheduleScope& scope,
+                                                     std::stop_token stop) {
+  SchedulePlan plan = co_await plan_schedules(deps, scope);
   std::vector<ScheduleMove> outcomes;
   for (ScheduleMove& move : plan.moves) {
+    bool exists = true;
     if (!std::exchange(move.to, {}).empty()) {
-      if (is_cancelled())
+      if (stop.stop_requested())
         move.reason = "the hand-over has timed out or was cancelled";
-      else if (!move_schedule(parts, move, plan.members))
-        continue;
+      else
+        exists = co_await move_schedule(deps, move, plan.members);
     }
-    outcomes.push_back(std::move(move));
+    if (exists) outcomes.push_back(std::move(move));
   }
-  return outcomes;
+  co_return std::move(outcomes);
 }
 
 void describe_schedule_moves(std::vector<ScheduleMove> moves, Json& document) {

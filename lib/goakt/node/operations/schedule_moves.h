@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/async/task.h"
 #include "goakt/base/export.h"
 #include "goakt/base/formats/json.h"
 #include "goakt/base/log.h"
@@ -9,6 +10,7 @@
 
 #include <functional>
 #include <optional>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -36,15 +38,17 @@ struct ScheduleScope {
   std::function<std::vector<cluster::PlacedActor>()> local_actors;
 };
 
-// Returns what move_schedules() would do if no member refused. Blocks for two seconds at most.
-std::vector<ScheduleMove> plan_schedule_moves(const Parts& parts, const ScheduleScope& scope);
+// Returns what move_schedules() would do if no member refused. Takes two seconds at most.
+coro::Task<Result<std::vector<ScheduleMove>>> plan_schedule_moves(const Dependencies& deps,
+                                                                  const ScheduleScope& scope);
 // The same for a node without an actor registry, all of whose schedules stay.
 std::vector<ScheduleMove> staying_schedules(const ActorSystem& system);
 
 // Moves the schedules one by one. Each ends here before it is sent, so no run happens twice. One
-// that all members refuse continues here. Blocks.
-std::vector<ScheduleMove> move_schedules(const Parts& parts, const ScheduleScope& scope,
-                                         const std::function<bool()>& is_cancelled);
+// that all members refuse continues here.
+coro::Task<std::vector<ScheduleMove>> move_schedules(const Dependencies& deps,
+                                                     const ScheduleScope& scope,
+                                                     std::stop_token stop);
 
 // Sets "schedules" and "schedulesTruncated" in a plan or a result, unless `moves` is empty.
 GOAKT_INTERNAL_API void describe_schedule_moves(std::vector<ScheduleMove> moves, Json& document);

@@ -185,7 +185,7 @@ std::optional<Status> stop_node(const Running& running, StopRequest& request) {
     if (signal == SIGQUIT) running.log.write_stacks();
     if (ends_node(signal) && request.is_escalation(SystemClock::instance().now())) {
       operations::Drainer* const drainer = drainer_of(running.node);
-      if (drainer != nullptr && drainer->hurry()) {
+      if (drainer != nullptr && drainer->skip_drain()) {
         request = StopRequest(SystemClock::instance().now());
         continue;
       }

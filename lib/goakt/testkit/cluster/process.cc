@@ -1,6 +1,5 @@
 #include "goakt/testkit/cluster/process.h"
 
-#include "goakt/actor/grains/grain_access.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/async/executor.h"
 #include "goakt/base/host_port.h"
@@ -8,11 +7,11 @@
 #include "goakt/cluster/placement/io/actor_placer.h"
 #include "goakt/cluster/placement/io/placement_service.h"
 #include "goakt/cluster/placement/io/relocation_service.h"
-#include "goakt/cluster/timing.h"
 #include "goakt/config/node_keys.h"
 #include "goakt/durable/storage/storage_client.h"
 #include "goakt/durable/transactions/state_access.h"
 #include "goakt/node/cluster_services.h"
+#include "goakt/node/operations/maintenance.h"
 #include "goakt/node/remoting.h"
 #include "goakt/node/system_options.h"
 #include "goakt/plugin/application.h"
@@ -20,7 +19,6 @@
 #include "goakt/remote/client_remote_nodes.h"
 #include "goakt/remote/peer_client.h"
 #include "goakt/remote/service.h"
-#include "goakt/remote/stream_refs/drain.h"
 
 #include <algorithm>
 #include <chrono>
@@ -196,13 +194,29 @@ Status Process::join() {
   return {};
 }
 
-void Process::await_statuses() {
-  const cluster::MemberStates& states = *services_->placement().states();
-  const auto has_reported = [&](const cluster::MemberInfo& member) {
-    return !member.is_present() || states.of(member).has_reported();
+void Process::start_maintenance() {
+  // Requests to the simulated store have no timeout.
+  const auto run_until = [this](const std::function<bool()>& done) {
+    return site_.world.run_until(done, std::chrono::hours(1));
   };
-  site_.world.run_until([&] { return std::ranges::all_of(members_->members(), has_reported); },
-                        cluster::kStatusExchangeTimeout);
+  operations_ = std::make_unique<operations::Operations>(std::to_string(machine_), nullptr);
+  maintenance_ = std::make_unique<operations::Maintenance>(operations::Dependencies{
+      .system = kit_->system(),
+      .kinds = kinds_,
+      .settings = [this] { return settings_; },
+      .membership = *members_,
+      .id = services_->self().peers_address(),
+      .birthdate = birthdate_,
+      .placement = services_->placement(),
+      .rules = services_->rules(),
+      .mover = services_->mover(),
+      .client = *client_,
+      .operations = *operations_,
+      .clock = site_.world.clock(),
+      .executor = std::bind_front(&Process::post, this),
+      .run_until = run_until,
+      .log = log_,
+      .tells_for_former_actors = [this] { return service_->tells_for_former_actors(); }});
 }
 
 Status Process::run_start_hooks() {
@@ -245,33 +259,8 @@ Status Process::prepare_stop() {
   return application_->stop(HookTime::before_drain, kit_->system());
 }
 
-void Process::drain() {
-  cluster::PlacementService& placement = services_->placement();
-  const auto wait = [this](Duration time) { site_.world.run_until([] { return false; }, time); };
-  const auto enter = [&](cluster::NodeState state) {
-    placement.states()->change_own([&](cluster::MemberStatus& status) { status.state = state; });
-    placement.states()->begin_announcing(members_->members(), *client_);
-  };
-  const GrainAccess grains(kit_->system());
-  const auto& clock = site_.world.clock();
-  const TimePoint deadline = clock.now() + settings_.get(config::kShutdownDrainTimeout);
-  if (std::ranges::count(placement.others(), cluster::NodeState::active,
-                         &cluster::MemberStatus::state) == 0)
-    return;
-  enter(cluster::NodeState::draining);
-  while (grains.count() != 0 && clock.now() < deadline) {
-    placement.evacuate_some_grains(settings_.get(config::kShutdownActorGrace));
-    wait(cluster::kEvacuationInterval);
-  }
-  stream_refs::drain_endpoints(kit_->system());
-  enter(cluster::NodeState::leaving);
-  wait(cluster::kForwardingQuietPeriod);
-  site_.world.run_until(
-      [this] { return !is_forwarding(kit_->system(), cluster::kForwardingQuietPeriod); },
-      cluster::kForwardingTimeout);
-}
-
 Status Process::stop() {
+  if (maintenance_) maintenance_->close();
   Status stopped = services_->stop().and_then(
       [this] { return application_->stop(HookTime::after_actors, kit_->system()); });
   crash();
@@ -287,6 +276,7 @@ void Process::crash() {
   ActorSystem& system = kit_->system();
   site_.world.remove(system);
   halt();  // Otherwise some actors would handle further messages.
+  if (maintenance_) maintenance_->close();
   if (sockets_) sockets_->close();
   // The actors cannot simply be dropped, because they own memory. None of this leaves the process.
   static_cast<void>(services_->stop());

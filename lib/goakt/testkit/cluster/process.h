@@ -24,6 +24,11 @@ namespace goakt::node {
 class ClusterServices;
 }
 
+namespace goakt::operations {
+class Maintenance;
+class Operations;
+}  // namespace goakt::operations
+
 namespace goakt::plugin {
 class Application;
 }
@@ -73,11 +78,9 @@ class GOAKT_INTERNAL_API Process {
 
   // Loads the plugin and joins the cluster. After an error, call crash().
   [[nodiscard]] Status start();
-  // Waits a moment until the members that it can reach have exchanged their statuses with it.
-  void await_statuses();
+  // Prepares drains and rebalances, and waits a moment for the statuses of the other members.
+  void start_maintenance();
   [[nodiscard]] Status run_start_hooks();
-  // Hands the grains over, as far as other members are active, and passes their messages on.
-  void drain();
   // The two steps of the end of a test. All processes take the first before any takes the second.
   [[nodiscard]] Status prepare_stop();
   [[nodiscard]] Status stop();
@@ -91,6 +94,9 @@ class GOAKT_INTERNAL_API Process {
   TestKit& kit() { return *kit_; }
 
   node::ClusterServices& services() { return *services_; }
+
+  // Requires start_maintenance().
+  operations::Maintenance& maintenance() { return *maintenance_; }
 
   // Begins a live move of top-level actors to a node that is up. See cluster::Mover::move().
   void move(std::vector<std::string> names, Machine target,
@@ -110,7 +116,7 @@ class GOAKT_INTERNAL_API Process {
   [[nodiscard]] Status create_system();
   void open_remoting();
   [[nodiscard]] Status join();
-  // Both executors of the cluster.
+  // All executors of the cluster.
   void post(Duration delay, std::function<void()> task);
   void sleep(Duration duration);
 
@@ -133,6 +139,8 @@ class GOAKT_INTERNAL_API Process {
   std::shared_ptr<remote::Client> client_;
   std::unique_ptr<remote::Service> service_;
   std::unique_ptr<node::ClusterServices> services_;
+  std::unique_ptr<operations::Operations> operations_;
+  std::unique_ptr<operations::Maintenance> maintenance_;
 };
 
 }  // namespace goakt::testkit

@@ -2,10 +2,12 @@
 
 #include "goakt/actor/ports/remote.h"
 #include "goakt/base/errors.h"
+#include "goakt/node/operations/maintenance.h"
 #include "goakt/testkit/cluster/process.h"
 #include "goakt/testkit/test_run.h"
 
 #include <algorithm>
+#include <chrono>
 #include <exception>
 #include <optional>
 #include <utility>
@@ -50,7 +52,18 @@ class TestCluster::Impl {
     nodes[number] = &process;
     for (Process* other : nodes)
       if (other != nullptr && other->is_up()) other->update_members();
-    process.await_statuses();
+    process.start_maintenance();
+  }
+
+  // Runs the cluster until the operation has finished, and fails unless it has succeeded.
+  void await_success(const OrProblem<operations::OperationPtr>& started, const std::string& what,
+                     TestLine at) const {
+    if (!started) fail(what + " was refused: " + started.error().detail(), at);
+    any_kit().run_until([&] { return (*started)->has_finished(); }, std::chrono::hours(1), at);
+    const operations::OperationStatus status = (*started)->status();
+    if (status.problem) fail(what + " has failed: " + status.problem->message(), at);
+    if (!status.failures.empty())
+      fail(what + " has not moved " + status.failures[0].id + ": " + status.failures[0].detail, at);
   }
 
   template <class Has>
@@ -129,11 +142,33 @@ std::optional<std::size_t> TestCluster::node_of(const GrainId& grain) const {
   return impl_->find_node([&](const TestKit& kit) { return kit.is_active(grain); });
 }
 
+void TestCluster::drain(std::size_t number, TestLine at) {
+  node(number, at);
+  impl_->await_success(impl_->process(number).maintenance().drainer().start({}),
+                       "the drain of node " + std::to_string(number), at);
+}
+
+void TestCluster::uncordon(std::size_t number, TestLine at) {
+  node(number, at);
+  if (const auto done = impl_->process(number).maintenance().drainer().uncordon({}); !done)
+    fail(done.error().detail(), at);
+}
+
+void TestCluster::rebalance(TestLine at) {
+  const auto number = impl_->find_node([](const TestKit&) { return true; });
+  if (!number) fail("no node can run a rebalance", at);
+  operations::Rebalancer& rebalancer = impl_->process(*number).maintenance().rebalancer();
+  impl_->await_success(rebalancer.start({.min_age_ms = 0}, "test", {}), "the rebalance", at);
+}
+
 void TestCluster::stop(std::size_t number, TestLine at) {
   node(number, at);
   Process& process = impl_->process(number);
   Status stopped = process.prepare_stop();
-  process.drain();
+  process.maintenance().shut_down();
+  // goaktd flushes its connections when it stops, but a simulated process loses what is in flight.
+  impl_->site.world.run_until([] { return false; }, std::chrono::milliseconds(500));
+  process.maintenance().finish_forwarding();
   errors::add(stopped, process.stop());
   for (Process* other : impl_->nodes)
     if (other->is_up()) other->update_members();

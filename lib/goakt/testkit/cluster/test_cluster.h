@@ -55,9 +55,9 @@ struct TestClusterOptions {
 //   cluster.node(0).ask(cart, shop::Get());
 //   cluster.crash(*cluster.node_of(cart));
 //
-// The nodes run goaktd's code for remoting, the actor registry, placement and relocation over a
-// simulated network. They share an etcd and a database in memory. Everything runs on the test's
-// thread and on one fake clock, and the seed determines all scheduling and latencies.
+// The nodes run goaktd's code for remoting, the actor registry, placement, drains and relocation
+// over a simulated network. They share an etcd and a database in memory. Everything runs on the
+// test's thread and on one fake clock, and the seed determines all scheduling and latencies.
 //
 // The nodes are numbered from 0. Each is a TestKit, and all nodes run whenever a kit or the cluster
 // waits. All methods throw TestFailure if they fail, or if an actor on any node fails unexpectedly.
@@ -105,8 +105,17 @@ class GOAKT_API TestCluster {
 
   // -- Updates
 
-  // Stops a node as SIGTERM does, with its stop hooks. It first hands its grains over to the other
-  // nodes, and passes their messages on. Its actors are relocated without their state.
+  // Drains a node as `goaktctl drain` does, and returns when that has succeeded. Its actors move to
+  // the other nodes with their snapshots and messages, and its grains are deactivated. The node
+  // stays up, but gets no new actors.
+  void drain(std::size_t number, TestLine at = TestLine::current());
+  // Lets a drained node take actors again.
+  void uncordon(std::size_t number, TestLine at = TestLine::current());
+  // Spreads actors and grains as `goaktctl rebalance --min-age 0s` does, and returns when that has
+  // succeeded.
+  void rebalance(TestLine at = TestLine::current());
+  // Stops a node as SIGTERM does, with its stop hooks and the drain of the settings shutdown.*.
+  // Actors that the drain cannot move are relocated without their state.
   void stop(std::size_t number, TestLine at = TestLine::current());
   // One step of a rolling update: stops the node if it is up, and starts it with that version,
   // which it keeps in later restarts.

@@ -155,15 +155,19 @@ std::vector<const MemberInfo*> MemberStates::find_uninformed(const std::vector<M
   return uninformed;
 }
 
-void MemberStates::begin_announcing(const std::vector<MemberInfo>& members,
-                                    remote::Client& client) {
+void MemberStates::begin_announcing(const std::vector<MemberInfo>& members, remote::Client& client,
+                                    const std::function<void()>& done) {
   const MemberStatus ours = outgoing();
-  for (const MemberInfo* member : find_uninformed(members, ours.sequence))
-    exchange_with(*member, ours, client)
-        .then([self = shared_from_this(), sequence = ours.sequence](Result<std::string> response) {
-          if (const auto theirs = read_status(response.value_or("")))
-            self->remember(*theirs, sequence);
-        });
+  const std::vector<const MemberInfo*> uninformed = find_uninformed(members, ours.sequence);
+  if (uninformed.empty()) return done();
+  const auto open = std::make_shared<std::atomic<std::size_t>>(uninformed.size());
+  const auto on_response = [self = shared_from_this(), sequence = ours.sequence, open,
+                            done](Result<std::string> response) {
+    if (const auto theirs = read_status(response.value_or(""))) self->remember(*theirs, sequence);
+    if (--*open == 0) done();
+  };
+  for (const MemberInfo* member : uninformed)
+    exchange_with(*member, ours, client).then(on_response);
 }
 
 std::vector<std::string> MemberStates::announce(const std::vector<MemberInfo>& members,

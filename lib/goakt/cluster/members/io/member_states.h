@@ -54,7 +54,10 @@ class GOAKT_INTERNAL_API MemberStates : public std::enable_shared_from_this<Memb
   // Returns the ids of the members that have not responded.
   std::vector<std::string> announce(const std::vector<MemberInfo>& members, remote::Client& client);
   // The same without waiting. Call it periodically. Requires that a shared_ptr owns this object.
-  void begin_announcing(const std::vector<MemberInfo>& members, remote::Client& client);
+  // Calls `done`, on any thread, when all requests have ended.
+  void begin_announcing(
+      const std::vector<MemberInfo>& members, remote::Client& client,
+      const std::function<void()>& done = [] {});
 
  private:
   struct Other {

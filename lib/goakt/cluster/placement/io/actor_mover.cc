@@ -4,8 +4,6 @@
 #include "goakt/actor/ports/move.h"
 #include "goakt/actor/ports/remote.h"
 #include "goakt/actor/system.h"
-#include "goakt/base/async/completion.h"
-#include "goakt/base/async/poll_loop.h"
 #include "goakt/base/checked_time.h"
 #include "goakt/cluster/members/io/membership.h"
 #include "goakt/cluster/names/io/actor_directory.h"
@@ -94,24 +92,16 @@ void ActorMover::begin_move(std::vector<std::string> names, const NodeMeta& targ
                            finish] { mover_.move(names, host, options, finish); });
 }
 
-std::vector<Status> ActorMover::move(const std::vector<std::string>& names, const NodeMeta& target,
-                                     const MoveOptions& options) {
-  auto outcomes = block_on_call<std::vector<Status>>(
-      [&](auto done) { begin_move(names, target, options, done); });
-  if (outcomes) return *std::move(outcomes);
-  std::vector<Status> failed(names.size());
-  for (Status& outcome : failed) outcome = unexpected(outcomes.error().clone());
-  return failed;
-}
-
-bool ActorMover::close(Duration timeout) {
+coro::Task<Status> ActorMover::close(Duration timeout) {
   is_closed_ = true;
-  PollLoop poll(kForwardingQuietPeriod / 20, timeout);
+  coro::Strand& strand = coro::Strand::current();
+  const TimePoint limit = time_after(strand.now(), timeout);
   while (running_ != 0 || cluster_.directory->held_messages() != 0 ||
          is_forwarding(system_, kForwardingQuietPeriod)) {
-    if (!poll.pause()) return false;
+    if (strand.now() >= limit) co_return fail(ErrorCode::request_timeout);
+    co_await strand.sleep(kForwardingQuietPeriod / 20);
   }
-  return true;
+  co_return Status();
 }
 
 }  // namespace goakt::cluster

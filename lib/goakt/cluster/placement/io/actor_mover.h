@@ -29,13 +29,10 @@ class GOAKT_INTERNAL_API ActorMover {
   // As Mover::move(), from any thread.
   void begin_move(std::vector<std::string> names, const NodeMeta& target, MoveOptions options,
                   std::function<void(Result<std::vector<Status>>)> done);
-  // The same, but blocks.
-  std::vector<Status> move(const std::vector<std::string>& names, const NodeMeta& target,
-                           const MoveOptions& options = {});
 
-  // Refuses further moves. Blocks until running ones have ended and no more messages wait or arrive
-  // for actors that have moved. Returns false after `timeout`. Call it before the node stops.
-  bool close(Duration timeout);
+  // Refuses further moves, and waits until running ones have ended and no more messages wait or
+  // arrive for actors that have moved. Await it before the node stops. Error: request_timeout.
+  coro::Task<Status> close(Duration timeout);
 
  private:
   ActorSystem& system_;

@@ -84,36 +84,30 @@ coro::Task<> GrainBalancer::spread() {
     const GrainPlan plan = plan_grains(*hosts, *cluster_.rules->cached(), {}, kMinUnaskedMoves);
     if (plan.moves.empty()) break;
     cluster_.log.info("spreading grains over the members", {{"grains", plan.total()}});
-    std::uint64_t moved = 0;
-    for (const GrainTransfer& transfer : plan.moves) {
-      const std::uint64_t count = co_await carry_out(transfer);
-      moved += count;
-    }
+    const std::uint64_t moved = co_await carry_out(plan);
     cluster_.log.info("grains were spread", {{"moved", moved}, {"planned", plan.total()}});
     co_await strand_->sleep(kGrainPlanInterval);
   }
   is_spreading_ = false;
 }
 
-coro::Task<std::uint64_t> GrainBalancer::carry_out(GrainTransfer transfer) {
-  const std::uint64_t batch_size = std::clamp<std::uint64_t>(options_.rate / kBatchesPerSecond, 1,
-                                                             wire::HandOverGrains::kMaxCount);
-  const Duration time_per_grain =
-      Duration(std::chrono::seconds(1)) / static_cast<Duration::rep>(options_.rate);
+coro::Task<std::uint64_t> GrainBalancer::carry_out(const GrainPlan& plan) {
   std::uint64_t moved = 0;
-  while (moved < transfer.request.count && may_continue()) {
-    wire::HandOverGrains batch = transfer.request;
-    batch.count = std::min(batch.count - moved, batch_size);
-    const TimePoint next =
-        strand_->now() + time_per_grain * static_cast<Duration::rep>(batch.count);
-    auto response =
-        cluster_.client->call(transfer.from.remoting, batch, kHandOverTimeout).on(*strand_);
-    const Result<std::uint64_t> count = co_await response;
-    co_await strand_->sleep(std::max<Duration>(next - strand_->now(), Duration::zero()));
-    if (!count || *count == 0) break;
-    moved += std::min(*count, batch.count);
-  }
+  const GrainBatches batches{.size = std::clamp<std::uint64_t>(options_.rate / kBatchesPerSecond, 1,
+                                                               wire::HandOverGrains::kMaxCount),
+                             .time_per_grain = Duration(std::chrono::seconds(1)) /
+                                               static_cast<Duration::rep>(options_.rate),
+                             .may_move = [this](std::uint64_t) { return admit_batch(); },
+                             .on_moved = [&moved](std::uint64_t count) { moved += count; }};
+  // The next plan makes up for a transfer that fails.
+  for (const GrainTransfer& transfer : plan.moves)
+    static_cast<void>(co_await transfer_grains(*cluster_.client, transfer, batches));
   co_return moved;
+}
+
+coro::Task<Status> GrainBalancer::admit_batch() const {
+  if (may_continue()) co_return Status();
+  co_return fail(ErrorCode::request_canceled);
 }
 
 // -- Evacuating

@@ -58,7 +58,8 @@ class GOAKT_INTERNAL_API GrainBalancer {
   bool may_continue() const;
   coro::Task<> spread();
   // Returns the number of grains that have moved.
-  coro::Task<std::uint64_t> carry_out(GrainTransfer transfer);
+  coro::Task<std::uint64_t> carry_out(const GrainPlan& plan);
+  coro::Task<Status> admit_batch() const;
 
   void consider_evacuating();
   // Returns the kinds of active grains that would have a database on another member only.

@@ -19,8 +19,8 @@ class PlacementService;
 // that another member can report the result if this one fails. The entries are numbered from 0, and
 // expire after a day.
 //
-// A failure of the store does not fail the operation: the next call writes what is missing. All
-// calls wait for the store. Not thread-safe.
+// A failure of the store does not fail the operation: the next call writes what is missing. It
+// belongs to one coroutine.
 class GOAKT_INTERNAL_API MoveJournal {
  public:
   struct Contents {
@@ -32,18 +32,18 @@ class GOAKT_INTERNAL_API MoveJournal {
   // `placement` must outlive this object.
   MoveJournal(const PlacementService& placement, std::string operation_id, JournalHeader header);
 
-  void add_plan(const MovePlan& plan);
+  coro::Task<> add_plan(const MovePlan& plan);
   // `results` has one element for each name of the batch.
-  void add_moves(const MoveBatch& batch, const std::vector<Status>& results);
+  coro::Task<> add_moves(const MoveBatch& batch, const std::vector<Status>& results);
   // Removes the entries. Call it last.
-  void remove();
+  coro::Task<> remove();
 
   // Returns nothing if the operation has no journal. Errors: those of the store.
-  [[nodiscard]] static Result<std::optional<Contents>> read(const PlacementService& placement,
-                                                            const std::string& operation_id);
+  static coro::Task<Result<std::optional<Contents>>> read(const PlacementService& placement,
+                                                          const std::string& operation_id);
 
  private:
-  void flush();
+  coro::Task<> flush();
 
   const PlacementService& placement_;
   const std::string operation_id_;

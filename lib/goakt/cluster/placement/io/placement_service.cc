@@ -2,7 +2,7 @@
 
 #include "goakt/actor/ports/directory.h"
 #include "goakt/base/async/block_on.h"
-#include "goakt/base/async/poll_loop.h"
+#include "goakt/base/async/cancellation.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/formats/type_names.h"
 #include "goakt/base/names.h"
@@ -44,11 +44,13 @@ Result<NodeMeta> node_with_id(const MemberList& membership, const std::string& i
 }
 
 // Returns the records of all actors or, with a name, at most one.
-Result<std::vector<StoreEntry>> read_actor_entries(Store& store, const std::string& name) {
+coro::Task<Result<std::vector<StoreEntry>>> read_actor_entries(Store& store, std::string name) {
   const std::string key = std::string(kActorPrefix) + name;
-  if (name.empty()) return coro::block_on([&] { return store.list(key); });
-  GOAKT_TRY(const auto entry, coro::block_on([&] { return store.get(key); }));
-  return entry ? std::vector{*entry} : std::vector<StoreEntry>();
+  if (name.empty()) co_return co_await store.list(key);
+  GOAKT_CO_TRY(const auto entry, co_await store.get(key));
+  std::vector<StoreEntry> entries;
+  if (entry) entries.push_back(*entry);
+  co_return std::move(entries);
 }
 
 // The name in a record may be ambiguous: GoAkt 4.6 registers children as PARENT/NAME.
@@ -64,39 +66,56 @@ bool is_record_owner(const MemberInfo& member, const NodeSession& owner) {
 }
 
 // Moves an actor of a GoAkt (Go) node, which has no request for that.
-Status stop_and_start(const std::string& name, const NodeMeta& from, const NodeMeta& to,
-                      const PlacementService::Cluster& cluster) {
-  GOAKT_TRY(const auto entries, read_actor_entries(cluster.store, name));
+coro::Task<Status> stop_and_start(const std::string& name, const NodeMeta& from, const NodeMeta& to,
+                                  const PlacementService::Cluster& cluster) {
+  coro::Strand& strand = coro::Strand::current();
+  GOAKT_CO_TRY(const auto entries, co_await read_actor_entries(cluster.store, name));
   const auto record = entries.empty() ? std::nullopt : ActorRecord::decode(entries[0].value);
   if (!record || record->owner.node != from.remoting_address())
-    return unexpected(errors::actor_not_found(name));
+    co_return unexpected(errors::actor_not_found(name));
   const remote::CommandActor stop{remote::CommandActor::Verb::stop, name};
-  if (Status stopped = cluster.client.call(from.remoting_address(), stop, kDelegationTimeout).get();
-      !stopped && !stopped.error().is(ErrorCode::address_not_found))
-    return stopped;
+  auto stopping = cluster.client.call(from.remoting_address(), stop, kDelegationTimeout).on(strand);
+  Status stopped = co_await stopping;
+  if (!stopped && !stopped.error().is(ErrorCode::address_not_found)) co_return std::move(stopped);
 
   // GoAkt removes the record later, and by name. It would remove that of the new actor as well.
-  PollLoop poll(kGoRecordInterval, kGoRecordRemovalTimeout);
-  while (!read_actor_entries(cluster.store, name).value_or(entries).empty())
-    if (!poll.pause()) break;
+  const TimePoint deadline = strand.now() + kGoRecordRemovalTimeout;
+  while (strand.now() < deadline) {
+    const auto left = co_await read_actor_entries(cluster.store, name);
+    if (left && left->empty()) break;
+    co_await strand.sleep(kGoRecordInterval);
+  }
   cluster.directory.forget_node(from.remoting_address().text());
 
   const auto spawn_on = [&](const NodeMeta& node) {
-    return coro::block_on([&] {
-      return spawn_on_go_node(cluster.client, node.remoting_address(), entries[0].value,
-                              /*may_run_elsewhere=*/false, kDelegationTimeout);
-    });
+    return spawn_on_go_node(cluster.client, node.remoting_address(), entries[0].value,
+                            /*may_run_elsewhere=*/false, kDelegationTimeout);
   };
-  Status started = spawn_on(to);
-  if (started || spawn_on(from)) return started;
+  Status started = co_await spawn_on(to);
+  if (started) co_return Status();
+  const Status restored = co_await spawn_on(from);
+  if (restored) co_return std::move(started);
   // With a session that has ended, the record lets the coordinator try again.
-  if (record->relocatable)
-    GOAKT_CHECK(coro::block_on([&] {
-      return write_changes(cluster.store,
-                           {DepartedGoNodes::release({entries[0].key, entries[0].value, 0})});
-    }));
-  return unexpected(std::move(started).error().while_doing(
+  if (record->relocatable) {
+    auto release = write_changes(cluster.store,
+                                 {DepartedGoNodes::release({entries[0].key, entries[0].value, 0})});
+    GOAKT_CO_CHECK(co_await release);
+  }
+  co_return unexpected(std::move(started).error().while_doing(
       "the actor of kind " + record->kind + " was stopped, and neither node could start it"));
+}
+
+// Returns a result for each of the `count` actors of a batch, also if it has failed as a whole.
+std::vector<Status> results_by_actor(Result<std::vector<Status>> tried, std::size_t count,
+                                     bool is_cancelled) {
+  std::vector<Status> results = tried ? *std::move(tried) : std::vector<Status>(count);
+  for (Status& result : results) {
+    if (!tried) result = unexpected(tried.error().clone());
+    // Only a cancellation by the caller does not count as an attempt (MoveProgress::finish).
+    if (!result && result.error().is(ErrorCode::request_canceled) && !is_cancelled)
+      result = fail(ErrorCode::system_shutting_down);
+  }
+  return results;
 }
 
 }  // namespace
@@ -129,9 +148,15 @@ std::shared_ptr<Store> PlacementService::store() const {
   return cluster ? std::shared_ptr<Store>(cluster, &cluster->store) : nullptr;
 }
 
-void PlacementService::announce() {
-  if (const auto cluster = this->cluster())
-    states_->announce(cluster->membership.members(), cluster->client);
+coro::Task<> PlacementService::announce() {
+  const auto open = cluster();
+  if (!open) co_return;
+  std::stop_source answered;
+  states_->begin_announcing(open->membership.members(), open->client,
+                            [answered]() mutable { answered.request_stop(); });
+  // The timeouts of the requests do not suffice: they never fire after the actor system has
+  // stopped.
+  co_await coro::sleep_unless_stopped(answered.get_token(), kStatusExchangeTimeout);
 }
 
 std::vector<MemberStatus> PlacementService::others() const {
@@ -147,18 +172,22 @@ std::string PlacementService::name_of(std::string_view address) const {
   return open ? open->membership.name_of(address) : unnamed(address);
 }
 
-std::vector<Host> PlacementService::query_loads() const {
-  const auto cluster = this->cluster();
-  if (!cluster) return {};
-  return query_loads_blocking(cluster->client, known_members(cluster->membership, states_.get()),
-                              kLoadQueryTimeout);
+coro::Task<std::vector<Host>> PlacementService::query_loads() const {
+  const auto open = cluster();
+  if (!open) co_return std::vector<Host>();
+  auto query = goakt::cluster::query_loads(
+      open->client, known_members(open->membership, states_.get()), kLoadQueryTimeout);
+  auto hosts = co_await query;
+  co_return std::move(*hosts);
 }
 
-std::vector<GrainHost> PlacementService::query_grain_loads() const {
+coro::Task<std::vector<GrainHost>> PlacementService::query_grain_loads() const {
   const auto open = cluster();
-  if (!open) return {};
-  const std::vector<KnownMember> members = known_members(open->membership, states_.get());
-  return *coro::block_on([&] { return goakt::cluster::query_grain_loads(open->client, members); });
+  if (!open) co_return std::vector<GrainHost>();
+  auto query = goakt::cluster::query_grain_loads(open->client,
+                                                 known_members(open->membership, states_.get()));
+  auto hosts = co_await query;
+  co_return std::move(*hosts);
 }
 
 void PlacementService::evacuate_some_grains(Duration grace) const {
@@ -172,10 +201,10 @@ void PlacementService::hand_over_grains(const wire::HandOverGrains& request,
   open->hand_over.transfer(request, std::move(done));
 }
 
-Result<std::vector<PlacedActor>> PlacementService::find_actors(const std::string& name) const {
+coro::Task<Result<std::vector<PlacedActor>>> PlacementService::find_actors(std::string name) const {
   const auto cluster = this->cluster();
-  if (!cluster) return fail(ErrorCode::system_shutting_down);
-  GOAKT_TRY(const auto entries, read_actor_entries(cluster->store, name));
+  if (!cluster) co_return fail(ErrorCode::system_shutting_down);
+  GOAKT_CO_TRY(const auto entries, co_await read_actor_entries(cluster->store, name));
   std::map<NodeAddress, std::string> ids;
   for (const MemberInfo& member : described_members(cluster->membership))
     ids[member.node->remoting_address()] = member.id;
@@ -192,13 +221,13 @@ Result<std::vector<PlacedActor>> PlacementService::find_actors(const std::string
                       .is_singleton = record->is_singleton,
                       .needs_go = record->needs_go});
   }
-  return actors;
+  co_return std::move(actors);
 }
 
-Result<std::map<std::string, std::string>> PlacementService::locate_actors() const {
+coro::Task<Result<std::map<std::string, std::string>>> PlacementService::locate_actors() const {
   const auto cluster = this->cluster();
-  if (!cluster) return fail(ErrorCode::system_shutting_down);
-  GOAKT_TRY(const auto entries, read_actor_entries(cluster->store, {}));
+  if (!cluster) co_return fail(ErrorCode::system_shutting_down);
+  GOAKT_CO_TRY(const auto entries, co_await read_actor_entries(cluster->store, ""));
   const std::vector<MemberInfo> members = described_members(cluster->membership);
   std::map<std::string, std::string> places;
   for (const StoreEntry& entry : entries) {
@@ -211,14 +240,14 @@ Result<std::map<std::string, std::string>> PlacementService::locate_actors() con
     else if (record->relocatable)
       places.emplace(registered_name(entry), "");
   }
-  return places;
+  co_return std::move(places);
 }
 
-Result<std::set<std::string>> PlacementService::find_exempt(const std::vector<PlacedActor>& actors,
-                                                            const std::vector<Host>& hosts,
-                                                            remote::SpareLimits limits) const {
+coro::Task<Result<std::set<std::string>>> PlacementService::find_exempt(
+    const std::vector<PlacedActor>& actors, const std::vector<Host>& hosts,
+    remote::SpareLimits limits) const {
   const auto cluster = this->cluster();
-  if (!cluster) return fail(ErrorCode::system_shutting_down);
+  if (!cluster) co_return fail(ErrorCode::system_shutting_down);
   std::map<std::string, std::vector<std::string>> names;
   for (const PlacedActor& actor : actors) names[actor.node].push_back(actor.name);
   std::set<std::string> exempt;
@@ -229,56 +258,56 @@ Result<std::set<std::string>> PlacementService::find_exempt(const std::vector<Pl
       remote::FindExempt request{limits};
       while (name != own.end() && request.names.size() < remote::FindExempt::kMaxNames)
         request.names.push_back(*name++);
-      GOAKT_TRY(const auto found,
-                cluster->client.call(host.status.remoting, request, kLoadQueryTimeout).get());
+      auto response = cluster->client.call(host.status.remoting, request, kLoadQueryTimeout)
+                          .on(coro::Strand::current());
+      GOAKT_CO_TRY(const auto found, co_await response);
       exempt.insert(found.begin(), found.end());
     }
   }
-  return exempt;
+  co_return std::move(exempt);
 }
 
-Result<std::vector<Status>> PlacementService::try_move(const MoveBatch& batch, Duration grace,
-                                                       const std::function<bool()>& is_cancelled) {
-  const auto cluster = this->cluster();
-  if (!cluster) return fail(ErrorCode::system_shutting_down);
+coro::Task<Result<std::vector<Status>>> PlacementService::try_move(const MoveBatch& batch,
+                                                                   Duration grace,
+                                                                   std::stop_token stop) {
+  coro::Strand& strand = coro::Strand::current();
+  const auto open = cluster();
+  if (!open) co_return fail(ErrorCode::system_shutting_down);
   if (batch.from == batch.to)
-    return fail(ErrorCode::invalid_argument, "source and target are the same");
-  GOAKT_TRY(const NodeMeta from, node_with_id(cluster->membership, batch.from));
-  GOAKT_TRY(const NodeMeta to, node_with_id(cluster->membership, batch.to));
+    co_return fail(ErrorCode::invalid_argument, "source and target are the same");
+  GOAKT_CO_TRY(const NodeMeta from, node_with_id(open->membership, batch.from));
+  GOAKT_CO_TRY(const NodeMeta to, node_with_id(open->membership, batch.to));
   std::vector<Status> results;
   if (batch.from == states_->own().id) {
-    const auto has_ended = [&] { return is_cancelled() || !this->cluster(); };
-    results = cluster->mover.move(batch.names, to, {.grace = grace, .is_cancelled = has_ended});
+    const MoveOptions options{.grace = grace, .is_cancelled = [this, stop] {
+                                return stop.stop_requested() || !cluster();
+                              }};
+    auto moving = strand.call<std::vector<Status>>(
+        std::bind_front(&ActorMover::begin_move, &open->mover, batch.names, to, options));
+    GOAKT_CO_TRY(results, co_await moving);
     if (std::ranges::any_of(results, &Status::has_value)) is_forwarding_ = true;
   } else if (from.goaktd) {
     const remote::MoveRequest request{batch.names, batch.to, grace};
-    const auto moved = Completion<std::vector<Status>>::of([&](auto done) {
-      cluster->client.call(from.remoting_address(), request, grace + kDelegationTimeout)
-          .then(std::move(done));
-    });
-    const std::stop_callback abandon(abandons_delegated_.get_token(), [&] {
-      moved->finish(fail(ErrorCode::system_shutting_down,
-                         "this node stops, and does not wait for the result"));
-    });
-    return moved->wait();
+    auto moving = coro::unless_stopped(
+        abandons_delegated_.get_token(),
+        open->client.call(from.remoting_address(), request, grace + kDelegationTimeout).on(strand));
+    auto moved = co_await moving;
+    if (moved || !abandons_delegated_.stop_requested()) co_return std::move(moved);
+    co_return fail(ErrorCode::system_shutting_down,
+                   "this node stops, and does not wait for the result");
   } else {
-    for (const std::string& name : batch.names)
-      results.push_back(stop_and_start(name, from, to, *cluster));
+    for (const std::string& name : batch.names) {
+      Status moved = co_await stop_and_start(name, from, to, *open);
+      results.push_back(std::move(moved));
+    }
   }
-  return results;
+  co_return std::move(results);
 }
 
-std::vector<Status> PlacementService::move(const MoveBatch& batch, Duration grace,
-                                           const std::function<bool()>& is_cancelled) {
-  auto tried = try_move(batch, grace, is_cancelled);
-  std::vector<Status> results = tried ? *std::move(tried) : std::vector<Status>(batch.names.size());
-  for (Status& result : results) {
-    if (!tried) result = unexpected(tried.error().clone());
-    // Only a cancellation by the caller does not count as an attempt (MoveProgress::finish).
-    if (!result && result.error().is(ErrorCode::request_canceled) && !is_cancelled())
-      result = fail(ErrorCode::system_shutting_down);
-  }
-  return results;
+coro::Task<std::vector<Status>> PlacementService::move(const MoveBatch& batch, Duration grace,
+                                                       std::stop_token stop) {
+  auto tried = co_await try_move(batch, grace, stop);
+  co_return results_by_actor(std::move(tried), batch.names.size(), stop.stop_requested());
 }
 
 bool PlacementService::accepts_actors() const {
@@ -297,7 +326,8 @@ std::optional<remote::Substitute> PlacementService::find_substitute(
                            .role = actor.role,
                            .is_singleton = actor.is_singleton,
                            .needs_go = actor.needs_go};
-  const auto host = choose_substitute(placed, self->host, query_loads(), *cluster->rules.cached());
+  const std::vector<Host> hosts = query_loads_blocking(cluster->client, members, kLoadQueryTimeout);
+  const auto host = choose_substitute(placed, self->host, hosts, *cluster->rules.cached());
   const auto address = host ? parse_host_port(host->status.remoting.text()) : std::nullopt;
   if (!address) return std::nullopt;
   return remote::Substitute{*address, host->is_goaktd};
@@ -306,7 +336,8 @@ std::optional<remote::Substitute> PlacementService::find_substitute(
 std::optional<Address> PlacementService::find_same(const remote::RedirectedActor& actor) {
   const auto cluster = this->cluster();
   if (!cluster) return std::nullopt;
-  const auto entries = read_actor_entries(cluster->store, actor.name);
+  const auto entries =
+      coro::block_on([&] { return read_actor_entries(cluster->store, actor.name); });
   if (!entries || entries->empty()) return std::nullopt;
   const auto record = ActorRecord::decode(entries->front().value);
   if (!record || !names::is_same_type(record->kind, actor.kind) ||
@@ -336,8 +367,14 @@ void PlacementService::take_singletons(const std::string& report) {
 }
 
 std::vector<Status> PlacementService::move_away(const remote::MoveRequest& request) {
-  return move({states_->own().id, request.target, request.names}, request.grace,
-              [] { return false; });
+  const MoveBatch batch{states_->own().id, request.target, request.names};
+  // In a test cluster, the other nodes run while this one waits.
+  const auto prepare_wait = [open = cluster()](const std::function<bool()>& is_ready) {
+    return !open || open->client.prepare_wait(is_ready, Duration::max());
+  };
+  auto tried = coro::block_on([&] { return try_move(batch, request.grace, {}); }, {},
+                              SystemClock::instance(), prepare_wait);
+  return results_by_actor(std::move(tried), batch.names.size(), /*is_cancelled=*/false);
 }
 
 }  // namespace goakt::cluster

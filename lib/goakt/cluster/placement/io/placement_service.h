@@ -39,7 +39,8 @@ class Store;
 // batches, and answers other members that do the same.
 //
 // Remoting needs it before the node has joined. Until open() and after close(), there are no
-// members, and calls fail with system_shutting_down. Thread-safe.
+// members, and calls fail with system_shutting_down. Thread-safe, and the coroutines run on any
+// strand.
 class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandler {
  public:
   // All of these must exist until close().
@@ -66,35 +67,35 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
 
   // See MemberStates::exchange.
   std::string exchange_status(const std::string& status);
-  // See MemberStates::announce.
-  void announce();
+  // Sends the status of this node to the other members, and waits for a second at most.
+  coro::Task<> announce();
   // Returns the statuses of the other members that are present.
   std::vector<MemberStatus> others() const;
   // See NodeNames::of.
   std::string name_of(std::string_view address) const;
 
   // Asks the active members for their kinds and loads, and returns those that respond, the oldest
-  // first. Blocks for two seconds at most.
-  std::vector<Host> query_loads() const;
+  // first. Takes two seconds at most.
+  coro::Task<std::vector<Host>> query_loads() const;
   // Returns the actors of all present members according to the store; with a name, only that one.
-  // Blocks. Errors: those of the store.
-  [[nodiscard]] Result<std::vector<PlacedActor>> find_actors(const std::string& name = {}) const;
+  // Errors: those of the store.
+  coro::Task<Result<std::vector<PlacedActor>>> find_actors(std::string name = {}) const;
   // Returns the id of the member that runs each actor, by name. The id is empty if the actor waits
-  // for its relocation. Blocks. Errors: those of the store.
-  [[nodiscard]] Result<std::map<std::string, std::string>> locate_actors() const;
+  // for its relocation. Errors: those of the store.
+  coro::Task<Result<std::map<std::string, std::string>>> locate_actors() const;
   // Asks the goaktd among `hosts` which of their `actors` are outside the limits, and returns the
-  // names. Blocks. Errors: those of remoting.
-  [[nodiscard]] Result<std::set<std::string>> find_exempt(const std::vector<PlacedActor>& actors,
-                                                          const std::vector<Host>& hosts,
-                                                          remote::SpareLimits limits) const;
+  // names. Errors: those of remoting.
+  coro::Task<Result<std::set<std::string>>> find_exempt(const std::vector<PlacedActor>& actors,
+                                                        const std::vector<Host>& hosts,
+                                                        remote::SpareLimits limits) const;
   // Moves actors of any member, and returns a result for each. Those of a GoAkt (Go) node are
-  // stopped and started, which loses their waiting messages. Blocks. `is_cancelled` applies to the
-  // actors of this node: see MoveOptions.
-  std::vector<Status> move(const MoveBatch& batch, Duration grace,
-                           const std::function<bool()>& is_cancelled);
+  // stopped and started, which loses their waiting messages. `stop` applies to the
+  // actors of this node: see MoveOptions::is_cancelled.
+  coro::Task<std::vector<Status>> move(const MoveBatch& batch, Duration grace,
+                                       std::stop_token stop);
 
-  // As cluster::query_grain_loads(). Blocks for two seconds at most.
-  std::vector<GrainHost> query_grain_loads() const;
+  // As cluster::query_grain_loads(). Takes two seconds at most.
+  coro::Task<std::vector<GrainHost>> query_grain_loads() const;
   // See GrainHandOver::evacuate_some.
   void evacuate_some_grains(Duration grace) const;
 
@@ -122,8 +123,8 @@ class GOAKT_INTERNAL_API PlacementService final : public remote::PlacementHandle
 
  private:
   std::shared_ptr<const Cluster> cluster() const;
-  Result<std::vector<Status>> try_move(const MoveBatch& batch, Duration grace,
-                                       const std::function<bool()>& is_cancelled);
+  coro::Task<Result<std::vector<Status>>> try_move(const MoveBatch& batch, Duration grace,
+                                                   std::stop_token stop);
 
   const std::shared_ptr<MemberStates> states_ = std::make_shared<MemberStates>();
   const std::shared_ptr<KnownSingletons> singletons_ = std::make_shared<KnownSingletons>();

@@ -21,12 +21,6 @@ constexpr const char* kRulesKey = "goaktd.placement";
 constexpr std::size_t kMaxRulesBytes = 512 << 10;
 constexpr int kUpdateAttempts = 10;
 
-// The version is 0 if there are no rules.
-Result<StoreEntry> get_rules_entry(Store& store) {
-  GOAKT_TRY(const auto entry, coro::block_on([&] { return store.get(kRulesKey); }));
-  return entry.value_or(StoreEntry());
-}
-
 // An invalid entry counts as empty, so that the next change repairs it.
 PlacementRules rules_in(const StoreEntry& entry) {
   if (entry.version == 0) return {};
@@ -97,10 +91,15 @@ void SharedRules::refresh() {
 }
 
 Result<PlacementRules> SharedRules::read() {
+  return coro::block_on([&] { return fetch(); });
+}
+
+coro::Task<Result<PlacementRules>> SharedRules::fetch() {
   const auto previous = cached();
-  GOAKT_TRY(const StoreEntry entry, get_rules_entry(*store_));
+  GOAKT_CO_TRY(const auto stored, co_await store_->get(kRulesKey));
+  const StoreEntry entry = stored.value_or(StoreEntry());
   cache_->set(entry, previous.get());
-  return merged_with(entry);
+  co_return merged_with(entry);
 }
 
 PlacementRules SharedRules::merged_with(const StoreEntry& entry) const {

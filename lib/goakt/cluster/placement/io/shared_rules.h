@@ -35,6 +35,8 @@ class GOAKT_INTERNAL_API SharedRules {
 
   // Blocks. Errors: those of the store.
   [[nodiscard]] Result<PlacementRules> read();
+  // As read(), for the coroutines of a strand.
+  coro::Task<Result<PlacementRules>> fetch();
   // Changes the rules atomically. `change` gets them with the next revision, again if another
   // member has changed them meanwhile, and returns false to leave them as they are. That is also
   // the result. Blocks. Errors: those of the store; invalid_argument if the rules become too large.

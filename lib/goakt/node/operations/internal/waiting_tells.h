@@ -1,5 +1,6 @@
 #pragma once
 
+#include "goakt/base/async/task.h"
 #include "goakt/node/operations/dependencies.h"
 
 #include <cstdint>
@@ -7,7 +8,7 @@
 
 namespace goakt::operations {
 
-// Blocks until the stop of this member would lose no tell that is on its way to an actor elsewhere.
+// Waits until the stop of this member would lose no tell that is on its way to an actor elsewhere.
 // A tell for an actor that has moved away passes these queues:
 //
 //   backlog of the sender -> mailbox of the forwarder -> its route -> backlog of this node
@@ -17,7 +18,7 @@ namespace goakt::operations {
 //
 // Calls `keep_waiting` with the number of tells at short intervals. Returns that number if it gets
 // false or no other member is left, and otherwise 0.
-std::uint64_t await_waiting_tells(const Parts& parts,
-                                  const std::function<bool(std::uint64_t waiting)>& keep_waiting);
+coro::Task<std::uint64_t> await_waiting_tells(
+    const Dependencies& deps, const std::function<bool(std::uint64_t waiting)>& keep_waiting);
 
 }  // namespace goakt::operations

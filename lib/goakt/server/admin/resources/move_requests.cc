@@ -23,10 +23,6 @@ std::string grains_text(std::uint64_t count) {
 
 }  // namespace
 
-tl::unexpected<ProblemDetails> problem(const operations::Refusal& refusal) {
-  return problem(ProblemDetails(refusal.problem, refusal.detail).with_hint(refusal.hint));
-}
-
 Preparer with_maintenance(
     const operations::LocalNode& node,
     std::function<Prepared(const Request&, Fields&, operations::Maintenance&)> prepare) {
@@ -93,7 +89,7 @@ void describe_plan(const cluster::MovePlan& plan, const operations::LocalNode& n
   if (!grains.moves.empty()) change.detail->set("grains", grains.total());
 }
 
-HandlerResult operation_response(const operations::OrRefusal<operations::OperationPtr>& started) {
+HandlerResult operation_response(const OrProblem<operations::OperationPtr>& started) {
   if (!started) return problem(started.error());
   return accepted_response(**started);
 }

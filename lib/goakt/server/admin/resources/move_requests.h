@@ -4,7 +4,6 @@
 #include "goakt/cluster/placement/move_plan.h"
 #include "goakt/node/operations/maintenance.h"
 #include "goakt/node/operations/operations.h"
-#include "goakt/node/operations/refusal.h"
 #include "goakt/server/admin/rest.h"
 
 #include <functional>
@@ -18,8 +17,6 @@ class LocalNode;
 // What the routes have in common that take nodes out of service and move actors.
 
 namespace goakt::admin {
-
-tl::unexpected<ProblemDetails> problem(const operations::Refusal& refusal);
 
 // Returns the function of a route that calls `prepare` with the members of the body, which may be
 // absent, if the cluster has an actor registry.
@@ -36,6 +33,6 @@ void describe_plan(const cluster::MovePlan& plan, const operations::LocalNode& n
                    PlannedChange& change, const cluster::GrainPlan& grains = {});
 
 // The response to a request that starts an operation.
-HandlerResult operation_response(const operations::OrRefusal<operations::OperationPtr>& started);
+HandlerResult operation_response(const OrProblem<operations::OperationPtr>& started);
 
 }  // namespace goakt::admin

@@ -109,7 +109,7 @@ Status attach_bundle(operations::Operation& operation, const Router& router,
   if (bytes.empty()) return {};
   Json result;
   result.set("href", "/v1/operations/" + operation.id() + "/result").set("bytes", bytes.size());
-  operation.set_result(result.dump());
+  operation.add_result(std::move(result));
   operation.attach("application/zstd", std::move(bytes));
   return {};
 }

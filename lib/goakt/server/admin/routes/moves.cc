@@ -1,3 +1,4 @@
+#include "goakt/base/async/block_on.h"
 #include "goakt/base/errors.h"
 #include "goakt/base/formats/type_names.h"
 #include "goakt/base/text.h"
@@ -38,7 +39,7 @@ ChosenMove read_move(const char* type, const Request& request, Fields& fields) {
 }
 
 Prepared prepare_move(ChosenMove move, const std::string& from, const operations::LocalNode& node,
-                      operations::Operations& operations, operations::Maintenance& maintenance) {
+                      operations::Maintenance& maintenance) {
   const auto source = find_member(node, from);
   if (source && source->node && !source->node->goaktd && !move.allows_stop_start)
     return problem(
@@ -55,35 +56,27 @@ Prepared prepare_move(ChosenMove move, const std::string& from, const operations
     options.to = {*id};
   }
 
-  const auto make_plan = [&maintenance, actors = std::move(move.actors),
-                          options](const cluster::MoveProgress& progress) {
-    return cluster::plan_evacuation(progress.remaining(actors),
-                                    maintenance.placement().query_loads(),
-                                    *maintenance.rules().cached(), options);
-  };
-  const cluster::MovePlan plan = make_plan(cluster::MoveProgress(1));
+  const operations::Evacuation evacuation{std::move(move.actors), options};
+  const cluster::MovePlan plan = *coro::block_on([&] {
+    return operations::plan_moves(maintenance.placement(), maintenance.rules(), evacuation);
+  });
   for (const auto* obstacles : {&plan.blocked, &plan.staying}) {
     if (!plan.moves.empty() || obstacles->empty()) continue;
     const cluster::PlannedMove& first = obstacles->front();
     return problem(first.problem, first.name + " cannot move: " + first.reason);
   }
 
-  const auto work = [&maintenance, make_plan,
-                     limits = move.limits](operations::Operation& operation) {
-    return operations::run_moves(operation, maintenance.placement(), {make_plan, limits});
+  const auto start = [&maintenance, description = move.operation, evacuation,
+                      limits = move.limits] {
+    return operation_response(maintenance.start_moves(description, evacuation, limits));
   };
-  PlannedChange change{move.operation.type,
-                       move.operation.target,
-                       {},
-                       [&operations, description = move.operation, work] {
-                         return operation_response(operations.start(description, work));
-                       }};
+  PlannedChange change{move.operation.type, move.operation.target, {}, start};
   describe_plan(plan, node, change);
   return change;
 }
 
-Prepared move_actor(const operations::LocalNode& node, operations::Operations& operations,
-                    const Request& request, Fields& fields, operations::Maintenance& maintenance) {
+Prepared move_actor(const operations::LocalNode& node, const Request& request, Fields& fields,
+                    operations::Maintenance& maintenance) {
   ChosenMove move = read_move("actor.move", request, fields);
   if (auto errors = fields.finish(); !errors.empty())
     return problem(ProblemDetails::invalid(std::move(errors)));
@@ -95,16 +88,15 @@ Prepared move_actor(const operations::LocalNode& node, operations::Operations& o
     return problem(Problem::invalid_argument,
                    "only top-level actors can move, by their names, not " + name);
   if (const auto rules = maintenance.rules().read(); !rules) return problem(rules.error());
-  const auto found = maintenance.placement().find_actors(name);
+  const auto found = coro::block_on([&] { return maintenance.placement().find_actors(name); });
   if (!found) return problem(found.error());
   if (found->empty()) return problem(errors::actor_not_found(name));
   move.operation.target = name;
   move.actors = *found;
-  return prepare_move(std::move(move), found->front().node, node, operations, maintenance);
+  return prepare_move(std::move(move), found->front().node, node, maintenance);
 }
 
-Prepared move_from_node(const operations::LocalNode& node, operations::Operations& operations,
-                        const Request& request, Fields& fields,
+Prepared move_from_node(const operations::LocalNode& node, const Request& request, Fields& fields,
                         operations::Maintenance& maintenance) {
   ChosenMove move = read_move("placement.move", request, fields);
   const auto from = present_member_id(fields.required_text("from"), node);
@@ -115,7 +107,7 @@ Prepared move_from_node(const operations::LocalNode& node, operations::Operation
   if (!from) return problem(from.error());
   const auto rules = maintenance.rules().read();
   if (!rules) return problem(rules.error());
-  auto all = maintenance.placement().find_actors();
+  auto all = coro::block_on([&] { return maintenance.placement().find_actors(); });
   if (!all) return problem(all.error());
   for (cluster::PlacedActor& actor : *all) {
     if (std::ssize(move.actors) == limit) break;
@@ -125,7 +117,7 @@ Prepared move_from_node(const operations::LocalNode& node, operations::Operation
       move.actors.push_back(std::move(actor));
   }
   move.operation.target = node.name_of(*from);
-  return prepare_move(std::move(move), *from, node, operations, maintenance);
+  return prepare_move(std::move(move), *from, node, maintenance);
 }
 
 // Reads "10%".
@@ -157,24 +149,24 @@ Prepared rebalance(const operations::LocalNode& node, const Request& request, Fi
         return operation_response(rebalancer.start(options, request.caller, request.request_id));
       }};
   if (request.dry_run) {
-    const auto plan = rebalancer.plan(options);
+    const auto plan = coro::block_on([&] { return rebalancer.plan(options); });
     if (!plan) return problem(plan.error());
-    describe_plan(*plan, node, change, rebalancer.plan_grains(options, plan->moves.size()));
+    const auto grains =
+        coro::block_on([&] { return rebalancer.plan_grains(options, plan->moves.size()); });
+    describe_plan(*plan, node, change, *grains);
   }
   return change;
 }
 
 }  // namespace
 
-void add_move_routes(Router& router, const operations::LocalNode& node,
-                     operations::Operations& operations) {
+void add_move_routes(Router& router, const operations::LocalNode& node) {
   const auto with = [&](auto prepare) {
-    return with_maintenance(node, std::bind_front(prepare, std::cref(node), std::ref(operations)));
+    return with_maintenance(node, std::bind_front(prepare, std::cref(node)));
   };
   router.change("POST", "/v1/actors/{name}/move", Role::operate, with(move_actor));
   router.change("POST", "/v1/placement/move", Role::operate, with(move_from_node));
-  router.change("POST", "/v1/placement/rebalance", Role::operate,
-                with_maintenance(node, std::bind_front(rebalance, std::cref(node))));
+  router.change("POST", "/v1/placement/rebalance", Role::operate, with(rebalance));
 }
 
 }  // namespace goakt::admin

@@ -1,6 +1,5 @@
 #include "goakt/node/operations/local_node.h"
 #include "goakt/node/operations/maintenance.h"
-#include "goakt/node/operations/move_operation.h"
 #include "goakt/server/admin/resources/actor_json.h"
 #include "goakt/server/admin/resources/cursor.h"
 #include "goakt/server/admin/resources/operation_json.h"
@@ -71,7 +70,7 @@ Json operation_json(const OperationStatus& status, Role role) {
   json.set("failures", std::move(failures));
   json.set("failuresTruncated", status.failure_count - status.failures.size());
   if (status.problem) json.set("problem", problem_json(*status.problem, role));
-  if (!status.result.empty()) json.set_raw("result", status.result);
+  if (status.result) json.set("result", *status.result);
   restrict_reasons(json, role);
   return json;
 }
@@ -167,9 +166,8 @@ tl::expected<OperationPtr, ProblemDetails> find_operation(const Request& request
   if (OperationPtr own = operations.find(id)) return own;
   ProblemDetails unknown(Problem::operation_not_found, "no operation \"" + id + "\" is known");
   if (node.registry() == nullptr || !id.starts_with("op-")) return problem(std::move(unknown));
-  const auto recovered =
-      operations::recover_moves(id, operations, node.registry()->maintenance.placement());
-  if (!recovered) return problem(Problem::cluster_unavailable, recovered.error().message());
+  const auto recovered = node.registry()->maintenance.recover_moves(id);
+  if (!recovered) return problem(Problem::cluster_unavailable, recovered.error().detail());
   if (*recovered) return *recovered;
   return problem(
       std::move(unknown).with_hint("finished operations are kept only while their node runs"));

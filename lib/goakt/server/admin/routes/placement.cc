@@ -1,3 +1,4 @@
+#include "goakt/base/async/block_on.h"
 #include "goakt/base/formats/type_names.h"
 #include "goakt/base/host_port.h"
 #include "goakt/base/names.h"
@@ -143,7 +144,7 @@ Prepared pin_actor(const operations::LocalNode& node, telemetry::EventLog& event
   if (text.empty()) return problem(ProblemDetails::invalid(fields.finish()));
   const auto id = present_member_id(text, node);
   if (!id) return problem(id.error());
-  const auto running = maintenance.placement().find_actors(actor);
+  const auto running = coro::block_on([&] { return maintenance.placement().find_actors(actor); });
   if (!running) return problem(running.error());
   if (!running->empty() && running->front().is_singleton)
     return problem(ProblemDetails(Problem::singleton_not_movable,

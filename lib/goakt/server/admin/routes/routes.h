@@ -121,8 +121,7 @@ void add_cluster_routes(Router& router, const operations::LocalNode& node,
 void add_check_routes(Router& router, const operations::LocalNode& node, node::Remoting* remoting,
                       std::shared_ptr<FindingMonitor> monitor);
 void add_drain_routes(Router& router, const OwnNode& own);
-void add_move_routes(Router& router, const operations::LocalNode& node,
-                     operations::Operations& operations);
+void add_move_routes(Router& router, const operations::LocalNode& node);
 void add_placement_routes(Router& router, const operations::LocalNode& node,
                           telemetry::EventLog& events);
 void add_quarantine_routes(Router& router, const operations::LocalNode& node);

@@ -5,6 +5,7 @@
 #include "goakt/plugin/kinds.h"
 #include "goakt/plugin/schema/message_json.h"
 #include "goakt/plugin/schema/message_types.h"
+#include "goakt/server/common/fields.h"
 
 #include <algorithm>
 #include <utility>
