@@ -1,6 +1,5 @@
 """The measurements of bench/operate.sh, one function each, against the goals of docs/benchmarks.md."""
 
-import json
 import os
 import re
 import shutil
@@ -15,6 +14,7 @@ import time
 
 bin_folder, quick = os.path.abspath(sys.argv[1]), "--quick" in sys.argv
 page = "docs/benchmarks.md"
+tells_per_round = 1_000_000
 rows = []
 folder = tempfile.mkdtemp(prefix="goakt-operate-")
 socket_path = f"{folder}/admin.sock"
@@ -82,11 +82,18 @@ def one_command():
 
 
 def throughput(seconds):
-    result = json.loads(ctl("bench", "tell", "-y", "--duration", f"{seconds}s", "-o", "json", "-q"))
-    return result["perSecond"]
+    """Returns the tells per second from one actor to another, sent in rounds so that the mailbox stays bounded."""
+    told, begin = 0, time.perf_counter()
+    while time.perf_counter() - begin < seconds:
+        ctl("ask", "source", "--int", str(tells_per_round), "--ask-timeout", "1m")
+        ctl("ask", "sink", "--int", "0", "--ask-timeout", "1m")
+        told += tells_per_round
+    return told / (time.perf_counter() - begin)
 
 
 def tree():
+    ctl("spawn", "source", "--kind", "load.source", "--long-lived", "-q")
+    ctl("spawn", "sink", "--kind", "demo.counter", "--long-lived", "-q")
     grow("big", 100_000)
     times = [timed("tree", "--depth", "2")[0] for _ in range(50)]
     say("tree of 100,000 actors, depth 2", spread(times), "≤ 200 ms", share(times, .99) <= 200)
@@ -152,7 +159,7 @@ def looked_at():
 
 def main():
     log = open(f"{folder}/log", "w+", encoding="utf-8")
-    node = subprocess.Popen([f"{bin_folder}/goaktd", "--demo.kinds", "true",
+    node = subprocess.Popen([f"{bin_folder}/goaktd", "--demo.kinds", "true", f"--plugins.load={bin_folder}/../plugins/load_plugin.so",
                              "--admin.listen=127.0.0.1:0", f"--admin.socket={socket_path}"],
                             stderr=log, stdout=log, cwd=folder)
     try:

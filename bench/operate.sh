@@ -12,9 +12,9 @@ if [ $# -gt 0 ] && [ "${1#--}" = "$1" ]; then
   build=$1
   shift
 fi
-for program in goaktd goaktctl; do
-  [ -x "$build/bin/$program" ] || {
-    echo "there is no $build/bin/$program: cmake --preset release && cmake --build build/release" >&2
+for program in bin/goaktd bin/goaktctl plugins/load_plugin.so; do
+  [ -f "$build/$program" ] || {
+    echo "there is no $build/$program: cmake --preset release && cmake --build build/release --target all load_plugin" >&2
     exit 1
   }
 done

@@ -31,7 +31,7 @@ OF_NODES = {
     "/v1/schedules/tick": {"ref": "tick", "target": "till", "paused": False},
     "/v1/deadletters/stats": {"total": 3, "kept": 1, "byReason": [{"reason": "unhandled", "count": 1}]},
     "/v1/topics": {"items": [{"name": "news", "subscribers": 1}]},
-    "/v1/operations": {"items": [{"id": "op-1", "type": "bench"}]},
+    "/v1/operations": {"items": [{"id": "op-1", "type": "drain"}]},
     "/v1/logs": {"last": "n-1", "items": [{"ts": "2026-01-02T03:04:05.000Z", "level": "info", "msg": "member failed",
                                            "node": "10.0.0.9:3320"}]},
     "/readyz": {"status": "ok", "checks": []},
@@ -97,7 +97,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         looks[name] = looks.get(name, 0) + 1
         over = looks[name] > 2 and name != "op-endless"
         self.answer(200, json.dumps({
-            "kind": "Operation", "id": name, "type": "bench", "target": "x",
+            "kind": "Operation", "id": name, "type": "drain", "target": "x",
             "state": name[3:] if over else "running",
             "progress": {"total": 4, "done": 4 if over else 1, "failed": 0}}))
 

@@ -39,12 +39,11 @@ NOT_SHOWN = {
     **{f"context {verb}": {"json", "table"}  # without a format, they print a message to stderr only
        for verb in ("use", "set", "rename", "remove")},
 }
-# Commands that treat some errors as results or send no request.
+# Commands that treat some errors as results.
 OTHER_ENDS = {
     "metrics": {5},      # requires no authentication
     "health": {5},
     "wait": {5, 6, 7},   # waits until the node responds
-    "schema": {5, 6, 7}, # sends no request
 }
 
 

@@ -50,7 +50,11 @@ NEEDS = {
     r"projection skip": "goaktctl ask source/a --type google.protobuf.Int32Value --json=-1 -q; "
         "until goaktctl projection list | grep stopped; do sleep 0.05; done",
     r"list trip": "until goaktctl state list trip --where status=BOOKED -q; do sleep 0.05; done",
-    r"op-3f2a": "goaktctl bench tell --duration 5s --detach -q",
+    r"(get |op/)op-3f2a": "goaktctl api POST /v1/debug/bundle -d '{}'",
+    # See operations.txt.
+    r"op cancel": "goaktctl schedule create GoAktGrain.durable.counter/a --in 1ms --type durable.Add --json '{\"then\":\"reject\"}' -q; "
+        "until goaktctl deadletter list -o name | grep . > letter; do sleep 0.05; done; "
+        "touch hold-rejections; goaktctl deadletter replay $(cat letter) --detach",
 }
 # Names in examples that differ on this node.
 NAMES = {
@@ -69,7 +73,7 @@ NAMES = {
     r'"balance": 100': '"value": 100',
 }
 # Commands that document 13 but succeed on this node.
-HERE = {"node ping", "debug stacks", "spawn", "top", "get", "ask", "passivate", "trace", "bench", "cluster check"}
+HERE = {"node ping", "debug stacks", "spawn", "top", "get", "ask", "passivate", "trace", "cluster check"}
 # Examples that wait for other nodes: exit code, and a shorter timeout.
 ENDS = {
     "goaktctl wait nodes --for 'members>=3' --for settled --wait-timeout 60s": (8, "60s", "100ms"),
@@ -113,7 +117,7 @@ def examples():
 
 @pytest.mark.parametrize("command, example, as_json", examples())
 def test_example(folder, command, example, as_json):
-    is_durable = command.path.startswith(("state ", "reminder ", "projection "))
+    is_durable = command.path.startswith(("state ", "reminder ", "projection ", "op cancel"))
     line, wanted = example, 13 if 13 in command.exits and command.path not in HERE and not is_durable else 0
     if example in ENDS:
         wanted, long, short = ENDS[example]
@@ -139,6 +143,7 @@ def test_example(folder, command, example, as_json):
             result, wanted = interrupted(shell, line), 130
         else:
             result = bash(shell, line)
+        (folder / "hold-rejections").unlink(missing_ok=True)
     assert result.returncode == wanted, f"{line}\n{result.stderr}"
     if as_json and wanted == 0:
         json.loads(result.stdout)

@@ -123,8 +123,7 @@ def test_each_flag_is_refused_or_has_an_effect(folder, server, path):
     "ask a --int 1 --idempotency-key ''", "send -f - --string a", "health --live --startup", "move --from a --limit -1",
     "spawn a --kind b --max-retries 1", "spawn a --kind b --long-lived --passivate-after 1s", "metrics a --prometheus",
     "metrics --prometheus --output json", "drain a --cancel --detach", "drain a --detach --wait-timeout 1s", "members a --page 1",
-    "bench ask --in-flight 1", "bench spawn --to a", "bench tell --int 1 --size 1", "bench tell --duration 1s --count 1",
-    "schema --server", "state history --after 1 --last 1"])
+    "state history --after 1 --last 1"])
 def test_a_flag_that_others_leave_without_effect_is_refused(folder, server, line):
     code, _, error, requests = observe(folder, server, shlex.split(line))
     assert (code, requests) == (2, []) and re.findall(r"--[\w-]+", line)[-1] in error, error

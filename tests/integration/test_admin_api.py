@@ -98,7 +98,7 @@ def refusals(api):
             while "{" in path:
                 path = path[:path.index("{")] + "no-such-thing" + path[path.index("}") + 1:]
             body = "{}" if method in ("post", "put", "patch") else None
-            if path in ("/v1/bench", "/v1/debug/bundle"):
+            if path == "/v1/debug/bundle":
                 body = '{"nonsense": 1}'
             if path == "/v1/messages":
                 api.call("POST", path, body="{}\n", headers={"Content-Type": "application/x-ndjson"})
@@ -145,10 +145,6 @@ def drive(api):
     api.call("GET", f"/v1/types/{STRING}", "/v1/types/{name}", expect=200)
 
     actor = "/v1/actors/{name}"
-    api.call("POST", "/v1/bench", body={"type": "ask", "messages": 100, "senders": 2}, expect=202)
-    accepted, _ = api.call("POST", "/v1/bench", body={"type": "tell", "messages": 100, "force": True}, expect=202)
-    done = operation_over(api, accepted)
-    api.validate("bench result", {"$ref": "#/components/schemas/BenchResult"}, done.get("result"))
     key = {"Idempotency-Key": "one"}
     api.call("POST", "/v1/actors", body={"name": "e", "kind": "demo.echo", "role": "r"}, expect=201, headers=key)
     again, _ = api.call("POST", "/v1/actors", body={"name": "e", "kind": "demo.echo", "role": "r"}, expect=201, headers=key)

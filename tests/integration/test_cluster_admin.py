@@ -196,7 +196,6 @@ def test_commands_find_the_actors_of_other_nodes(folder, etcd):
                                     "json"))["node"] == ids[0]
         first.ctl("schedule", "cancel", "tick", "-y")
         assert f"the actor sum runs on {ids[1]}" in first.ctl("trace", "sum", "--duration", "1s", code=13)
-        assert f"--node {ids[1]}" in first.ctl("bench", "ask", "--to", "sum", "-y", code=13)
 
         # A kind is found on any node, and has all that have registered it.
         def nodes_of(kind):

@@ -12,6 +12,7 @@ from support.actors import actors_of, places, wait_until_relocated
 from support.admin import create_actor, metric
 from support.certificates import make_certificate, tls_flags
 from support.cluster import CRASH_DETECTION, NO_DRAIN, events, rows, three_nodes, wait_for_members, wait_for_partitions
+from support.columns import column_paths
 from support.crashes import cluster_that_crashes, crash_environment, is_up, no_core, verdicts
 from support.etcd import SHORT_LEASE
 from support.findings import check_says
@@ -112,8 +113,8 @@ def test_an_actor_that_crashes_two_nodes_is_quarantined_and_the_others_run_on(fo
             assert [line["actor"] for line in node.lines("goaktd crashed")] == ["poison"]
         wait_until_relocated(leader, innocent, [cluster.id(number) for number in (0, 1, 1 + others.index(survivor))])
         assert quarantined(survivor)["poison"]["cause"].startswith("SIGSEGV while handling ")
-        for column in rows(survivor, "schema", "QuarantinedActor", "--table")[0]:
-            assert quarantined(survivor)["poison"][column["path"]], column
+        for column in column_paths("QuarantinedActor"):
+            assert quarantined(survivor)["poison"][column], column
         eventually("the metric", lambda: metric(leader, "goakt_actors_quarantined") == 1)
         check_says(leader, {"waiting": "poison: actor is quarantined", "quarantine": "poison is quarantined"})
         assert "quarantined" in survivor.ctl("ask", "poison", "--json", "{}", code=4)

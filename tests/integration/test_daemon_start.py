@@ -42,8 +42,9 @@ def test_the_locale_of_a_plugin_does_not_change_formats(folder):
                    "LSAN_OPTIONS": f"suppressions={folder}/known-leaks:print_suppressions=0"}
     with with_stuck_actor(folder, environment=environment) as node:
         node.ready()
-        bench = json.loads(node.ctl("bench", "tell", "-y", "--count", "100", "-o", "json"))
-        assert bench["messages"] == 100, "messages of the benchmark"
+        node.ctl("op", "get", "--wait", node.ctl("api", "POST", "/v1/debug/bundle", "-d", "{}", "--jq", ".id").strip())
+        (operation,) = json.loads(node.ctl("op", "list", "-o", "json"))["items"]
+        assert isinstance(operation["progress"]["ratePerSecond"], float), "a number with a decimal point"
         assert 'le="0.001"' in node.ctl("api", "GET", "/metrics")
         node.stop()
 

@@ -234,35 +234,6 @@ def test_an_actor_that_moves_is_never_reported_as_missing(folder):
         assert "not found" in nodes[0].ctl("get", "one/missing", code=3), "error for a missing child"
 
 
-def watch_nodes(node, actor):
-    """Yields the type and the node of each change of a watch that adds or removes the actor."""
-    connection = UnixConnection(node)
-    connection.request("GET", f"/v1/actors/{actor}?watch=true&intervalMs=100")
-    deadline = time.monotonic() + CRASH_DETECTION
-    for change in map(json.loads, connection.getresponse()):
-        if change["type"] in ("added", "removed"):
-            yield change["type"], change["object"]["node"]
-        elif time.monotonic() > deadline:
-            break
-    raise AssertionError("the watch reports no further node")
-
-
-def test_a_watch_follows_an_actor_that_moves_or_is_relocated(folder):
-    cluster, ids = trio(folder)
-    with three_nodes(cluster) as (first, second, third):
-        settle(first, second, third)
-        second.ctl("spawn", "one", "--kind", "demo.counter")
-        places = watch_nodes(first, "one")
-        assert next(places) == ("added", ids[1]), "first node"
-        for source, target in ((1, 2), (2, 0), (0, 1)):
-            first.ctl("move", "one", "--to", ids[target], "-y")
-            assert next(places) == ("added", ids[target]), "next node"
-            assert next(places) == ("removed", ids[source]), "former node"
-        second.process.kill()
-        # The map may lack the record for a while, which removes the actor first.
-        assert next(node for change, node in places if change == "added") in (ids[0], ids[2]), "node after a crash"
-
-
 def test_an_operator_takes_all_nodes_out_of_service_through_one_endpoint(folder):
     cluster, ids = trio(folder)
     with three_nodes(cluster) as (first, second, third):

@@ -4,6 +4,7 @@ import signal
 import socket
 import threading
 
+from support import build
 from support.actors import actors_of
 from support.cluster import CRASH_DETECTION, Cluster, rows, three_nodes
 from support.node import Node
@@ -48,11 +49,15 @@ def test_a_write_whose_response_is_lost_has_an_unknown_outcome_although_its_retr
 
 
 def test_an_operation_that_cannot_be_followed_has_an_unknown_outcome(folder):
-    with Node(folder, "--demo.kinds=true") as node:
+    with Node(folder, f"--plugins.load={build.plugin('durable_plugin')}", f"--state.sqlite.path={folder}/state.db") as node:
         node.ready()
+        node.ctl("schedule", "create", "GoAktGrain.durable.counter/a", "--in", "1ms", "--type", "durable.Add", "--json", '{"then": "reject"}')
+        (letter,) = eventually("the dead letter", lambda: rows(node, "deadletter", "list")[0])
+        (folder / "hold-rejections").touch()
         with proxy_that_ends_after(node, 1) as endpoint:
-            node.ctl("bench", "ask", "--senders", "1", "--duration", "1s", "-y", "--endpoint", endpoint, code=OUTCOME_UNKNOWN)
-        assert [one["type"] for one in rows(node, "op", "list")[0]] == ["bench"]
+            node.ctl("deadletter", "replay", letter["id"], "--node", "self", "--endpoint", endpoint, code=OUTCOME_UNKNOWN)
+        assert [one["type"] for one in rows(node, "op", "list")[0]] == ["deadletter.replay"]
+        (folder / "hold-rejections").unlink()
 
 
 def test_a_write_for_another_member_is_not_applied_only_if_it_was_not_forwarded(folder):

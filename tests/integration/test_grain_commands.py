@@ -6,6 +6,7 @@ import yaml
 
 from support import build
 from support.cluster import PATIENT_MAP, Cluster, members, rows, wait_for_members
+from support.columns import column_paths
 from support.waiting import eventually
 
 PLAIN, DURABLE = "grains.counter/ada@example.com/cart 1", "grains.durable/ada@example.com/cart 1"
@@ -47,8 +48,8 @@ def test_any_member_serves_the_grains_of_all(folder):
         listed = rows(second, "ls", "--grains")[0]
         assert {one["id"]: one["node"] for one in listed} == {PLAIN: ids[0], "grains.counter/b": ids[1]}
         check_schema("GrainList", {"items": [grain, *listed]})
-        for column in rows(second, "schema", "Grain", "--table")[0]:
-            assert column["path"].split(".")[0] in grain, column
+        for column in column_paths("Grain"):
+            assert column.split(".")[0] in grain, column
         assert [one["grains"] for one in members(second).values()] == [1, 1]
         refusal = second.ctl("trace", PLAIN, code=13)
         assert f"is active on {ids[0]}" in refusal and "--endpoint" in refusal

@@ -9,6 +9,7 @@ import subprocess
 from support import build
 from support.admin import admin_of
 from support.cluster import Cluster
+from support.columns import column_paths, table_kinds
 from support.copies import plugin_flag
 from support.datacenters import NatsPlane, wait_for_state
 from support.protos import compile_proto
@@ -126,7 +127,7 @@ def make_objects(node):
     for key in ("counter-visits", "counter-sales"):
         replica.write(key, 1)
     node.ctl("data", "delete", "counter-sales", "-y")
-    node.ctl("bench", "tell", "--count", "10", "-y")
+    node.ctl("op", "get", "--wait", node.ctl("api", "POST", "/v1/debug/bundle", "-d", "{}", "--jq", ".id").strip())
     node.ctl("placement", "set", "--kind", "order", "--role", "web")
     node.ctl("placement", "pin", "a", "self")
     wait_for_state(node, "fra", "active")
@@ -139,15 +140,13 @@ def test_every_column_of_every_table_is_filled(folder):
     with busy_node(folder) as node:
         node.ready()
         make_objects(node)
-        schemas = {each["name"] for each in objects(node.ctl("schema", "-o", "json"))}
-        assert schemas == set(SHOWN_BY) | OWN | AFTER_CRASHES | DURABLE | OF_GRAINS
+        assert table_kinds() == set(SHOWN_BY) | OWN | AFTER_CRASHES | DURABLE | OF_GRAINS
         of_topics = topic(node)
         empty = []
         for schema, commands in SHOWN_BY.items():
             shown = [each for words in commands for each in objects(node.ctl(*words, "-o", "json"))]
             shown += objects(trace(node)) if schema == "TraceEntry" else of_topics.get(schema, [])
-            for column in objects(node.ctl("schema", schema, "--table", "-o", "json")):
-                path = column["path"]
+            for path in column_paths(schema):
                 if (schema, path) not in NOT_HERE and all(value_at(each, path) in (None, "") for each in shown):
                     empty.append(f"{schema}.{path}")
         assert empty == [], "columns without a value"

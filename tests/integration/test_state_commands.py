@@ -11,6 +11,7 @@ import yaml
 from support import build
 from support.admin import metric, request
 from support.cluster import Cluster, rows, wait_for_members
+from support.columns import column_paths
 from support.findings import check_says, check_says_one
 from support.node import Node
 from support.waiting import DEADLINE, eventually
@@ -235,5 +236,5 @@ def test_the_objects_have_their_documented_schemas_and_fill_all_columns(folder):
         for schema, objects in shown.items():
             for each in objects:
                 jsonschema.validate(each, {"$ref": f"#/components/schemas/{schema}", "components": components})
-            for column in rows(node, "schema", schema, "--table")[0]:
-                assert any(column["path"] in each for each in objects), f"{schema}.{column['path']}"
+            for column in column_paths(schema):
+                assert any(column in each for each in objects), f"{schema}.{column}"

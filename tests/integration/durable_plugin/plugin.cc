@@ -36,6 +36,9 @@ class Counter final : public goakt::Durable<Count> {
       return goakt::fail("durable.Refused", "the account has not been opened");
     increase(order.amount());
     if (order.then() == "record") record(order);
+    // A file in the working directory delays the rejection, for example that of a replayed message.
+    while (order.then() == "reject" && ::access("hold-rejections", F_OK) == 0)
+      std::this_thread::sleep_for(std::chrono::milliseconds(10));
     if (order.then() == "reject") return goakt::fail("durable.Refused", "refused as ordered");
     if (order.then() == "throw") throw std::runtime_error("thrown as ordered");
     if (order.then() == "sleep") std::this_thread::sleep_for(std::chrono::milliseconds(50));
