@@ -1235,7 +1235,7 @@ components:
       properties:
         kind: {const: Operation}
         id: {type: string, pattern: "^op-"}
-        type: {type: string, examples: [deadletter.replay, bench, debug.bundle]}
+        type: {type: string, examples: [deadletter.replay, debug.bundle]}
         target: {type: string}
         state: {enum: [pending, running, cancelling, succeeded, failed, partial, cancelled]}
         phase: {type: string}
