@@ -121,14 +121,6 @@ bool Operation::has_finished() const {
   return is_finished(state_.status.state);
 }
 
-OperationStatus Operation::changed_since(std::uint64_t version,
-                                         std::chrono::milliseconds timeout) const {
-  MutexLock lock(mutex_);
-  changed_.wait_for(lock, timeout,
-                    [&]() GOAKT_REQUIRES(mutex_) { return state_.status.version != version; });
-  return state_.status;
-}
-
 std::vector<OperationFailure> Operation::failures(std::size_t from, std::size_t most) const {
   MutexLock lock(mutex_);
   const auto begin = std::min(from, state_.failures.size());

@@ -46,7 +46,7 @@ struct OperationFailure {
 // An operation at one moment.
 struct OperationStatus {
   std::string id;
-  std::string type;    // "bench", "deadletter.replay"
+  std::string type;    // "debug.bundle", "deadletter.replay"
   std::string target;  // the actor or node that the operation is about
   std::string by;      // the caller who started it
   std::string request_id;
@@ -107,8 +107,6 @@ class GOAKT_INTERNAL_API Operation {
 
   OperationStatus status() const;
   bool has_finished() const;
-  // Returns the status as soon as its version is not `version`, or after `timeout`.
-  OperationStatus changed_since(std::uint64_t version, std::chrono::milliseconds timeout) const;
   // Up to `most` failures, beginning with number `from`.
   std::vector<OperationFailure> failures(std::size_t from, std::size_t most) const;
 
