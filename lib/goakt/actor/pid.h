@@ -273,6 +273,7 @@ class GOAKT_API Pid {
 static_assert(std::is_trivially_copyable_v<Pid> && sizeof(Pid) == 16);
 
 namespace internal {
+// Gives the runtime access to the private parts of a Pid.
 struct PidAccess {
   static Pid make(Cell* cell, std::uint32_t generation) { return Pid(cell, generation); }
 

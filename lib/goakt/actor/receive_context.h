@@ -67,6 +67,7 @@ class GOAKT_API PendingReply {
                  std::chrono::nanoseconds timeout);
 };
 
+// The reply to an ask, which a coroutine awaits as a value of type R.
 template <class R>
 class [[nodiscard]] PendingAsk : public PendingReply {
  public:
@@ -121,6 +122,7 @@ class GOAKT_API PendingPage : public PendingReply {
   std::string_view kind_;
 };
 
+// A page of a query's results, which a coroutine awaits as states of type S.
 template <class S>
 class [[nodiscard]] PendingPageOf : public PendingPage {
  public:

@@ -51,7 +51,8 @@ struct ScatterGather {
   Timespan within;
 };
 
-// As ScatterGather, but asks one routee after the other, in random order, until one has replied.
+// A routing strategy that asks one routee after the other, in random order, until one has replied.
+// Otherwise it behaves like ScatterGather.
 struct TailChopping {
   // How long the router waits for a reply, counted from the first ask. Must be positive.
   Timespan within;

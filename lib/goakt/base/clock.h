@@ -28,7 +28,7 @@ concept MultipleOf = std::convertible_to<std::chrono::duration<std::int64_t, Per
 
 }  // namespace internal
 
-// A duration in that unit, to which coarser ones convert without overflow: any value beyond
+// A duration in the unit `Unit`, to which coarser ones convert without overflow: any value beyond
 // kLongestTimespan counts as that. With the conversions of std::chrono, 400 years or hours::max()
 // would become a negative number of nanoseconds.
 template <class Unit>

@@ -35,7 +35,8 @@ GOAKT_INTERNAL_API int stack_signal();
 // Returns true if name_thread() has given the role `control` to the calling thread.
 bool is_control_thread();
 
-// While it exists, the calling thread has at least that role.
+// Restricts what the calling thread may wait for: while the scope exists, the thread has at least
+// the given role.
 class RoleScope {
  public:
   explicit RoleScope(ThreadRole role)

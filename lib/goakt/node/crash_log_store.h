@@ -28,7 +28,7 @@ class Caller;
 
 namespace goakt::node {
 
-// Writes the note of this process, and makes the crash log outlast every process
+// Records a crash of this process, and makes the crash log outlast every process
 // (docs/design/020-crashing-actors.md). It keeps the log in a file and in the store of names, and
 // sends it to the other members. All that follows changes of the log or the members, so a cluster
 // at rest does nothing. Thread-safe.

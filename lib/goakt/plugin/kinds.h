@@ -64,13 +64,13 @@ struct Hook {
   std::function<Status(ActorSystem&)> run;  // may block and throw
 };
 
-// See Plugin::readiness_check.
+// A check that an application has registered with Plugin::readiness_check.
 struct ReadinessCheck {
   std::string name;                         // as /readyz shows it
   std::function<Status(ActorSystem&)> run;  // may block and throw
 };
 
-// See Plugin::extension.
+// Creates an extension that an application has registered with Plugin::extension.
 struct ExtensionFactory {
   std::string from;                                          // as in Kind
   std::function<Result<std::shared_ptr<Extension>>()> make;  // may block and throw

@@ -36,7 +36,8 @@ struct GOAKT_INTERNAL_API RemoteSpawn {
 GOAKT_INTERNAL_API std::optional<std::string> encode_options(
     const SpawnOptions& options, const std::optional<Singleton>& singleton = {});
 
-// Only a stop fails if the actor does not exist, as in GoAkt.
+// A request that changes the lifecycle of an actor on another node. Only a stop fails if the actor
+// does not exist, as in GoAkt.
 struct GOAKT_INTERNAL_API CommandActor {
   enum class Verb : std::uint8_t { stop, restart, reinstate };
 

@@ -16,6 +16,7 @@ namespace goakt::remote {
 
 class Client;
 
+// What a goakt::Client asks a node to do.
 struct ClientCall {
   enum class Type : std::uint8_t {
     probe,
@@ -38,6 +39,7 @@ struct ClientCall {
   std::string token = {};    // sent only with a stop, a restart and a reinstatement
 };
 
+// The result of sending a ClientCall to one node, which tells whether it is safe to try another.
 struct ClientAttempt {
   enum class Outcome : std::uint8_t {
     completed,       // the result is that of the call

@@ -23,7 +23,7 @@ Selector selector_of(Stream<T>&... inputs) {
   return selector;
 }
 
-// Has a place for one element of each input.
+// Collects one element of each input, until they make a tuple.
 template <class... T>
 class PartialTuple {
  public:

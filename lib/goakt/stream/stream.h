@@ -318,7 +318,7 @@ class [[nodiscard]] Stream : public StreamBase {
   // producer has demand. Errors: those of the stream and of that function.
   Task<Status> produce(ReceiveContext& ctx) &;
 
-  // -- Other actors and nodes (refs/refs.h)
+  // -- Other actors and nodes (remote/stream_refs/refs.h)
 
   // Moves the stream to an actor of its own, and returns a reference with which one actor of any
   // node can read it. Errors: those of check_transferable(), overloaded, actor_system_not_started.

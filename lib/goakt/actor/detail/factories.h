@@ -60,6 +60,7 @@ struct ReleaseFactory {
 // Owns a factory, or refers to one that all actors of a class share.
 using ActorFactoryPtr = std::unique_ptr<const ActorFactory, ReleaseFactory>;
 
+// Creates objects of class A from copies of the arguments of a spawn.
 template <class A, class... Kept>
 class FactoryOf final : public ActorFactory {
  public:

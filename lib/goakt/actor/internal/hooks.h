@@ -109,7 +109,7 @@ class TimerHooks {
   virtual std::optional<std::int64_t> undisturbed_since(const Cell& cell) const = 0;
 };
 
-// Schedules end with their receivers.
+// Tells the scheduler that an actor has stopped, because schedules end with their receivers.
 class ScheduleHooks : public Feature {
  public:
   // The handle no longer leads to an actor. Costs one load if there are no schedules.
@@ -125,6 +125,7 @@ class ScheduleHooks : public Feature {
 
 // -- Grains: messages to a GrainId, and cells with the flag kGrain
 
+// The interface through which the core finds grains and sends messages to them.
 class GrainHooks : public Feature {
  public:
   // Returns the activation if it is on this node and accepts messages, else an empty handle.
@@ -198,6 +199,7 @@ class Transactions {
   virtual bool end_message(ReceiveContext& ctx) = 0;
 };
 
+// The interface through which the core reaches durable grains, which durable/ implements.
 class DurabilityHooks : public Feature {
  public:
   // A durable class is being registered as the kind of grain `name`. Returns its indexes. Error:
@@ -210,7 +212,8 @@ class DurabilityHooks : public Feature {
   virtual std::unique_ptr<Transactions> attach(Cell& cell, const DurableKind& kind) = 0;
 };
 
-// Activities run code of the application on behalf of a grain, but outside its turns.
+// The interface through which the core reaches activities, which run code of the application on
+// behalf of a grain, but outside its turns.
 class ActivityHooks : public Feature {
  public:
   // If the actor runs an attempt, returns the grain that is blamed for a crash, and otherwise an
@@ -225,7 +228,8 @@ class ActivityHooks : public Feature {
 // What happens to a message that its receiver does not accept.
 enum class Refused : std::uint8_t { destroyed, dead_letter };
 
-// A handle may have been evicted. It then behaves like that of an actor that has stopped.
+// The interface through which the core uses handles to the actors of other nodes. A handle may have
+// been evicted. It then behaves like that of an actor that has stopped.
 class RemoteHooks : public Feature {
  public:
   enum class Command : std::uint8_t { stop, restart, reinstate };
@@ -258,6 +262,7 @@ enum class NameUse : std::uint8_t {
   route,   // Never blocks: messages wait, in order with those of deliver(), for the address.
 };
 
+// The interface through which the core resolves and registers the names of actors in a cluster.
 class NameHooks : public Feature {
  public:
   // Errors: actor_not_found, and those of the store of names.
@@ -278,6 +283,7 @@ class NameHooks : public Feature {
 
 // -- Actors that move between nodes: StopMode::move, the flag kMoved, and CellExtension::arrival
 
+// The interface through which the core hands over an actor that moves to another node.
 class MoveHooks : public Feature {
  public:
   // post_stop has run for the move. The feature continues with leave_after_move(), begin_start() or
@@ -293,6 +299,7 @@ class MoveHooks : public Feature {
 
 // -- What must not run after crashes. Errors: quarantined, held_off.
 
+// Lets the quarantine refuse actors and messages that have crashed a process.
 class QuarantineHooks {
  public:
   virtual ~QuarantineHooks() = default;

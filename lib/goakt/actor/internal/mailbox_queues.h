@@ -15,6 +15,7 @@
 // admission.h.
 namespace goakt::internal {
 
+// The queue of a mailbox that keeps messages in the order of their arrival.
 class FifoQueue final : public MailboxQueue {
  public:
   void push(Envelope* envelope) override;

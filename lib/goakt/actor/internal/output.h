@@ -29,7 +29,7 @@ struct Outgoing {
   Message message;
 };
 
-// As Outgoing, for a message that takes another way, such as a publication.
+// An output of a handler that does not go to a single receiver, such as a publication.
 struct Dispatch {
   Message message;
   std::function<void(Message)> send;
@@ -46,7 +46,8 @@ struct Immediate {
 
 using Output = std::variant<Reply, Outgoing, Dispatch, Action, Immediate>;
 
-// Takes the output of the calling thread while ThreadState::gate points to it.
+// Intercepts the messages and replies that a handler sends, so that they can wait for a commit. It
+// takes the output of the calling thread while ThreadState::gate points to it.
 class Gate {
  public:
   virtual void hold(Output output) = 0;

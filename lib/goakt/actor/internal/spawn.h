@@ -19,6 +19,7 @@ namespace goakt::internal {
 
 class System;
 
+// The arguments with which the runtime creates an actor.
 struct SpawnRequest {
   Cell* parent;
   std::string_view name;

@@ -22,6 +22,7 @@
 //     cancel_move → as the second half of a restart
 namespace goakt::internal {
 
+// Tracks an actor that stops in order to move to another node, and passes on its snapshot.
 struct Departure final : Completion<ActorSnapshot>, Attachment {
   using Completion::Completion;
 

@@ -14,7 +14,7 @@ class Pid;
 struct Delivery;
 }  // namespace goakt
 
-// What the core and reliable delivery (delivery/) know of each other.
+// What the core and reliable delivery (remote/reliable/) know of each other.
 namespace goakt::internal {
 
 struct ActorSpec;
@@ -49,7 +49,8 @@ class FlowEndpoint {
   }
 };
 
-// One for each actor system. Thread-safe.
+// The interface through which the core reaches reliable delivery. Each actor system has one.
+// Thread-safe.
 class FlowHooks {
  public:
   virtual ~FlowHooks() = default;

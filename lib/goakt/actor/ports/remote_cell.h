@@ -17,7 +17,7 @@
 // accept no messages, so local sends pay nothing for it. All functions are thread-safe.
 namespace goakt::internal {
 
-// What an actor system has for other nodes.
+// Keeps an actor system's handles to remote actors, and implements the core's operations on them.
 class Remotes final : public RemoteHooks {
  public:
   Remotes(System& system, RemoteWatches::IsMember is_member)

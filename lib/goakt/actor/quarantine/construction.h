@@ -8,8 +8,8 @@
 
 namespace goakt {
 
-// While it exists, its thread runs the constructor of a top-level actor, which has no
-// control block yet that a crash could be blamed on. The texts must outlive it.
+// Marks a thread that runs the constructor of a top-level actor, so that a crash can be attributed
+// to the actor although it has no control block yet. The texts must outlive it.
 class GOAKT_INTERNAL_API Construction {
  public:
   Construction(std::string_view its_name, std::string_view its_kind);

@@ -97,8 +97,8 @@ struct Verdict {
   GOAKT_INTERNAL_API Error error() const;
 };
 
-// The notes of all processes of a cluster, as far as they matter. Copies that have been changed
-// independently can be merged in any order. Plain value.
+// Records the crashes of a cluster's processes, and the actors that were running in them. Copies
+// that have been changed independently can be merged in any order. Plain value.
 class GOAKT_INTERNAL_API CrashLog {
  public:
   static constexpr std::size_t kMaxNotes = 256;

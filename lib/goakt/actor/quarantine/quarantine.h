@@ -19,9 +19,9 @@ namespace goakt {
 
 class ActorSystem;
 
-// The crash log of a node, and the verdicts that follow from it. The runtime asks it before it runs
-// the code of an actor; the node stores the log and shares it (node/crash_log_store.h).
-// Thread-safe, and no function blocks.
+// Keeps actors and messages that have crashed a process from running again, according to the node's
+// crash log. The runtime asks it before it runs the code of an actor; the node stores the log and
+// shares it (node/crash_log_store.h). Thread-safe, and no function blocks.
 class GOAKT_INTERNAL_API Quarantine {
  public:
   using Done = std::function<void()>;

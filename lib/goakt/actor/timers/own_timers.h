@@ -29,6 +29,7 @@ struct OwnTimer {
   bool is_repeated() const { return interval.count() != 0 || times; }
 };
 
+// Keeps the timers that one actor has set for itself.
 class OwnTimers final : public TimerHooks {
  public:
   OwnTimers() = default;

@@ -31,9 +31,9 @@ namespace goakt::coro {
 // its coroutines yield() before a long step.
 class GOAKT_INTERNAL_API Strand : public std::enable_shared_from_this<Strand> {
  public:
-  // The calling thread is inside the strand while this exists. Its destructor runs the coroutines
-  // that were woken and the outputs that were added. If there are none, the caller may hold any
-  // mutex.
+  // Gives the calling thread exclusive access to the strand while this exists. Its destructor runs
+  // the coroutines that were woken and the outputs that were added. If there are none, the caller
+  // may hold any mutex.
   class GOAKT_INTERNAL_API Inside {
    public:
     explicit Inside(Strand& strand) : Inside(strand, std::unique_lock(strand.mutex_)) {}

@@ -23,10 +23,11 @@
 // cluster.
 namespace goakt::crdt::internal {
 
-// For the replicator: keys have been updated on this node.
+// Notifies the replicator that keys have been updated on this node.
 struct LocalChanges {};
 
-// For the replicator, in a shared_ptr: a call of Replicated::sync. Thread-safe.
+// Carries a call of Replicated::sync to the replicator, in a shared_ptr, and its result back.
+// Thread-safe.
 class SyncCall {
  public:
   SyncCall(std::string synced, Level awaited, Duration limit, Waker caller)

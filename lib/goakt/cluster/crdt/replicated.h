@@ -49,7 +49,8 @@ struct Receipt {
   Waker sender;
 };
 
-// Replicated<T> without the C++ type.
+// Reads and updates one key of replicated data: the part of Replicated<T> that does not depend on
+// T.
 class GOAKT_API Handle {
  public:
   using MakeMessage = Message (*)(const std::string& key, const std::optional<Value>&, Waker);

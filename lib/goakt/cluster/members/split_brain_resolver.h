@@ -27,7 +27,7 @@
 
 namespace goakt::cluster {
 
-// All members need the same options.
+// The options of the split-brain resolver, which must be the same on all members.
 struct SplitBrainOptions {
   SplitBrainStrategy strategy = {};
   // For how long the response to a heartbeat is valid. Four are sent in this time.

@@ -114,7 +114,8 @@ struct StoreChange {
 // Which changes a StoreWatch reports besides `reset`. Removals alone cost much less.
 enum class WatchedChanges : std::uint8_t { all, removals };
 
-// Ends when it is destroyed. The destructor waits for a running call of the watch's function.
+// A subscription to the changes of a Store, which ends when it is destroyed. The destructor waits
+// for a running call of the watch's function.
 class StoreWatch {
  public:
   StoreWatch() = default;

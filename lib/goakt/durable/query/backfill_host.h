@@ -42,7 +42,8 @@ class BackfillOperation {
   virtual void finish(const Status& /*outcome*/) {}
 };
 
-// The defaults suit an actor system that is alone with its database. The functions are called on
+// Decides whether this node builds the indexes of a kind, and shows that work to operators. The
+// defaults suit an actor system that is alone with its database. The functions are called on
 // workers, and must not block.
 class BackfillHost {
  public:

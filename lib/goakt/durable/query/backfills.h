@@ -11,7 +11,8 @@
 
 namespace goakt::internal {
 
-// Has a Backfill for each durable kind of an actor system. Thread-safe.
+// Keeps the indexes of stored states up to date, with a Backfill for each durable kind of an actor
+// system. Thread-safe.
 class Backfills final : public Feature {
  public:
   explicit Backfills(System& system) : system_(system) {}

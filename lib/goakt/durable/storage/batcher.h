@@ -26,12 +26,12 @@ struct Load {
   std::string id;
 };
 
-// Only finds out whether the database serves requests.
+// A request that only finds out whether the database serves requests.
 struct Probe {};
 
 using Request = std::variant<Load, Save, Verify, Lookup, Probe>;
 
-// Only the member for the type of the request is set.
+// The database's response to one request. Only the member for the type of the request is set.
 struct Response {
   Loaded row = {};
   std::vector<DueMessage> messages = {};

@@ -32,7 +32,7 @@ struct Proceed {};
 
 // What producers and consumers have in common (docs/design/058-reliable-delivery.md).
 //
-// An endpoint runs a core of delivery/core under its mutex. Two actors use it: that of the
+// An endpoint runs a core of reliable/core under its mutex. Two actors use it: that of the
 // application, and a hidden controller, which has the flow's address, timers and watches. So a
 // message passes no queue between them on its way out. Thread-safe.
 class Endpoint : public internal::FlowEndpoint, public std::enable_shared_from_this<Endpoint> {

@@ -44,7 +44,8 @@ struct StreamRequest {
                field("Total", &StreamRequest::batches));
 };
 
-// Only between goaktd nodes. A batch without elements is a heartbeat, and does not count.
+// Carries several elements of a stream in one message, between goaktd nodes only. A batch without
+// elements is a heartbeat, and does not count.
 struct StreamBatch {
   std::string stream;
   std::uint64_t number = 0;                 // of the batches before it

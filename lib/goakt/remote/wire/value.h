@@ -85,6 +85,7 @@ struct Map {
   GOAKT_API const Value* find(std::string_view key) const;
 };
 
+// A dynamically typed value of a payload: null, a scalar, a list or a map.
 struct Value {
   std::variant<std::monostate, bool, std::int64_t, std::uint64_t, double, std::string, Bytes, List,
                Map>

@@ -6,7 +6,7 @@
 #include "goakt/server/common/problem_response.h"
 #include "goakt/server/common/router.h"
 
-// The admin API is written in the terms of rest/, so it uses them without a prefix.
+// The admin API is written in the terms of server/common/, so it uses them without a prefix.
 namespace goakt::admin {
 
 using namespace server;

@@ -11,7 +11,8 @@
 
 namespace goakt {
 
-// Ends one Wakeup. A value that any thread may use, also after the wait has ended.
+// Resumes the coroutine that waits for a Wakeup. A value that any thread may use, also after the
+// wait has ended.
 class GOAKT_API Waker {
  public:
   Waker() = default;

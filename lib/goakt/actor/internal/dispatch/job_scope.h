@@ -7,8 +7,8 @@
 
 namespace goakt::internal {
 
-// While it exists, the thread can run jobs as an idle worker does: outside any actor's turn and
-// gate, and without a lane, whose messages those of the job's next turn could overtake.
+// Prepares a thread to run I/O jobs as an idle worker does: outside any actor's turn and gate, and
+// without a lane, whose messages those of the job's next turn could overtake.
 class JobScope {
  public:
   JobScope() {
@@ -25,8 +25,8 @@ class JobScope {
   const ThreadState outer_ = this_thread;
 };
 
-// A SendingScope for requests that may go to the store. No worker pool serves the loop of the map,
-// so nothing else would give its turn a JobScope.
+// Lets a thread send its own requests to the cluster's store (see SendingScope). No worker pool
+// serves the loop of the map, so nothing else would give its turn a JobScope.
 class StoreSendingScope {
  public:
   StoreSendingScope() : sending_(std::in_place) {}

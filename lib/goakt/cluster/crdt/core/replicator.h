@@ -81,9 +81,10 @@ struct SyncResult {
   bool is_complete() const { return confirmed >= needed; }
 };
 
-// A state machine without I/O, which reads the time from the clock of the store. After each input,
-// and after StoreOptions::on_changed, call advance() and take the outputs and results. Not
-// thread-safe.
+// Decides which changes of replicated data this node sends to which peers, and merges those that it
+// receives. It is a state machine without I/O, which reads the time from the clock of the store.
+// After each input, and after StoreOptions::on_changed, call advance() and take the outputs and
+// results. Not thread-safe.
 class Replicator {
  public:
   using Message = google::protobuf::Message;

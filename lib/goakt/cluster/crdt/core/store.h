@@ -61,7 +61,8 @@ struct Content {
 
 struct StoreState;
 
-// A key. It stays the same object across deletions for as long as it is held. Thread-safe.
+// This node's copy of one key of replicated data. It stays the same object across deletions for as
+// long as it is held. Thread-safe.
 class Entry {
  public:
   using Watcher = std::function<void()>;
@@ -115,7 +116,8 @@ class Entry {
   std::vector<std::weak_ptr<const Watcher>> watchers_ GOAKT_GUARDED_BY(mutex_);
 };
 
-// Thread-safe. Entries may outlive the store, but not the clock.
+// Keeps this node's copy of all replicated data, by key. Thread-safe. Entries may outlive the
+// store, but not the clock.
 class Store {
  public:
   Store(const Clock& clock, StoreOptions options);

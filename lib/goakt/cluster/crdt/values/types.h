@@ -19,7 +19,7 @@
 // another node may have written, are kept and counted by size(), but are not returned.
 namespace goakt::crdt {
 
-// What the seven types have in common.
+// The base class of the seven replicated data types.
 class GOAKT_API AnyType {
  public:
   // Returns the state without the types of its elements.
@@ -61,6 +61,7 @@ class GOAKT_API AnyType {
   Value value_;
 
  private:
+  // Lends a stored value and its writer to a typed object for the duration of an update.
   class Loan {
    public:
     Loan(AnyType& borrower, Value& home, Writer& writer) : borrower_(borrower), home_(home) {

@@ -29,7 +29,8 @@ struct Event {
   Record record = {};       // the record that has changed
 };
 
-// Ends the watch when it is destroyed, after a running call of the listener.
+// A subscription to the changes of the control plane. It ends when it is destroyed, after a running
+// call of the listener.
 class Watch {
  public:
   Watch() = default;

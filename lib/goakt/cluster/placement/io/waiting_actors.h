@@ -19,9 +19,9 @@ struct WaitingActor {
   StoreEntry entry;
 };
 
-// Lets operators find and remove such actors. No node owns their records, so any member can do
-// that in the store, where the relocator finds the result. All calls block, and fail with
-// cluster_quorum if the store does not respond. Thread-safe.
+// Lets operators find and remove actors that are registered but run on no node. No node owns their
+// records, so any member can do that in the store, where the relocator finds the result. All calls
+// block, and fail with cluster_quorum if the store does not respond. Thread-safe.
 class GOAKT_INTERNAL_API WaitingActors {
  public:
   explicit WaitingActors(std::shared_ptr<Store> store) : store_(std::move(store)) {}

@@ -25,7 +25,7 @@ class Consumer {
     failed,  // the producer has broken the protocol
   };
 
-  // Its function must not call the consumer.
+  // Receives what the consumer sends. Its function must not call the consumer.
   class Output {
    public:
     virtual ~Output() = default;

@@ -43,7 +43,7 @@ class Producer {
     std::optional<Duration> confirm_deadline = {};
   };
 
-  // Its functions must not call the producer.
+  // Receives what the producer sends and reports. Its functions must not call the producer.
   class Output {
    public:
     virtual ~Output() = default;

@@ -54,7 +54,7 @@ class Inspection {
   std::vector<std::pair<Finding, std::shared_ptr<Completion<>>>> probes_;
 };
 
-// The same for a node that has joined a cluster.
+// One run of the checks of a node that has joined a cluster.
 class MemberInspection : public Inspection {
  public:
   MemberInspection(const operations::LocalNode& inspected, const operations::Health& its_health,

@@ -44,7 +44,8 @@ struct PrintedPage {
   std::string json() const;
 };
 
-// Reads with a connection of its own, so that no actor waits for it. Call it on the loop.
+// Reads committed events from the database, with a connection of its own, so that no actor waits
+// for it. Call it on the loop.
 class EventReader {
  public:
   using Done = net::Function<void(const OrProblem<PrintedPage>&)>;
