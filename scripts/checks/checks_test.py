@@ -2,11 +2,28 @@
 
 import pytest
 
+import config_keys
 import coroutines
 import headers
 import layers
 import limits
 import views
+
+
+class TestConfigKeys:
+    ROW = 'GOAKT_KEY(kLogKeep, "log.keep", number)\n'
+
+    @pytest.mark.parametrize("test", ['"--log.keep=2"', '{"log.keep", "2"}', r"'[log]\nfile = 1\nkeep = 2'"])
+    def test_accepts_a_setting_that_is_read_and_set(self, test):
+        assert config_keys.check(200 * self.ROW, "kLogKeep", test) == []
+
+    @pytest.mark.parametrize("rows, code, test, complaint", [
+        (201, "kLogKeep", "--log.keep=2", "the limit is 200"),
+        (1, "kLogKeeper", "--log.keep=2", "no code reads"),
+        (1, "kLogKeep", '"raise log.keep" --audit.log.keep=2', "no test sets")])
+    def test_refuses(self, rows, code, test, complaint):
+        [problem] = config_keys.check(rows * self.ROW, code, test)
+        assert complaint in problem
 
 
 class TestCoroutines:

@@ -1,26 +1,52 @@
 #!/usr/bin/env python3
-"""Checks that every configuration key is read by some code, so that no setting is silently without effect."""
+"""Checks that the settings of a node are few, that code reads each of them, and that a test runs with each of them.
+
+Whether such a test would notice if the setting had no effect is for the reviewer to judge.
+"""
 
 import re
 
 from files import LIBRARIES, finish, project_files, read
 
-KEYS = re.compile(r"lib/goakt/config/internal/\w+_keys\.cc")
+TABLE = "lib/goakt/config/node_keys.inc"
+MAX_SETTINGS = 200
+# These files only validate, print or parse settings, which is not an effect.
+WITHOUT_EFFECT = ("lib/goakt/config/checks.cc", "lib/goakt/config/documents.cc", "tests/cli/config.txt", "tests/fuzz/",
+                  "tests/unit/config/", "tests/unit/goaktctl/", "tests/unit/server/daemon/command_line_test.cc")
 
 
-def find_unread(table, code):
-    """Returns the keys of the table that do not occur in the code."""
-    entries = table.split("{.name = ")[1:]
-    names = [re.match(r'"([^"]+)"', entry).group(1) for entry in entries]
-    return [name for name in names if f'"{name}"' not in code]
+def constant_of(name):
+    return "k" + "".join(word.capitalize() for word in re.split("[.-]", name))
 
 
-def main():
-    files = [name for name in project_files(".cc", ".h") if name.startswith(LIBRARIES)]
-    tables = [name for name in files if KEYS.fullmatch(name)]
-    code = "".join(read(name) for name in files if name not in tables)
-    finish([f"{table}: no code reads {name}" for table in tables for name in find_unread(read(table), code)])
+def names_set_by(test):
+    """Returns the names to which a test gives a value: as a flag, as a pair of C++, or in TOML within one string."""
+    names = {*re.findall(r"--([\w.-]+)[= ]", test), *re.findall(r'\{"([\w.-]+)",', test), *re.findall(r"\[\[(\w+)\]\]", test)}
+    for section, lines in re.findall(r"\[([\w.-]+)\](\\n[^\[\n]*)", test):
+        names.update(f"{section}.{key}" for key in re.findall(r"\\n([\w.-]+) = ", lines))
+    return names
+
+
+def check(table, code, tests):
+    """Takes the text of the table, of the product and of the tests, and returns a list of complaints."""
+    rows = re.findall(r'^GOAKT_KEY\((\w+),\s+"([^"]+)"', table, re.MULTILINE)
+    used, tested = set(re.findall(r"\bk[A-Z]\w+", code)), names_set_by(tests)
+    problems = []
+    if not 0 < len(rows) <= MAX_SETTINGS:
+        problems.append(f"there are {len(rows)} settings, and the limit is {MAX_SETTINGS}; make a constant of one that no operator needs")
+    for constant, name in rows:
+        if constant != constant_of(name):
+            problems.append(f"the constant of {name} must be named {constant_of(name)}")
+        if constant not in used:
+            problems.append(f"no code reads {name}")
+        if name not in tested:
+            problems.append(f"no test sets {name}; test its effect, for example in tests/integration/test_settings.py")
+    return [f"{TABLE}: {problem}" for problem in problems]
+
+
+def text_below(folders, *suffixes):
+    return "".join(read(name) for name in project_files(*suffixes) if name.startswith(folders) and not name.startswith(WITHOUT_EFFECT))
 
 
 if __name__ == "__main__":
-    main()
+    finish(check(read(TABLE), text_below(LIBRARIES, ".cc", ".h"), text_below("tests/", ".cc", ".h", ".py") + text_below("tests/cli/", ".txt")))

@@ -58,6 +58,8 @@ RULES = [
          ("server/common/auth/", "server/common/jwt/issuer.cc")),
 
     # Settings
+    Rule(r'\b(?:TypedKey<[\w:]+>|(?:Text|Number|Flag|Duration)Key|config::Key|config::find_key)(?: \w+)?[({](?:\.name = )?"',
+         "declare the setting in config/node_keys.inc, and use its constant"),
 
     # Formats, backoff and caches
     Rule(r"#include <nlohmann/", "use Json, or wire::Value for payloads", ("base/formats/json.cc", "remote/wire/value_reader.cc")),

@@ -204,3 +204,8 @@ def test_another_node_repeats_an_attempt_after_a_crash_and_a_drain(folder, servi
         for name in ("crash", "drain"):
             assert outcome(first, name) == "ok"
             assert len(keys(service.seen(f"/held/{name}"))) == 1
+
+
+def test_the_limit_on_the_body_of_a_response_is_a_setting(folder, service):
+    with Node(folder, PLUGIN, "--http-client.max-body=2KiB") as node:
+        assert "longer than 2048 bytes" in call(node.ready(), "endless", f"{service.url}/endless-body")["reason"]

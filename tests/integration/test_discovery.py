@@ -153,12 +153,13 @@ def test_nodes_find_each_other_through_kubernetes(folder):
             return 400, {"kind": "Status", "message": "wrong request"}
         time.sleep(0.2 if "watch" in query else 0)
         pods = [{"metadata": {}, "status": {"podIP": "127.0.0.1"}, "spec": {"containers": [
-            {"ports": [{"name": "discovery-port", "containerPort": port}]}]}} for port in ports if listens(port)]
+            {"ports": [{"name": "gossip", "containerPort": port}]}]}} for port in ports if listens(port)]
         return 200, {"kind": "PodList", "metadata": {"resourceVersion": "1"}, "items": pods}
 
     with RecordedServer(respond) as server:
         flags = ("--discovery.providers=kubernetes", f"--discovery.kubernetes.api-server={server.url}",
-                 "--discovery.kubernetes.pod-labels=app=orders", "--discovery.kubernetes.namespace=shop")
+                 "--discovery.kubernetes.pod-labels=app=orders", "--discovery.kubernetes.namespace=shop",
+                 "--discovery.kubernetes.discovery-port-name=gossip")
         with DiscoveringCluster(folder, 1, *flags, "--cluster.bootstrap-timeout=1s").start(0) as node:
             # Without any pod, not even its own, the node waits until the timeout.
             node.said("no other node was found; this node continues alone and keeps searching")

@@ -45,3 +45,9 @@ def test_avahi_publishes_nodes_of_two_systems_with_ipv4_and_ipv6(folder):
         for ipv6, more in (("false", []), ("true", ["[fd00::2]:2"])):
             with mdns_node(folder, avahi, f"--discovery.mdns.ipv6={ipv6}") as node:
                 finds(node, f"{avahi.local.address}:{node.port}", f"{avahi.remote.address}:1", *more)
+
+
+def test_avahi_finds_a_node_under_the_configured_service_and_name(folder):
+    with Avahi(folder) as avahi, mdns_node(folder, avahi, "--discovery.mdns.service=_shop._tcp", "--discovery.mdns.service-name=till"):
+        avahi.start(avahi.remote)
+        eventually("avahi finds the node", lambda: ";till;_shop._tcp;" in avahi.browse().stdout)

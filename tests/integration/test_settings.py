@@ -1,0 +1,146 @@
+"""Tests the effects of the settings that the tests of their features leave at the defaults, and the refusal of removed settings."""
+import contextlib
+import json
+import os
+import pathlib
+import socket
+import ssl
+
+import pytest
+
+from support import build
+from support.admin import metric, post, request
+from support.api import Api
+from support.certificates import make_loopback_certificate, tls_flags
+from support.cluster import Cluster
+from support.collector import Collector
+from support.datacenters import EtcdPlane, Site
+from support.frames import frame
+from support.map_client import MapClient
+from support.nats import Nats
+from support.node import Node, run_goaktd
+from support.ports import free_ports, listens
+from support.tls_proxy import TlsProxy
+from support.tokens import Issuer
+from support.waiting import DEADLINE, eventually
+
+
+@pytest.mark.parametrize("flag, command, refusal, success", [
+    ("--cluster.read-quorum=2", ("dm.get", "goakt.dmap", "key"), "READQUORUM", "KEYNOTFOUND"),
+    ("--cluster.write-quorum=2", ("dm.put", "goakt.dmap", "key", "value"), "WRITEQUORUM", "OK"),
+], ids=["read", "write"])
+def test_a_quorum_of_two_copies_needs_a_second_member(folder, flag, command, refusal, success):
+    def reply():
+        with MapClient(cluster.peers[0]) as client:
+            return client.ask(*command).split()[0]
+
+    cluster = Cluster(folder, 2, flag, "--cluster.partition-count=7", "--cluster.bootstrap-timeout=2m")
+    cluster.seeds = cluster.gossip[:1]
+    with cluster.start(0):
+        eventually("the refusal", lambda: listens(cluster.peers[0]) and reply() == refusal)
+        with cluster.start(1):
+            eventually("the quorum", lambda: reply() == success)
+
+
+@pytest.mark.parametrize("quorum, outcome", [(1, "goaktd ready"), (2, "waiting for the split-brain resolver")])
+def test_a_single_member_runs_only_with_a_static_quorum_of_one(folder, quorum, outcome):
+    with Cluster(folder, 1, "--cluster.split-brain.strategy=static-quorum", f"--cluster.split-brain.quorum={quorum}").start(0) as node:
+        node.said(outcome)
+
+
+def test_the_percentages_say_when_memory_is_short(folder):
+    # Every node uses more than 1 % of this limit, and far less than the default percentages.
+    flags = f"--plugin={build.plugin('neighbour_plugin')}", "--system.memory.limit=768MiB", "--system.memory.evict-percent=1"
+    with Node(folder / "evicts", *flags, "--system.memory.refuse-percent=0") as node:
+        node.ready().ctl("ask", "neighbour.visitor/idle", "--type", "google.protobuf.Int32Value", "--json", "1")
+        eventually("an eviction", lambda: metric(node, 'goakt_limit_reached_total{limit="grain_memory",effect="evicted"}') > 0)
+        assert metric(node, "goakt_memory_exhausted") == 0
+    with Node(folder / "refuses", *flags, "--system.memory.refuse-percent=1") as node:
+        eventually("the memory is exhausted", lambda: metric(node, "goakt_memory_exhausted") == 1)
+
+
+def test_the_log_has_the_configured_levels_and_rotation(folder):
+    def files():
+        return sorted(folder.glob("node.log*"))
+
+    with Node(folder, "--log.level=error", "--log.levels=audit=info", "--log.max-size=1KiB", "--log.keep=2") as node:
+        eventually("the node is ready", lambda: request(node, "GET", "/readyz")[0] == 200)
+        for number in range(60):
+            assert post(node, "/v1/actors", {"name": f"echo-{number}", "kind": "demo.echo"})[0] == 201
+        node.stop()
+    assert [file.name for file in files()] == ["node.log", "node.log.1", "node.log.2"]
+    assert {json.loads(line)["logger"] for file in files() for line in file.read_text().splitlines()} == {"audit"}
+
+
+def test_a_plugin_by_name_the_names_of_the_admin_port_and_the_bodies_of_end_users(folder):
+    admin, api = free_ports(2)
+    issuer, plugin = Issuer(folder), pathlib.Path(build.plugin("api_plugin"))
+    with Node(folder, f"--plugins.dir={plugin.parent}", f"--plugins.load={plugin.stem}", "--state.engine=memory",
+              f"--admin.listen=127.0.0.1:{admin}", "--admin.names=ops.example",
+              f"--api.listen=127.0.0.1:{api}", *issuer.flags, "--api.jwt.max-body=2KiB") as node:
+        node.ready()
+        assert [Api(admin).request("GET", "/v1/actors", headers={"Host": host}).status
+                for host in ("ops.example", "other.example")] == [200, 403]
+        user = Api(api, issuer.token(rooms=["lobby"]))
+        assert [user.post("/v1/grains/room/lobby/ask", b" " * size).status for size in (2048, 2049)] == [400, 413]
+
+
+def test_spans_reach_a_collector_with_a_private_authority_under_the_service_name(folder):
+    (port,) = free_ports(1)
+    with Collector() as collector, TlsProxy(folder, collector.server_port) as proxy, Node(
+            folder, f"--api.listen=127.0.0.1:{port}", f"--tracing.endpoint={proxy.url}", f"--tracing.ca={folder}/proxy.pem",
+            "--tracing.service-name=checkout", "--tracing.sample-ratio=1") as node:
+        node.ready().ctl("spawn", "echo", "--kind", "demo.echo")
+        assert Api(port).post("/v1/actors/echo/ask/google.protobuf.StringValue", "hello").status == 200
+        *_, body = eventually("the export", lambda: collector.requests)[0]
+        assert b"checkout" in body
+
+
+@pytest.mark.parametrize("required", ["true", "false"])
+def test_a_peer_without_a_certificate_is_served_only_if_none_is_required(folder, required):
+    (port,) = free_ports(1)
+    tls = ssl.create_default_context(cafile=make_loopback_certificate(folder, "node")[0])
+    with Node(folder, f"--remoting.port={port}", *tls_flags(folder, "node", "node"), f"--tls.client-auth={required}") as node:
+        node.ready()
+        response = b""
+        with socket.create_connection(("127.0.0.1", port), DEADLINE) as plain, contextlib.suppress(ssl.SSLError, ConnectionError):
+            with tls.wrap_socket(plain, server_hostname="127.0.0.1") as peer:
+                peer.sendall(frame("internalpb.RemoteTellRequest", b""))
+                response = peer.recv(4096)
+        assert (b"RemoteTellResponse" in response) == (required == "false")
+
+
+def test_discovery_and_the_control_plane_share_the_token_and_the_certificates_for_nats(folder):
+    def check(*flags):
+        return run_goaktd("config", "check", "--connect", "--cluster", f"--data.dir={folder}/data", "--discovery.providers=nats",
+                          "--datacenter.enabled=true", "--datacenter.name=fra", "--datacenter.control-plane=nats",
+                          f"--nats.servers=tls://localhost:{nats.port}", *flags, cwd=folder)
+
+    certificate, key = make_loopback_certificate(folder, "localhost")
+    token, authority = ["--nats.token=secret"], [f"--nats.tls.ca={certificate}"]
+    identity = [f"--nats.tls.cert={certificate}", f"--nats.tls.key={key}"]
+    with Nats(folder, "-js", "-sd", folder / "nats", "--auth", "secret",
+              "--tlsverify", "--tlscert", certificate, "--tlskey", key, "--tlscacert", certificate) as nats:
+        eventually("both connect", lambda: check(*token, *authority, *identity).returncode == 0)
+        for incomplete in (token + authority, token + identity, authority + identity):
+            errors = check(*incomplete).stderr
+            assert "discovery.nats: " in errors and "datacenter.nats: " in errors, incomplete
+
+
+def test_the_control_plane_has_its_own_etcd_and_prefix(folder):
+    with contextlib.ExitStack() as stack:
+        plane = stack.enter_context(EtcdPlane(folder))
+        plane.flags = "--datacenter.control-plane=etcd", "--datacenter.etcd.connection=" + json.dumps({"endpoints": [plane.url]})
+        Site(folder, stack, plane, "fra", 1, "--datacenter.etcd.namespace=/ours").start(0)
+        eventually("the record of the datacenter", lambda: plane.keys("/ours"))
+
+
+def test_a_removed_setting_is_refused_with_advice_wherever_it_is_set(folder):
+    (folder / "old.toml").write_text('[remoting]\nkeep-alive = "1s"\n', encoding="ascii")
+    for words, variables, code, message in (
+            (["--discovery.nats.token=hunter2"], {}, 64, "--discovery.nats.token was removed in release 3.0; use nats.token instead"),
+            (["-c", "old.toml"], {}, 78, "old.toml:2:1: remoting.keep-alive was removed in release 3.0; its value is now always 15s"),
+            ([], {"GOAKTD_API_THREADS": "2"}, 78, "GOAKTD_API_THREADS: was removed in release 3.0; it had no effect"),
+            ([], {"GOAKTD_DATACENTER_NATS_PASSWORD_FILE": "old.toml"}, 78, "use nats.password instead")):
+        result = run_goaktd(*words, cwd=folder, env={**os.environ, **variables})
+        assert (result.returncode, message in result.stderr, "hunter2" in result.stderr) == (code, True, False), result.stderr
