@@ -94,7 +94,7 @@ class GOAKT_API Settings {
   // Returns the keys, including those of plugins.
   const KeyTable& keys() const { return keys_; }
 
-  // Returns the value of a setting. The keys of a node are in config/node_keys.h.
+  // Returns the value of a setting. The library declares its keys in config/node_keys.h.
   const std::string& get(TextKey key) const { return text(key); }
 
   // Returns a whole number.
