@@ -29,7 +29,7 @@ for file in share/man/man1/goaktctl.1 share/man/man1/goaktctl-cluster.1 share/ma
 done
 # The runtime's interfaces to remoting, the cluster and the admin API are not public.
 public=$(cd "$prefix/include/goakt/actor" && echo */)
-[ "$public" = 'activities/ queries/ streaming/' ] || { echo "installed in goakt/actor: $public"; exit 1; }
+[ "$public" = 'detail/ message/' ] || { echo "installed in goakt/actor: $public"; exit 1; }
 grep -qx "ExecStart=$prefix/bin/goaktd" "$prefix/lib/systemd/system/goaktd.service"
 for program in goaktd goaktctl; do
   bash -c ". '$prefix/share/bash-completion/completions/$program' && complete -p $program" >/dev/null

@@ -1,6 +1,6 @@
 """A node with a million actors, listed and drawn by goaktctl: all of them, once each, in bounded memory.
 
-unit.admin does the same with thirty thousand actors in every build.
+unit.server.admin does the same with thirty thousand actors in every build.
 """
 import json
 import subprocess
